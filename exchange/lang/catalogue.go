@@ -1,7 +1,9 @@
 package lang
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -40,6 +42,32 @@ func LoadTranslations(fsys fs.FS, dir string) (Catalogue, error) {
 		c[key] = Text{ZH: text, EN: key}
 	}
 	return c, nil
+}
+
+// Format formats a message of fmt.Errorf, in Chinese if the catalogue has its format. It passes the arguments that are
+// errors through translate.
+func (c Catalogue) Format(format string, args []any, translate func(error) string) string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		switch arg := arg.(type) {
+		case error:
+			args[i] = errors.New(translate(arg))
+		case float64:
+			args[i] = jsonNumber(arg)
+		}
+	}
+	return fmt.Errorf(cmp.Or(c[format].ZH, format), args...).Error()
+}
+
+// jsonNumber is an argument that may have been an integer before a node sent it.
+type jsonNumber float64
+
+func (n jsonNumber) Format(w fmt.State, verb rune) {
+	var value any = float64(n)
+	if verb == 'd' {
+		value = int64(n)
+	}
+	fmt.Fprintf(w, fmt.FormatString(w, verb), value)
 }
 
 func readMessages(fsys fs.FS, dir string, l Language) (messages map[string]string, err error) {

@@ -2,11 +2,9 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"reflect"
 	"runtime"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -32,7 +30,7 @@ func ErrorText(l *Locale, err error) string {
 func (l *Locale) Translate(err error) string {
 	switch e := err.(type) {
 	case *exchange.Message:
-		return l.format(e)
+		return l.messages.Format(e.Key, e.Args, l.Translate)
 	case exitError:
 		return l.Translate(e.err)
 	case *hintError:
@@ -66,30 +64,6 @@ func (l *Locale) Chain(text string) string {
 	return l.Text(text)
 }
 
-func (l *Locale) format(m *exchange.Message) string {
-	args := slices.Clone(m.Args)
-	for i, arg := range args {
-		switch arg := arg.(type) {
-		case error:
-			args[i] = errors.New(l.Translate(arg))
-		case float64:
-			args[i] = jsonNumber(arg)
-		}
-	}
-	return fmt.Errorf(l.Text(m.Key), args...).Error()
-}
-
-// jsonNumber is an argument that may have been an integer before a node sent it.
-type jsonNumber float64
-
-func (n jsonNumber) Format(w fmt.State, verb rune) {
-	var value any = float64(n)
-	if verb == 'd' {
-		value = int64(n)
-	}
-	fmt.Fprintf(w, fmt.FormatString(w, verb), value)
-}
-
 // pathError returns e with a key, and the same English text.
 func pathError(e *fs.PathError) error {
 	switch {
@@ -106,7 +80,7 @@ func pathError(e *fs.PathError) error {
 // Field translates a text in a node's response: by its key if it has one, and otherwise as a fixed text.
 func (l *Locale) Field(english string, key *exchange.Message) string {
 	if key != nil && l.messages[key.Key].ZH != "" {
-		return l.format(key)
+		return l.messages.Format(key.Key, key.Args, l.Translate)
 	}
 	return l.Text(english)
 }

@@ -49,6 +49,14 @@ func Sequence(list []string) string {
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
+// Sorted returns the distinct values of a list, in order.
+func Sorted[T ~string](list []T) (texts []string) {
+	for _, v := range slices.Sorted(slices.Values(list)) {
+		texts = append(texts, string(v))
+	}
+	return slices.Compact(texts)
+}
+
 // With appends a key unless its value is empty.
 func (m Mapping) With(key, value string) Mapping {
 	if value == "" {

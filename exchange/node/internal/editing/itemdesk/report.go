@@ -3,8 +3,6 @@ package itemdesk
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -26,13 +24,8 @@ func translate(english string, key *exchange.Message) lang.Text {
 	if key == nil {
 		return lang.Text{ZH: cmp.Or(all[english].ZH, english), EN: english}
 	}
-	args := slices.Clone(key.Args)
-	for i, arg := range args {
-		if err, ok := arg.(error); ok {
-			args[i] = errors.New(translateError(err).ZH)
-		}
-	}
-	return lang.Text{ZH: fmt.Errorf(cmp.Or(all[key.Key].ZH, key.Key), args...).Error(), EN: key.Error()}
+	chinese := all.Format(key.Key, key.Args, func(err error) string { return translateError(err).ZH })
+	return lang.Text{ZH: chinese, EN: key.Error()}
 }
 
 // translateError leaves out what has been put around the first message, such as the path of an upload.

@@ -51,7 +51,7 @@ func (r Request) oldLocation() location {
 
 // replaceRule puts the drafted rule in the place of the item's only rule, or of the one that was drafted first. The
 // other rules stay, and must fit the new entry.
-func (d *draft) replaceRule(f fileedit.File) (fileedit.File, error) {
+func (d *draft) replaceRule(id string, f fileedit.File) (fileedit.File, error) {
 	texts, restrictions, err := governance.ReadRules(d.Config.Rules)
 	if err != nil {
 		return f, err
@@ -62,10 +62,14 @@ func (d *draft) replaceRule(f fileedit.File) (fileedit.File, error) {
 			ids[name] = r.ID
 		}
 	}
-	for name, id := range ids {
-		if len(ids) == 1 || id == d.slug()+"-01" {
-			f = fileedit.File{Path: filepath.Join(d.Config.Rules, name), Old: texts[name], Content: d.ruleText(id)}
+	for name, old := range ids {
+		if len(ids) == 1 || old == d.slug()+"-01" {
+			f = fileedit.File{Path: filepath.Join(d.Config.Rules, name), Old: texts[name]}
+			id = old
 		}
+	}
+	if f.Content, err = d.ruleText(id); err != nil {
+		return f, err
 	}
 	texts[filepath.Base(f.Path)] = f.Content
 	book := governance.RuleBook{Words: d.Book.Words, Baseline: d.Book.Baseline}

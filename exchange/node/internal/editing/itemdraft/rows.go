@@ -15,8 +15,6 @@ const (
 	fingerprintRows = 200_000
 	// listPercent is the share of subjects with several rows above which a list is proposed. Fewer are duplicates.
 	listPercent = 10
-	// Bounds of a parameter in a drafted rule.
-	draftMonths, draftYearsBack = 24, 3
 )
 
 // repeats is what the data shows about subjects with several rows.
@@ -144,16 +142,4 @@ func (d *draft) allowTotal(predicate string) error {
 	}
 	f.Predicates = append(f.Predicates, predicate)
 	return nil
-}
-
-// paramLines returns the rule's bounds of the parameters.
-func (d *draft) paramLines() (text string) {
-	for _, p := range d.params {
-		months := ""
-		if p.Type == exchange.ParamMonths {
-			months = fmt.Sprintf("max_months: %d, ", draftMonths)
-		}
-		text += fmt.Sprintf("\n  %s: {%smax_years_back: %d}", p.Name, months, draftYearsBack)
-	}
-	return text
 }

@@ -45,7 +45,7 @@ func TestAddListWithParameterAndTotals(t *testing.T) {
 	}
 	text := snapshot(t, r)["civil-marriage-01.yaml"]
 	for _, want := range []string{`amount: {predicate: ["sum(amount)>=6000"]}`,
-		"months: {max_months: 24, max_years_back: 3}"} {
+		"months:\n    max_months: 24\n    max_years_back: 3"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the rule lacks %s:\n%s", want, text)
 		}

@@ -7,20 +7,19 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/rulefile"
 	"xinqiao/policy"
 )
 
 // ruleTerms says who may request the item, and why.
 type ruleTerms struct{ departments, purposes, matters, roles, bases, statutes []string }
 
-// otherDepartments returns the members that could request the item and have not been chosen.
+// otherDepartments returns the members that could request the item.
 func (d *draft) otherDepartments() []policy.Term {
 	return slices.DeleteFunc(slices.Clone(d.Book.Words.Depts), func(t policy.Term) bool {
-		return t.Code == string(d.Config.Department) || slices.Contains(d.terms.departments, t.Code)
+		return t.Code == string(d.Config.Department)
 	})
 }
 
@@ -84,60 +83,38 @@ func (d *draft) ruleName() (id, path string) {
 }
 
 // ruleText returns a rule that permits what was answered and nothing else, for one year.
-func (d *draft) ruleText(id string) []byte {
-	var text []byte
-	line := func(format string, args ...any) { text = fmt.Appendf(text, format+"\n", args...) }
-	day := func(years, days int) string {
-		return d.Now.In(exchange.Zone()).AddDate(years, 0, days).Format(time.DateOnly)
+func (d *draft) ruleText(id string) ([]byte, error) {
+	today := d.Now.In(exchange.Zone())
+	r := rulefile.Default(d.entry, today, today.AddDate(1, 0, 0))
+	r.ID = id
+	r.Purposes = typed[exchange.Purpose](d.terms.purposes)
+	r.Basis = typed[policy.BasisKind](d.terms.bases)
+	r.Statute = d.terms.statutes
+	r.Limits.Batch = 1
+	for _, dept := range d.terms.departments {
+		r.To = append(r.To, policy.Recipient{Dept: exchange.Dept(dept),
+			Matters: typed[exchange.Matter](d.terms.matters), Roles: typed[exchange.Role](d.terms.roles)})
 	}
-	t := d.terms
-	line("# Whatever this rule does not list is denied. Review it before signing; see xinqiao manual govern/rules.")
-	line("rule: %s\nitem: %s\nprovider: %s\nto:", id, d.Item, fileedit.Scalar(string(d.Config.Department)))
-	for _, dept := range t.departments {
-		line("  - {dept: %s, matters: %s, roles: %s}", fileedit.Scalar(dept), fileedit.Sequence(t.matters),
-			fileedit.Sequence(t.roles))
-	}
-	line("purposes: %s\nbasis: %s", fileedit.Sequence(t.purposes), fileedit.Sequence(t.bases))
-	if len(t.statutes) > 0 {
-		line("statute: %s", fileedit.Sequence(t.statutes))
-	}
-	line("fields:")
-	var open, closed mapping
+	var order []exchange.Field
 	for _, f := range d.fields {
-		modes := f.allowed.String()
-		if totals := "{predicate: " + fileedit.Sequence(f.Predicates) +
-			"}"; len(f.Predicates) > 0 && f.allowed == exchange.Never {
-			modes = totals
-		} else if len(f.Predicates) > 0 {
-			modes = "[" + modes + ", " + totals + "]"
+		var views []exchange.View
+		if f.allowed != exchange.Never {
+			views = append(views, exchange.View{Field: f.Name, Mode: f.allowed})
 		}
-		line("  %s: %s", fileedit.Scalar(string(f.Name)), modes)
-		if f.allowed == exchange.Never {
-			closed = append(closed, pair(string(f.Name), "value"))
+		for _, predicate := range f.Predicates {
+			views = append(views, exchange.View{Field: f.Name, Mode: exchange.Predicate, Predicate: predicate})
 		}
-		if modes != exchange.Never.String() {
-			open = append(open, pair(string(f.Name), fileedit.Encoded(modes)))
-		}
+		r.Fields[f.Name] = views
+		order = append(order, f.Name)
 	}
-	if len(d.params) > 0 {
-		line("params:%s", d.paramLines())
+	words := d.Book.Words
+	words.Items = []exchange.CatalogueItem{d.entry}
+	return rulefile.Rewrite(nil, policy.Rule{}, r, words, order...)
+}
+
+func typed[T ~string](codes []string) (list []T) {
+	for _, code := range codes {
+		list = append(list, T(code))
 	}
-	line("limits: {per_case: 10, batch: 1}\nretain: P30D\nonward: deny")
-	line("valid: {from: %s, to: %s}", day(0, 0), day(1, 0))
-	line("examples: # checked whenever the rule is read; update them when you change it")
-	line("  - allow: {views: %s}", open.Flow())
-	line("  - allow: {at: %s, views: %s}", day(1, -1), open[:1].Flow())
-	deny := func(condition string, views mapping, reason string) {
-		line("  - deny: {%sviews: %s}\n    because: %s", condition, views[:1].Flow(), reason)
-	}
-	deny("at: "+day(1, 0)+", ", open, "rule_expired")
-	deny("authority: withdrawn, ", open, "withdrawn")
-	deny("grant: missing, ", open, "no_grant")
-	if others := d.otherDepartments(); len(others) > 0 {
-		deny("dept: "+fileedit.Scalar(others[0].Code)+", ", open, "no_rule")
-	}
-	if closed != nil {
-		deny("", closed, "field")
-	}
-	return text
+	return list
 }

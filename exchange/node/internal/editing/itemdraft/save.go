@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"xinqiao/exchange"
@@ -14,7 +13,6 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/catalogue"
-	"xinqiao/policy/rule"
 )
 
 // files returns the export, the catalogue and the configuration. For a new item, each refers only to those before it,
@@ -40,13 +38,11 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 		result.Report, err = d.checkSource(ctx)
 	}
 	id, path := d.ruleName()
-	ruleFile := fileedit.File{Path: path, Content: d.ruleText(id)}
+	ruleFile := fileedit.File{Path: path}
 	if err == nil && d.Replace {
-		ruleFile, err = d.replaceRule(ruleFile)
+		ruleFile, err = d.replaceRule(id, ruleFile)
 	} else if err == nil {
-		words := d.Book.Words
-		words.Items = []exchange.CatalogueItem{d.entry}
-		_, err = rule.ParseRule(filepath.Base(path), ruleFile.Content, words)
+		ruleFile.Content, err = d.ruleText(id)
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return Result{}, fmt.Errorf("check the drafts (nothing was written): %w", err)

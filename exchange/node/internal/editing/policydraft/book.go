@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/rulefile"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
@@ -81,7 +82,7 @@ func (b book) put(r policy.Rule) (err error) {
 			name = r.ID + ".yaml"
 		}
 	}
-	b.texts[name], err = rewrite(b.texts[name], b.rules[name], r, b.words)
+	b.texts[name], err = rulefile.Rewrite(b.texts[name], b.rules[name], r, b.words)
 	maps.Copy(b.rules, parseRules(map[string][]byte{name: b.texts[name]}, b.words))
 	return err
 }
@@ -97,28 +98,11 @@ func (b book) changes() (files []fileedit.File) {
 	return files
 }
 
-// newRule returns a rule with the defaults of xinqiao item add, which permits nothing yet.
-func newRule(item exchange.CatalogueItem, from, to time.Time) policy.Rule {
-	r := policy.Rule{Item: item.Item, Provider: item.Holder, Retain: "P30D", NotBefore: from, NotAfter: to,
-		Fields: map[exchange.Field][]exchange.View{}, Params: map[string]policy.ParamLimit{}}
-	if item.Table == nil {
-		r.Limits.PerCase = 10
-	}
-	for _, p := range item.Params {
-		limit := policy.ParamLimit{MaxYearsBack: 3}
-		if p.Type == exchange.ParamMonths {
-			limit.MaxMonths = 24
-		}
-		r.Params[p.Name] = limit
-	}
-	return r
-}
-
 // permit returns a rule under which a requester gets what it wants in those of the matters that need it. Two rules
 // cannot overlap, so the result may be an existing rule, widened.
 func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wanted policy.GrantItem, from, to time.Time,
 	matters []matter.Definition) policy.Rule {
-	r := newRule(item, from, to)
+	r := rulefile.Default(item, from, to)
 	r.Purposes, r.To = wanted.Purposes, []policy.Recipient{{Dept: requester}}
 	for _, role := range b.words.Roles { // a matter does not say who handles it
 		if role.Code != string(policy.Supervisor) {
@@ -148,7 +132,7 @@ func (b book) permit(item exchange.CatalogueItem, requester exchange.Dept, wante
 				who.Matters, r.Basis = append(who.Matters, d.Matter), append(r.Basis, n.Basis)
 				widenParams(r.Params, n.ParamsAt(from), from)
 				for _, s := range n.Statute {
-					r.Statute = sorted(append(slices.Clip(r.Statute), s.Citation()))
+					r.Statute = fileedit.Sorted(append(slices.Clip(r.Statute), s.Citation()))
 				}
 			}
 		}

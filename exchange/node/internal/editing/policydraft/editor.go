@@ -1,3 +1,4 @@
+// Package policydraft edits a department's rule files and its list of operators, for the console and for trials.
 package policydraft
 
 import (
@@ -16,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/publish"
+	"xinqiao/exchange/node/internal/editing/rulefile"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/policy"
@@ -106,7 +108,7 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 // suggest returns a new rule, or the zero rule if the item is unknown.
 func (e *Editor) suggest(ctx context.Context, b book, item exchange.Item, request string) (policy.Rule, error) {
 	if now := e.Host.Clock(); request == "" {
-		return newRule(b.item(item), now, now.AddDate(1, 0, 0)), nil
+		return rulefile.Default(b.item(item), now, now.AddDate(1, 0, 0)), nil
 	}
 	share, err := e.Approvals.Share(ctx, request)
 	if err != nil || len(share.Items) == 0 {

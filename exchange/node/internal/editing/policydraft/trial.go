@@ -92,7 +92,7 @@ func (m TrialMatter) extend(text []byte, words *rule.Vocabulary) ([]byte, error)
 		add("materials", &base.Materials, n.Type, n.Title)
 		if err == nil && n.Basis != "" && !slices.Contains(base.Bases, n.Basis) {
 			base.Bases = append(base.Bases, n.Basis)
-			text, err = fileedit.Set(text, []string{"bases"}, sorted(base.Bases))
+			text, err = fileedit.Set(text, []string{"bases"}, fileedit.Sorted(base.Bases))
 		}
 	}
 	*words = parsed.Words.WithBaseline(base)

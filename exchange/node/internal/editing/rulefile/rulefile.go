@@ -1,5 +1,5 @@
-// Package policydraft edits a department's rule files and its list of operators, for the console and for trials.
-package policydraft
+// Package rulefile writes a rule's YAML file, for the console and the commands.
+package rulefile
 
 import (
 	"bytes"
@@ -26,7 +26,7 @@ to: []
 purposes: []
 basis: []
 statute: []
-fields: {}
+fields:%s
 params: {}
 limits: {}
 retain: ""
@@ -35,11 +35,32 @@ valid: {from: "", to: ""}
 examples: []
 `
 
-// rewrite makes the text of the rule was say r instead, and touches only the settings that differ. Without a text, it
-// writes a new file.
-func rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary) (_ []byte, err error) {
+// Default returns a rule with the default limits, which permits nothing yet.
+func Default(item exchange.CatalogueItem, from, to time.Time) policy.Rule {
+	r := policy.Rule{Item: item.Item, Provider: item.Holder, Retain: "P30D", NotBefore: from, NotAfter: to,
+		Fields: map[exchange.Field][]exchange.View{}, Params: map[string]policy.ParamLimit{}}
+	if item.Table == nil {
+		r.Limits.PerCase = 10
+	}
+	for _, p := range item.Params {
+		limit := policy.ParamLimit{MaxYearsBack: 3}
+		if p.Type == exchange.ParamMonths {
+			limit.MaxMonths = 24
+		}
+		r.Params[p.Name] = limit
+	}
+	return r
+}
+
+// Rewrite makes the text of the rule was say r instead, and touches only the settings that differ. Without a text, it
+// writes a new file, in which the fields have the given order.
+func Rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary, order ...exchange.Field) (_ []byte, err error) {
 	if text == nil {
-		text = fmt.Appendf(nil, emptyRule, r.ID, r.Item, fileedit.Scalar(string(r.Provider)))
+		var fields string
+		for _, name := range order {
+			fields += "\n  " + fileedit.Scalar(string(name)) + ": never"
+		}
+		text = fmt.Appendf(nil, emptyRule, r.ID, r.Item, fileedit.Scalar(string(r.Provider)), cmp.Or(fields, " {}"))
 	}
 	before, after := settings(was), settings(r)
 	all := maps.Clone(before)
@@ -63,7 +84,8 @@ func rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary) (_ []byte, 
 
 // settings returns a rule's values in YAML, by their paths. It omits those that the rule does not have.
 func settings(r policy.Rule) map[string]any {
-	s := map[string]any{"purposes": sorted(r.Purposes), "basis": sorted(r.Basis), "statute": sorted(r.Statute),
+	s := map[string]any{"purposes": fileedit.Sorted(r.Purposes), "basis": fileedit.Sorted(r.Basis),
+		"statute": fileedit.Sorted(r.Statute), "limits batch": r.Limits.Batch,
 		"limits per_case": r.Limits.PerCase, "limits per_officer_day": r.Limits.PerOfficerDay, "retain": r.Retain,
 		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter)}
 	if slices.Contains(r.Basis, policy.Consent) { // never edited, but removed together with that basis
@@ -80,13 +102,6 @@ func settings(r policy.Rule) map[string]any {
 	return s
 }
 
-func sorted[T ~string](list []T) (texts []string) {
-	for _, v := range slices.Sorted(slices.Values(list)) {
-		texts = append(texts, string(v))
-	}
-	return slices.Compact(texts)
-}
-
 func day(t time.Time) fileedit.Encoded {
 	return fileedit.Encoded(t.In(exchange.Zone()).Format(time.DateOnly))
 }
@@ -101,9 +116,9 @@ func modes(views []exchange.View) fileedit.Encoded {
 		}
 	}
 	if predicates != nil {
-		list = append(list, "{predicate: "+fileedit.Sequence(sorted(predicates))+"}")
+		list = append(list, "{predicate: "+fileedit.Sequence(fileedit.Sorted(predicates))+"}")
 	}
-	if list = sorted(list); len(list) > 1 {
+	if list = fileedit.Sorted(list); len(list) > 1 {
 		return fileedit.Encoded("[" + strings.Join(list, ", ") + "]")
 	}
 	return fileedit.Encoded(cmp.Or(append(list, "never")...))
@@ -111,8 +126,8 @@ func modes(views []exchange.View) fileedit.Encoded {
 
 func rewriteRecipients(text []byte, was, now []policy.Recipient) ([]byte, error) {
 	entry := func(to policy.Recipient) fileedit.Mapping {
-		m := fileedit.Mapping{{Key: "dept", Value: string(to.Dept)}, {Key: "matters", Value: sorted(to.Matters)},
-			{Key: "roles", Value: sorted(to.Roles)}}
+		m := fileedit.Mapping{{Key: "dept", Value: string(to.Dept)},
+			{Key: "matters", Value: fileedit.Sorted(to.Matters)}, {Key: "roles", Value: fileedit.Sorted(to.Roles)}}
 		if to.Signed {
 			m = append(m, fileedit.Pair{Key: "signed", Value: true})
 		}
@@ -136,7 +151,7 @@ func rewriteRecipients(text []byte, was, now []policy.Recipient) ([]byte, error)
 
 // repairExamples removes the examples that a rule contradicts, and adds the standard ones if too few are left.
 func repairExamples(text []byte, r policy.Rule, words rule.Vocabulary) ([]byte, error) {
-	for spare := examples(r); ; {
+	for spare := examples(r, words); ; {
 		// The parser miscounts the lines after a comment that ends in CRLF.
 		_, invalid := rule.ParseRule(r.ID, bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), words)
 		first, ok := errors.AsType[*rule.Error](invalid)
@@ -161,12 +176,15 @@ func repairExamples(text []byte, r policy.Rule, words rule.Vocabulary) ([]byte, 
 	}
 }
 
-// examples returns the two permitted and three denied requests that every rule needs.
-func examples(r policy.Rule) (list []fileedit.Mapping) {
-	var views fileedit.Mapping
+// examples returns the two permitted and three denied requests that every rule needs, and one each for a department
+// and a field that the rule leaves out.
+func examples(r policy.Rule, words rule.Vocabulary) (list []fileedit.Mapping) {
+	var views, closed fileedit.Mapping
 	for _, field := range slices.Sorted(maps.Keys(r.Fields)) {
 		if len(r.Fields[field]) > 0 {
 			views = fileedit.Mapping{{Key: string(field), Value: modes(r.Fields[field][:1])}}
+		} else {
+			closed = fileedit.Mapping{{Key: string(field), Value: "value"}}
 		}
 	}
 	add := func(verdict, key string, value any, because string) {
@@ -178,5 +196,16 @@ func examples(r policy.Rule) (list []fileedit.Mapping) {
 	add("deny", "at", day(r.NotAfter), "rule_expired")
 	add("deny", "authority", "withdrawn", "withdrawn")
 	add("deny", "grant", "missing", "no_grant")
+	for _, dept := range words.Depts {
+		named := func(to policy.Recipient) bool { return string(to.Dept) == dept.Code }
+		if dept.Code != string(r.Provider) && !slices.ContainsFunc(r.To, named) {
+			add("deny", "dept", dept.Code, "no_rule")
+			break
+		}
+	}
+	if closed != nil {
+		views = closed
+		add("deny", "at", day(r.NotBefore), "field")
+	}
 	return list
 }
