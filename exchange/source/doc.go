@@ -3,5 +3,6 @@
 // only a decision that allowed can make.
 //
 // There are the built-in Vault, and the department's own systems: a SQL
-// Database, and an HTTPS Service. DESIGN.md shows what another kind takes.
+// Database, an HTTPS Service, and exported CSV files and workbooks.
+// DESIGN.md shows what another kind takes.
 package source

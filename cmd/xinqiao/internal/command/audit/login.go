@@ -17,8 +17,8 @@ func newLoginCommand() *cobra.Command {
 	var f keystore.Remote
 	cmd := keystore.Command(&cobra.Command{
 		Use:   "login --node URL --ca FILE --keyring FILE",
-		Short: "Print a one-time login link for the audit console",
-		Long: `Print a one-time link to your department's audit console. You authenticate with a personal key
+		Short: "Print a one-time login link for the console",
+		Long: `Print a one-time link to your department's console. You authenticate with a personal key
 that the sharing authority has enrolled for an administrator (xinqiao admin); its role decides what
 you see. The node's operator cannot grant access. To log in without a terminal, and to sign
 decisions, use the signer page: xinqiao manual govern/signer.`,

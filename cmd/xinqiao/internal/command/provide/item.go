@@ -25,7 +25,7 @@ import (
 )
 
 func newItemCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "item", Short: "Share a new item from a file or a database query"},
+	return cli.Parent(&cobra.Command{Use: "item", Short: "Share a new item from a file, a database or a service"},
 		newItemAdd(), newItemPublish())
 }
 

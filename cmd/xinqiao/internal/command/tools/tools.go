@@ -19,5 +19,7 @@ func newExitCodes() *cobra.Command {
   3  Verification failed. Do not use the evidence, backup, copy, certificate or signed document.
   4  Denied by a rule, the law or a department. Retrying gives the same result.
 
+One exception: xinqiao review show exits with 1 if a verdict does not match the ledger.
+
 With -o json, standard output contains only the result. Hints and progress go to standard error.`}
 }
