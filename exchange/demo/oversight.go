@@ -88,11 +88,14 @@ func (s *story) tryConsole(ctx context.Context) error {
 			"  open the signer page, enter the node "+site.URL+" and use these keys:",
 		s.signerPage())
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin} {
-		dir := filepath.Join(filepath.Dir(site.Config), string(role))
-		fmt.Fprintf(s.Out, "    %s  %s %s\n", filepath.Join(dir, "keys.xq"), s.text("口令见", "passphrase in"),
-			filepath.Join(dir, "passphrase"))
+		s.showKey(filepath.Join(filepath.Dir(site.Config), string(role)))
 	}
-	return nil
+	return s.tryCounter(ctx)
+}
+
+func (s *story) showKey(dir string) {
+	fmt.Fprintf(s.Out, "    %s  %s %s\n", filepath.Join(dir, "keys.xq"), s.text("口令见", "passphrase in"),
+		filepath.Join(dir, "passphrase"))
 }
 
 // signerPage returns the address of the signer page that was built or installed with this program.

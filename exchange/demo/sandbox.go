@@ -70,17 +70,15 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	if err := r.attach(s.cluster.Network); err != nil {
 		return err
 	}
-	ready, cancel := context.WithTimeout(ctx, 2*time.Minute)
-	defer cancel()
-	if err := s.nodesUp(ready); err != nil {
+	if err := s.play(ctx, s.nodesUp); err != nil {
 		return err
 	}
 	for _, t := range trials(people) {
-		if err := s.try(ready, t); err != nil {
+		if err := s.play(ctx, func(ctx context.Context) error { return s.try(ctx, t) }); err != nil {
 			return fmt.Errorf("%s: %w", t.name, err)
 		}
 	}
-	if err := s.apply(ready); err != nil {
+	if err := s.play(ctx, s.apply); err != nil {
 		return err
 	}
 	if o.Once {

@@ -84,7 +84,7 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, err := SetupFor(dir, engine, now, people)
+	n, err := setup(dir, engine, founder{now: now, people: people, depts: Departments(), counters: true})
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +96,7 @@ func Setup(dir, engine string, now time.Time) (*Network, error) {
 	return n, nil
 }
 
-// SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned.
+// SetupFor is Setup with other people, or other records of them. It leaves the matters unsigned, and enrols no clerks.
 func SetupFor(dir, engine string, now time.Time, people *Population) (*Network, error) {
 	return setup(dir, engine, founder{now: now, people: people, depts: Departments()})
 }
@@ -125,6 +125,7 @@ type founder struct {
 	people    *Population
 	depts     []Department
 	witnesses []exchange.Dept // none means all
+	counters  bool            // enrol clerks
 	ca        *cert.CA
 	root      []byte
 	webCert   []byte
@@ -254,6 +255,9 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	cfg := f.config(d.Dept, ports, token)
 	if d.Dept == centre {
 		cfg.Listen.Portal = strings.TrimPrefix(f.n.Portal, "https://")
+	}
+	if err := f.enrolClerks(&cfg, dir); err != nil {
+		return fail(err)
 	}
 	text, err := yaml.Marshal(cfg)
 	if err != nil {

@@ -66,9 +66,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		scenes = append(scenes, s.tour()...)
 	}
 	for _, scene := range append(scenes, s.listAccesses, s.survive, s.prove) {
-		within, cancel := context.WithTimeout(ctx, 60*time.Second)
-		err := scene(within)
-		cancel()
+		err := s.play(ctx, scene)
 		if ctx.Err() != nil {
 			return errors.New("the demo was interrupted")
 		}
@@ -100,8 +98,11 @@ func (s *story) bootstrap() (err error) {
 		return err
 	}
 	s.cleanup = append(s.cleanup, network.Close)
-	s.cluster, err = NewCluster(network, s.Exe)
-	return err
+	if s.cluster, err = NewCluster(network, s.Exe); err != nil {
+		return err
+	}
+	s.cluster.http.Timeout = maxStall / 4 // a busy machine can take seconds for a handshake
+	return nil
 }
 
 // close stops the nodes, releases their ports and removes a temporary directory.

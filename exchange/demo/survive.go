@@ -205,9 +205,7 @@ func (s *story) stayUp(ctx context.Context) error {
 	if err := s.cluster.Start(s.killed); err != nil {
 		return err
 	}
-	ready, cancel := context.WithTimeout(ctx, 60*time.Second)
-	defer cancel()
-	if err := s.cluster.WaitReady(ready, s.killed); err != nil {
+	if err := s.play(ctx, func(ctx context.Context) error { return s.cluster.WaitReady(ctx, s.killed) }); err != nil {
 		return err
 	}
 	s.say("%s 已重启并就绪。接下来可以试试：", "%s has restarted and is ready. Things to try:", s.killed)
