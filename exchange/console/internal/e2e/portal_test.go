@@ -113,13 +113,15 @@ func (c *city) withdrawConsent(b *tab) {
 	}
 	b.open("/consents")
 	confirm := `form[action="/consents/` + consent.ID + `/withdrawal"] button`
+	b.inspectBoth("portal-consent-cases")
+	b.unfold("article > details:has(" + confirm + ")")
 	if eval[bool](b, "document.querySelector("+quote(confirm)+").checkVisibility()") {
 		c.t.Error("one tap withdraws the consent")
 	}
-	b.unfold("details:has(" + confirm + ")")
+	b.unfold("details details:has(" + confirm + ")")
 	b.wants("确定撤回吗")
 	b.inspect("portal-withdraw")
-	b.click("details[open] a") // keep it
+	b.click("details details[open] a") // keep it
 	b.lacks("已撤回或已终止")
 	b.click(confirm)
 	b.wants("撤回已经生效", "不能再凭这份同意书")
