@@ -42,7 +42,7 @@ func layers() []layer {
 		{"ledger/...", "exchange crypto/..."},
 		{formats, logic + " exchange/internal/core/strictyaml"},
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",
-			logic + " exchange/internal/core/fieldname"},
+			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday"},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},
 		{"exchange/broker", logic + folders("core supply privacy")},
 		{"exchange/console/...", logic + folders("core casework oversight citizen")},

@@ -6,9 +6,9 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/everyday"
 	"xinqiao/exchange/internal/core/fieldname"
 )
 
@@ -77,9 +77,9 @@ func (s *server) catalogue(w http.ResponseWriter, r *http.Request, sys System) e
 		from++
 	}
 	page := CataloguePage{Items: []exchange.CatalogueItem{}}
-	want := strings.ToLower(q.Get("q"))
+	matches := s.itemMatcher(q.Get("q"))
 	for _, c := range items[from:] {
-		if !mentions(c, want) {
+		if !matches(c) {
 			continue
 		}
 		if len(page.Items) == limit {
@@ -91,31 +91,21 @@ func (s *server) catalogue(w http.ResponseWriter, r *http.Request, sys System) e
 	return s.keepableJSON(w, r, page)
 }
 
-func mentions(c exchange.CatalogueItem, want string) bool {
-	if want == "" || holds(string(c.Holder), want) || holds(string(c.Item), want) || holds(c.Title, want) || holds(c.TitleEN, want) {
-		return true
-	}
-	for _, f := range c.Fields {
-		if holds(f.Title, want) || holds(f.TitleEN, want) || holds(string(f.Name), want) {
-			return true
+// itemMatcher returns a function that reports whether a search finds an item.
+func (s *server) itemMatcher(text string) func(exchange.CatalogueItem) bool {
+	search := everyday.Parse(text)
+	byHolder := map[exchange.Dept]everyday.Search{} // what the holder's names leave to be found
+	return func(c exchange.CatalogueItem) bool {
+		rest, known := byHolder[c.Holder]
+		if !known {
+			rest = search.Without(string(c.Holder))
+			if name := s.cfg.DepartmentName; name != nil && len(rest) > 0 {
+				rest = rest.Without(name(c.Holder, "zh-CN"), name(c.Holder, "en"))
+			}
+			byHolder[c.Holder] = rest
 		}
+		return len(rest.WithoutItem(&c).WithoutFields(c.Fields...)) == 0
 	}
-	return false
-}
-
-// holds reports whether text has want in it, which is in lower case and not empty. A search
-// asks this of every text of thousands of items, so it makes none anew.
-func holds(text, want string) bool {
-	for i := 0; i+len(want) <= len(text); i++ {
-		first := text[i]
-		if 'A' <= first && first <= 'Z' {
-			first += 'a' - 'A'
-		}
-		if first == want[0] && strings.EqualFold(text[i:i+len(want)], want) {
-			return true
-		}
-	}
-	return false
 }
 
 // catalogueItem returns the item as each department that holds it describes it.

@@ -17,7 +17,9 @@ import (
 func TestCatalogueSearch(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	for query, want := range map[string]int{"": 2, "MARRIAGE": 1, "taxable INCOME": 1, "年度": 1, "shuiwu": 1, "registration record": 1, "nowhere": 0, "名": 2} {
+	r.items[0].Keywords = []string{"小红本"}
+	for query, want := range map[string]int{"": 2, "MARRIAGE": 1, "taxable INCOME": 1, "年度": 1, "shuiwu": 1, "registration record": 1, "nowhere": 0, "名": 2,
+		"结婚证": 1, "个税 年度": 1, "红本": 1} {
 		var page api.CataloguePage
 		w := r.call(t, http.MethodGet, "/api/v1/catalogue?q="+url.QueryEscape(query), "")
 		if err := json.Unmarshal(w.Body.Bytes(), &page); err != nil || len(page.Items) != want {

@@ -208,6 +208,8 @@ type Config struct {
 	Population exchange.Population // zero: real people
 	// PopulationOf, if set, returns the population by which one subject is checked; see CatalogueItem.IssuedCodes.
 	PopulationOf func(exchange.Subject) exchange.Population
+	// DepartmentName, if set, lets a search of the catalogue find items by their holder's name.
+	DepartmentName func(dept exchange.Dept, lang string) string
 	// Explain tells a person what a code of denial means; policy.Explain is one.
 	Explain func(code exchange.Code, lang string) (text, article, remedy string)
 	Engine  gm.Engine // hashes tokens, verifies signatures

@@ -52,7 +52,7 @@ func (n *Node) configureFrontends() error {
 	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
 		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
-			Unavailable: n.blocked, Remark: n.restored.remark}),
+			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
 			Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},

@@ -2,7 +2,8 @@
 //
 // It owns local records (records), background work (jobs, priority), the department's access to the ledger (party),
 // events and webhooks (event), audited reads (viewlog), descriptions of accesses (audit, glossary), feature negotiation
-// (feature), and support for requests, YAML files and web pages (fieldname, strictyaml, webui).
+// (feature), search words (everyday), and support for requests, YAML files and web pages (fieldname, strictyaml,
+// webui).
 //
 // It may import no other domain. assemble.NewCore wires it into a node.
 package core

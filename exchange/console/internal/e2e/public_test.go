@@ -340,7 +340,8 @@ func (p publisher) inspectSite(item string) {
 	}
 	p.b.open(server.URL + "/catalogue.html")
 	p.b.require(`#portal[href="` + p.Portal + `"]`)
-	for search, found := range map[string]bool{"民政\u3000婚姻": true, "ＭＡＲＲＩＡＧＥ": true, "婚姻 (.*": false} {
+	for search, found := range map[string]bool{"民政\u3000婚姻": true, "ＭＡＲＲＩＡＧＥ": true, "婚姻 (.*": false,
+		"结婚证": true, "民政局结婚登记": true, "户口本": false, "constructor": false} {
 		p.b.fill("#search", search)
 		if text := p.b.text(); strings.Contains(text, string(demo.MarriageRecord)) != found ||
 			strings.Contains(text, string(demo.Lease)) {

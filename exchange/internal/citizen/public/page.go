@@ -3,6 +3,7 @@ package public
 import (
 	"cmp"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/everyday"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/matter"
 )
@@ -82,6 +84,12 @@ func (p page) Checked(text string) string {
 		return p.T("withheld")
 	}
 	return text
+}
+
+// Synonyms returns the everyday words as JSON, for the search.
+func (page) Synonyms() (string, error) {
+	text, err := json.Marshal(everyday.Synonyms())
+	return string(text), err
 }
 
 // Day formats a time as a day in Beijing.
