@@ -2,7 +2,6 @@ package casework
 
 import (
 	"context"
-	"math"
 	"slices"
 	"strings"
 
@@ -17,8 +16,6 @@ import (
 
 // counterSystem, followed by a unit, is the calling system of that unit's counter. No configured name has a colon.
 const counterSystem = "counter:"
-
-const counterPage = 30
 
 // IsCounter reports whether a calling system is one of the console's counters.
 func IsCounter(system string) bool { return strings.HasPrefix(system, counterSystem) }
@@ -72,67 +69,6 @@ func (d Desk) Colleagues(ctx context.Context, supervising bool) (list []authorit
 func (d Desk) Subject(typed exchange.Subject) (exchange.Subject, bool) {
 	s := normalize.Subject(typed, d.party.Population)
 	return s, s.Check(d.party.PopulationOf(s)) == nil
-}
-
-// A Listed is a case in a counter's list.
-type Listed struct {
-	cases.Summary
-	Applicant string
-	Operator  exchange.Operator
-}
-
-// List returns a page of the counter's cases, newest first, and the cursor of the next. With a search, it returns the
-// submitted cases that have this case number or a party with this identifier. A search is an audited read.
-func (d Desk) List(search, cursor string) (list []Listed, next string, err error) {
-	var ids []ledger.ID
-	if search != "" {
-		if ids, err = d.search(context.Background(), search); err != nil { // Audit has its own timeout
-			return nil, "", err
-		}
-	} else {
-		from := counterKey(d.Caller.System, nil)
-		if id, err := ledger.ParseID(cursor); err == nil {
-			from = counterKey(d.Caller.System, id[:])
-		}
-		if ids, err = d.scan(counterKey(d.Caller.System, nil), from, counterPage+1); len(ids) > counterPage {
-			ids, next = ids[:counterPage], ids[counterPage].String()
-		}
-	}
-	for _, id := range ids {
-		if r, err := d.owned(d.Caller, id); err == nil {
-			list = append(list, Listed{r.summary(d.Caller.Language), r.applicant().Name, r.Staff.Operator})
-		} else if !exchange.Is(err, exchange.NotFound) {
-			return nil, "", err
-		}
-	}
-	return list, next, err
-}
-
-func (d Desk) search(ctx context.Context, text string) ([]ledger.ID, error) {
-	key, err := d.numberKey(exchange.Case(text))
-	if err != nil {
-		return nil, err
-	}
-	id, found, err := d.lookUp(key)
-	if err != nil {
-		return nil, err
-	}
-	read := viewing("search", d.Caller.System, d.Clerk.Operator)
-	if found {
-		read.For["case"] = text
-		return []ledger.ID{id}, d.cfg.Audit(ctx, read, "")
-	}
-	who := normalize.ParseSubject(text, d.party.Population)
-	if key, err = d.personKey(who); err != nil {
-		return nil, err
-	}
-	ids, err := d.scan(key, key, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
-	slices.Reverse(ids)
-	read.Entries = len(ids)
-	return ids, d.cfg.Audit(ctx, read, who.Key())
 }
 
 // Check returns the error that submitting a draft would give, so that nobody is asked to sign in vain.

@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
@@ -85,5 +87,28 @@ func TestCounterListsItsCasesNewestFirst(t *testing.T) {
 	}
 	if err != nil || secondErr != nil || len(first) != counterPage || end != "" || !slices.Equal(got, want[1:]) {
 		t.Errorf("got %v, %v, %v; want %v in two pages", got, err, secondErr, want[1:])
+	}
+
+	var audited []string
+	s.cfg.Audit = func(_ context.Context, _ exchange.Viewing, subject string) error {
+		audited = append(audited, subject)
+		return nil
+	}
+	for _, c := range []struct {
+		name, cursor string
+		clerks       []exchange.Operator
+		want         int
+		subject      string
+	}{
+		{r.People[0].Name + " ", "", nil, counterPage, r.People[0].Subject.Key()},
+		{r.People[0].Name, cursor, nil, len(second), r.People[0].Subject.Key()},
+		{"刘敏", "", []exchange.Operator{"op-other", r.Staff.Operator}, counterPage, ""},
+		{"刘敏", "", nil, 0, ""},
+	} {
+		audited = nil
+		list, _, err := desk.Find(t.Context(), c.name, c.cursor, c.clerks)
+		if err != nil || len(list) != c.want || !slices.Equal(audited, []string{c.subject}) {
+			t.Errorf("%+v: %d cases, recorded under %q, %v", c, len(list), audited, err)
+		}
 	}
 }

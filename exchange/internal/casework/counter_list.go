@@ -1,0 +1,144 @@
+package casework
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/normalize"
+	"xinqiao/ledger"
+)
+
+const (
+	counterPage = 30
+	maxScanned  = 5000 // cases that one page of a search by name reads; names are not indexed
+)
+
+// A Listed is a case in a counter's list.
+type Listed struct {
+	cases.Summary
+	Applicant string
+	Operator  exchange.Operator
+}
+
+// List is Find without the clerks' names.
+func (d Desk) List(search, cursor string) (list []Listed, next string, err error) {
+	return d.Find(context.Background(), search, cursor, nil) // Audit has its own timeout
+}
+
+// Find returns a page of the counter's cases, newest first, and the cursor of the next. A search is an audited read.
+// It takes the number of a submitted case, the identifier of one of its parties, or a full name. A name finds the
+// cases of the parties who have it, and those of namesakes, the clerks who have it.
+func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []exchange.Operator) (
+	list []Listed, next string, err error) {
+	if search == "" {
+		return d.page(cursor, func(*record) bool { return true })
+	}
+	key, err := d.numberKey(exchange.Case(search))
+	if err != nil {
+		return nil, "", err
+	}
+	id, found, err := d.lookUp(key)
+	if err != nil {
+		return nil, "", err
+	}
+	if found {
+		read := d.searchViewing(1)
+		read.For["case"] = search
+		list, err = d.audited(ctx, []ledger.ID{id}, read, "")
+		return list, "", err
+	}
+	who := normalize.ParseSubject(search, d.party.Population)
+	if key, err = d.personKey(who); err != nil {
+		return nil, "", err
+	}
+	ids, err := d.scan(key, key, math.MaxInt)
+	if err != nil {
+		return nil, "", err
+	}
+	if len(ids) == 0 && who.Document == "" && !d.party.Population.Has(who.ID) {
+		return d.findName(ctx, search, cursor, namesakes)
+	}
+	slices.Reverse(ids)
+	list, err = d.audited(ctx, ids, d.searchViewing(len(ids)), who.Key())
+	return list, "", err
+}
+
+// findName records the search under each person whom it finds. The name itself is not recorded.
+func (d Desk) findName(ctx context.Context, name, cursor string, namesakes []exchange.Operator) (
+	[]Listed, string, error) {
+	found := map[string]int{} // cases by subject
+	list, next, err := d.page(cursor, func(r *record) bool {
+		matches := slices.Contains(namesakes, r.Staff.Operator)
+		for _, p := range r.People {
+			if same, _ := normalize.Equal("text", p.Name, name); same {
+				found[p.Subject.Key()]++
+				matches = true
+			}
+		}
+		return matches
+	})
+	if err != nil {
+		return nil, "", err
+	}
+	if len(found) == 0 {
+		found[""] = len(list)
+	}
+	for subject, count := range found {
+		if err := d.cfg.Audit(ctx, d.searchViewing(count), subject); err != nil {
+			return nil, "", err
+		}
+	}
+	return list, next, nil
+}
+
+// page lists the cases that match, from a cursor on. It may be short although there is a next one.
+func (d Desk) page(cursor string, matches func(*record) bool) (list []Listed, next string, err error) {
+	prefix := counterKey(d.Caller.System, nil)
+	from := prefix
+	if id, err := ledger.ParseID(cursor); err == nil {
+		from = counterKey(d.Caller.System, id[:])
+	}
+	ids, err := d.scan(prefix, from, maxScanned+1)
+	for i, id := range ids {
+		if len(list) == counterPage || i == maxScanned {
+			return list, id.String(), err
+		}
+		r, err := d.owned(d.Caller, id)
+		if err != nil && !exchange.Is(err, exchange.NotFound) {
+			return nil, "", err
+		}
+		if err == nil && matches(r) {
+			list = append(list, d.listed(r))
+		}
+	}
+	return list, "", err
+}
+
+// audited records a search, and lists those of its results that are the counter's.
+func (d Desk) audited(ctx context.Context, ids []ledger.ID, read exchange.Viewing, subject string) (
+	list []Listed, err error) {
+	if err := d.cfg.Audit(ctx, read, subject); err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		if r, err := d.owned(d.Caller, id); err == nil {
+			list = append(list, d.listed(r))
+		} else if !exchange.Is(err, exchange.NotFound) {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func (d Desk) listed(r *record) Listed {
+	return Listed{r.summary(d.Caller.Language), r.applicant().Name, r.Staff.Operator}
+}
+
+func (d Desk) searchViewing(results int) exchange.Viewing {
+	read := viewing("search", d.Caller.System, d.Clerk.Operator)
+	read.Entries = results
+	return read
+}
