@@ -5,12 +5,14 @@ package inquiry
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/priority"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/policy"
 )
 
@@ -93,6 +95,15 @@ func (s *Service) baselineOf(ctx context.Context, centre exchange.Dept) (*policy
 func refused(why string, cause error) error {
 	return &exchange.Error{Kind: exchange.Unauthenticated, Code: exchange.CodeCredentials, Op: "inquiry.Login",
 		Msg: "the login is refused: " + why, Hint: "log in again", Err: cause}
+}
+
+// refusedAt is refused with the field of the portal's form that is at fault, and the key of its message.
+func refusedAt(field, key, why string, cause error) error {
+	refusal := webui.Refuse(exchange.Unauthenticated, field, key)
+	if cause != nil {
+		refusal = fmt.Errorf("%w: %w", refusal, cause)
+	}
+	return refused(why, refusal)
 }
 
 func busy(why string) error {

@@ -71,13 +71,13 @@ func (s *Service) parseToken(token string) (c challenge, err error) {
 	const size = len(gm.Digest{})
 	raw, err := base64.RawURLEncoding.DecodeString(token)
 	if err != nil || len(raw) < size || !hmac.Equal(raw[:size], s.mac(raw[size:])) {
-		return c, refused("the challenge is unknown", nil)
+		return c, refusedAt("", "fault.challenge", "the challenge is unknown", nil)
 	}
 	if err := canon.Unmarshal(raw[size:], &c); err != nil {
 		return c, err
 	}
 	if !s.party.Clock().Before(c.expires()) {
-		return c, refused("it has expired", nil)
+		return c, refusedAt("", "fault.challenge", "it has expired", nil)
 	}
 	return c, nil
 }
@@ -106,7 +106,7 @@ func (s *Service) Login(ctx context.Context, c citizen.Credentials) (citizen.Log
 		return citizen.Login{}, err
 	}
 	if !fresh {
-		return citizen.Login{}, refused("its challenge was used before", nil)
+		return citizen.Login{}, refusedAt("", "fault.challenge", "its challenge was used before", nil)
 	}
 	if c.Code == "" {
 		s.Visits.begin(p)
@@ -145,14 +145,15 @@ func (s *Service) newProof(c citizen.Credentials) (p proof, err error) {
 	case citizen.ByKey:
 		p.Chain = bytes.Join(c.Chain, nil)
 		if p.Signature, err = gm.ParseSignature(c.Signature); err != nil {
-			return p, refused("the signature cannot be read", err)
+			return p, refusedAt("signature", "fault.signature", "the signature cannot be read", err)
 		}
 	case citizen.AtCounter:
 		p.Subject = c.Subject
 		for _, o := range c.Officers {
 			officer := s.party.OperatorProof(o.Operator, false)
 			if officer.Signature, err = gm.ParseSignature(o.Signature); err != nil {
-				return p, refused("an officer's signature cannot be read", err)
+				return p, refusedAt("signature1", "fault.officer_signatures",
+					"an officer's signature cannot be read", err)
 			}
 			p.Officers = append(p.Officers, officer)
 		}

@@ -65,7 +65,7 @@ func (s *Service) verify(ctx context.Context, centre exchange.Dept, p proof) (ci
 	case p.Challenge.Origin != s.party.Ledger.Origin() || p.Challenge.Centre != centre:
 		err = refused("it is meant for another portal", nil)
 	case !now.Before(who.Expires) || who.Expires.After(now.Add(loginLife+grounds.ClockSkew)):
-		err = refused("it has expired, or is not valid yet", nil)
+		err = refusedAt("", "fault.challenge", "it has expired, or is not valid yet", nil)
 	case p.Method == citizen.ByOIDC:
 		who.Subject, who.Expires, err = s.verifyToken(ctx, base.Portal, p)
 	case p.Method == citizen.ByKey:
@@ -81,7 +81,11 @@ func (s *Service) verify(ctx context.Context, centre exchange.Dept, p proof) (ci
 		return citizen.Login{}, err
 	}
 	if !identifies(who.Subject, s.party.Population) {
-		return citizen.Login{}, refused("it names no valid identity number of this exchange", nil)
+		const why = "it names no valid identity number of this exchange"
+		if p.Method == citizen.ByKey {
+			return citizen.Login{}, refusedAt("certificates", "fault.untrusted", why, nil)
+		}
+		return citizen.Login{}, refusedAt("subject", "fault.subject", why, nil)
 	}
 	return who, nil
 }
@@ -123,16 +127,21 @@ func (s *Service) verifyKey(base *policy.Baseline, p proof, now time.Time) (exch
 	trusted := func(ca policy.Certifier) bool { return ca.Root == hex.EncodeToString(owner.Root[:]) }
 	switch {
 	case err != nil:
-		return exchange.Subject{}, refused("the certificate is invalid: "+err.Error(), err)
+		return exchange.Subject{}, refusedAt("certificates", "fault.untrusted",
+			"the certificate is invalid: "+err.Error(), err)
 	case !slices.ContainsFunc(base.Certifiers, trusted):
-		return exchange.Subject{}, refused("the baseline does not list the certificate's CA", nil)
+		return exchange.Subject{}, refusedAt("certificates", "fault.untrusted",
+			"the baseline does not list the certificate's CA", nil)
 	case owner.Organisation:
-		return exchange.Subject{}, refused("the certificate is an organisation's", nil)
+		return exchange.Subject{}, refusedAt("certificates", "fault.untrusted",
+			"the certificate is an organisation's", nil)
 	case !s.party.Engine.Verify(owner.Key, p.Challenge.text(exchange.Subject{}), p.Signature):
-		return exchange.Subject{}, refused("the signature does not match the challenge and the certificate", nil)
+		return exchange.Subject{}, refusedAt("signature", "fault.mismatch",
+			"the signature does not match the challenge and the certificate", nil)
 	}
 	if err := s.cfg.Revoked(p.Chain, now); err != nil {
-		return exchange.Subject{}, refused("the certificate is revoked, or no current revocation list covers it", err)
+		return exchange.Subject{}, refusedAt("certificates", "fault.revoked",
+			"the certificate is revoked, or no current revocation list covers it", err)
 	}
 	return s.person(owner.ID), nil
 }
@@ -140,7 +149,8 @@ func (s *Service) verifyKey(base *policy.Baseline, p proof, now time.Time) (exch
 func (s *Service) verifyOfficers(ctx context.Context, p proof) error {
 	o := p.Officers
 	if len(o) != 2 || o[0].Operator == o[1].Operator || o[0].Key == o[1].Key {
-		return refused("it needs two officers, each with their own key on the roster", nil)
+		return refusedAt("officer1", "fault.officers",
+			"it needs two officers, each with their own key on the roster", nil)
 	}
 	for _, officer := range o {
 		var serves bool
@@ -151,11 +161,13 @@ func (s *Service) verifyOfficers(ctx context.Context, p proof) error {
 			return party.LedgerError("inquiry.Login", err)
 		}
 		if !serves {
-			return refused("an officer is not on the service centre's roster, or is suspended", nil)
+			return refusedAt("officer1", "fault.officers",
+				"an officer is not on the service centre's roster, or is suspended", nil)
 		}
 		key, err := gm.ParsePublicKey(officer.Key[:])
 		if err != nil || !s.party.Engine.Verify(key, p.Challenge.text(p.Subject), officer.Signature) {
-			return refused("an officer's signature does not match the challenge and the person", err)
+			return refusedAt("signature1", "fault.officer_signatures",
+				"an officer's signature does not match the challenge and the person", err)
 		}
 	}
 	return nil
