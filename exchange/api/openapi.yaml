@@ -2339,6 +2339,20 @@ components:
       required: [operator]
       properties:
         operator: {$ref: '#/components/schemas/Reference'}
+        result:
+          type: string
+          enum: [approved, rejected, withdrawn]
+          description: The lead's decision. Omit it to close the case without one.
+        reason: {type: string, maxLength: 500, description: 'Shown to every party. A rejection needs one.'}
+    CaseDecision:
+      type: object
+      description: How a case ended.
+      additionalProperties: false
+      required: [result, at]
+      properties:
+        result: {type: string, enum: [approved, rejected, withdrawn]}
+        reason: {type: string}
+        at: {type: string, format: date-time}
     CaseLookup:
       type: object
       additionalProperties: false
@@ -2393,6 +2407,7 @@ components:
           type: string
           format: date-time
           description: The deadline for submitting a draft, or the expiry of an open case's consents.
+        decision: {$ref: '#/components/schemas/CaseDecision'}
         spared: {type: integer, minimum: 0, description: 'The number of materials that the applicants did not have to bring. It includes this department''s own records. To count only materials from other departments, count the needs with the status `fetched`, `reused` or `no_record`.'}
         parties: {type: array, items: {$ref: '#/components/schemas/CaseParty'}}
         needs: {type: array, items: {$ref: '#/components/schemas/CaseNeed'}, description: 'The materials that this department needs.'}
@@ -2602,6 +2617,7 @@ components:
         state: {$ref: '#/components/schemas/CaseState'}
         bring: {type: array, items: {$ref: '#/components/schemas/ToBring'}}
         steps: {type: array, items: {$ref: '#/components/schemas/CaseStep'}}
+        decision: {$ref: '#/components/schemas/CaseDecision'}
     ConsentView:
       type: object
       additionalProperties: false

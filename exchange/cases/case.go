@@ -47,6 +47,15 @@ type Case struct {
 	// History is the signed chain of a joint case's progress. Only the lead has it.
 	History []Link  `json:"history,omitempty"`
 	Anchor  *Anchor `json:"anchor,omitempty"`
+	// Decision is nil unless this department has closed the case with one.
+	Decision *Decision `json:"decision,omitempty"`
+}
+
+// A Decision is how a case ended.
+type Decision struct {
+	Result string    `json:"result"` // Approved, Rejected or Withdrawn
+	Reason string    `json:"reason,omitempty"`
+	At     time.Time `json:"at"`
 }
 
 // Batch returns the batch of a call, if the call would send requests. step is empty except for an acceptance.

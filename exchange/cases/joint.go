@@ -28,8 +28,9 @@ func (s StepState) Ended() bool { return s == Decided || s == Skipped || s == Ca
 
 // The results of a decision.
 const (
-	Approved = "approved"
-	Rejected = "rejected"
+	Approved  = "approved"
+	Rejected  = "rejected"
+	Withdrawn = "withdrawn" // by the applicant; only of a whole case
 )
 
 // A Step is one department's part in a joint case.
@@ -81,4 +82,6 @@ type Progress struct {
 	State  State           `json:"state"`
 	Bring  []Bring         `json:"bring"`
 	Steps  []Step          `json:"steps"`
+	// Decision is nil unless the case was closed with one.
+	Decision *Decision `json:"decision,omitempty"`
 }

@@ -141,6 +141,10 @@ type Report struct {
 // A Closing ends a case.
 type Closing struct {
 	Operator exchange.Operator `json:"operator"`
+	// Result is Approved, Rejected or Withdrawn. It is empty for a case that ends without a decision.
+	Result string `json:"result,omitempty"`
+	// Reason is shown to every party. Rejected needs one.
+	Reason string `json:"reason,omitempty"`
 }
 
 // A Lookup finds a case for one of its parties.

@@ -91,6 +91,11 @@ func (c *Client) CloseCase(ctx context.Context, id string, operator exchange.Ope
 	return c.changeCase(ctx, id, "/closing", cases.Closing{Operator: operator})
 }
 
+// DecideCase is CloseCase with a decision, which the parties see. Repeating the call is safe.
+func (c *Client) DecideCase(ctx context.Context, id string, closing cases.Closing) (cases.Case, error) {
+	return c.changeCase(ctx, id, "/closing", closing)
+}
+
 // CaseProgress returns what one party may see of a case.
 func (c *Client) CaseProgress(ctx context.Context, q cases.Lookup) (p cases.Progress, err error) {
 	err = c.get(ctx, call{method: http.MethodPost, path: casesPath + "/search", body: q}, &p)

@@ -19,6 +19,9 @@ func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases
 		if _, err := s.party.ActiveTicket(ctx, "casework.Close", "/operator", c.Operator, false); err != nil {
 			return cases.Case{}, err
 		}
+		if err := s.decide(ctx, r, c); err != nil {
+			return cases.Case{}, err
+		}
 		if r.State == cases.Draft {
 			r.State = cases.Closed
 			if err := s.delete(r); err != nil {

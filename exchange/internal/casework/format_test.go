@@ -68,6 +68,7 @@ func TestFormat(t *testing.T) {
 	golden.Value(t, "names", record{Outbox: []message{{Names: map[string]nameResult{"mother": name}}},
 		Names: []nameCheck{{Party: "mother", Needs: []string{"marriage"}, Early: "marriage", Result: name,
 			DecidedBy: "marriage", Lead: name, Statements: [][]byte{{2}}}}})
+	golden.Value(t, "decision", record{Decision: &decision{Result: "rejected", Reason: "why", At: 1, Operator: "op-1"}})
 	golden.Whole(t, "link", link{Previous: gm.Digest{1}, At: 2, Step: "s", State: "decided", Result: "rejected",
 		Reason: "why", By: "gongan", Report: []byte{3}, Case: "WJ-1"})
 }

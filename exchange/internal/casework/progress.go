@@ -157,6 +157,11 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 		n.Result != cases.Approved {
 		return err
 	}
+	return s.checkApproval(ctx, r)
+}
+
+// checkApproval refuses to approve a step or a case while the case is stopped.
+func (s *Service) checkApproval(ctx context.Context, r *record) error {
 	if p := r.doubtedParty(); p != nil {
 		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
 			p.Party)

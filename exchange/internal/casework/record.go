@@ -50,6 +50,8 @@ type record struct {
 	Signed []signedAttempt `cbor:"40,keyasint,omitempty"`
 	Names  []nameCheck     `cbor:"41,keyasint,omitempty"`
 
+	Decision *decision `cbor:"42,keyasint,omitempty"`
+
 	pending pending
 }
 

@@ -72,7 +72,7 @@ func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup)
 func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Language) (cases.Progress, error) {
 	steps, err := s.reportSteps(ctx, r, l)
 	return cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
-		Lead: r.Matter.Lead, State: r.State, Steps: append([]cases.Step{}, steps...),
+		Lead: r.Matter.Lead, State: r.State, Steps: append([]cases.Step{}, steps...), Decision: r.decisionFor(p),
 		Bring: slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })}, err
 }
 
@@ -84,7 +84,7 @@ func (r *record) summary(l lang.Language) cases.Summary {
 
 func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.Language) (cases.Case, error) {
 	c := cases.Case{Summary: r.summary(l), Expires: time.Unix(r.NotAfter, 0).UTC(), Needs: []cases.Need{},
-		Bring: r.toBring(l), Form: r.form(got, l)}
+		Bring: r.toBring(l), Form: r.form(got, l), Decision: r.Decision.report()}
 	if r.State == cases.Draft {
 		c.Expires = r.expiry().UTC()
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/lang"
 )
 
@@ -83,6 +84,8 @@ type Case struct {
 	Ready      bool            `json:"ready"` // the lead has everything that it needs to decide
 	Bring      []Material      `json:"bring"` // what this person still has to hand in
 	Steps      []Step          `json:"steps"` // of a joint case
+
+	Decision *cases.Decision `json:"decision,omitempty"`
 }
 
 // A Material is something to hand in.

@@ -47,7 +47,13 @@ func (c counter) wrongName(t *testing.T) {
 		_, err := c.UpdateCase(t.Context(), got.ID, u)
 		wantError(t, err, exchange.CodeField, pointer)
 	}
-	must(c.CloseCase(t.Context(), got.ID, handler))(t)
+	_, refused := c.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Approved})
+	wantError(t, refused, exchange.CodeCaseState, "")
+	must(c.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Withdrawn}))(t)
+	stranger := cases.Lookup{Case: got.Case, Subject: got.Parties[0].Subject}
+	if d := must(c.CaseProgress(t.Context(), stranger))(t).Decision; d != nil {
+		t.Errorf("the number's owner sees %+v", d)
+	}
 	rows := accessesIn(t, c.Cluster, demo.Zhujian, got.Case)
 	if len(rows) != 2 || rows[0].Outcome != exchange.Refused || rows[1].Outcome != exchange.Refused {
 		t.Errorf("want only two denials, got %+v", rows)

@@ -306,6 +306,30 @@ func (c counter) checkOneNoticeEach(t *testing.T, number exchange.Case) {
 	}
 }
 
+// checkDecision closes a case as rejected.
+func (c counter) checkDecision(t *testing.T, open cases.Case) cases.Case {
+	const reason = "家庭收入超过准入标准"
+	decide := func(result, reason string) (cases.Case, error) {
+		return c.DecideCase(t.Context(), open.ID, cases.Closing{Operator: handler, Result: result, Reason: reason})
+	}
+	for _, bad := range []struct{ result, reason, pointer string }{
+		{"", reason, "/result"}, {"maybe", "", "/result"}, {cases.Rejected, " ", "/reason"},
+		{cases.Withdrawn, demo.Wife().ID, "/reason"}, {cases.Approved, strings.Repeat("长", 501), "/reason"},
+	} {
+		_, err := decide(bad.result, bad.reason)
+		wantError(t, err, exchange.CodeField, bad.pointer)
+	}
+	must(decide(cases.Rejected, reason))(t)
+	must(decide(cases.Rejected, reason))(t)
+	_, err := decide(cases.Approved, "")
+	wantError(t, err, exchange.CodeCaseState, "")
+	closed := must(c.CloseCase(t.Context(), open.ID, handler))(t)
+	if d := closed.Decision; d == nil || d.Result != cases.Rejected || d.Reason != reason {
+		t.Errorf("the decision is %+v", d)
+	}
+	return closed
+}
+
 func (c counter) checkClosing(t *testing.T, open cases.Case) {
 	listed := func() bool {
 		list, _, err := c.OpenCases(t.Context(), exchange.Page{})
@@ -314,7 +338,7 @@ func (c counter) checkClosing(t *testing.T, open cases.Case) {
 	if !listed() {
 		t.Error("the open case is not listed")
 	}
-	closed := must(c.CloseCase(t.Context(), open.ID, handler))(t)
+	closed := c.checkDecision(t, open)
 	n := needOf(t, closed, "applicant", "household")
 	if closed.State != cases.Closed || n.Answer != nil || fieldOf(t, closed, "applicant",
 		"phone").Value != "" || listed() {

@@ -20,6 +20,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
@@ -160,7 +161,11 @@ func (w feedbackWorld) casesAndRatings(t *testing.T) {
 
 	rating, bad := path+"/rating", portalFields{"level": "1", "comment": grievance}
 	wife.refused(t, rating, bad, http.StatusConflict)
-	must(housing.CloseCase(t.Context(), filed.ID, handler))(t)
+	closing := cases.Closing{Operator: handler, Result: cases.Rejected, Reason: "不符合准入条件"}
+	must(housing.DecideCase(t.Context(), filed.ID, closing))(t)
+	if d := portalData[citizen.Case](t, wife, path, nil).Decision; d == nil || d.Reason != closing.Reason {
+		t.Errorf("the wife sees the decision %+v", d)
+	}
 	stranger.refused(t, rating, bad, http.StatusNotFound)
 	wife.refused(t, rating, portalFields{"level": "6"}, http.StatusBadRequest)
 	if r := portalData[citizen.Rating](t, wife, rating, bad); r.Due.IsZero() {

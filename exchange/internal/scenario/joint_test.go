@@ -156,6 +156,9 @@ func (c counter) fourDepartments(t *testing.T) {
 		t.Errorf("the tax office is not ready, or has fields of other departments: %+v", tax)
 	}
 	b.accept(t, demo.Renshe, "insurance")
+	approval := cases.Closing{Operator: handler, Result: cases.Approved}
+	_, early := c.DecideCase(t.Context(), b.id, approval)
+	wantError(t, early, exchange.CodeCaseState, "")
 	b.approve(t, demo.Shuiwu, "deduction")
 	b.approve(t, demo.Renshe, "insurance")
 	rows := accessesIn(t, c.Cluster, demo.Weijian, b.number)
@@ -164,7 +167,7 @@ func (c counter) fourDepartments(t *testing.T) {
 		t.Errorf("the lead has made %d requests, want only its own", len(own))
 	}
 
-	closed := must(c.CloseCase(t.Context(), b.id, handler))(t)
+	closed := must(c.DecideCase(t.Context(), b.id, approval))(t)
 	if b.at(t, demo.Gongan) != "" || b.at(t, demo.Renshe) != "" {
 		t.Error("a department's case is open after the lead has closed")
 	}

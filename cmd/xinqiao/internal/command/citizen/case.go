@@ -93,9 +93,12 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
 				apiform.TextField("officer", "roster ID of the `operator` who serves the person"),
 			}},
 		{Use: "close ID", Short: "Close a case and withdraw its legal bases",
-			Example: "  xinqiao case close ID --operator op-1",
+			Example: "  xinqiao case close ID --operator op-1 --result approved",
 			Method:  http.MethodPost, Path: path + "/{id}/closing", Print: cli.Decoded(printCase),
-			Fields: []cli.Field{operatorField()}},
+			Fields: []cli.Field{operatorField(),
+				apiform.TextField("result", "`result` of the case: approved, rejected or withdrawn"),
+				apiform.TextField("reason", "`text` for the applicant"),
+			}},
 	}
 }
 

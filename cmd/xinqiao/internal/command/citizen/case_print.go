@@ -14,6 +14,7 @@ import (
 
 func printCase(cmd *cobra.Command, w io.Writer, c api.Case) {
 	printSummaries(cmd, w, c.Summary)
+	printDecision(cmd, w, c.Decision)
 	if c.State == cases.Draft {
 		cli.NextHeader(cmd, w, "PARTY\tLINES\tCHECKSUM")
 		for _, p := range c.Parties {
@@ -51,7 +52,15 @@ func printCases(cmd *cobra.Command, w io.Writer, page api.CasePage) {
 
 func printProgress(cmd *cobra.Command, w io.Writer, p cases.Progress) {
 	fmt.Fprintf(w, "%s  %s  %s\n", p.Case, cli.OneCell(p.Title), p.State)
+	printDecision(cmd, w, p.Decision)
 	printRemaining(cmd, w, p.Steps, p.Bring)
+}
+
+func printDecision(cmd *cobra.Command, w io.Writer, d *cases.Decision) {
+	if d != nil {
+		cli.NextHeader(cmd, w, "RESULT\tTIME\tREASON")
+		cli.Row(w, d.Result, cli.LocalTime(d.At), cli.Dash(cli.OneCell(d.Reason)))
+	}
 }
 
 func printSummaries(cmd *cobra.Command, w io.Writer, list ...cases.Summary) {
