@@ -48,15 +48,22 @@ func ReadMatters(rules string) (map[string][]byte, error) {
 func MatterSigning(
 	e gm.Engine, dept exchange.Dept, rules string, s Standing, now, until time.Time,
 ) (*Signing, error) {
-	d, err := newDrafts(e, dept, rules, s, now, until)
-	if err != nil {
-		return nil, err
-	}
 	texts, err := ReadMatters(rules)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := matter.ParseBundle(dept, 0, texts); err != nil {
+		return nil, err
+	}
+	return MatterSigningOf(e, dept, rules, texts, s, now, until)
+}
+
+// MatterSigningOf is MatterSigning for other texts than the directory's. It does not validate them.
+func MatterSigningOf(
+	e gm.Engine, dept exchange.Dept, rules string, texts map[string][]byte, s Standing, now, until time.Time,
+) (*Signing, error) {
+	d, err := newDrafts(e, dept, rules, s, now, until)
+	if err != nil {
 		return nil, err
 	}
 	return d.next(rule.KindMatters, texts)

@@ -46,6 +46,8 @@ type Finding struct {
 	Need     string          `json:"need,omitempty"`
 	Severity Severity        `json:"severity"`
 	Message  string          `json:"message"`
+	// Check names what was checked, such as "purpose" or "views", for a form that words the finding itself.
+	Check string `json:"-"`
 	// Key is Message in translatable form, without the need.
 	Key *exchange.Message `json:"key,omitempty"`
 	// Reasons are those with which Holder would deny the need.
@@ -94,20 +96,20 @@ type review struct {
 }
 
 // add records a finding about a need, or about the whole matter if need is empty.
-func (r *review) add(s Severity, need, format string, args ...any) *Finding {
+func (r *review) add(s Severity, check, need, format string, args ...any) *Finding {
 	key := exchange.Messagef(format, args...)
 	message := key.Error()
 	if need != "" {
 		message = "need " + need + ": " + message
 	}
 	r.findings = append(r.findings, Finding{File: r.file.Name, Line: max(1, r.file.Lines[need]), Matter: r.file.Matter,
-		Need: need, Severity: s, Message: message, Key: key})
+		Need: need, Severity: s, Message: message, Key: key, Check: check})
 	return &r.findings[len(r.findings)-1]
 }
 
 func (r *review) listed(need, what, code string, terms []policy.Term) {
 	if !slices.ContainsFunc(terms, func(t policy.Term) bool { return t.Code == code }) {
-		r.add(Refused, need, "the baseline has no %s %q: use one of %q, or ask the sharing authority to add it",
+		r.add(Refused, what, need, "the baseline has no %s %q: use one of %q, or ask the sharing authority to add it",
 			what, code, ids(terms, func(t policy.Term) string { return t.Code }))
 	}
 }
@@ -115,7 +117,7 @@ func (r *review) listed(need, what, code string, terms []policy.Term) {
 func (r *review) member(need string, d exchange.Dept) bool {
 	known := slices.Contains(r.facts.Members, d)
 	if !known {
-		r.add(Refused, need, "%s is not a member: see xinqiao member list", d)
+		r.add(Refused, "member", need, "%s is not a member: see xinqiao member list", d)
 	}
 	return known
 }
@@ -132,7 +134,8 @@ func (r *review) codes() {
 	}
 	for _, other := range r.facts.Published {
 		if other.Matter == d.Matter && other.Lead != d.Lead {
-			r.add(Refused, "", "%s already leads matter %s: ask it to remove its definition, or use another code",
+			r.add(Refused, "lead", "",
+				"%s already leads matter %s: ask it to remove its definition, or use another code",
 				other.Lead, d.Matter)
 		}
 	}
@@ -168,13 +171,13 @@ func (r *review) guard(n Need) {
 	const cause = "people are asked to bring %s, which %s has as %s"
 	switch e := n.Exception; {
 	case e == nil:
-		r.add(Refused, n.ID, cause+": use origin: %s, or add an exception with a reason and an end date",
+		r.add(Refused, "shared", n.ID, cause+": use origin: %s, or add an exception with a reason and an end date",
 			n.Type, item.Holder, item.Item, origin)
 	case e.Ended(r.facts.At):
-		r.add(Refused, n.ID, cause+", and the exception ended on %s: use origin: %s, or extend it",
+		r.add(Refused, "shared", n.ID, cause+", and the exception ended on %s: use origin: %s, or extend it",
 			n.Type, item.Holder, item.Item, e.Until, origin)
 	default:
-		r.add(Noted, n.ID, cause+", under a public exception until %s",
+		r.add(Noted, "exception", n.ID, cause+", under a public exception until %s",
 			n.Type, item.Holder, item.Item, e.Until)
 	}
 }
@@ -185,31 +188,34 @@ func (r *review) request(n Need, holder exchange.Dept) {
 		return c.Holder == holder && c.Item == n.Item
 	})
 	if i < 0 {
-		r.add(Gap, n.ID, "the catalogue of %s has no item %s: see xinqiao catalogue list", holder, n.Item)
+		r.add(Gap, "item", n.ID, "the catalogue of %s has no item %s: see xinqiao catalogue list", holder, n.Item)
 		return
 	}
 	item, before := r.facts.Catalogue[i], len(r.findings)
 	if item.MaterialType != "" && item.MaterialType != n.Type {
-		r.add(Refused, n.ID, "%s is of material type %s, not %s: correct the type", n.Item, item.MaterialType, n.Type)
+		r.add(Refused, "type", n.ID,
+			"%s is of material type %s, not %s: correct the type", n.Item, item.MaterialType, n.Type)
 	}
 	requester, purpose := r.file.Obtainer(n)
 	switch {
 	case item.Sharing == exchange.NotShared:
-		r.add(Gap, n.ID, "%s does not share %s: use origin: upload", holder, n.Item)
+		r.add(Gap, "item", n.ID, "%s does not share %s: use origin: upload", holder, n.Item)
 	case item.Conditions != nil && !slices.Contains(item.Conditions.Purposes, purpose):
-		r.add(Gap, n.ID, "%s shares %s only for %q: ask it to add %s to its catalogue",
+		r.add(Gap, "conditions", n.ID, "%s shares %s only for %q: ask it to add %s to its catalogue",
 			holder, n.Item, item.Conditions.Purposes, purpose)
 	}
 	for _, v := range n.Views {
 		if !slices.ContainsFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Permits(v) }) {
-			r.add(Gap, n.ID, "%s does not offer %s: see xinqiao catalogue show %s", n.Item, ViewText(v), n.Item)
+			r.add(Gap, "views", n.ID,
+				"%s does not offer %s: see xinqiao catalogue show %s", n.Item, ViewText(v), n.Item)
 		}
 	}
 	if err := item.CheckParams(n.ParamsAt(r.facts.At)); err != nil {
-		r.add(Gap, n.ID, "params: %s: see xinqiao catalogue show %s", err.Msg, n.Item)
+		r.add(Gap, "params", n.ID, "params: %s: see xinqiao catalogue show %s", err.Msg, n.Item)
 	}
 	if r.facts.Restrictions[requester] == nil {
-		r.add(Gap, n.ID, "%s has no restrictions in force, and cannot ask: it runs xinqiao policy sign and publish",
+		r.add(Gap, "restrictions", n.ID,
+			"%s has no restrictions in force, and cannot ask: it runs xinqiao policy sign and publish",
 			requester)
 	}
 	if len(r.findings) > before {
@@ -219,11 +225,11 @@ func (r *review) request(n Need, holder exchange.Dept) {
 	staffed := slices.DeleteFunc(slices.Clone(r.facts.Baseline.Roles),
 		func(t policy.Term) bool { return !slices.Contains(roles, exchange.Role(t.Code)) })
 	if reasons := r.denial(n, item, r.facts.Baseline.Roles); len(reasons) > 0 {
-		f := r.add(Gap, n.ID, "%s would deny %s to %s", holder, n.Item, requester)
+		f := r.add(Gap, "denied", n.ID, "%s would deny %s to %s", holder, n.Item, requester)
 		f.Holder, f.Reasons = holder, reasons
 	} else if r.facts.Staff != nil && requester == r.file.Lead &&
 		(len(staffed) == 0 || r.denial(n, item, staffed) != nil) {
-		r.add(Gap, n.ID, "nobody on the roster has a role that may request %s from %s: see xinqiao roster",
+		r.add(Gap, "staff", n.ID, "nobody on the roster has a role that may request %s from %s: see xinqiao roster",
 			n.Item, holder)
 	}
 }

@@ -28,19 +28,21 @@ func (r *review) roles() {
 	staffed := r.staffedRoles()
 	switch {
 	case !listed(policy.Supervisor) && (minors == Gap || r.facts.Staff != nil):
-		r.add(minors, "", "the baseline has no role supervisor, so requests about a minor are denied: "+
-			"ask the sharing authority to add it")
+		r.add(minors, "baseline-supervisor", "",
+			"the baseline has no role supervisor, so requests about a minor are denied: "+
+				"ask the sharing authority to add it")
 	case r.facts.Staff != nil && !slices.Contains(staffed, policy.Supervisor):
-		r.add(minors, "", "the roster has no supervisor, so requests about a minor are denied: see xinqiao roster")
+		r.add(minors, "roster-supervisor", "",
+			"the roster has no supervisor, so requests about a minor are denied: see xinqiao roster")
 	}
 	for _, role := range staffed {
 		if !listed(role) && role != policy.Supervisor {
-			r.add(Noted, "", "the baseline has no role %q, so requests by operators in it are denied: "+
+			r.add(Noted, "role", "", "the baseline has no role %q, so requests by operators in it are denied: "+
 				"correct the roster, or ask the sharing authority to add it", role)
 		}
 	}
 	if r.facts.Staff != nil && len(r.facts.Staff) < 2 {
-		r.add(Noted, "",
+		r.add(Noted, "witnesses", "",
 			"the roster has fewer than the two operators who witness a consent on paper: see xinqiao roster")
 	}
 }

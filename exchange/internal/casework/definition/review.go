@@ -17,7 +17,15 @@ func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matte
 	if err != nil {
 		return nil, err
 	}
-	var facts matter.Facts
+	facts, err := r.Facts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return matter.Review(files, facts), nil
+}
+
+// Facts returns what the ledger has that this department's definitions depend on.
+func (r *Registry) Facts(ctx context.Context) (facts matter.Facts, err error) {
 	err = r.party.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		facts, err = r.facts(v)
 		return err
@@ -25,10 +33,7 @@ func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matte
 	if err == nil {
 		facts.Catalogue, err = r.party.Catalogue(ctx)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return matter.Review(files, facts), nil
+	return facts, err
 }
 
 func (r *Registry) facts(v *ledger.View) (matter.Facts, error) {

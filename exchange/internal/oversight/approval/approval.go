@@ -1,5 +1,5 @@
 // Package approval lists what waits for a department's owner and security administrator, and carries out their signed
-// decisions: answers to share requests, and new versions of the rules, the restrictions and the roster.
+// decisions: answers to share requests, and new versions of the rules, restrictions, roster and matters.
 package approval
 
 import (
@@ -53,6 +53,8 @@ type Config struct {
 	Drafts    Drafts
 	RulesDir  string
 	Replicate func() error // returns once the standby has the files in RulesDir
+
+	ReviewMatters func(context.Context, map[string][]byte) ([]matter.Finding, error)
 }
 
 // Service is safe for concurrent use.

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -33,7 +34,7 @@ const (
 	Unpublished Stage = "unpublished"
 )
 
-// A Change is the state of the rules, the restrictions or the roster.
+// A Change is the state of the rules, the restrictions, the roster or the matters.
 type Change struct {
 	Kind     rule.Kind
 	Stage    Stage
@@ -53,6 +54,9 @@ type Change struct {
 	Files   map[string][]byte
 	Words   rule.Vocabulary
 
+	Matters  []matter.File
+	Findings []matter.Finding // about Matters; Changes leaves them out
+
 	// Save is set, and nothing else but Kind, for a proposed edit that needs no new version: a name, or a return to
 	// what is signed. It writes the files on one administrator's statement.
 	Save     func(context.Context, signing.Signed) error
@@ -68,7 +72,8 @@ type Change struct {
 // WaitsFor reports whether an administrator in the role can take the next step.
 func (c Change) WaitsFor(role exchange.AdminRole) bool {
 	signs := role == exchange.OwnerAdmin || role == exchange.SecurityAdmin
-	return signs && (c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
+	return signs && !c.Refused() &&
+		(c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
 }
 
 // Changes returns the state of each kind of bundle.
@@ -80,7 +85,7 @@ func (s *Service) Changes(ctx context.Context) ([]Change, error) {
 
 // Change returns the state of one kind of bundle, or an error of kind NotFound.
 func (s *Service) Change(ctx context.Context, kind rule.Kind) (Change, error) {
-	if !slices.Contains(governance.BundleKinds(), kind) {
+	if !slices.Contains(bundleKinds(), kind) {
 		return Change{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such bundle"}
 	}
 	s.files.Lock()
@@ -88,6 +93,9 @@ func (s *Service) Change(ctx context.Context, kind rule.Kind) (Change, error) {
 	list, err := s.changes(ctx, kind)
 	if err != nil {
 		return Change{}, err
+	}
+	if err := s.review(ctx, &list[0]); err != nil {
+		return Change{Kind: kind, Stage: Broken, Problem: err}, nil
 	}
 	return list[0], nil
 }
@@ -125,6 +133,11 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 		if roster != nil {
 			next, c.sign, c.Roster, attached.Tickets = &roster.Signing, roster.Sign, roster.Change, roster.Tickets()
 		}
+	} else if c.Kind == rule.KindMatters {
+		if next, err = s.nextMatters(c.edit, standing, now, until); err != nil {
+			return err
+		}
+		c.sign = next.Sign
 	} else if c.edit != nil {
 		next, err = governance.RuleSigning(s.cfg.Engine, s.cfg.Self, s.cfg.RulesDir, c.edit.Rules, standing, now, until)
 		if c.sign = next.Sign; err != nil {
@@ -168,6 +181,12 @@ func signedAt(m rule.Manifest) (at, due time.Time) {
 
 // parse applies the checks of xinqiao policy sign, and finds the rules that have changed.
 func (s *Service) parse(c *Change, next *governance.Signing, standing governance.Standing) error {
+	if c.Kind == rule.KindMatters {
+		files, err := matter.ParseBundle(s.cfg.Self, 0, next.Files)
+		c.Matters = files
+		c.Files = next.Files
+		return err
+	}
 	var book governance.RuleBook
 	if c.Kind == rule.KindRoster {
 		err := book.LoadBaseline(s.cfg.Self, standing)
@@ -250,7 +269,7 @@ func (s *Service) Sign(ctx context.Context, c Change, by exchange.Administrator,
 	}
 	s.files.Lock()
 	defer s.files.Unlock()
-	if c.sign == nil {
+	if c.sign == nil || c.Refused() {
 		return ErrChanged
 	}
 	if err = s.apply(ctx, c); err == nil {

@@ -73,7 +73,7 @@ type Flip struct {
 	Was, Now  []exchange.Code
 }
 
-// An Edit is new content for the rule files or the configured operators.
+// An Edit is new content for the files of the rules or the matters, or for the configured operators.
 type Edit struct {
 	Kind      rule.Kind
 	Rules     map[string][]byte
@@ -103,7 +103,11 @@ func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
 	if c.Stage != Unsigned && edit.Reinstate != nil {
 		return Change{}, ErrUnchanged
 	}
-	if c.Stage != Unsigned || c.Revision == current.Revision {
+	if err := s.review(ctx, &c); err != nil {
+		return Change{}, fmt.Errorf("%w: %w", ErrBroken, err)
+	}
+	// While a matter is refused, an edit is only saved. Otherwise neither of two refused matters could be repaired.
+	if c.Stage != Unsigned || c.Revision == current.Revision || c.Refused() {
 		c = Change{Kind: edit.Kind, edit: &edit}
 		c.Save = func(ctx context.Context, signed signing.Signed) error { return s.save(ctx, c, signed) }
 	}

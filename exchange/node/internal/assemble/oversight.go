@@ -69,7 +69,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
-		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
+		ReviewMatters: b.Publisher.ReviewMatters,
+		Matters:       b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
 	editor.Approvals = approvals
 	rememberLinks := b.whenCurrent(func(ctx context.Context) {
 		jobs.EveryBy(ctx, h.Log, h.Clock, time.Minute, "failed to apply the operators' declarations", people.Remember)

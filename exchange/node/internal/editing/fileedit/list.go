@@ -18,6 +18,17 @@ type Entry struct{ Index, FirstLine, LastLine int }
 // EditList removes entries from the list under a top-level key, but not their comments. It adds the new ones in place
 // of the first that it removes, or else at the end. A list in flow style gets one entry on each line.
 func EditList(text []byte, key string, remove func(Entry) bool, add ...Mapping) ([]byte, error) {
+	return editList(text, key, remove, add, func(m Mapping, _ int) string { return m.Flow() + "\n" })
+}
+
+// AppendBlock adds an entry with one key on each line to the list under a top-level key.
+func AppendBlock(text []byte, key string, entry Mapping) ([]byte, error) {
+	return editList(text, key, nil, []Mapping{entry},
+		func(m Mapping, indent int) string { return m.block(indent)[indent:] })
+}
+
+func editList(text []byte, key string, remove func(Entry) bool, add []Mapping,
+	encode func(m Mapping, indent int) string) ([]byte, error) {
 	var nodes map[string]ast.Node
 	var before, after map[string]any
 	for _, into := range []any{&nodes, &before} {
@@ -40,7 +51,8 @@ func EditList(text []byte, key string, remove func(Entry) bool, add ...Mapping) 
 	var body string
 	flush := func() {
 		for _, m := range add {
-			want, body = append(want, decoded(m)), body+margin+"- "+m.Flow()+"\n"
+			want = append(want, decoded(m))
+			body += margin + "- " + encode(m, len(margin)+2)
 		}
 		add = nil
 	}

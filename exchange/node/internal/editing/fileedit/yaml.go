@@ -119,6 +119,11 @@ func assign(document any, path []string, value any) any {
 	if len(path) == 0 {
 		return decoded(value)
 	}
+	list, _ := document.([]any)
+	if i, ok := listIndex(path, len(list)); ok {
+		list[i] = assign(list[i], path[1:], value)
+		return list
+	}
 	object, ok := document.(map[string]any)
 	if !ok {
 		object = map[string]any{}
@@ -127,6 +132,12 @@ func assign(document any, path []string, value any) any {
 		delete(object, path[0])
 	}
 	return object
+}
+
+// listIndex reports whether a path leads into an entry of a list of that length.
+func listIndex(path []string, length int) (int, bool) {
+	i, err := strconv.Atoi(path[0])
+	return i, err == nil && 0 <= i && i < length && len(path) > 1
 }
 
 func nest(path []string, value any) Mapping {
@@ -154,7 +165,8 @@ func Insert(text []byte, path []string, value any) ([]byte, error) {
 	return change(text, path, value, false)
 }
 
-// Set adds or replaces a key. Comments inside a replaced value are kept above the key.
+// Set adds or replaces a key. Comments inside a replaced value are kept above the key. A number in the path
+// selects an entry of a list.
 func Set(text []byte, path []string, value any) ([]byte, error) {
 	return change(text, path, value, true)
 }
@@ -207,6 +219,12 @@ func splice(text string, path []string, value any, replace bool) (string, error)
 		}
 		parent, path, inFlow = object.Values[i], path[1:], object.IsFlowStyle
 		object, _ = parent.Value.(*ast.MappingNode)
+		if list, ok := parent.Value.(*ast.SequenceNode); ok {
+			if n, ok := listIndex(path, len(list.Values)); ok {
+				object, _ = list.Values[n].(*ast.MappingNode)
+				path = path[1:]
+			}
+		}
 	}
 	added, lines := nest(path, value), strings.SplitAfter(text, "\n")
 	hasKeys := object != nil && len(object.Values) > 0
@@ -219,6 +237,10 @@ func splice(text string, path []string, value any, replace bool) (string, error)
 			"")
 	case parent == nil:
 		lines = append(lines, MatchLineEndings("\n"+added.block(0), text))
+	case hasKeys && parent.Value.Type() == ast.SequenceType:
+		at := object.Values[0].Key.GetToken().Position
+		end := lastLine(lines, min(at.Line, len(lines)), strings.Repeat(" ", at.Column-1))
+		lines[end-1] += MatchLineEndings(added.block(at.Column-1), text)
 	default:
 		at := parent.Key.GetToken().Position
 		i, indent := min(at.Line, len(lines))-1, at.Column+1
@@ -253,6 +275,9 @@ func replaceKey(text string, object *ast.MappingNode, i int, value any) string {
 	margin := strings.Repeat(" ", indent)
 	end := lastLine(lines, first+1, margin+" ", margin+"- ")
 	added := comments(strings.Join(lines[first:end], ""), margin)
+	if strings.HasPrefix(strings.TrimSpace(lines[first]), "- ") { // the first key of a list's entry
+		added = lines[first][:strings.Index(lines[first], "-")] + "-\n" + added
+	}
 	if value != nil {
 		added += Mapping{{key.Value, value}}.block(indent)
 	}

@@ -1,4 +1,4 @@
-// Package policydraft edits a department's rule files and its list of operators, for the console and for trials.
+// Package policydraft edits a department's rules, matters and list of operators, for the console and for trials.
 package policydraft
 
 import (

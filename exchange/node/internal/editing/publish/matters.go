@@ -47,23 +47,28 @@ func (p *Publisher) publishMattersAtStart(ctx context.Context) error {
 	return err
 }
 
-func (p *Publisher) publishMatters(ctx context.Context, change *ledger.FactChange) error {
+// ReviewMatters returns the findings about definitions, or an error if they are invalid or need a disabled feature.
+func (p *Publisher) ReviewMatters(ctx context.Context, texts map[string][]byte) ([]matter.Finding, error) {
 	if !p.host.Ledger.Enabled(ledger.FeatureMatters) {
-		return disabled("publishing matters", ledger.FeatureMatters)
+		return nil, disabled("publishing matters", ledger.FeatureMatters)
 	}
+	files, err := matter.ParseBundle(p.host.Config.Department, 0, texts)
+	if err != nil {
+		return nil, err
+	}
+	if !p.host.Ledger.Enabled(ledger.FeatureNameChecks) &&
+		slices.ContainsFunc(files, func(f matter.File) bool { return f.UsesMustExist }) {
+		return nil, disabled("publishing a matter with must_exist", ledger.FeatureNameChecks)
+	}
+	return p.matters.Review(ctx, texts)
+}
+
+func (p *Publisher) publishMatters(ctx context.Context, change *ledger.FactChange) error {
 	signed, _, err := rule.DecodeSigned(change.Content)
 	if err != nil {
 		return err
 	}
-	files, err := matter.ParseBundle(p.host.Config.Department, 0, signed.Files)
-	if err != nil {
-		return err
-	}
-	if !p.host.Ledger.Enabled(ledger.FeatureNameChecks) &&
-		slices.ContainsFunc(files, func(f matter.File) bool { return f.UsesMustExist }) {
-		return disabled("publishing a matter with must_exist", ledger.FeatureNameChecks)
-	}
-	findings, err := p.matters.Review(ctx, signed.Files)
+	findings, err := p.ReviewMatters(ctx, signed.Files)
 	if err == nil {
 		err = matter.Refusal(findings)
 	}

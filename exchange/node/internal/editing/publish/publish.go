@@ -31,9 +31,12 @@ func (p *Publisher) Publish(ctx context.Context) ([]admin.Published, error) {
 
 // PublishKind publishes the signed bundle of one kind.
 func (p *Publisher) PublishKind(ctx context.Context, kind rule.Kind) (err error) {
-	if kind == rule.KindRoster {
+	switch kind {
+	case rule.KindRoster:
 		_, err = p.PublishRoster(ctx)
-	} else {
+	case rule.KindMatters:
+		_, err = p.PublishMatters(ctx)
+	default:
 		_, err = p.publishBundles(ctx, kind)
 	}
 	return err

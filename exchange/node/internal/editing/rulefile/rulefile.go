@@ -92,7 +92,7 @@ func settings(r policy.Rule) map[string]any {
 		s["assurance"], s["confirm"], s["minor"] = r.Assurance, r.Confirm, r.GuardianOfYouth
 	}
 	for field, views := range r.Fields {
-		s["fields "+string(field)] = modes(views)
+		s["fields "+string(field)] = Modes(views)
 	}
 	for name, limit := range r.Params {
 		s["params "+name+" max_months"] = limit.MaxMonths
@@ -106,7 +106,8 @@ func day(t time.Time) fileedit.Encoded {
 	return fileedit.Encoded(t.In(exchange.Zone()).Format(time.DateOnly))
 }
 
-func modes(views []exchange.View) fileedit.Encoded {
+// Modes returns the views of one field, as rules and matters state them.
+func Modes(views []exchange.View) fileedit.Encoded {
 	var list, predicates []string
 	for _, v := range views {
 		if v.Mode == exchange.Predicate {
@@ -182,7 +183,7 @@ func examples(r policy.Rule, words rule.Vocabulary) (list []fileedit.Mapping) {
 	var views, closed fileedit.Mapping
 	for _, field := range slices.Sorted(maps.Keys(r.Fields)) {
 		if len(r.Fields[field]) > 0 {
-			views = fileedit.Mapping{{Key: string(field), Value: modes(r.Fields[field][:1])}}
+			views = fileedit.Mapping{{Key: string(field), Value: Modes(r.Fields[field][:1])}}
 		} else {
 			closed = fileedit.Mapping{{Key: string(field), Value: "value"}}
 		}
