@@ -91,7 +91,7 @@ help:
 	@echo 'make privacy    looks for what exchanges were about where nobody may read it'
 	@echo 'make drill      loses a whole exchange with its disks, and brings it back from backups'
 	@echo 'make decisions  two judges on random requests, one verdict (REQUESTS=200000 SEED=...)'
-	@echo 'make build      xinqiao, xqverify, the signer page and the verify page in bin/'
+	@echo 'make build      xinqiao, xqverify, the signer pages and the verify page in bin/'
 	@echo 'make java       the Java library in bin/xinqiao-client.jar (needs a JDK, Bouncy Castle and Gson)'
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
 	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 SIGN_KEY=...)'

@@ -95,7 +95,7 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 		}
 	}
 	for _, path := range []string{halfFile(dir, rule.KindRoster), signedFile(dir, rule.KindRoster)} {
-		bundle, _, _ := readBundleFile(path) // d.roster reports the error
+		bundle, _, _ := unlessReturned(path) // d.roster reports the error
 		signed := slices.Clone(reinstate)
 		for _, t := range ticketsOn(e, bundle, staff.known) {
 			if !staff.struck(t) && t.Reinstates(e, staff.Suspended) {

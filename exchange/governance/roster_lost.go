@@ -1,6 +1,7 @@
 package governance
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -25,6 +26,9 @@ func missingTickets(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket)
 
 // Outdated reports whether dir has a signed file of a kind that is older than the ledger's version.
 func Outdated(dir string, kind rule.Kind, s Standing) bool {
+	if errors.Is(CheckNotReturned(dir, kind), ErrReturned) { // it has overwritten the version in force
+		return true
+	}
 	_, m, err := ReadSigned(dir, kind)
 	return err == nil && s.Rules != nil && m.Version > 0 && m.Version < s.Rules.Bundles[kind].Serial
 }

@@ -148,7 +148,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	if next.next, err = rule.NewSigned(d.engine, m, files); err != nil {
 		return nil, err
 	}
-	half, begun, err := readBundleFile(halfFile(d.dir, kind))
+	half, begun, err := unlessReturned(halfFile(d.dir, kind))
 	if err != nil {
 		return nil, err
 	}
@@ -180,6 +180,9 @@ func (s *Signing) Sign(by rule.Signer) error {
 		return a.Key == me && a.SignsAt(s.now) && (a.Role == exchange.OwnerAdmin || a.Role == exchange.SecurityAdmin)
 	}) {
 		return ErrNotSigner
+	}
+	if err := checkSignatures(s.dir, s.next); err != nil {
+		return err
 	}
 	if err := s.next.Sign(by); err != nil {
 		return err
@@ -242,7 +245,8 @@ func readBundleFile(path string) (s rule.Signed, m rule.Manifest, err error) {
 	return s, m, nil
 }
 
-// ReadSigned reads the fully signed bundle of a kind from a rules directory. Its version is 0 if there is none.
+// ReadSigned reads the fully signed bundle of a kind from a rules directory. Its version is 0 if there is none,
+// or if it was completed after its return.
 func ReadSigned(dir string, kind rule.Kind) (rule.Signed, rule.Manifest, error) {
-	return readBundleFile(signedFile(dir, kind))
+	return unlessReturned(signedFile(dir, kind))
 }

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/policy/rule"
@@ -216,4 +217,27 @@ func TestSecondSigner(t *testing.T) {
 	if next = waiting(); next.Second || next.Manifest.NotBefore != now.Add(-time.Hour).Unix() {
 		t.Errorf("what is late waits for the second: %+v", next.Manifest)
 	}
+
+	// A returned signature is void for a signer who has read it already, and in every copy.
+	must(next.Sign(keys[exchange.OwnerAdmin]))
+	next = waiting()
+	copied, _ := next.Bundle()
+	must(next.Return())
+	if err := next.Sign(keys[exchange.SecurityAdmin]); !errors.Is(err, governance.ErrReturned) {
+		t.Errorf("the second signature after a return: %v", err)
+	}
+	b, err = copied.Encode()
+	must(err)
+	write("rules.half", string(b))
+	must(copied.Sign(keys[exchange.SecurityAdmin]))
+	b, err = copied.Encode()
+	must(err)
+	write("rules.signed", string(b))
+	if next = waiting(); next.Second || !errors.Is(governance.CheckNotReturned(dir, next.Kind), governance.ErrReturned) {
+		t.Fatal("a copy of the returned signature counts")
+	}
+	must(next.Sign(keys[exchange.OwnerAdmin])) // the very same manifest
+	next = waiting()
+	must(next.Sign(keys[exchange.SecurityAdmin]))
+	must(governance.CheckNotReturned(dir, next.Kind))
 }

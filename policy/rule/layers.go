@@ -180,17 +180,7 @@ func ParseRestrictions(name string, src []byte, v Vocabulary) (policy.Restrictio
 	if err != nil {
 		return policy.Restrictions{}, err
 	}
-	o := root.object("restrictions!", "dept!", "limit", "examples")
-	r := policy.Restrictions{ID: o["restrictions"].id(), Dept: v.dept(o["dept"])}
-	for _, e := range o["limit"].list() {
-		l := restriction(e, v)
-		for _, other := range r.Limit {
-			if other.ID == l.ID {
-				e.fail("id %q appears twice", l.ID)
-			}
-		}
-		r.Limit = append(r.Limit, l)
-	}
+	r, o := readRestrictions(root, v)
 	if err := root.doc.err(); err != nil {
 		return policy.Restrictions{}, err
 	}
@@ -209,12 +199,32 @@ func ParseRestrictions(name string, src []byte, v Vocabulary) (policy.Restrictio
 	return r, nil
 }
 
+// ReadRestrictions is ReadRule for a department's restrictions.
+func ReadRestrictions(name string, src []byte) (policy.Restrictions, error) {
+	return readAlone(name, src, readRestrictions)
+}
+
+func readRestrictions(root node, v Vocabulary) (policy.Restrictions, map[string]node) {
+	o := root.object("restrictions!", "dept!", "limit", "examples")
+	r := policy.Restrictions{ID: o["restrictions"].id(), Dept: v.dept(o["dept"])}
+	for _, e := range o["limit"].list() {
+		l := restriction(e, v)
+		for _, other := range r.Limit {
+			if other.ID == l.ID {
+				e.fail("id %q appears twice", l.ID)
+			}
+		}
+		r.Limit = append(r.Limit, l)
+	}
+	return r, o
+}
+
 func restriction(n node, v Vocabulary) policy.Restriction {
 	o := n.object("id!", "item", "unit", "units", "roles", "purposes", "never", "hours", "signed", "per_day")
 	r := policy.Restriction{
 		ID:       o["id"].id(),
-		Roles:    words[exchange.Role](o["roles"], "role", codes(v.Roles)),
-		Purposes: words[exchange.Purpose](o["purposes"], "purpose", codes(v.Purposes)),
+		Roles:    words[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
+		Purposes: words[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
 		Never:    knownFields(o["never"], v),
 		Signed:   o["signed"].demanded(),
 		PerDay:   o["per_day"].number(math.MaxUint32),

@@ -25,13 +25,50 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 	if err != nil {
 		return policy.Rule{}, err
 	}
+	r, o := readRule(root, v)
+	if err := root.doc.err(); err != nil {
+		return policy.Rule{}, err
+	}
+	base := example{requester: r.To[0].Dept, matter: r.To[0].Matters[0], role: r.To[0].Roles[0], item: r.Item,
+		holder: r.Provider, purpose: r.Purposes[0], basis: r.Basis[0], at: r.NotBefore, guardianOfYouth: r.GuardianOfYouth,
+		accepted: r.Assurance}
+	cases := examples(o["examples"], base, v)
+	root.doc.enough(o["examples"], cases, 2, 3)
+	check(cases, func(f *policy.Facts) { f.Rules, f.Authority.Statutes = []policy.Rule{r}, r.Statute })
+	if err := root.doc.err(); err != nil {
+		return policy.Rule{}, err
+	}
+	return r, nil
+}
+
+// ReadRule reads what a rule says, for a reader who has neither the baseline nor the catalogue. It accepts any code
+// and ignores the examples, so the result is for display only.
+func ReadRule(name string, src []byte) (policy.Rule, error) {
+	return readAlone(name, src, readRule)
+}
+
+func readAlone[T any](name string, src []byte, read func(node, Vocabulary) (T, map[string]node)) (T, error) {
+	var none T
+	root, err := parse(name, src)
+	if err != nil {
+		return none, err
+	}
+	content, _ := read(root, Vocabulary{Published: true, anyCode: true})
+	if err := root.doc.err(); err != nil {
+		return none, err
+	}
+	return content, nil
+}
+
+// readRule returns the rule and the document's fields. Problems accumulate in the document.
+func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	o := root.object("rule!", "item!", "provider!", "to!", "purposes!", "basis!", "statute", "fields!", "params",
 		"limits", "minor", "assurance", "confirm",
 		"watch", "retain!", "onward!", "valid!", "examples!")
 	r := policy.Rule{
 		ID:       o["rule"].id(),
 		Provider: v.dept(o["provider"]),
-		Purposes: words[exchange.Purpose](o["purposes"], "purpose", codes(v.Purposes)),
+		Purposes: words[exchange.Purpose](o["purposes"], "purpose", v.allowed(o["purposes"], v.Purposes)),
 		Basis:    bases(o["basis"]),
 		Statute:  o["statute"].texts(),
 		Retain:   o["retain"].duration(),
@@ -67,19 +104,7 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 	r.Watch = o["watch"].at != nil && word[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
 	r.NotBefore, r.NotAfter = o["valid"].period()
 	checkTable(o, r, item)
-	if err := root.doc.err(); err != nil {
-		return policy.Rule{}, err
-	}
-	base := example{requester: r.To[0].Dept, matter: r.To[0].Matters[0], role: r.To[0].Roles[0], item: r.Item,
-		holder: r.Provider, purpose: r.Purposes[0], basis: r.Basis[0], at: r.NotBefore, guardianOfYouth: r.GuardianOfYouth,
-		accepted: r.Assurance}
-	cases := examples(o["examples"], base, v)
-	root.doc.enough(o["examples"], cases, 2, 3)
-	check(cases, func(f *policy.Facts) { f.Rules, f.Authority.Statutes = []policy.Rule{r}, r.Statute })
-	if err := root.doc.err(); err != nil {
-		return policy.Rule{}, err
-	}
-	return r, nil
+	return r, o
 }
 
 func (n node) id() string {
@@ -112,8 +137,8 @@ func recipients(n node, provider exchange.Dept, v Vocabulary) []policy.Recipient
 		o := e.object("dept!", "matters!", "roles!", "signed")
 		to := policy.Recipient{
 			Dept:    v.dept(o["dept"]),
-			Matters: words[exchange.Matter](o["matters"], "matter", codes(v.Matters)),
-			Roles:   words[exchange.Role](o["roles"], "role", codes(v.Roles)),
+			Matters: words[exchange.Matter](o["matters"], "matter", v.allowed(o["matters"], v.Matters)),
+			Roles:   words[exchange.Role](o["roles"], "role", v.allowed(o["roles"], v.Roles)),
 			Signed:  o["signed"].demanded(),
 		}
 		if slices.ContainsFunc(out, func(r policy.Recipient) bool { return r.Dept == to.Dept }) {

@@ -23,6 +23,16 @@ type Vocabulary struct {
 	// department could stop everybody's decisions by emptying its own catalogue, and
 	// nobody could read old rules without knowing all members of then.
 	Published bool
+
+	anyCode bool // there are no code lists: see ReadRule
+}
+
+// allowed returns the codes that the list at n may have.
+func (v *Vocabulary) allowed(n node, terms []policy.Term) []string {
+	if v.anyCode {
+		return n.texts()
+	}
+	return codes(terms)
 }
 
 // dept reads the name of a department.

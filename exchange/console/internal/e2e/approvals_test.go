@@ -194,7 +194,7 @@ func signRules(w world, b *tab, s signerTab) {
 	b.wants("内容已发生变化", "retain: P21D")
 	b.click("#sign")
 	w.edit(file, "P21D", "P22D")
-	s.sign(b, "retain: P21D")
+	s.sign(b, "保存期限：21")
 	b.wants("内容已发生变化")
 	b.click("#back")
 
@@ -205,10 +205,12 @@ func signRules(w world, b *tab, s signerTab) {
 	s.inspectOffline("signer-rules")
 	changed := eval[[]string](s.tab,
 		`[...document.querySelectorAll("del, ins")].map(e => e.tagName + " " + e.textContent)`)
-	if !slices.Equal(changed, []string{"DEL retain: P30D", "INS retain: P22D"}) {
+	if !slices.Equal(changed, []string{"DEL 保存期限：30 天", "INS 保存期限：22 天", "DEL retain: P30D", "INS retain: P22D"}) {
 		w.t.Errorf("the signer shows the changes %q", changed)
 	}
-	s.sign(b)
+	s.wants("修改 1 项", "〗 (civil/marriage-record)", "不在签名范围内")
+	eval[bool](s.tab, `document.querySelector(".exact > summary").click(), true`)
+	s.sign(b, "retain: P22D")
 	b.wants("业务负责人 owner 已签名")
 	b.lacks(`id="sign"`)
 	w.wantsVersion(rule.KindRules, 1)
@@ -225,7 +227,7 @@ func signRules(w world, b *tab, s signerTab) {
 	w.signAsCLI(exchange.SecurityAdmin)
 	b.open(rulesPage)
 	b.click("#sign")
-	s.sign(b, "retain: P23D")
+	s.sign(b, "保存期限：23")
 	b.wants("第 3 版已发布")
 	w.wantsVersion(rule.KindRules, 3)
 }
@@ -247,7 +249,7 @@ func signRoster(w world, b *tab, s signerTab) {
 	b.click("#sign")
 	s.untilShown("#sign")
 	s.inspect("signer-roster")
-	s.sign(b, "名册的改动", "op-0777  角色代码", "op-0502")
+	s.sign(b, "新增 1 项", "op-0777", "可以担任 〖", "op-0502")
 
 	w.switchUser(s, b, demo.Minzheng, exchange.SecurityAdmin)
 	b.click(`a[href="` + rosterPage + `"]`)

@@ -90,7 +90,7 @@ func editRules(w workbench) {
 	if w.nodeFile(demo.Minzheng, file) != original {
 		w.t.Fatal("a session alone has changed the file")
 	}
-	w.signPreview("marital_status: compare")
+	w.signPreview("只能核对：", "〗 (marital_status)")
 	b.inspectBoth("rule-change")
 	b.require("#replay .denied")
 	b.open("/console/rules")
@@ -195,7 +195,7 @@ func editRoster(w workbench) {
 
 	b.open(form)
 	b.click("#reinstate")
-	w.signPreview("将恢复权限：" + id)
+	w.signPreview("将恢复权限：〖", id)
 	w.countersign(demo.Zhujian, exchange.OwnerAdmin, rosterPage, "解除暂停")
 	serves("ZJ-STAFF-3", true)
 	b.open(form)

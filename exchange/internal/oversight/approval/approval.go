@@ -55,6 +55,10 @@ type Config struct {
 	Replicate func() error // returns once the standby has the files in RulesDir
 
 	ReviewMatters func(context.Context, map[string][]byte) ([]matter.Finding, error)
+	Catalogue     func(context.Context) ([]exchange.CatalogueItem, error)
+	OperatorName  func(exchange.Operator) string
+	// Restore undoes an unsigned change in the files.
+	Restore func(*governance.Signing, governance.RosterChange) error
 }
 
 // Service is safe for concurrent use.
@@ -62,14 +66,16 @@ type Service struct {
 	cfg Config
 	// answers holds the signed answers to share requests. They are about departments, and name no subject.
 	answers records.Table[signing.Signed]
+	returns records.Table[Return] // the latest of each kind
 
 	sharing sync.Mutex // held from checking a share request until it is answered
 	files   sync.Mutex // held while the rules directory is read or written
 }
 
-// New returns a Service, and declares its table.
+// New returns a Service, and declares its tables.
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg,
+		returns: records.NewTable[Return](cfg.Records, "statement", records.Indefinite, records.Kept),
 		answers: records.NewTable[signing.Signed](cfg.Records, "statement", records.Indefinite, records.Kept)}
 }
 

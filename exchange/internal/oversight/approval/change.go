@@ -46,6 +46,7 @@ type Change struct {
 	Since    time.Time
 	Due      time.Time              // zero without a deadline
 	First    exchange.Administrator // who has signed, of HalfSigned
+	Returned *Return                // until it is signed again or reverted
 
 	Payload signing.Payload         // what the signer page receives
 	Roster  governance.RosterChange // of a roster
@@ -67,12 +68,16 @@ type Change struct {
 	Optional bool
 
 	sign func(rule.Signer) error
+	next *governance.Signing // of Unsigned and HalfSigned
+}
+
+func signs(role exchange.AdminRole) bool {
+	return role == exchange.OwnerAdmin || role == exchange.SecurityAdmin
 }
 
 // WaitsFor reports whether an administrator in the role can take the next step.
 func (c Change) WaitsFor(role exchange.AdminRole) bool {
-	signs := role == exchange.OwnerAdmin || role == exchange.SecurityAdmin
-	return signs && !c.Refused() &&
+	return signs(role) && !c.Refused() &&
 		(c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
 }
 
@@ -109,6 +114,12 @@ func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Chang
 		c := Change{Kind: kind}
 		if err := s.read(&c, standing); err != nil {
 			c = Change{Kind: kind, Stage: Broken, Problem: err}
+		}
+		if err := s.addNames(ctx, &c, standing); err != nil {
+			return nil, err
+		}
+		if err := s.addReturn(&c, standing); err != nil {
+			return nil, err
 		}
 		list = append(list, c)
 	}
@@ -218,6 +229,7 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 
 func (s *Service) describe(c *Change, next *governance.Signing, attached signing.Change,
 	standing governance.Standing) (err error) {
+	c.next = next
 	bundle, previous := next.Bundle()
 	if _, err := bundle.Encode(); err != nil { // it may be too large
 		return err

@@ -80,6 +80,8 @@ type Edit struct {
 	People    []authority.Operator
 	Reinstate []exchange.Operator
 	Write     func() error // returns ErrChanged if the files have changed since they were read
+
+	Names map[exchange.Operator]string // that Write will give to People
 }
 
 // Propose returns the change that an edit would make. Nothing is written until an administrator signs.
@@ -112,7 +114,8 @@ func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
 		c.Save = func(ctx context.Context, signed signing.Signed) error { return s.save(ctx, c, signed) }
 	}
 	c.Revision, c.Replaces = current.Revision, current.Stage == HalfSigned
-	return c, nil
+	err = s.addNames(ctx, &c, standing)
+	return c, err
 }
 
 func (s *Service) save(ctx context.Context, c Change, signed signing.Signed) error {
@@ -122,8 +125,7 @@ func (s *Service) save(ctx context.Context, c Change, signed signing.Signed) err
 		return err
 	}
 	s.cfg.Log.Info("draft edited", "kind", c.Kind, "administrator", signed.Signer)
-	key := fmt.Appendf(nil, "edit/%d/%.8x", s.cfg.Clock().Unix(), signed.Signature)
-	return errors.Join(s.answers.Put(key, signed), s.cfg.Replicate())
+	return s.keep(signed)
 }
 
 // apply checks that the files are still at the change's revision, and writes its edit, if any.

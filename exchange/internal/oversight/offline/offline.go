@@ -34,7 +34,17 @@ type Page string
 const (
 	Signer Page = "signer"
 	Verify Page = "verify"
+	// LegacySigner is Signer for Chromium 87 to 96, which compile WebAssembly only if the policy allows eval too.
+	LegacySigner Page = "signer-chromium87"
 )
+
+// source returns the page whose program, script and texts p has.
+func (p Page) source() Page {
+	if p == LegacySigner {
+		return Signer
+	}
+	return p
+}
 
 // FileName returns the name under which the page is installed.
 func (p Page) FileName() string { return "xinqiao-" + string(p) + ".html" }
@@ -43,7 +53,7 @@ func (p Page) FileName() string { return "xinqiao-" + string(p) + ".html" }
 // program is kept in cacheDir, where a later call reuses it if the source is unchanged. The same source and Go version
 // give the same bytes.
 func Build(ctx context.Context, p Page, cacheDir string) ([]byte, error) {
-	program, runtime, err := compile(ctx, p, cacheDir)
+	program, runtime, err := compile(ctx, p.source(), cacheDir)
 	if err != nil {
 		return nil, fmt.Errorf("build %s: %w", p.FileName(), err)
 	}
@@ -87,15 +97,16 @@ func runGo(ctx context.Context, args ...string) (string, error) {
 
 // assemble fills in page/layout.html. All its inputs are part of this module or of the toolchain.
 func assemble(p Page, program, runtime []byte) ([]byte, error) {
+	source := string(p.source())
 	parts := map[string]string{}
-	for _, name := range []string{"page.css", "page.js", "worker.js", string(p) + ".js"} {
+	for _, name := range []string{"page.css", "page.js", "worker.js", source + ".js"} {
 		b, err := files.ReadFile("page/" + name)
 		if err != nil {
 			return nil, err
 		}
 		parts[name] = strings.ReplaceAll(string(b), "\r\n", "\n") // as the HTML parser does before it hashes
 	}
-	messages, err := catalogue(p)
+	messages, err := catalogue(p.source())
 	if err != nil {
 		return nil, err
 	}
@@ -108,16 +119,24 @@ func assemble(p Page, program, runtime []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	layout, err := template.ParseFS(files, "page/layout.html", "page/"+string(p)+".html")
+	layout, err := template.ParseFS(files, "page/layout.html", "page/"+source+".html")
 	if err != nil {
 		return nil, err
 	}
-	style, script := parts["page.css"], parts["page.js"]+parts[string(p)+".js"]
-	var page bytes.Buffer
-	err = layout.Execute(&page, map[string]string{
+	style, script := parts["page.css"], parts["page.js"]+parts[source+".js"]
+	values := map[string]any{
 		"Policy": policy(p, style, script), "Style": style, "Script": script, "Data": string(data),
-		"Program": packed, "Title": messages["title"].ZH, "Version": buildinfo.Version,
-	})
+		"Program": packed, "Title": messages["title"].ZH, "Version": buildinfo.Version, "Browser": 97,
+	}
+	switch p {
+	case Signer:
+		values["Fallback"] = LegacySigner.FileName()
+	case LegacySigner:
+		values["Legacy"] = true
+		values["Browser"] = 87
+	}
+	var page bytes.Buffer
+	err = layout.Execute(&page, values)
 	return page.Bytes(), err
 }
 
@@ -154,10 +173,14 @@ func policy(p Page, style, script string) string {
 		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 	}
 	connect := "'none'"
-	if p == Signer {
+	if p.source() == Signer {
 		connect = "https: http:"
 	}
-	return "default-src 'none'; script-src " + hash(script) + " 'wasm-unsafe-eval'; style-src " + hash(style) +
+	eval := "'wasm-unsafe-eval'"
+	if p == LegacySigner {
+		eval = "'unsafe-eval'"
+	}
+	return "default-src 'none'; script-src " + hash(script) + " " + eval + "; style-src " + hash(style) +
 		"; worker-src blob:; connect-src " + connect + "; form-action 'none'; base-uri 'none'; " +
 		"require-trusted-types-for 'script'; trusted-types worker"
 }

@@ -37,11 +37,11 @@ type Session struct {
 	Host        string `json:"host"`
 	Fingerprint string `json:"fingerprint"`
 
-	keys   rule.Signer
-	viewer *signing.Viewer
-	latest signing.Inbox
-	shown  int  // counts the inboxes that differ, so that a click refers to one of them
-	valid  bool // the latest request was rendered
+	keys    rule.Signer
+	viewer  *signing.Viewer
+	latest  signing.Inbox
+	shown   int     // counts the inboxes that differ, so that a click refers to one of them
+	display Display // of latest
 }
 
 // Unlock opens the content of a key file for the node at an address.
@@ -88,6 +88,8 @@ type Display struct {
 	Serial  int           `json:"serial"`
 	View    *signing.View `json:"view"`    // nil if the request cannot be signed
 	Refusal string        `json:"refusal"` // the key of the message that says why
+	// Colleague is true if the node says that somebody else has made the request.
+	Colleague bool `json:"colleague"`
 }
 
 // Receive takes the node's reply to Poll.
@@ -98,28 +100,34 @@ func (s *Session) Receive(reply []byte) (Display, error) {
 	}
 	if !reflect.DeepEqual(inbox, s.latest) {
 		s.shown++
+		s.latest = inbox
+		s.display = s.render(inbox)
 	}
-	s.latest, s.valid = inbox, false
+	return s.display, nil
+}
+
+func (s *Session) render(inbox signing.Inbox) Display {
 	d := Display{Officer: signing.Visible(string(signing.OperatorOf(inbox.Officer))), Role: string(inbox.Role)}
 	if inbox.ID == "" {
-		return d, nil
+		return d
 	}
 	d.Serial = s.shown
+	d.Colleague = inbox.From != ""
 	view, err := s.viewer.View(inbox.Payload, rule.AdminKey(s.keys.SignPublic()))
 	switch {
 	case err == nil:
-		d.View, s.valid = &view, true
+		d.View = &view
 	case errors.Is(err, signing.ErrMismatch):
 		d.Refusal = "refused.mismatch"
 	default:
 		d.Refusal = "refused.unknown"
 	}
-	return d, nil
+	return d
 }
 
 // Answer answers a challenge with the command to sign or to decline the request that Receive returned last.
 func (s *Session) Answer(challenge []byte, serial int, sign bool) (signing.Envelope, error) {
-	if serial != s.shown || s.latest.ID == "" || sign && !s.valid {
+	if serial != s.shown || s.latest.ID == "" || sign && s.display.View == nil {
 		return signing.Envelope{}, ErrNotShown
 	}
 	if !sign {

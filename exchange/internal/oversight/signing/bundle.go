@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
@@ -38,7 +39,8 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrMalformed
 	}
 	// A change of administrators is signed in the same domain, but the console never asks for one.
-	if !slices.Contains([]rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster, rule.KindRecall}, m.Kind) {
+	kinds := []rule.Kind{rule.KindRules, rule.KindRestrictions, rule.KindRoster, rule.KindMatters, rule.KindRecall}
+	if !slices.Contains(kinds, m.Kind) {
 		return View{}, ErrDomain
 	}
 	previous, version, err := v.previous(m, c.Previous)
@@ -46,17 +48,20 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrMismatch
 	}
 	date := func(unix int64) string { return time.Unix(unix, 0).In(exchange.Zone()).Format("2006-01-02 15:04") }
+	publisher := v.department(m.Publisher)
+	publisher.Value = p.Names.text("dept", string(m.Publisher))
 	view := View{Title: v.labels["bundle."+string(m.Kind)], Rows: []Row{
 		v.row("version", strconv.FormatUint(m.Version, 10)),
 		v.row("validity", date(m.NotBefore)+" – "+date(m.NotAfter)),
-		v.department(m.Publisher), v.row("origin", m.Origin),
+		publisher, v.row("origin", m.Origin),
 	}}
 	if m.Kind == rule.KindRecall {
 		var f exchange.RecallForm
 		if len(c.Files) != 1 || json.Unmarshal(c.Files[rule.RecallFile], &f) != nil {
 			return View{}, ErrMalformed
 		}
-		view.Rows = append([]Row{v.row("item", string(f.Item)), v.row("reason", f.Reason),
+		item := Row{Label: v.labels["row.item"], Value: p.Names.text("item", string(f.Item))}
+		view.Rows = append([]Row{item, v.row("reason", f.Reason),
 			v.row("responses", date(f.From.Unix())+" – "+date(f.To.Unix()))}, view.Rows[1:]...)
 		return view, nil
 	}
@@ -65,11 +70,16 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	}
 	before, after := previous.Files, c.Files
 	if m.Kind == rule.KindRoster {
-		if before, after, err = v.rosters(&view, before, after, c.Tickets); err != nil {
-			return View{}, err
-		}
+		before, after, err = v.rosters(&view, before, after, c.Tickets, p.Names)
+	} else {
+		view.Sections, err = v.narrator(p.Names).files(m.Kind, before, after)
 	}
-	if key != "" && version > 0 && !v.signedBy(previous, key) {
+	if err != nil {
+		return View{}, err
+	}
+	confirmed := key == "" || version == 0 || v.signedBy(previous, key)
+	changesFirst(view.Sections, confirmed)
+	if !confirmed {
 		view.Warnings = append(view.Warnings, v.labels["warning.previous"])
 		before = nil
 	}
@@ -119,7 +129,7 @@ func (v *Viewer) signedBy(bundle rule.Signed, key string) bool {
 
 // rosters replaces the digests in two versions of a roster with the people that they stand for, one on each line.
 // Everybody on the new version must have a ticket.
-func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, tickets []authority.Ticket) (
+func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, tickets []authority.Ticket, names Names) (
 	before, after map[string][]byte, err error) {
 	next, err := authority.DecodeRoster(newFiles[rule.RosterFile])
 	if err != nil || len(newFiles) != 1 {
@@ -138,6 +148,7 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	if unnamed := len(last.Digests) - len(was); unnamed > 0 {
 		view.Warnings = append(view.Warnings, v.format("warning.unnamed", unnamed))
 	}
+	view.Sections = v.narrator(names).people(v.byOperator(was, tickets), v.byOperator(is, tickets))
 	oldLines, newLines := slices.Sorted(maps.Values(was)), slices.Sorted(maps.Values(is))
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
 	warned := map[exchange.Operator]bool{}
@@ -148,13 +159,26 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 		}
 		if _, same := slices.BinarySearch(oldLines, is[digest]); same || t.Reinstates(v.engine, tickets) {
 			warned[t.Operator] = true
-			view.Warnings = append(view.Warnings, v.format("warning.reinstated", Visible(string(t.Operator))))
+			who := names.beside(lang.ZH, "operator", string(t.Operator))
+			view.Warnings = append(view.Warnings, v.format("warning.reinstated", who))
 		}
 	}
 	file := func(lines []string) map[string][]byte {
 		return map[string][]byte{rule.RosterFile: []byte(strings.Join(lines, ""))}
 	}
 	return file(oldLines), file(newLines), nil
+}
+
+// byOperator groups the tickets that are on a roster, in order of role.
+func (v *Viewer) byOperator(on map[gm.Digest]string, tickets []authority.Ticket) map[string][]authority.Ticket {
+	byRole := func(a, b authority.Ticket) int { return strings.Compare(string(a.Role), string(b.Role)) }
+	groups := map[string][]authority.Ticket{}
+	for _, t := range slices.SortedStableFunc(slices.Values(tickets), byRole) {
+		if id := string(t.Operator); on[t.Digest(v.engine)] != "" && !slices.Contains(groups[id], t) {
+			groups[id] = append(groups[id], t)
+		}
+	}
+	return groups
 }
 
 // people returns a line for each digest of the roster that has a ticket.

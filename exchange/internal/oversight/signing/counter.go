@@ -79,7 +79,7 @@ func (v *Viewer) batch(p Payload) (View, error) {
 			return View{}, ErrMalformed
 		}
 		name := func(code any) string {
-			return fmt.Sprintf("%s (%s)", strings.ReplaceAll(b.Names[i][fmt.Sprint(code)], "\n", " "), code)
+			return fmt.Sprintf("%s (%s)", mark(b.Names[i][fmt.Sprint(code)]), code)
 		}
 		add("case", string(q.Case))
 		add("matter", name(q.Matter))

@@ -73,7 +73,7 @@ func TestCounterPayloadsAreShownInFull(t *testing.T) {
 	viewer, q := must(NewViewer(gm.Emmansun())), sampleQuestion()
 	good := batchOf(q.BatchLeaf())
 	text := english(must(viewer.View(good, "")))
-	for _, want := range []string{"Tax office (shuiwu)", "tax/income", "A-1", "2025", q.Subject.ID,
+	for _, want := range []string{"〖Tax office〗 (shuiwu)", "tax/income", "A-1", "2025", q.Subject.ID,
 		"income<=9", "op-1"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the view lacks %q:\n%s", want, text)
@@ -83,9 +83,9 @@ func TestCounterPayloadsAreShownInFull(t *testing.T) {
 	hidden := batchOf(q.BatchLeaf())
 	for name, p := range map[string]Payload{
 		"a field that is not shown": hidden,
-		"another batch's requests":  {good.Domain, hidden.Body, good.Attachment},
-		"the signer's own login":    {InquiryDomain, []byte(sampleLogin), nil},
-		"two people":                {InquiryDomain, []byte(sampleLogin + "subject: 1\nsubject: 2\n"), nil},
+		"another batch's requests":  {good.Domain, hidden.Body, good.Attachment, nil},
+		"the signer's own login":    {InquiryDomain, []byte(sampleLogin), nil, nil},
+		"two people":                {InquiryDomain, []byte(sampleLogin + "subject: 1\nsubject: 2\n"), nil, nil},
 	} {
 		if _, err := viewer.View(p, ""); err == nil {
 			t.Errorf("%s can be signed", name)
@@ -98,7 +98,7 @@ func FuzzCounterPayloads(f *testing.F) {
 	f.Add([]byte(sampleLogin + "subject: 1\n"))
 	viewer := must(NewViewer(gm.Emmansun()))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		for _, p := range []Payload{batchOf(raw), {InquiryDomain, raw, nil}, {exchange.DomainBatch, nil, raw}} {
+		for _, p := range []Payload{batchOf(raw), {InquiryDomain, raw, nil, nil}, {exchange.DomainBatch, nil, raw, nil}} {
 			if v, err := viewer.View(p, ""); err == nil && Visible(english(v)) != english(v) {
 				t.Fatalf("the view hides characters: %q", english(v))
 			}

@@ -1,7 +1,6 @@
 package signing
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -38,10 +37,7 @@ const (
 
 // compare lists every file of either version by name.
 func compare(before, after map[string][]byte) (files []FileView) {
-	all := map[string][]byte{}
-	maps.Copy(all, before)
-	maps.Copy(all, after)
-	for _, name := range slices.Sorted(maps.Keys(all)) {
+	for _, name := range keysOfBoth(before, after) {
 		text, kept := after[name]
 		files = append(files, FileView{Name: Visible(name), Removed: !kept, Text: literal(string(text)),
 			Diff: diffLines(before[name], text)})

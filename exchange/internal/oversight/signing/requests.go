@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -119,6 +120,19 @@ func (q *Requests) Unsent(officer, back string) map[string][]string {
 	return nil
 }
 
+// Asking returns the colleagues whose requests wait for the officer's signature, in order.
+func (q *Requests) Asking(officer string) (colleagues []exchange.Operator) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for owner, s := range q.latest {
+		if s.Signer == officer && owner != officer && q.find(owner, s.ID).State == Waiting {
+			colleagues = append(colleagues, OperatorOf(owner))
+		}
+	}
+	slices.Sort(colleagues)
+	return colleagues
+}
+
 // Decline ends a waiting request without a signature, and returns the request's state.
 func (q *Requests) Decline(officer, id string) State {
 	q.mu.Lock()
@@ -166,6 +180,10 @@ func (q *Requests) inbox(of exchange.Administrator) (Inbox, <-chan struct{}) {
 		}
 		if state := q.find(owner, s.ID).State; state == Waiting || state == Running {
 			inbox.ID, inbox.Payload, oldest = s.turn, s.Payload, s.Until
+			inbox.From = ""
+			if owner != of.ID {
+				inbox.From = OperatorOf(owner)
+			}
 		}
 	}
 	return inbox, q.changed

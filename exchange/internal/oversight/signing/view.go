@@ -32,6 +32,8 @@ type View struct {
 	Warnings []lang.Text `json:"warnings"`
 	Rows     []Row       `json:"rows"`
 	Files    []FileView  `json:"files"`
+	// Sections words the files of a bundle. What has changed comes first.
+	Sections []Section `json:"sections"`
 }
 
 // A Row is a labelled value.
@@ -90,6 +92,8 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 		switch dept := exchange.Dept(f.Value); {
 		case f.Name == "verdict" || f.Name == "answer":
 			row.Value = v.label("value."+f.Name+"=", f.Value)
+		case f.Name == "bundle":
+			row.Value = v.label("bundle.", f.Value)
 		case (f.Name == "requester" || f.Name == "holder") && dept.Valid():
 			row.Department = dept
 		}

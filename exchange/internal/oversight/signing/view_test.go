@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
@@ -28,7 +29,7 @@ func english(v View) string {
 			lines = append(lines, fmt.Sprintf("%s %s %s", f.Name, l.Op, l.Text.EN))
 		}
 	}
-	return strings.Join(lines, "\n") + "\n"
+	return strings.Join(lines, "\n") + "\n" + sentences(v.Sections, lang.EN)
 }
 
 func view(p Payload, key string) (string, error) {
@@ -77,13 +78,13 @@ func versions(kind rule.Kind, last, next map[string][]byte, by officer, version 
 func TestRuleChangeMatchesManifest(t *testing.T) {
 	t.Parallel()
 	me := newOfficer("a")
-	last := map[string][]byte{"a.yaml": []byte("x: 1\r\n+y: 2\r\n"), "b.yaml": []byte("z: 3")}
-	next := map[string][]byte{"a.yaml": []byte("x: 9\r\n+y: 2\r\n")}
+	last := map[string][]byte{"a.yaml": []byte(sampleRule), "b.yaml": []byte("z: 3")}
+	next := map[string][]byte{"a.yaml": ruleWith("P30D\n", "P9D\r\n")}
 	manifest, change := versions(rule.KindRules, last, next, me, 2)
 	honest := must(NewBundlePayload(manifest, change))
-	wantsView(t, honest, me.Key, "a.yaml removed x: 1\na.yaml added x: 9\na.yaml kept +y: 2\nb.yaml removed z: 3\n",
-		"not !")
-	wantsView(t, honest, newOfficer("b").Key, "! You did not sign", "a.yaml added +y: 2")
+	wantsView(t, honest, me.Key, "a.yaml removed retain: P30D\na.yaml added retain: P9D\na.yaml kept onward",
+		"b.yaml removed z: 3\n", "removed This page cannot read the previous version", "not !")
+	wantsView(t, honest, newOfficer("b").Key, "! You did not sign", "a.yaml added onward")
 	wantsView(t, must(NewBundlePayload(versions(rule.KindRules, last, next, me, 99))), me.Key, "this is version 99")
 
 	_, other := versions(rule.KindRules, next, next, me, 2)
@@ -122,7 +123,8 @@ func TestRosterNamesEverybody(t *testing.T) {
 	manifest, change := versions(rule.KindRoster, last, next, me, 2)
 	change.Tickets = slices.Concat(before, after)
 	wantsView(t, must(NewBundlePayload(manifest, change)), me.Key, "added joins", "removed leaves", "kept stays",
-		"reinstates them: suspended", "not reinstates them: stays")
+		"reinstates them: suspended", "not reinstates them: stays", "# added joins\nadded May act as case_handler",
+		"# changed suspended", "# kept stays")
 
 	shown := must(must(NewViewer(gm.Emmansun())).View(must(NewBundlePayload(manifest, change)), me.Key))
 	if f := shown.Files[0]; !f.Roster || !strings.HasPrefix(f.Text.ZH, "joins  角色代码：case_handler\n") ||
@@ -165,7 +167,7 @@ func FuzzView(f *testing.F) {
 	f.Add(Domain, Statement{Fields: []Field{{"reason", "x"}}}.Encode(), []byte(nil))
 	viewer := must(NewViewer(gm.Emmansun()))
 	f.Fuzz(func(t *testing.T, domain string, body, attachment []byte) {
-		v, err := viewer.View(Payload{domain, body, attachment}, "")
+		v, err := viewer.View(Payload{Domain: domain, Body: body, Attachment: attachment}, "")
 		if text := english(v); err == nil && Visible(text) != text {
 			t.Fatalf("the view hides characters: %q", text)
 		}

@@ -67,6 +67,8 @@ type Inbox struct {
 	Role    exchange.AdminRole `json:"role"`
 	ID      string             `json:"id,omitempty"` // of the waiting request; empty if there is none
 	Payload Payload            `json:"payload,omitzero"`
+	// From is the colleague who asks for the signature. It is empty for the officer's own request.
+	From exchange.Operator `json:"from,omitempty"`
 }
 
 // A Receipt is the reply to VerbSign and VerbDecline.
@@ -80,4 +82,6 @@ type Payload struct {
 	Body   []byte `json:"body"`   // the signed bytes, such as a Statement or a rule.Manifest
 	// Attachment is the Change that a manifest describes, or the Batch or Statement under a root.
 	Attachment []byte `json:"attachment,omitempty"`
+	// Names is outside the attachment, which released signer pages decode strictly.
+	Names Names `json:"names,omitempty"`
 }

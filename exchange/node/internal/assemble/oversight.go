@@ -70,7 +70,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
 		ReviewMatters: b.Publisher.ReviewMatters,
-		Matters:       b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles})
+		Matters:       b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
+		Catalogue: b.Broker.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
 	editor.Approvals = approvals
 	rememberLinks := b.whenCurrent(func(ctx context.Context) {
 		jobs.EveryBy(ctx, h.Log, h.Clock, time.Minute, "failed to apply the operators' declarations", people.Remember)

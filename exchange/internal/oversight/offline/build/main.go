@@ -1,4 +1,4 @@
-// Command build writes the signer page and the verify page into the directory in its first argument. The second is
+// Command build writes the signer pages and the verify page into the directory in its first argument. The second is
 // where it caches their compiled programs. `make build` runs it.
 package main
 
@@ -17,7 +17,7 @@ func main() {
 		os.Exit(2)
 	}
 	// In turn, because the pages share most of their packages and concurrent builds would compile them twice.
-	for _, p := range []offline.Page{offline.Signer, offline.Verify} {
+	for _, p := range []offline.Page{offline.Signer, offline.LegacySigner, offline.Verify} {
 		if err := write(p, os.Args[1], os.Args[2]); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)

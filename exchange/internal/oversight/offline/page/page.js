@@ -1,6 +1,6 @@
 'use strict';
 // Shared by both pages: messages in two languages, DOM helpers and the worker that runs the Go program.
-/* exported byId, element, showProblem, Program, readFile, startPage, remember */
+/* exported byId, element, showProblem, Program, readFile, startPage, remember, setTitle */
 
 /** @typedef {{ZH: string, EN: string}} Bilingual A text in both languages, as Go's lang.Text. */
 
@@ -12,6 +12,8 @@ const texts = new WeakMap();
 
 /** @type {'ZH' | 'EN'} */
 let language = recall('language') === 'EN' ? 'EN' : 'ZH';
+
+let titleKey = 'title';
 
 /** An error that the page explains with the message "problem.KEY". */
 class Problem extends Error {
@@ -75,7 +77,17 @@ function message(key, ...values) {
  */
 function setText(target, text) {
   texts.set(target, text);
-  target.textContent = text[language];
+  target.textContent = '';
+  // Go's signing.Names puts these marks around a name that only the node vouches for.
+  text[language].split(/(〖[^〖〗\n]*〗)/).forEach((part, i) => {
+    target.append(i % 2 ? element('bdi', 'name', [part]) : part);
+  });
+}
+
+/** @param {string} key The message that the browser's tab shows. */
+function setTitle(key) {
+  titleKey = key;
+  document.title = message(key)[language];
 }
 
 /**
@@ -100,12 +112,12 @@ function element(tag, className, content) {
 function translate() {
   document.documentElement.lang = language === 'ZH' ? 'zh-CN' : 'en';
   byId('language').lang = language === 'ZH' ? 'en' : 'zh-CN';
-  document.title = message('title')[language];
+  setTitle(titleKey);
   for (const target of document.querySelectorAll('*')) {
     const key = target.getAttribute('data-t');
     const text = key ? message(key) : texts.get(target);
     if (text) {
-      target.textContent = text[language];
+      setText(target, text);
     }
   }
 }
@@ -190,10 +202,16 @@ class Program {
   }
 }
 
-/** Loads the program and shows the page. If the browser cannot run it, the loading message stays. */
+/** Loads the program and shows the page. If the browser cannot run it, the page says what to use instead. */
 async function startPage() {
   translate();
-  await Program.load();
+  try {
+    await Program.load();
+  } catch (error) {
+    byId('loading').hidden = true;
+    byId('unsupported').hidden = false;
+    throw error;
+  }
   byId('language').addEventListener('click', () => {
     language = language === 'ZH' ? 'EN' : 'ZH';
     remember('language', language);

@@ -3,12 +3,20 @@
 /**
  * @typedef {{op: string, text: Bilingual}} Line
  * @typedef {{name: string, removed: boolean, roster: boolean, text: Bilingual, diff: Line[] | null}} FileView
+ * @typedef {{title: Bilingual, op: string, lines: Line[]}} Section
  * @typedef {object} View Go's signing.View.
  * @property {Bilingual} title
  * @property {Bilingual[] | null} warnings
  * @property {{label: Bilingual, value: Bilingual}[]} rows
  * @property {FileView[] | null} files
- * @typedef {{officer: string, role: string, serial: number, view: View | null, refusal: string}} Display
+ * @property {Section[] | null} sections
+ * @typedef {object} Display Go's signer.Display.
+ * @property {string} officer
+ * @property {string} role
+ * @property {number} serial
+ * @property {View | null} view
+ * @property {string} refusal
+ * @property {boolean} colleague
  */
 
 (async () => {
@@ -184,6 +192,7 @@
     byId('idle').hidden = byId('opened').hidden = byId('outcome').hidden = true;
     byId('request').replaceChildren();
     byId('empty').hidden = false;
+    setTitle('title');
     showProblem();
   }
 
@@ -248,7 +257,7 @@
   }
 
   /** @param {Display} display */
-  function show({officer, role, serial, view, refusal}) {
+  function show({officer, role, serial, view, refusal, colleague}) {
     const known = ['audit', 'security', 'owner', 'system', 'clerk'].includes(role);
     setText(byId('officer'), message(known ? `role.${role}` : 'role.other', officer));
     if (serial === session.serial) {
@@ -260,6 +269,7 @@
       showOutcome('unknown');
     }
     session.serial = serial;
+    setTitle(colleague ? 'title.colleague' : serial ? 'title.waiting' : 'title');
     byId('empty').hidden = serial !== 0;
     byId('request').replaceChildren();
     if (serial) {
@@ -275,24 +285,69 @@
   /** @param {View} view */
   function viewElements(view) {
     const rows = view.rows.flatMap(({label, value}) => [element('dt', '', label), element('dd', '', value)]);
-    return [
-      element('p', '', message('request.text', session.origin)),
+    const parts = [
       ...(view.warnings ?? []).map((warning) => element('p', 'note', warning)),
       element('dl', 'facts', rows),
-      ...(view.files ?? []).map(fileElement),
+      ...(view.sections ? sectionElements(view.sections) : []),
     ];
+    if (parts.some((part) => part.querySelector('.name'))) {
+      parts.unshift(element('p', 'hint', message('names')));
+    }
+    if (view.files) {
+      const files = [...view.files.filter((file) => file.diff), ...view.files.filter((file) => !file.diff)];
+      parts.push(folded('exact', message('exact'), files.map(fileElement)));
+    }
+    return [element('p', '', message('request.text', session.origin)), ...parts];
+  }
+
+  /**
+   * Counts and shows the changes, and folds the rest away.
+   * @param {Section[]} sections
+   */
+  function sectionElements(sections) {
+    const having = (/** @type {string} */ op) => sections.filter((section) => section.op === op);
+    const counts = ['added', 'changed', 'removed'].map((op) => String(having(op).length));
+    const parts = [
+      element('p', 'counts', message('sections.counts', ...counts)),
+      ...sections.filter(({op}) => op !== 'kept').map(sectionElement),
+    ];
+    const kept = having('kept');
+    if (kept.length) {
+      parts.push(folded('unchanged', message('sections.kept', String(kept.length)), kept.map(sectionElement)));
+    }
+    return parts;
+  }
+
+  /** @param {Section} section */
+  function sectionElement({title, op, lines}) {
+    const heading = [element('span', 'badge', message(`section.${op}`)), ' ', element('span', '', title)];
+    return element('div', 'sentences', [element('h3', '', heading), diffElement(lines)]);
+  }
+
+  /**
+   * @param {string} className
+   * @param {Bilingual} summary
+   * @param {HTMLElement[]} content
+   */
+  function folded(className, summary, content) {
+    return element('details', className, [element('summary', '', summary), ...content]);
+  }
+
+  /** @param {Line[]} lines */
+  function diffElement(lines) {
+    const tags = /** @type {Record<string, string>} */ ({added: 'ins', removed: 'del'});
+    return element('div', 'diff', lines.map((line) => element(tags[line.op] ?? 'span', line.op, line.text)));
   }
 
   /** @param {FileView} file */
   function fileElement({name, removed, roster, text, diff}) {
-    const tags = /** @type {Record<string, string>} */ ({added: 'ins', removed: 'del'});
     const state = removed ? 'removed' : diff ? 'changed' : 'same';
     const parts = [element('h3', '', roster ? message(`roster.${state}`) : message(`file.${state}`, name))];
     if (diff) {
-      parts.push(element('div', 'diff', diff.map((line) => element(tags[line.op] ?? 'span', line.op, line.text))));
+      parts.push(diffElement(diff));
     }
     if (!removed) {
-      parts.push(element('details', '', [element('summary', '', message('file.all')), element('pre', '', text)]));
+      parts.push(element('p', 'hint', message('file.all')), element('pre', '', text));
     }
     return element('div', '', parts);
   }

@@ -61,10 +61,15 @@ func (d *Desk) Recall(ctx context.Context, item exchange.Item, f *exchange.Recal
 	} else if err != nil {
 		return q, err
 	}
+	words, err := d.Party.Words(ctx)
+	if err != nil {
+		return q, err
+	}
 	q.Run = func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
 		return d.signRecall(ctx, r, waiting[item].recall.ID, by, sig)
 	}
 	q.Payload, err = signing.NewBundlePayload(r.Bundle.Manifest, signing.Change{Files: r.Bundle.Files})
+	q.Names = signing.Glossary{Words: words}.Names(q.Payload)
 	return q, err
 }
 

@@ -130,14 +130,16 @@ func (e *Editor) propose(ctx context.Context, edit approval.Edit, files []fileed
 	if len(files)+len(edit.Reinstate) == 0 {
 		return approval.Change{}, approval.ErrUnchanged
 	}
-	edit.Write = func() error {
-		err := fileedit.WriteAll(files, cmp.Or(host.ConfigFile(e.Host.Config), e.Host.Config.Catalogue))
-		if errors.Is(err, fileedit.ErrChanged) {
-			return approval.ErrChanged
-		}
-		return err
-	}
+	edit.Write = func() error { return e.write(files) }
 	return e.Approvals.Propose(ctx, edit)
+}
+
+func (e *Editor) write(files []fileedit.File) error {
+	err := fileedit.WriteAll(files, cmp.Or(host.ConfigFile(e.Host.Config), e.Host.Config.Catalogue))
+	if errors.Is(err, fileedit.ErrChanged) {
+		return approval.ErrChanged
+	}
+	return err
 }
 
 // Replay runs xinqiao policy replay for a change, on the latest pages of entries only.

@@ -66,13 +66,8 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		return d, err
 	}
 	path := host.ConfigFile(e.Host.Config)
-	var cfg host.Config
-	file, err := fileedit.Edit(path, func(text []byte) (_ []byte, err error) {
-		if cfg, err = host.ParseConfig(path, text); err == nil {
-			d.Listed, err = host.ReadOperators(cfg)
-		}
-		return text, err
-	})
+	file, cfg, operators, err := readOperators(path)
+	d.Listed = operators
 	if err == nil {
 		d.Staff, err = governance.ReadStaff(e.Host.ID.Engine, e.Host.Config.Rules, standing)
 	}
@@ -109,12 +104,24 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		if err != nil {
 			return approval.Change{}, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 		}
-		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: people}, files)
+		named := map[exchange.Operator]string{p.ID: p.Name}
+		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: people, Names: named}, files)
 	}
 	var book governance.RuleBook
 	err = book.LoadBaseline(cfg.Department, standing)
 	d.Roles = book.Words.Roles
 	return d, err
+}
+
+// readOperators opens the configuration file for an edit.
+func readOperators(path string) (file fileedit.File, cfg host.Config, listed []authority.Operator, err error) {
+	file, err = fileedit.Edit(path, func(text []byte) (_ []byte, err error) {
+		if cfg, err = host.ParseConfig(path, text); err == nil {
+			listed, err = host.ReadOperators(cfg)
+		}
+		return text, err
+	})
+	return file, cfg, listed, err
 }
 
 // rewriteOperator replaces a person's entries in the configuration, whose operators are listed. A new key gets a file.

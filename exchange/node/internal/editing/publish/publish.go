@@ -63,6 +63,9 @@ func (p *Publisher) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]a
 // signedChange returns the change that puts a signed bundle in force, nil when it is, and
 // its version, 0 when there is none.
 func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
+	if err := governance.CheckNotReturned(p.host.Config.Rules, kind); err != nil {
+		return nil, 0, err
+	}
 	signed, m, err := governance.ReadSigned(p.host.Config.Rules, kind)
 	if err != nil || m.Version == 0 {
 		return nil, 0, err

@@ -1,0 +1,32 @@
+package approval
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/oversight/signing"
+)
+
+// addNames gives the change's payload, if it has one, the names that the signer page shows beside its codes.
+func (s *Service) addNames(ctx context.Context, c *Change, standing governance.Standing) error {
+	if c.Payload.Body == nil {
+		return nil
+	}
+	var book governance.RuleBook
+	if err := book.LoadBaseline(s.cfg.Self, standing); err != nil {
+		return err
+	}
+	published, err := s.cfg.Catalogue(ctx)
+	if err != nil {
+		return err
+	}
+	book.Words.Items = slices.Concat(published, c.Words.Items) // a rule may be about a draft
+	edit := cmp.Or(c.edit, &Edit{})
+	glossary := signing.Glossary{Words: book.Words, Materials: book.Baseline.Materials,
+		Operator: func(id exchange.Operator) string { return cmp.Or(edit.Names[id], s.cfg.OperatorName(id)) }}
+	c.Payload.Names = glossary.Names(c.Payload)
+	return nil
+}
