@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/webui"
 )
 
 // A refusal is a form that comes back to the person. Its page needs no member and no session, so it survives both an
@@ -39,34 +40,33 @@ func (q *request) refuse(field, key string) {
 	}
 }
 
-func errField(field string, fault citizen.Fault, msg string) error {
-	return &exchange.Error{Kind: exchange.Invalid, Pointer: "/" + field, Msg: msg, Err: fault}
+// errField refuses a field. The page shows the text "fault.<fault>", and msg is for developers.
+func errField(field, fault, msg string) error {
+	return &exchange.Error{Kind: exchange.Invalid, Msg: msg, Err: webui.Refuse(exchange.Invalid, field, "fault."+fault)}
 }
 
-// explain returns the field that caused an error, and the fault. Either may be empty.
-func (q *request) explain(e *exchange.Error) (field string, fault citizen.Fault) {
-	switch fault, _ = errors.AsType[citizen.Fault](e); {
-	case fault != "" && e.Pointer == "/text" && strings.HasSuffix(q.Pattern, "/rating"):
-		return "comment", fault
-	case fault != "":
-		return strings.TrimPrefix(e.Pointer, "/"), fault
-	case e.Kind != exchange.Unauthenticated || q.formPage() == "":
-		return "", ""
-	case q.fields["code"] != "":
-		return "", "code"
-	case q.fields["method"] == "":
-		return "", "session"
-	case q.fields["method"] != "key" && strings.Contains(e.Msg, "identity number"):
-		return "subject", "subject"
+// explain returns the field that caused an error, and the key of its explanation. Either may be empty.
+func (q *request) explain(e *exchange.Error) (field, key string) {
+	// The console explains the same faults to officers, so citizens have their own texts and fields.
+	if fault, _ := errors.AsType[citizen.Fault](e); fault != "" {
+		field = strings.TrimPrefix(e.Pointer, "/")
+		if field == "text" && strings.HasSuffix(q.Pattern, "/rating") {
+			field = "comment"
+		}
+		return field, "fault." + string(fault)
 	}
-	for _, r := range [][3]string{ // a part of a refused login's message, the field and the fault
-		{"officer's signature", "signature1", "officer_signatures"}, {"officer", "officer1", "officers"},
-		{"the signature does not match", "signature", "mismatch"}, {"revoked", "certificates", "revoked"},
-		{"certificate", "certificates", "untrusted"}, {"challenge", "", "challenge"}, {"expired", "", "challenge"},
-	} {
-		if strings.Contains(e.Msg, r[0]) {
-			return r[1], citizen.Fault(r[2])
+	if e.Kind == exchange.Unauthenticated {
+		switch {
+		case q.formPage() == "":
+			return "", ""
+		case q.fields["code"] != "":
+			return "", "fault.code"
+		case q.fields["method"] == "":
+			return "", "fault.session"
 		}
 	}
-	return "", ""
+	if refused, ok := errors.AsType[webui.Refusal](e); ok {
+		_, field, key, _ = refused.Refusal()
+	}
+	return field, key
 }

@@ -97,8 +97,10 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 	}
 	v := classify(e)
 	key := "problem." + v.Code + ".hint"
-	if field, fault := q.explain(e); fault != "" {
-		v.Field, key = field, "fault."+string(fault)
+	field, explanation := q.explain(e)
+	if _, known := p.texts[explanation]; known {
+		v.Field = field
+		key = explanation
 	}
 	if key == "fault.challenge" {
 		fresh, _ := p.Logins.Challenge(q.Context()) // without one, the next attempt is refused in the same way
