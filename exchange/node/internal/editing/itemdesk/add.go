@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
@@ -31,7 +32,7 @@ func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
 	return err
 }
 
-// survey reads a sheet or table, and checks it with the guessed mapping.
+// survey reads a sheet or table, and guesses its mapping.
 func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	if w.Tables != nil && !slices.Contains(w.Tables, name) {
 		return offer.Invalid("table")
@@ -64,7 +65,7 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	}
 	w.form, w.Table, w.Purposes = form, name, r.Book.Words.Purposes
 	w.Columns, w.Answers = form.Guess()
-	_ = w.check(ctx) // the officer sees what is open on submitting the form
+	w.Reports = nil
 	return nil
 }
 
@@ -79,7 +80,9 @@ func (w *draft) check(ctx context.Context) error {
 // checkFiles refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
 func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) error {
 	edited, err := d.Publisher.CheckAddition(ctx, entry)
-	if errors.Is(err, ledger.ErrFeatureDisabled) {
+	if len(entry.Keywords) > 0 && !d.Host.Ledger.Enabled(ledger.FeatureKeywords) {
+		return webui.Refuse(exchange.Invalid, "keywords", "items.keywords.disabled")
+	} else if errors.Is(err, ledger.ErrFeatureDisabled) {
 		return offer.Refuse("feature", "")
 	} else if err == nil && edited {
 		return offer.Refuse("edited", "")

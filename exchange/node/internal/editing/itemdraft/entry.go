@@ -22,7 +22,8 @@ func (d *draft) startEntry() {
 		TitleEN: cmp.Or(d.old.TitleEN, englishTitle(path.Base(string(d.Item)))), Format: d.origin.format(),
 		Source: cmp.Or(d.old.Source, d.Config.Department), Provider: cmp.Or(d.old.Provider, d.Provider),
 		About: []exchange.SubjectKind{d.subject.kind()}, Methods: []string{"interface"}, Sharing: exchange.Conditional,
-		Rows: d.rows, Params: d.params, MaterialType: d.old.MaterialType, IssuedCodes: d.old.IssuedCodes}
+		Rows: d.rows, Params: d.params, MaterialType: d.old.MaterialType, IssuedCodes: d.old.IssuedCodes,
+		Keywords: d.old.Keywords}
 }
 
 func (d *draft) conditions(purposes []string) *exchange.Conditions {

@@ -20,6 +20,8 @@ import (
 // sensitiveTitle names its groups after the categories that they suggest.
 var sensitiveTitle = regexp.MustCompile(`(?P<financial>收入|工资|余额|[账帐卡]号)|(?P<medical>病|诊断|残疾|健康)|(?P<belief>宗教)`)
 
+var contactTitle = regexp.MustCompile(`(?i)电话|手机|联系方式|邮箱|phone|mobile|e-?mail`)
+
 // A Form drafts an item without a rule from the console's forms. It is not safe for concurrent use.
 type Form struct{ d draft }
 
@@ -40,6 +42,7 @@ func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
 }
 
 // Guess returns the columns, and the answers that the data suggests. It leaves open whom a doubtful column is about.
+// It shares no column: the officer chooses each.
 func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 	d, answers := f.d, url.Values{}
 	for i, c := range d.columns {
@@ -50,7 +53,6 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers()}
 		switch {
 		case !shown.Identifiers:
-			set("shared", "yes")
 			d.fields = append(d.fields, &field{column: c,
 				CatalogueField: exchange.CatalogueField{Name: exchange.Field(strconv.Itoa(i + 1)),
 					Type: c.fieldType()}})
@@ -67,6 +69,8 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		} else if shown.Identifiers {
 			set("modes", "compare")
 			set("category", "other")
+		} else if contactTitle.MatchString(c.name) {
+			set("modes", "compare")
 		}
 		set("label", c.title())
 		set("type", c.fieldType())
@@ -93,6 +97,8 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	}
 	if d.subject == nil {
 		return source.Report{}, offer.Refuse("no-subject", "")
+	} else if len(d.fields) == 0 {
+		return source.Report{}, offer.Refuse("fields", "")
 	} else if err := d.mapRows(answers); err != nil {
 		return source.Report{}, err
 	}
@@ -196,6 +202,7 @@ func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.F
 	e.Title, e.TitleEN, e.Class = text("title"), cmp.Or(text("titleEn"), text("title")), text("class")
 	e.Updated, e.Grade, e.Approval = text("updated"), text("grade"), text("approval")
 	e.Privacy, e.Risk, e.Conditions = assessment("privacy"), assessment("risk"), d.conditions(answers["conditions"])
+	e.Keywords = SplitKeywords(text("keywords"))
 	e.NoStateSecret, e.NoWorkSecret = answers.Has("noStateSecret"), answers.Has("noStateSecret")
 	if problems := catalogue.Check(*e); len(problems) > 0 {
 		pointer := strings.Replace(problems[0].Pointer, "Assessment/sm3", "Report", 1)
@@ -203,4 +210,10 @@ func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.F
 	}
 	files, err := d.files()
 	return *e, files, err
+}
+
+// SplitKeywords reads the search words that an officer has typed.
+func SplitKeywords(typed string) []string {
+	typed = strings.NewReplacer("、", ",", "；", ",", ";", ",").Replace(typed)
+	return slices.DeleteFunc(splitList(typed), func(word string) bool { return word == "" })
 }

@@ -11,6 +11,12 @@ func TestForm(t *testing.T) {
 	form, err := NewForm(t.Context(), newRequest(t, listRegister), t.TempDir())
 	check(t, err)
 	_, guessed := form.Guess()
+	if _, err := form.Check(t.Context(), guessed); fmt.Sprint(err) != "fields: " {
+		t.Errorf("before any column is chosen: %v", err)
+	}
+	for _, name := range []string{"shared-2", "shared-3", "shared-4"} {
+		guessed.Set(name, "yes")
+	}
 	for change, want := range map[string]string{
 		"":                     "&{column_3 20} [] 0",
 		"key=":                 "<nil> [] 1",
