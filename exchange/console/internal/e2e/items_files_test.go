@@ -40,6 +40,7 @@ func (w workbench) itemRefusals() {
 		b.wants(want)
 	}
 	w.uploadExport(csv(good))
+	w.shareColumns("2")
 	b.click("#next")
 	declarations := eval[string](b, "location.pathname")
 	w.declareItem("在册人员")
@@ -116,6 +117,7 @@ func (w workbench) databaseItem() {
 	b.wants("未填写或有误")
 	b.click("#next")
 	b.lacks(id, "812.5")
+	w.shareColumns("2")
 	b.click("#next")
 	w.declareItem("低保名册")
 	item := w.publishItem(`relief public.低保 "名册`)

@@ -41,6 +41,13 @@ func (w workbench) uploadExport(path string) {
 	w.b.click("#upload")
 }
 
+// shareColumns ticks columns of the open mapping, by their numbers.
+func (w workbench) shareColumns(numbers ...string) {
+	for _, n := range numbers {
+		w.b.fill(`[name="shared-`+n+`"]`, "")
+	}
+}
+
 // declareItem fills in the open declarations, for all purposes.
 func (w workbench) declareItem(title string) {
 	for id, value := range map[string]string{"title": title, "class": "社会救助", "grade": "general",
@@ -71,6 +78,10 @@ func (w workbench) items() {
 	w.uploadExport(w.workbook(rows, "去年", "今年"))
 	b.fill("#table", "今年")
 	b.click("#next")
+	if b.has(`[name^="shared-"]:checked`) {
+		w.t.Error("a column is shared before anybody has chosen it")
+	}
+	w.shareColumns("2", "3", "4", "5")
 	b.fill("#codes-3", "1=男")
 	b.click("#next")
 	b.wants("“登记日期”列的日期分不清日和月")

@@ -29,6 +29,7 @@ func shareFromNothing(w workbench) {
 	b.wants("“目录项代码（可不填）”未填写或")
 	b.fill("#code-1", reliefItem)
 	w.uploadExport(book)
+	w.shareColumns("2", "3", "4")
 	b.fill("#name-3", "amount")
 	b.click("#next")
 	w.declareItem(title)
