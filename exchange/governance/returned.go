@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"xinqiao/crypto/canon"
-	"xinqiao/ledger/durable"
 	"xinqiao/policy/rule"
 )
 
@@ -63,7 +62,8 @@ func unlessReturned(path string) (rule.Signed, rule.Manifest, error) {
 }
 
 // Return voids the first signature of a bundle that waits for the second. The texts stay as they are.
-func (s *Signing) Return() error {
+// replace must write a file atomically and durably, because a damaged list of void signatures stops all signing.
+func (s *Signing) Return(replace func(path string, content []byte) error) error {
 	if !s.Second {
 		return errors.New("the bundle has no signature to void")
 	}
@@ -72,7 +72,7 @@ func (s *Signing) Return() error {
 		return err
 	}
 	content := canon.MustMarshal(append(void, s.next.Signatures...))
-	if err := durable.Replace(returnedFile(s.dir), 0o644, durable.Bytes(content), nil); err != nil {
+	if err := replace(returnedFile(s.dir), content); err != nil {
 		return err
 	}
 	return os.Remove(halfFile(s.dir, s.Kind))

@@ -222,7 +222,7 @@ func TestSecondSigner(t *testing.T) {
 	must(next.Sign(keys[exchange.OwnerAdmin]))
 	next = waiting()
 	copied, _ := next.Bundle()
-	must(next.Return())
+	must(next.Return(func(path string, content []byte) error { return os.WriteFile(path, content, 0o600) }))
 	if err := next.Sign(keys[exchange.SecurityAdmin]); !errors.Is(err, governance.ErrReturned) {
 		t.Errorf("the second signature after a return: %v", err)
 	}

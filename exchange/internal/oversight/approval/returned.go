@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/ledger/durable"
 	"xinqiao/policy/rule"
 )
 
@@ -79,7 +80,9 @@ func (s *Service) Return(c Change, by exchange.AdminRole, reason string) (Decisi
 		if err := s.returns.Put(returnKey(c.Kind), r); err != nil {
 			return err
 		}
-		return c.next.Return()
+		return c.next.Return(func(path string, content []byte) error {
+			return durable.Replace(path, 0o644, durable.Bytes(content), nil)
+		})
 	})
 	d.Statement.Fields = append(d.Statement.Fields, signing.Field{Name: "reason", Value: reason})
 	return d, nil
