@@ -3,7 +3,6 @@ package console
 import (
 	"context"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/everyday"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
@@ -91,28 +91,6 @@ func (c *console) accessByItem(shares []governance.ShareInfo) func(*exchange.Cat
 
 func foldText(s string) string { return strings.ToLower(width.Fold.String(s)) }
 
-// A keywords is a search in which every word must occur.
-type keywords []string
-
-func keywordsOf(q url.Values) keywords {
-	const most = 10
-	words := strings.Fields(foldText(q.Get("q")))
-	return words[:min(len(words), most)]
-}
-
-// without returns the words that occur in none of the texts.
-func (k keywords) without(texts ...string) keywords {
-	if len(k) == 0 {
-		return nil
-	}
-	text := foldText(strings.Join(texts, "\n"))
-	return slices.DeleteFunc(slices.Clone(k), func(word string) bool { return strings.Contains(text, word) })
-}
-
-func (k keywords) withoutField(f exchange.CatalogueField) keywords {
-	return k.without(f.Title, f.TitleEN, string(f.Name))
-}
-
 func (c *console) cataloguePage(w http.ResponseWriter, r *http.Request) error {
 	items, err := c.cfg.Catalogue.Catalogue(r.Context())
 	if err != nil {
@@ -124,7 +102,8 @@ func (c *console) cataloguePage(w http.ResponseWriter, r *http.Request) error {
 	}
 	q, accessOf := r.URL.Query(), c.accessByItem(shares)
 	passes := func(name, value string) bool { return q.Get(name) == "" || q.Get(name) == value }
-	words, v := keywordsOf(q), catalogueView{Holders: []option{{"", c.text(r, "filter.any")}}}
+	words := everyday.Parse(q.Get("q"))
+	v := catalogueView{Holders: []option{{"", c.text(r, "filter.any")}}}
 	var byField []catalogueRow // these follow the items that match by name
 	for i := range items {
 		item := &items[i]
@@ -135,13 +114,11 @@ func (c *console) cataloguePage(w http.ResponseWriter, r *http.Request) error {
 		if !passes("holder", string(item.Holder)) || !passes("access", row.Access) {
 			continue
 		}
-		missing, list := words.without(item.Title, item.TitleEN, string(item.Item), v.Holders[len(v.Holders)-1].Label),
-			&v.Rows
-		for j := 0; j < len(item.Fields) && len(missing) > 0; j++ {
-			missing, list = missing.withoutField(item.Fields[j]), &byField
-		}
+		missing := words.WithoutItem(item).Without(v.Holders[len(v.Holders)-1].Label)
 		if len(missing) == 0 {
-			*list = append(*list, row)
+			v.Rows = append(v.Rows, row)
+		} else if len(missing.WithoutFields(item.Fields...)) == 0 {
+			byField = append(byField, row)
 		}
 	}
 	v.Total = len(v.Rows) + len(byField)
@@ -152,11 +129,11 @@ func (c *console) cataloguePage(w http.ResponseWriter, r *http.Request) error {
 	return c.formPage(w, r, "catalogue", v, q, nil)
 }
 
-func (row *catalogueRow) pickFields(words keywords) {
+func (row *catalogueRow) pickFields(words everyday.Search) {
 	const shown = 6
 	for _, f := range row.Item.Fields {
 		at := len(row.Fields)
-		if len(words.withoutField(f)) < len(words) {
+		if len(words.WithoutFields(f)) < len(words) {
 			at, row.Hits = row.Hits, row.Hits+1
 		}
 		row.Fields = slices.Insert(row.Fields, at, f.Name)

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/core/everyday"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/policy/authority"
 )
@@ -97,7 +98,8 @@ func (c *console) grantsPage(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q, f := r.URL.Query(), c.frame(r)
-	words, v := keywordsOf(q), grantsView{Tab: cmp.Or(q.Get("tab"), "current"), Counts: map[string]int{},
+	words := everyday.Parse(q.Get("q"))
+	v := grantsView{Tab: cmp.Or(q.Get("tab"), "current"), Counts: map[string]int{},
 		Tabs: []string{"current", "received", "given", "pending", "closed"}}
 	if !slices.Contains(v.Tabs, v.Tab) {
 		return c.nowhere(w, r)
@@ -106,7 +108,7 @@ func (c *console) grantsPage(w http.ResponseWriter, r *http.Request) error {
 	for _, s := range slices.Backward(shares) {
 		missing := words
 		for i := 0; i < len(s.Items) && len(missing) > 0; i++ {
-			missing = missing.without(f.ItemTitle(index.get(s.Provider, s.Items[i].Item)), f.Name(s.Provider),
+			missing = missing.Without(f.ItemTitle(index.get(s.Provider, s.Items[i].Item)), f.Name(s.Provider),
 				f.Name(s.Requester), s.Scenario)
 		}
 		if len(missing) > 0 {

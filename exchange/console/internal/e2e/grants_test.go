@@ -54,6 +54,11 @@ func applyAndWithdraw(w workbench) {
 	b.open("/console/catalogue?q=" + url.QueryEscape("民政　ＳＰＯＵＳＥ"))
 	b.wants("婚姻登记信息")
 	b.lacks("户籍信息", "最低生活保障证")
+	for word, item := range map[string]string{"社保": "参保缴费信息", "结婚证": "婚姻登记信息", "户口": "户籍信息",
+		"低保": "最低生活保障证", "民政局": "婚姻登记信息"} {
+		b.open("/console/catalogue?q=" + url.QueryEscape(word))
+		b.wants(item)
+	}
 	b.open("/console/catalogue?access=own")
 	b.wants("户籍信息")
 	b.lacks("婚姻登记信息")

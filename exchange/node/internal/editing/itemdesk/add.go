@@ -11,7 +11,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
@@ -80,9 +79,7 @@ func (w *draft) check(ctx context.Context) error {
 // checkFiles refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
 func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) error {
 	edited, err := d.Publisher.CheckAddition(ctx, entry)
-	if len(entry.Keywords) > 0 && !d.Host.Ledger.Enabled(ledger.FeatureKeywords) {
-		return webui.Refuse(exchange.Invalid, "keywords", "items.keywords.disabled")
-	} else if errors.Is(err, ledger.ErrFeatureDisabled) {
+	if errors.Is(err, ledger.ErrFeatureDisabled) {
 		return offer.Refuse("feature", "")
 	} else if err == nil && edited {
 		return offer.Refuse("edited", "")
