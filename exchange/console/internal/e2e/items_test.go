@@ -91,6 +91,7 @@ func (w workbench) items() {
 	b.lacks(rows[1][0], "测试员", "一千多")
 	b.inspectBoth("items-mapping")
 	b.click("#next")
+	b.wants("第 10 行", "该当事人的这一项无法查询") // also for an officer who has skipped the check
 	b.inspectBoth("items-declare")
 	w.declareItem("临时救助名册")
 	b.fill("#grade", "important")
