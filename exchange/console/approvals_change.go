@@ -113,7 +113,11 @@ func (c *console) changePage(w http.ResponseWriter, r *http.Request) error {
 	if err := form(w, r); err != nil {
 		return err
 	}
-	change, err := c.cfg.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind")))
+	kind := rule.Kind(r.PathValue("kind"))
+	if !slices.Contains(governance.BundleKinds(), kind) { // the page cannot show matters
+		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Msg: "no such bundle"}
+	}
+	change, err := c.cfg.Approvals.Change(r.Context(), kind)
 	if err != nil {
 		return err
 	}
