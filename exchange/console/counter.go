@@ -78,17 +78,20 @@ func (c counter) matters() ([]matter.Definition, error) {
 	return slices.DeleteFunc(all, func(d matter.Definition) bool { return d.Lead != c.cfg.Self }), err
 }
 
+type counterList struct {
+	Matters []matter.Definition
+	Cases   []casework.Listed
+	Search  string // the session's token for the search, if there is one
+	Next    string
+	Batches []task
+}
+
 func (c counter) list() (err error) {
-	var v struct {
-		Matters []matter.Definition
-		Cases   []casework.Listed
-		Next    string
-		Batches []task
-	}
+	v := counterList{Search: c.r.Form.Get("q")}
 	if c.cfg.Batches != nil {
 		v.Batches, _ = c.batchTasks(c.r) // the counter also works while the flags do not
 	}
-	search := visitOf(c.r).session.recall(c.r.Form.Get("q"))
+	search := visitOf(c.r).session.recall(v.Search)
 	if v.Matters, err = c.matters(); err == nil {
 		v.Cases, v.Next, err = c.desk.List(search, c.r.Form.Get("cursor"))
 	}

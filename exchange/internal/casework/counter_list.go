@@ -34,7 +34,7 @@ func (d Desk) List(search, cursor string) (list []Listed, next string, err error
 func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []exchange.Operator) (
 	list []Listed, next string, err error) {
 	if search == "" {
-		return d.page(cursor, func(*record) bool { return true })
+		return d.page(cursor, counterPage, func(*record) bool { return true })
 	}
 	key, err := d.numberKey(exchange.Case(search))
 	if err != nil {
@@ -70,7 +70,7 @@ func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []excha
 func (d Desk) findName(ctx context.Context, name, cursor string, namesakes []exchange.Operator) (
 	[]Listed, string, error) {
 	found := map[string]int{} // cases by subject
-	list, next, err := d.page(cursor, func(r *record) bool {
+	list, next, err := d.page(cursor, maxScanned, func(r *record) bool {
 		matches := slices.Contains(namesakes, r.Staff.Operator)
 		for _, p := range r.People {
 			if same, _ := normalize.Equal("text", p.Name, name); same {
@@ -94,16 +94,16 @@ func (d Desk) findName(ctx context.Context, name, cursor string, namesakes []exc
 	return list, next, nil
 }
 
-// page lists the cases that match, from a cursor on. It may be short although there is a next one.
-func (d Desk) page(cursor string, matches func(*record) bool) (list []Listed, next string, err error) {
+// page lists the cases that match, among at most limit from a cursor on. It may be short although there is a next one.
+func (d Desk) page(cursor string, limit int, matches func(*record) bool) (list []Listed, next string, err error) {
 	prefix := counterKey(d.Caller.System, nil)
 	from := prefix
 	if id, err := ledger.ParseID(cursor); err == nil {
 		from = counterKey(d.Caller.System, id[:])
 	}
-	ids, err := d.scan(prefix, from, maxScanned+1)
+	ids, err := d.scan(prefix, from, limit+1)
 	for i, id := range ids {
-		if len(list) == counterPage || i == maxScanned {
+		if len(list) == counterPage || i == limit {
 			return list, id.String(), err
 		}
 		r, err := d.owned(d.Caller, id)

@@ -204,9 +204,12 @@ func (w workbench) counterGuards(address, download string) {
 	w.b.open("/console/")
 	w.b.wants("窗口工作人员", "ZJ-TOWN-1")
 	w.b.lacks("ZJ-COUNTER-1")
-	w.b.fill("#search", "ZJ-COUNTER-1")
-	w.b.click("#find")
-	w.b.wants("没有找到办件")
+	for search, want := range map[string]string{"ZJ-COUNTER-1": "没有找到办件", demo.HusbandName: "没有找到办件",
+		demo.UnmarriedName: "ZJ-TOWN-1"} {
+		w.b.fill("#search", search)
+		w.b.click("#find")
+		w.b.wants(want)
+	}
 	for _, other := range []string{address, address + "/print/applicant", download} {
 		w.counterStatus("GET", other, http.StatusNotFound)
 	}
