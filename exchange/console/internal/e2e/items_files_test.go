@@ -42,6 +42,7 @@ func (w workbench) itemRefusals() {
 	w.uploadExport(csv(good))
 	w.shareColumns("2")
 	b.click("#next")
+	b.wants("数据质量", "行数") // of a clean file too
 	declarations := eval[string](b, "location.pathname")
 	w.declareItem("在册人员")
 	restore := w.editFile(cfg.Catalogue, `"title": "`, `"title": "新`)
