@@ -33,6 +33,8 @@ func layers() []layer {
 		shared = logic + " exchange/peer ledger/buildinfo ledger/durable ledger/index ledger/store"
 		all    = "crypto/... deploy exchange/... ledger/... policy/..."
 	)
+	// An area of the console imports no other area.
+	area := logic + folders("core oversight") + " exchange/console/internal/web exchange/console/internal/view"
 	list := []layer{
 		{"crypto/...", ""},
 		{types + " deploy exchange/loopback", ""},
@@ -45,7 +47,14 @@ func layers() []layer {
 			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday"},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},
 		{"exchange/broker", logic + folders("core supply privacy")},
-		{"exchange/console/...", logic + folders("core casework oversight citizen")},
+		{"exchange/console/internal/web", logic + folders("core oversight")},
+		{"exchange/console/internal/view", area},
+		{"exchange/console/internal/search", area},
+		{"exchange/console/internal/oversight", area},
+		{"exchange/console/internal/sharing", area},
+		{"exchange/console/internal/counter", area + folders("casework citizen")},
+		{"exchange/console/internal/citizen", area + folders("citizen")},
+		{"exchange/console/...", area},
 		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive" +
 			" exchange/internal/privacy/recovery"},
 		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},

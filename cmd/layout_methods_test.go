@@ -25,3 +25,24 @@ func TestLayoutMethodLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestConsoleMethodLimit(t *testing.T) {
+	t.Parallel()
+	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\)`)
+	counts := map[string]int{}
+	for name, text := range repository(t) {
+		if strings.HasPrefix(name, "exchange/console/") && !strings.HasSuffix(name, "_test.go") {
+			for _, m := range method.FindAllSubmatch(text, -1) {
+				counts[path.Dir(name)+"."+string(m[1])]++
+			}
+		}
+	}
+	if len(counts) == 0 {
+		t.Fatal("the console has no methods")
+	}
+	for typ, count := range counts {
+		if count > 70 {
+			t.Errorf("%s has %d methods, want at most 70", typ, count)
+		}
+	}
+}

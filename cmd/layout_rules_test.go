@@ -52,7 +52,7 @@ func house() houseRules {
 				"cmd/xinqiao/internal/command/operate", "exchange/table"},
 			"github.com/ebitengine": {sdfLoader}, // links a program dynamically
 			"golang.org/x/term":     {"cmd/xinqiao/internal/cli"},
-			"golang.org/x/text": {"exchange", "exchange/console", "exchange/normalize", "exchange/source",
+			"golang.org/x/text": {"exchange", "exchange/console/...", "exchange/normalize", "exchange/source",
 				"exchange/source/internal/document", "exchange/source/internal/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp",
@@ -66,7 +66,7 @@ func house() houseRules {
 			"golang.org/x/oauth2":          {"exchange/internal/citizen/portal", "exchange/console/internal/e2e"},
 			"golang.org/x/net":             {"exchange/node", "exchange/node/internal/proxy"},
 			"net/http": {"cmd/xinqiao/...", "crypto/httpsig", "exchange/admin", "exchange/api", "exchange/bench/...",
-				"exchange/client", "exchange/console", "exchange/demo", "exchange/node/...", "exchange/nodetest",
+				"exchange/client", "exchange/console/...", "exchange/demo", "exchange/node/...", "exchange/nodetest",
 				"exchange/peer", "exchange/source", "exchange/internal/citizen/inquiry",
 				"exchange/internal/citizen/portal", "exchange/internal/core/event/webhook",
 				"exchange/internal/core/webui"},

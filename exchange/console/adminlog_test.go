@@ -24,8 +24,8 @@ func TestEveryActHasAName(t *testing.T) {
 		return all
 	}
 	words, unrecorded := readWords(t, "en"), read("../node/adminlog.go")
-	routes := regexp.MustCompile(`(?:"POST |declare\[.*\]\(")(/[^"]+)",`).FindAllStringSubmatch(
-		read("*.go")+read("../admin/*.go"), -1)
+	routes := regexp.MustCompile(`(?:"POST |a\.Form\("|declare\[.*\]\(")(/[^"]+)",`).FindAllStringSubmatch(
+		read("internal/*/*.go")+read("../admin/*.go"), -1)
 	if len(routes) < 80 {
 		t.Fatalf("found only %d routes", len(routes))
 	}

@@ -8,49 +8,43 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/citizen"
+	"xinqiao/exchange/console/internal/counter"
+	"xinqiao/exchange/console/internal/oversight"
+	"xinqiao/exchange/console/internal/sharing"
+	"xinqiao/exchange/console/internal/view"
+	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/staff"
-	"xinqiao/exchange/lang"
 )
 
-// Ledger reads this node's replica of the access ledger.
-type Ledger interface {
-	// Search returns a page of rows, newest first, and the cursor of the next. What the officer
-	// looks for, opens and takes away is recorded under their name.
-	Search(ctx context.Context, officer string, q exchange.LedgerQuery) (rows []exchange.LedgerRow, next string, err error)
-	// Count says how many rows match.
-	Count(ctx context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error)
-	// Row returns one entry, or NotFound.
-	Row(ctx context.Context, officer string, index uint64) (exchange.LedgerRow, error)
-	// Proof returns the inclusion proof of an entry.
-	Proof(ctx context.Context, index uint64) (exchange.LedgerProof, error)
-	// Evidence returns an evidence file (zip) for the entries.
-	Evidence(ctx context.Context, officer string, indices []uint64) ([]byte, error)
-}
-
-// Audit reads more about accesses than their ledger rows. Methods that take an officer record the read, as described
-// by about.
-type Audit interface {
-	Names(ctx context.Context) (audit.Names, error)
-	Rows(ctx context.Context, officer string, indices []uint64, about map[string]string) ([]exchange.LedgerRow, error)
-	Export(ctx context.Context, officer string, q exchange.LedgerQuery, limit int) ([]exchange.LedgerRow, error)
-
-	Summary(row exchange.LedgerRow) (audit.Summary, error)
-	Grounds(ctx context.Context, index uint64, l lang.Language) (audit.Grounds, error)
-	// Subject returns an identifier to search by. Only Reveal returns one to show.
-	Subject(index uint64) (string, error)
-	Reveal(ctx context.Context, officer string, index uint64, reason string) (string, error)
-	RecordReveals(ctx context.Context, officer string, rows []exchange.LedgerRow, reason string) error
-
-	Span(q exchange.LedgerQuery) (first, last time.Time, err error)
-	Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error)
-	Usage(ctx context.Context, officer string, q exchange.LedgerQuery, about map[string]string) (audit.Usage, error)
-}
-
-// Catalogue names items and fields for people.
-type Catalogue interface {
-	Catalogue(ctx context.Context) ([]exchange.CatalogueItem, error)
-}
+// The interfaces through which the areas reach the node.
+type (
+	AdminLog    = web.AdminLog
+	Signatures  = web.Signatures
+	Ledger      = view.Ledger
+	Audit       = view.Audit
+	Catalogue   = view.Catalogue
+	Decisions   = view.Decisions
+	Emergencies = view.Emergencies
+	Flags       = oversight.Flags
+	Reviews     = oversight.Reviews
+	Batches     = oversight.Batches
+	Approvals   = sharing.Approvals
+	Sharing     = sharing.Sharing
+	Traffic     = sharing.Traffic
+	Health      = sharing.Health
+	Rules       = sharing.Rules
+	Roster      = sharing.Roster
+	Items       = sharing.Items
+	Recalls     = sharing.Recalls
+	Counter     = counter.Counter
+	Inquiries   = counter.Inquiries
+	Complaints  = citizen.Complaints
+	Questions   = citizen.Questions
+	Disclosures = citizen.Disclosures
+	Topics      = citizen.Topics
+)
 
 // Login turns a one-time code into an officer. A code works once, whether or
 // not the page after it is ever seen. Codes is one.
@@ -139,12 +133,6 @@ func (c *Config) check() error {
 	}
 	if c.Read == nil {
 		c.Read = func(_ context.Context, handler func() error) error { return handler() }
-	}
-	if c.Name == nil {
-		c.Name = func(d exchange.Dept, _ string) string { return string(d) }
-	}
-	if c.Purpose == nil {
-		c.Purpose = func(p exchange.Purpose, _ string) string { return string(p) }
 	}
 	return nil
 }

@@ -423,9 +423,16 @@ func TestLanguages(t *testing.T) {
 	}
 }
 
+// areaFiles returns the matches of a pattern in this package and in each area.
+func areaFiles(pattern string) []string {
+	own, _ := filepath.Glob(pattern)
+	others, _ := filepath.Glob("internal/*/" + pattern)
+	return append(own, others...)
+}
+
 func readWords(t *testing.T, lang string) map[string]string {
 	t.Helper()
-	names, _ := filepath.Glob(filepath.Join("i18n", "*", lang+".json"))
+	names := areaFiles("i18n/*/" + lang + ".json")
 	m := map[string]string{}
 	for _, name := range names {
 		raw, err := os.ReadFile(name)
@@ -467,12 +474,10 @@ func TestBothLanguagesSayEverything(t *testing.T) {
 func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 	t.Parallel()
 	zh := readWords(t, "zh-CN")
-	names, err := filepath.Glob("templates/*.html")
-	if err != nil || len(names) == 0 {
-		t.Fatal(err)
+	names := append(areaFiles("templates/*.html"), areaFiles("templates/parts/*.html")...)
+	if len(names) == 0 {
+		t.Fatal("no templates")
 	}
-	parts, _ := filepath.Glob("templates/parts/*.html")
-	names = append(names, parts...)
 	key := regexp.MustCompile(`\.(?:T|Field) "([^"]+)"`)
 	family := regexp.MustCompile(`printf "([a-z_.-]+)\.%s"`)
 	for _, name := range names {

@@ -37,6 +37,14 @@ type Fault string
 // Error returns the name of the fault.
 func (f Fault) Error() string { return string(f) }
 
+// Refusal implements webui.Refusal for the officer who handles a complaint.
+func (f Fault) Refusal() (kind exchange.Kind, field, key string, args []any) {
+	if f == "answered" || f == "department" {
+		return exchange.Conflict, "", "complaint.refused." + string(f), nil
+	}
+	return exchange.Invalid, "text", "complaint.refused." + string(f), nil
+}
+
 // A Complaint is about one access.
 type Complaint struct {
 	ID         string        `json:"id"`         // URL-safe

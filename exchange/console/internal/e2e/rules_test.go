@@ -149,8 +149,8 @@ func (w workbench) refusedRules(address string) {
 		}
 	}
 	for fault, want := range map[string]string{
-		"": "与已保存的相同", "revision=old": "有人改动", "dept-0=": "“需求部门”", "dept-1=zhujian": "只能选一次",
-		"matters-0=unknown": "“办理的事项”", "statute=": "“法律依据”", "to=2001-01-01": "须晚于", "from=soon": "“生效日期”",
+		"": "与已保存的相同", "revision=old": "有人改动", "dept-0=": "需求部门：", "dept-1=zhujian": "只能选一次",
+		"matters-0=unknown": "办理的事项：", "statute=": "法律依据：", "to=2001-01-01": "须晚于", "from=soon": "生效日期：",
 		"per_case=1001": `value="1001"`, "statute=" + demo.Wife().ID: "不能含有身份证号码",
 		"field-marital_status=&field-spouse_name=&field-registered_on=&field-spouse_id_no=": "至少勾选一项",
 	} {

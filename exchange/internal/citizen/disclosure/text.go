@@ -133,6 +133,15 @@ type Refusal struct {
 // Error returns the field and the cause, for a log.
 func (r Refusal) Error() string { return strings.TrimPrefix(r.Field+": "+string(r.Cause), ": ") }
 
+// Refusal implements webui.Refusal.
+func (r Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
+	kind = exchange.Invalid
+	if r.Field == "" {
+		kind = exchange.Conflict
+	}
+	return kind, r.Field, "disclosure.refused." + string(r.Cause), []any{r.Limit}
+}
+
 // clean trims a text, unifies its line ends and checks its form. Only a multiline text keeps line breaks.
 func clean(field string, text *string, limit int, multiline bool) error {
 	*text = strings.TrimSpace(strings.ReplaceAll(*text, "\r\n", "\n"))

@@ -46,7 +46,7 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 	}
 	q.header.Set("Content-Type", "text/html; charset=utf-8")
 	q.header.Set("Content-Language", string(q.language))
-	return p.pages.Render(body, page, f)
+	return p.pages.Render(body, page, "layout", f)
 }
 
 // T returns the text for a key, with the arguments in its verbs. An unknown key is an error.

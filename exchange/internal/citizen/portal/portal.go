@@ -87,7 +87,7 @@ func New(cfg Config) (http.Handler, error) {
 	if p.texts, err = lang.Load(files, "i18n"); err != nil {
 		return nil, err
 	}
-	if p.pages, err = webui.ParsePages(files); err != nil {
+	if p.pages, err = webui.ParsePages(nil, files); err != nil {
 		return nil, err
 	}
 	mux := http.NewServeMux()

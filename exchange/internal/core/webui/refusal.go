@@ -2,14 +2,16 @@ package webui
 
 import "xinqiao/exchange"
 
-// A Refusal is an error that a page explains in the reader's language. The domains' errors implement it without
-// importing this package.
+// A Refusal is an error that a page explains in the reader's language. The domains' errors implement it.
 type Refusal interface {
 	error
 	// Refusal returns the kind, the name of the form field at fault ("" for the whole form), and the key and arguments
-	// of the message. An argument may be a lang.Text.
+	// of the message. An argument may be a lang.Text or a Key.
 	Refusal() (kind exchange.Kind, field, key string, args []any)
 }
+
+// A Key stands for its text in the reader's language.
+type Key string
 
 // Refuse returns a Refusal.
 func Refuse(kind exchange.Kind, field, key string, args ...any) error {

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"io"
 	"io/fs"
+	"iter"
 	"net/http"
 	"net/url"
 	"path"
@@ -72,18 +73,16 @@ type Pages map[string]func() (*template.Template, error)
 
 // ParsePages parses the files of templates/ and templates/parts/. A page gets its own copy of the parts, which costs
 // more than parsing, when it is first rendered.
-func ParsePages(files fs.FS) (Pages, error) {
-	parts, err := template.ParseFS(files, "templates/parts/*.html")
-	if err != nil {
-		return nil, fmt.Errorf("read layout: %w", err)
-	}
-	names, err := fs.Glob(files, "templates/*.html")
-	if err != nil {
-		return nil, err
+func ParsePages(funcs template.FuncMap, all ...fs.FS) (Pages, error) {
+	parts := template.New("").Funcs(funcs)
+	for files, name := range Glob(all, "templates/parts/*.html") {
+		if _, err := parts.ParseFS(files, name); err != nil {
+			return nil, fmt.Errorf("read layout: %w", err)
+		}
 	}
 	pages := Pages{}
-	for _, name := range names {
-		if _, err := template.ParseFS(files, name); err != nil {
+	for files, name := range Glob(all, "templates/*.html") {
+		if _, err := template.New("").Funcs(funcs).ParseFS(files, name); err != nil {
 			return nil, fmt.Errorf("read page %s: %w", name, err)
 		}
 		pages[strings.TrimSuffix(path.Base(name), ".html")] = sync.OnceValues(func() (*template.Template, error) {
@@ -97,11 +96,25 @@ func ParsePages(files fs.FS) (Pages, error) {
 	return pages, nil
 }
 
-// Render writes a page inside the layout.
-func (p Pages) Render(w io.Writer, name string, data any) error {
+// Render writes one of a page's templates.
+func (p Pages) Render(w io.Writer, name, part string, data any) error {
 	page, err := p[name]()
 	if err != nil {
 		return fmt.Errorf("read page %s: %w", name, err)
 	}
-	return page.ExecuteTemplate(w, "layout", data)
+	return page.ExecuteTemplate(w, part, data)
+}
+
+// Glob yields the matches of a well-formed pattern in several file systems.
+func Glob(all []fs.FS, pattern string) iter.Seq2[fs.FS, string] {
+	return func(yield func(fs.FS, string) bool) {
+		for _, files := range all {
+			names, _ := fs.Glob(files, pattern)
+			for _, name := range names {
+				if !yield(files, name) {
+					return
+				}
+			}
+		}
+	}
 }

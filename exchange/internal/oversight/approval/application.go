@@ -2,7 +2,6 @@ package approval
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"xinqiao/exchange"
@@ -12,9 +11,6 @@ import (
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
 )
-
-// ErrDuplicate reports that an application for the same item and purposes waits for its answer.
-var ErrDuplicate = errors.New("the same application is pending")
 
 // CheckApplication returns an error if Apply would refuse a new share request.
 func (s *Service) CheckApplication(ctx context.Context, a Answer) error {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -21,8 +20,27 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// ErrChanged reports that something is no longer as the officer saw it.
-var ErrChanged = errors.New("it has changed since it was shown")
+// A refusal is the key of the console's text for it.
+type refusal string
+
+// The errors that an officer can act on.
+const (
+	ErrChanged     refusal = "approvals.error.changed"     // something is no longer as the officer saw it
+	ErrUnpublished refusal = "approvals.error.unpublished" // the bundle is signed but not published
+	ErrDuplicate   refusal = "apply.error.duplicate"       // the same application is pending
+	ErrUnchanged   refusal = "edit.error.unchanged"
+	ErrOverlap     refusal = "rules.error.overlap"      // another rule has the same item, department and purpose
+	ErrUnitInUse   refusal = "roster.error.unit-in-use" // a calling system's unit would have no operators
+)
+
+func (r refusal) Error() string { return string(r) }
+
+func (r refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
+	if r == ErrChanged || r == ErrUnpublished {
+		return exchange.Conflict, "", string(r), nil
+	}
+	return exchange.Invalid, map[refusal]string{ErrOverlap: "purposes", ErrUnitInUse: "unit"}[r], string(r), nil
+}
 
 // Publisher reads and writes the department's facts on the ledger.
 type Publisher interface {

@@ -3,7 +3,6 @@ package approval
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,9 +17,6 @@ import (
 	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
-
-// ErrUnpublished is an error of Service.Sign.
-var ErrUnpublished = errors.New("the bundle is signed but not published")
 
 // Stage is what a change waits for.
 type Stage string

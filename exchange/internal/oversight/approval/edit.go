@@ -16,13 +16,8 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// Why an edit cannot be proposed.
-var (
-	ErrBroken    = errors.New("invalid files")
-	ErrUnchanged = errors.New("the edit changes nothing")
-	ErrOverlap   = errors.New("another rule opens the item to the same department for the same purpose")
-	ErrUnitInUse = errors.New("a calling system belongs to a unit that would have no operators")
-)
+// ErrBroken reports files that do not parse, or an edit that would make them so.
+var ErrBroken = errors.New("invalid files")
 
 // A RuleDraft is what a rule's form starts from. It lasts for one request.
 type RuleDraft struct {

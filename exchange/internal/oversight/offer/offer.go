@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
@@ -100,6 +101,14 @@ type Refusal struct {
 
 // Error returns the reason and the English detail.
 func (r *Refusal) Error() string { return r.Reason + ": " + r.Field + r.Detail.EN }
+
+// Refusal implements webui.Refusal.
+func (r *Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
+	if r.Field != "" {
+		return exchange.Invalid, r.Field, "items.error.field", []any{webui.Key("items." + r.Field)}
+	}
+	return exchange.Invalid, "", "items.error." + r.Reason, []any{r.Detail}
+}
 
 // Refuse returns a Refusal whose detail needs no translation.
 func Refuse(reason, detail string) error {

@@ -1,6 +1,9 @@
 package review
 
-import "xinqiao/exchange/internal/core/audit"
+import (
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/audit"
+)
 
 // A Refusal is why an officer's step was not taken. The console explains it in the officer's language.
 type Refusal string
@@ -31,6 +34,19 @@ func (r Refusal) Error() string { return "review step refused: " + string(r) }
 
 // Key names the console's text for the refusal.
 func (r Refusal) Key() string { return "review.refused." + string(r) }
+
+// Refusal implements webui.Refusal.
+func (r Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
+	switch r {
+	case ErrOwnAct, ErrRole, ErrSamePerson:
+		return exchange.Denied, "", r.Key(), nil
+	case ErrStale, ErrNotWaiting, ErrState, ErrNotServing:
+		return exchange.Conflict, "", r.Key(), nil
+	}
+	fields := map[Refusal]string{ErrNoText: "text", ErrLongText: "text", ErrCharacters: "text", ErrIdentifier: "text",
+		"long_reason": "text", ErrVerdict: "verdict", ErrDeadline: "due", ErrOperator: "operator"}
+	return exchange.Invalid, fields[r], r.Key(), nil
+}
 
 // MaxText limits a question, justification or reason, in characters.
 const MaxText = 2000

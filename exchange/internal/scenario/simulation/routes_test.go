@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"maps"
 	"os"
@@ -78,7 +79,7 @@ var (
 	wildcard       = regexp.MustCompile(`\{[^}]+\}`)
 	contractLine   = regexp.MustCompile(`(?m)^  (/\S+):$|^    (get|put|post|patch|delete):$`)
 	adminOperation = regexp.MustCompile(`(?m)^func ([A-Z]\w*)\(\) (?:Operation|Download)\[`)
-	routePattern   = regexp.MustCompile(`^(GET|PUT|POST|PATCH|DELETE|ANY) /\S*$`)
+	routePattern   = regexp.MustCompile(`^(GET|PUT|POST|PATCH|DELETE) /\S*$`)
 )
 
 // declaredRoutes reads the routes of the API, console, portal and node, and the admin operations, from the source.
@@ -133,6 +134,16 @@ func muxPatterns(dirs ...string) []string {
 	patterns := map[string]bool{}
 	for _, file := range files {
 		ast.Inspect(file, func(n ast.Node) bool {
+			if call, ok := n.(*ast.CallExpr); ok { // the console's shorthands
+				switch types.ExprString(call.Fun) {
+				case "a.Page":
+					patterns["GET "+evaluate(call.Args[2], file.Name.Name, constants)] = true
+				case "a.Form":
+					path := evaluate(call.Args[0], file.Name.Name, constants)
+					patterns["GET "+path] = true
+					patterns["POST "+path] = true
+				}
+			}
 			text := evaluate(n, file.Name.Name, constants)
 			if routePattern.MatchString(text) && !strings.HasSuffix(text, "/") { // otherwise it is a prefix
 				patterns[text] = true
@@ -159,9 +170,6 @@ func evaluate(n ast.Node, pkg string, constants map[string]ast.Expr) string {
 			return evaluate(n.Sel, imported.Name, constants)
 		}
 	case *ast.Ident:
-		if n.Name == "method" { // of a loop over GET and POST
-			return "ANY "
-		}
 		return evaluate(constants[pkg+"."+n.Name], pkg, constants)
 	}
 	return "/?"

@@ -12,7 +12,7 @@ import (
 // TestKindsHaveNames: the ledger pages know each kind of entry that a node lists.
 func TestKindsHaveNames(t *testing.T) {
 	t.Parallel()
-	raw, err := os.ReadFile("../../../console/i18n/frame/zh-CN.json")
+	raw, err := os.ReadFile("../../../console/internal/web/i18n/frame/zh-CN.json")
 	if err != nil {
 		t.Fatal(err)
 	}

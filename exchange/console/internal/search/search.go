@@ -1,0 +1,211 @@
+package search
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/view"
+	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/internal/core/audit"
+)
+
+const maxCursor = 256
+
+type searchView struct {
+	Filter   view.Filter
+	ItemName string                  // what the item field shows: a name, unless it would mean other items too
+	Text     string                  // of the search box, if it was refused
+	Choices  map[string][]web.Option // by parameter
+	Chips    []link                  // each leads to the search without one parameter
+
+	Table      view.Rows
+	Chart      *view.Chart
+	Facets     []web.FigureGroup
+	Unsearched exchange.Unsearched
+	First      string // address of the first page, on a later page
+	Next       string
+	CSV        string
+	Evidence   string
+	Review     string
+}
+
+type link struct{ Text, Address string }
+
+// Lists, Fields and Hidden name the parameters that the form has as lists, as text fields, and without showing them.
+func (searchView) Lists() []string {
+	return []string{"department", "outcome", "purpose", "kind", "scope"}
+}
+func (searchView) Fields() []string {
+	return []string{"operator", "case", "unit", "authority", "reason"}
+}
+func (searchView) Hidden() []string { return []string{"person", "requester", "holder", "about"} }
+
+// Input returns the type of the field for a time, which shows the clock only if the filter has one.
+func (v searchView) Input(name string) string {
+	if len(v.Filter[name]) > len(time.DateOnly) {
+		return "datetime-local"
+	}
+	return "date"
+}
+
+func newSearchView(r *web.Request, f view.Filter, d view.Directory) searchView {
+	v := searchView{Filter: f, Choices: choices(r, f, d), ItemName: f["item"]}
+	if name := d.Names(r, "item", f["item"]); f["item"] != "" && len(view.Meanings(d.Items, name)) == 1 {
+		v.ItemName = name
+	}
+	for _, name := range view.FilterNames() {
+		r.Form.Set(name, f[name])
+		if f[name] == "" {
+			continue
+		}
+		value := d.Names(r, name, f[name])
+		switch name {
+		case "outcome", "kind", "scope":
+			value = r.T(name + "." + value)
+		case "from", "to":
+			value = strings.Replace(value, "T", " ", 1)
+		case "person":
+			value = audit.Mask(r.Session.Recall(value))
+		}
+		v.Chips = append(v.Chips,
+			link{r.T("filter.chip", label(r, name), value), f.With(name, "").Address()})
+	}
+	return v
+}
+
+// choices lists the values of each parameter that has a list. The empty code is the default.
+func choices(r *web.Request, f view.Filter, d view.Directory) map[string][]web.Option {
+	anyValue := web.Option{Value: "", Label: r.T("filter.any")}
+	all := map[string][]web.Option{"department": {anyValue}, "purpose": {anyValue}, "outcome": {anyValue},
+		"kind":  {{Value: "", Label: r.T("kind.access")}, {Value: view.AllKinds, Label: r.T("kind.all")}},
+		"scope": {{Value: "", Label: r.T("scope.own")}, {Value: view.AllScopes, Label: r.T("scope.all")}}}
+	all["outcome"] = append(all["outcome"], r.Options("outcome", view.Outcomes()...)...)
+	all["kind"] = append(all["kind"], r.Options("kind", view.Kinds()[1:]...)...)
+	for _, name := range []string{"department", "item", "purpose"} {
+		for _, t := range d.Of(name) {
+			all[name] = append(all[name], web.Option{Value: t.Code, Label: r.Term(t)})
+		}
+		if code := f[name]; code != "" && !slices.ContainsFunc(all[name],
+			func(c web.Option) bool { return c.Value == code }) {
+			all[name] = append(all[name], web.Option{Value: code, Label: code}) // several, or no longer listed
+		}
+	}
+	return all
+}
+
+func label(r *web.Request, parameter string) string {
+	if parameter == "person" {
+		return r.T("col.subject") // "filter.person" names the pseudonym in an audited read
+	}
+	return r.T("filter." + parameter)
+}
+
+// refuseSearch shows the form again, with what is wrong with it.
+func refuseSearch(r *web.Request, f view.Filter, d view.Directory, text string, why error) error {
+	v := newSearchView(r, f, d)
+	v.Text = text
+	return r.Render("ledger", v, why)
+}
+
+// search shows the result of the search in the request's address.
+func (c *pages) search(r *web.Request) error {
+	if token := r.Query("typed"); token != "" {
+		typed, _ := url.ParseQuery(r.Session.Recall(token)) // empty once it is forgotten
+		return c.followSearch(r, typed)
+	}
+	f, q, d, err := c.readSearch(r)
+	if err != nil {
+		return refuseSearch(r, f, d, "", err)
+	}
+	v := newSearchView(r, f, d)
+	rows, next, counts, err := c.find(r, q)
+	if err != nil {
+		return err
+	}
+	v.Table = view.Rows{Caption: r.T("ledger.caption", len(rows), counts.Rows), Rows: rows,
+		Empty: r.T("ledger.nomatch")}
+	if len(f) == 0 {
+		v.Table.Empty = r.T("ledger.empty")
+	}
+	v.Facets, v.Unsearched = facets(r, f, counts), counts.Unsearched
+	if next != "" {
+		v.Next = f.With("cursor", next).Address()
+	}
+	if r.URL.Query().Has("cursor") {
+		v.First = f.Address()
+	}
+	if c.Audit != nil && counts.Rows > 0 {
+		v.CSV, v.Evidence = f.At("/console/ledger/csv"), f.At("/console/ledger/evidence")
+		if v.Chart, err = c.histogram(r, f, q); err != nil {
+			return err
+		}
+	}
+	if c.Decisions != nil && counts.Rows > 0 {
+		v.Review = f.At("/console/ledger/review")
+	}
+	return r.Render("ledger", v, nil)
+}
+
+// readSearch reads the filter in the request's address.
+func (c *pages) readSearch(r *web.Request) (f view.Filter, q exchange.LedgerQuery, d view.Directory, err error) {
+	f = view.ReadFilter(r.URL.Query())
+	if d, err = c.Directory(r); err == nil {
+		q, err = view.Query(r, f, d)
+	}
+	return f, q, d, err
+}
+
+// find returns the page of matching rows that the request's cursor names.
+func (c *pages) find(r *web.Request, q exchange.LedgerQuery) (views []view.Row, next string,
+	counts exchange.LedgerCounts, err error) {
+	q.Page = exchange.Page{Cursor: r.Query("cursor"), Limit: view.PageSize}
+	if len(q.Page.Cursor) > maxCursor {
+		return nil, "", counts, web.Malformed("the cursor is malformed")
+	}
+	if counts, err = c.Ledger.Count(r.Context(), q); err != nil {
+		return nil, "", counts, err
+	}
+	rows, next, err := c.Ledger.Search(r.Context(), r.Officer, q)
+	for err == nil && len(rows) == 0 && next != "" && next != q.Page.Cursor { // one call scans a limited number of rows
+		q.Page.Cursor = next
+		rows, next, err = c.Ledger.Search(r.Context(), r.Officer, q)
+	}
+	if err == nil {
+		views, err = c.Describe(r, rows)
+	}
+	return views, next, counts, err
+}
+
+// histogram charts the matches of a search. It returns nil if there are none.
+func (c *pages) histogram(r *web.Request, f view.Filter, q exchange.LedgerQuery) (*view.Chart, error) {
+	first, last, err := c.Audit.Span(q)
+	if err != nil || first.IsZero() {
+		return nil, err
+	}
+	periods := audit.Covering(first, last)
+	counts, err := c.Audit.Histogram(q, periods)
+	if err != nil {
+		return nil, err
+	}
+	return view.TimeChart(r, r.T("chart.search"), f, periods, counts), nil
+}
+
+// facets lists the ways to narrow a search, except by parameters that it has already.
+func facets(r *web.Request, f view.Filter, n exchange.LedgerCounts) (groups []web.FigureGroup) {
+	add := func(parameter string, figures []web.Figure) {
+		if (f[parameter] == "" || f[parameter] == view.AllKinds) && len(figures) > 1 {
+			groups = append(groups, web.FigureGroup{Title: r.T("filter." + parameter), Figures: figures})
+		}
+	}
+	add("outcome", view.Ranking(f,
+		"outcome", n.Outcomes, func(o exchange.Outcome) string { return r.T("outcome." + o.String()) }))
+	maps.DeleteFunc(n.Depts, func(d exchange.Dept, count int) bool { return d == r.Self && count == n.Rows })
+	add("department", view.Ranking(f, "department", n.Depts, r.Name))
+	add("kind", view.Ranking(f, "kind", n.Kinds, func(kind string) string { return r.T("kind." + kind) }))
+	add("purpose", view.Ranking(f, "purpose", n.Purposes, r.Purpose))
+	return groups
+}

@@ -1,0 +1,137 @@
+package sharing
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/view"
+	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/policy/rule"
+)
+
+const (
+	publishTimeout = 30 * time.Second
+	maxFlips       = 50
+)
+
+func changeAddress(kind rule.Kind) string { return "/console/approvals/changes/" + string(kind) }
+
+type changeView struct {
+	approval.Change
+	View    signing.View
+	Cards   []ruleCard
+	Replay  *approval.Replay // nil if it failed
+	Further bool             // the officer has asked for the longer replay
+	Flips   []approval.Flip  // the latest
+	Titles  view.Titles
+	Preview bool // of an edit that is not saved yet
+	People  []rosterRow
+	NewKey  bool // somebody on the roster gets a key that they did not have
+}
+
+// A rosterRow is a person whose place on the roster changes.
+type rosterRow struct {
+	Change        string // added, reinstated, removed or changed
+	ID            exchange.Operator
+	Before, After string
+}
+
+func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView, err error) {
+	if v.Change = change; v.Stage != approval.Unsigned && v.Stage != approval.HalfSigned {
+		return v, nil
+	}
+	v.Cards, v.People, v.NewKey = compareRules(r, change), rosterRows(r, change), hasNewKey(change)
+	if v.Kind != rule.KindRoster && c.Rules != nil {
+		pages := 1 // of 200 entries, each about a millisecond
+		if v.Further = r.Form.Get("step") == "further"; v.Further {
+			pages = 25
+		}
+		// A failed replay is reported, and does not prevent a signature.
+		if replay, err := c.Rules.Replay(r.Context(), change, pages); err != nil {
+			r.Fault = err
+		} else {
+			v.Replay, v.Flips = &replay, replay.Flips[:min(len(replay.Flips), maxFlips)]
+		}
+		if v.Titles, err = c.Titles(r); err != nil {
+			return v, err
+		}
+	}
+	v.View, err = r.ViewPayload(v.Payload)
+	return v, err
+}
+
+func hasNewKey(change approval.Change) bool {
+	added := func(p governance.Listed) bool { return p.Key != "" }
+	replaced := func(p [2]governance.Listed) bool { return p[1].Key != "" && p[1].Key != p[0].Key }
+	return slices.ContainsFunc(change.Roster.Added, added) || slices.ContainsFunc(change.Roster.Changed, replaced)
+}
+
+func rosterRows(r *web.Request, change approval.Change) (rows []rosterRow) {
+	duties := func(p governance.Listed) string {
+		lines := []string{termNames(r, change.Words.Roles, p.Roles)}
+		if p.Unit != "" {
+			lines = append(lines, r.T("approvals.roster.unit", p.Unit))
+		}
+		if p.Key != "" {
+			lines = append(lines, r.T("approvals.roster.key", p.Key))
+		}
+		return strings.Join(lines, "\n")
+	}
+	for _, p := range change.Roster.Added {
+		row := rosterRow{Change: "added", ID: p.ID, After: duties(p)}
+		if p.Suspended {
+			row.Change = "reinstated"
+		}
+		rows = append(rows, row)
+	}
+	for _, p := range change.Roster.Changed {
+		rows = append(rows, rosterRow{"changed", p[0].ID, duties(p[0]), duties(p[1])})
+	}
+	for _, p := range change.Roster.Removed {
+		rows = append(rows, rosterRow{Change: "removed", ID: p.ID, Before: duties(p)})
+	}
+	return rows
+}
+
+func (c *pages) changePage(r *web.Request) error {
+	change, err := c.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind")))
+	if err != nil || change.Kind == rule.KindMatters {
+		return cmp.Or(err, web.NotFound())
+	}
+	v, err := c.viewChange(r, change)
+	return r.Render("approvals_change", v, err)
+}
+
+// decideChange asks for the officer's signature of the version that they saw, or publishes one that has two.
+func (c *pages) decideChange(r *web.Request) error {
+	change, err := c.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind")))
+	switch {
+	case err != nil:
+		return err
+	case r.Form.Get("step") == "further":
+		return c.changePage(r)
+	case r.Form.Get("revision") != change.Revision || !change.WaitsFor(r.Role):
+		return approval.ErrChanged
+	case change.Stage != approval.Unpublished:
+		return c.requestBundleSignature(r, change)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), publishTimeout)
+	defer cancel()
+	r.Fault = c.Approvals.Publish(ctx, change.Kind)
+	return r.Done(r.URL.Path, r.Fault)
+}
+
+func (c *pages) requestBundleSignature(r *web.Request, change approval.Change) error {
+	return r.Await(signing.Request{Payload: change.Payload,
+		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
+			return changeAddress(change.Kind), explainEdit(r, c.Approvals.Sign(ctx, change, by, sig))
+		}})
+}

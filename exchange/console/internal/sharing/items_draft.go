@@ -1,0 +1,173 @@
+package sharing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"mime/multipart"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
+)
+
+const maxItemUpload = 100 << 20 // the hints state it
+
+// newItemPage takes the data of a new item, or the next export of the item in the parameter replaces.
+func (c *pages) newItemPage(r *web.Request) error {
+	v, err := c.ownItems(r, r.Query("replaces"))
+	return r.Render("items_new", v, err)
+}
+
+func (c *pages) beginItem(r *web.Request) error {
+	if _, err := c.ownItems(r, r.Query("replaces")); err != nil {
+		return err
+	}
+	id, err := c.Items.Begin(r.Context(), r.Officer, func(upload io.Writer) (offer.Origin, error) {
+		var file string
+		err := r.Upload(maxItemUpload, func(part *multipart.Part) error {
+			if file != "" {
+				return offer.Invalid("file")
+			}
+			file = strings.ToValidUTF8(part.FileName(), "?")
+			_, err := io.Copy(upload, part)
+			return err
+		})
+		if file == "" {
+			return offer.Origin{Database: r.Form.Get("database"), Code: exchange.Item(r.Form.As("code", "code-2"))}, err
+		}
+		return offer.Origin{File: file, Code: exchange.Item(r.Form.As("code", "code-1")),
+			AsOf: r.Form.Time("as-of", web.InputTime), Replaces: exchange.Item(r.Query("replaces"))}, err
+	})
+	return r.Done(itemDraftAddress+id, err)
+}
+
+type itemDraftView struct {
+	offer.Draft
+	ColumnOptions, PurposeOptions, Categories []web.Option
+}
+
+func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
+	if d.ID == "" && r.Form.Refuse(err) {
+		return c.ownItemsPage(r)
+	}
+	v := itemDraftView{Draft: d, ColumnOptions: r.Options("items.column", ""), PurposeOptions: r.Terms(d.Purposes, nil),
+		Categories: r.Options("items.category", append([]string{""}, exchange.Categories()...)...)}
+	for _, column := range d.Columns {
+		v.ColumnOptions = append(v.ColumnOptions, web.Option{Value: strconv.Itoa(column.Number), Label: column.Title})
+	}
+	if strings.HasSuffix(r.URL.Path, "/sign") && d.Replaces == "" && d.Reports != nil {
+		return r.Render("items_declare", v, err)
+	}
+	r.Form.Values = d.Answers
+	return r.Render("items_draft", v, err)
+}
+
+func (c *pages) itemDraftPage(r *web.Request) error {
+	r.AllowSlow() // a check reads all rows
+	d, err := c.Items.Draft(r.Context(), r.Officer, r.PathValue("id"), r.PostForm)
+	switch {
+	case err != nil || !r.Posted():
+		return c.showItemDraft(r, d, err)
+	case r.Form.Has("discard"):
+		return r.Redirect("/console/items")
+	case r.Form.Has("next"):
+		return r.Redirect(r.URL.Path + "/sign")
+	}
+	return r.Redirect(r.URL.Path)
+}
+
+func (c *pages) declareItemPage(r *web.Request) error {
+	d, err := c.Items.Draft(r.Context(), r.Officer, r.PathValue("id"), nil)
+	return c.showItemDraft(r, d, err)
+}
+
+func (c *pages) signItem(r *web.Request) error {
+	// Of an assessment only the hash is kept. It stays in the form, so that a refusal needs no second upload.
+	if err := r.Upload(maxItemUpload, func(part *multipart.Part) error {
+		hash := r.Engine.NewHash()
+		n, err := io.Copy(hash, part)
+		if name := part.FormName(); n > 0 && (name == "privacyReport" || name == "riskReport") {
+			r.Form.Set(strings.Replace(name, "Report", "Sum", 1), fmt.Sprintf("%x", hash.Sum(nil)))
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	change, err := c.Items.Prepare(r.Context(), r.Officer, r.PathValue("id"), r.Form.Values)
+	if err != nil {
+		return err
+	}
+	apply := func(ctx context.Context, s signing.Signed) (string, error) {
+		return ownItemAddress + string(change.Entry.Item), change.Apply(ctx, s)
+	}
+	return r.Sign(itemChange(r, change), apply)
+}
+
+// itemChange states a change in the officer's language.
+func itemChange(r *web.Request, c offer.Change) signing.Statement {
+	e, report := &c.Entry, c.Reports[0]
+	data := []string{"data", strings.TrimSpace(cmp.Or(c.Database, c.File) + " " + c.Table), "data-sm3", c.Sum,
+		"as-of", web.When(report.AsOf).Local, "rows", strconv.Itoa(report.Rows)}
+	if c.Replaces != "" {
+		for _, report := range c.Reports {
+			data = append(data, "findings", r.T("items.signed.findings", report.Title.In(r.Lang), report.Irregular))
+		}
+		return itemStatement("export-replace", e, data...)
+	}
+	fields := e.Fields // in the order of their columns
+	for _, column := range c.Columns {
+		n := fmt.Sprint("-", column.Number)
+		if role := c.Answers.Get("role" + n); role != "" {
+			data = append(data, "identifiers", column.Title+" · "+r.T("items.role."+role))
+		}
+		if c.Answers.Has("shared" + n) {
+			line := fmt.Sprint(column.Title, " → ", fields[0].Title, " · ", fieldTerms(r, e, fields[0]))
+			if c.Answers.Get("name"+n) != "" {
+				line += " · " + string(fields[0].Name)
+			}
+			data, fields = append(data, "column", strings.TrimSpace(line+" "+c.Answers.Get("codes"+n))), fields[1:]
+		}
+	}
+	assessment := func(a *exchange.Assessment) string {
+		if a == nil {
+			return ""
+		}
+		return a.Number + " · SM3 " + a.Hash
+	}
+	return itemStatement("item-add", e, append(data, "findings", strconv.Itoa(report.Irregular),
+		"date-order", r.Options("items.date-order", c.Answers.Get("date-order"))[0].Label,
+		"issued-codes", strings.Join(e.IssuedCodes, " "), "title-en", e.TitleEN, "class", e.Class,
+		"updated", r.T("catalogue.updated."+e.Updated), "grade", r.T("items.grade."+e.Grade),
+		"purposes", strings.Join(e.Conditions.Scope, r.T("comma")), "privacy-assessment", assessment(e.Privacy),
+		"risk-assessment", assessment(e.Risk), "document", e.Approval, "secrets", r.T("items.noStateSecret.yes"))...)
+}
+
+// fieldTerms describes how an item offers a field.
+func fieldTerms(r *web.Request, item *exchange.CatalogueItem, field exchange.CatalogueField) string {
+	var modes []string
+	for _, mode := range field.Modes {
+		modes = append(modes, r.T("mode."+mode.String()))
+	}
+	terms := []string{r.T("catalogue.type." + field.Type), strings.Join(modes, r.T("comma"))}
+	for _, p := range field.Predicates {
+		view := exchange.View{Field: field.Name, Mode: exchange.Predicate, Predicate: p}
+		terms = append(terms, modeTitle(r, item, view))
+	}
+	if field.Sensitive {
+		terms = append(terms, r.T("items.terms.sensitive", r.T("items.category."+cmp.Or(field.Category, "other"))))
+	}
+	if item.Rows != nil && item.Rows.Key == field.Name {
+		terms = append(terms, r.T("items.terms.key", item.Rows.Max))
+	}
+	for _, p := range item.Params {
+		if p.Field == field.Name {
+			terms = append(terms, r.T("items.unit."+string(p.Type)))
+		}
+	}
+	return strings.Join(terms, " · ")
+}

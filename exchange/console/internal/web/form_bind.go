@@ -1,0 +1,70 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// Bind describes a field once, both to show it and to read it. It returns the officer's values, or else the initial
+// ones, and drops what is not an option.
+func Bind[T ~string](f Field, initial ...T) []T {
+	f.values = AsTexts[string](initial)
+	if f.form.Filled {
+		f.values = slices.DeleteFunc(slices.Clone(f.form.Values[f.Name]), func(v string) bool {
+			return strings.TrimSpace(v) == "" ||
+				(f.Options != nil || f.Type == "checkbox") &&
+					!slices.ContainsFunc(f.Options, func(o Option) bool { return o.Value == v })
+		})
+	}
+	f.form.bound = append(f.form.bound, f)
+	f.form.CheckLast(!f.Required || f.Value() != "", "form.required")
+	return AsTexts[T](f.values)
+}
+
+// AsTexts converts the elements of a list.
+func AsTexts[To, From ~string](list []From) (texts []To) {
+	for _, text := range list {
+		texts = append(texts, To(text))
+	}
+	return texts
+}
+
+// CheckLast is Check for the field that was bound last.
+func (f *Form) CheckLast(ok bool, key string, args ...any) {
+	f.Check(ok, f.bound[len(f.bound)-1].Name, key, args...)
+}
+
+// Take returns the fields that were bound since the last call.
+func (f *Form) Take() []Field {
+	fields := f.bound
+	f.bound = nil
+	return fields
+}
+
+// BindText binds a single value.
+func (f Field) BindText(initial string) string { return strings.TrimSpace(cmp.Or(Bind(f, initial)...)) }
+
+// BindNumber binds a number. An optional field is empty for 0.
+func (f Field) BindNumber(initial uint32, least, most int) uint32 {
+	text := fmt.Sprint(initial)
+	if initial == 0 && !f.Required {
+		text = ""
+	}
+	text = f.BindText(text)
+	n, err := strconv.Atoi(text)
+	f.form.CheckLast(text == "" || err == nil && least <= n && n <= most, "form.number", least, most)
+	return uint32(n)
+}
+
+// BindDate binds the start of a day.
+func (f Field) BindDate(initial time.Time) time.Time {
+	t, err := time.ParseInLocation(time.DateOnly, f.BindText(Date(initial)), exchange.Zone())
+	f.form.CheckLast(err == nil && t.Year() >= 2000, "form.date")
+	return t
+}

@@ -1,0 +1,120 @@
+package web
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/webui"
+	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/internal/oversight/signing"
+)
+
+// Signatures holds the requests that wait for an officer's signer page. *signing.Requests implements it.
+type Signatures interface {
+	Origin() string
+	Add(officer string, r signing.Request) (id string)
+	Status(officer, id string) signing.Status
+	Decline(officer, id string) signing.State
+	Unsent(officer, back string) map[string][]string
+}
+
+// Sign asks the officer to sign s, and redirects to the waiting page. run is called after this request has ended; if
+// it returns a webui.Refusal, the waiting page explains that.
+func (r *Request) Sign(s signing.Statement, run signing.Action) error {
+	if r.server.Signatures == nil {
+		return &exchange.Error{Kind: exchange.Unavailable, Msg: "this node takes no signatures"}
+	}
+	return r.Await(r.Statement(s, run))
+}
+
+// Statement returns the request to sign s. It fills in the statement's origin and department.
+func (r *Request) Statement(s signing.Statement, run signing.Action) signing.Request {
+	s.Origin = r.server.Signatures.Origin()
+	s.Department = r.Self
+	return signing.NewStatementRequest(s, "", run)
+}
+
+// Await is Sign for any request, or a chain of them.
+func (r *Request) Await(request signing.Request) error {
+	request.Back = r.URL.RequestURI()
+	request.Form = r.Form.Values
+	for step := &request; step != nil; step = step.Then {
+		run := step.Run
+		record := r.signatureRecorder(step.Payload)
+		step.Run = func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error) {
+			err = record(by.ID, func(*adminlog.Event) error {
+				next, err = run(ctx, by, sig)
+				return err
+			})
+			if refusal, ok := errors.AsType[webui.Refusal](err); ok {
+				return "", refusal // without its cause, which could let the officer sign again
+			}
+			return next, err
+		}
+	}
+	return r.Redirect("/console/signatures/" + r.server.Signatures.Add(r.Officer, request))
+}
+
+type signatureView struct {
+	signing.Status
+	View    signing.View
+	Paused  bool // the page does not reload itself
+	Failure string
+}
+
+// signaturePage waits for a signature. The console has no script, so the page reloads until the request has ended.
+func (s *server) signaturePage(r *Request) (err error) {
+	v := signatureView{Status: s.Signatures.Status(r.Officer, r.PathValue("id")), Paused: r.URL.Query().Has("paused")}
+	v.Back = local(v.Back)
+	switch v.State {
+	case signing.Unknown:
+		r.Status = http.StatusNotFound
+		return r.Render("signatures", v, nil)
+	case signing.Done:
+		return r.Redirect(local(v.Next))
+	case signing.Waiting, signing.Running:
+		if !v.Paused {
+			r.Response.Header().Set("Refresh", "2")
+		}
+	case signing.Failed:
+		v.Failure = signatureFailure(r, v.Err)
+	}
+	v.View, err = r.ViewPayload(v.Payload)
+	return r.Render("signatures", v, err)
+}
+
+// ViewPayload returns what the signer page shows of a payload.
+func (r *Request) ViewPayload(p signing.Payload) (signing.View, error) {
+	viewer, err := signing.NewViewer(r.Engine)
+	if err != nil {
+		return signing.View{}, err
+	}
+	return viewer.View(p, "")
+}
+
+// signatureFailure explains the error of a signed action, and logs one that has no text of its own.
+func signatureFailure(r *Request, err error) string {
+	if refusal, ok := errors.AsType[webui.Refusal](err); ok {
+		return r.message(refusal)
+	}
+	r.Fault = err
+	switch exchange.AsError(err).Kind {
+	case exchange.Conflict, exchange.NotFound:
+		return r.T("signatures.failed.conflict")
+	case exchange.Denied, exchange.Invalid:
+		return r.T("signatures.failed.refused")
+	}
+	return r.T("signatures.failed.internal")
+}
+
+func (s *server) cancelSignature(r *Request) error {
+	id := r.PathValue("id")
+	next := s.Signatures.Status(r.Officer, id).Back
+	if state := s.Signatures.Decline(r.Officer, id); state != signing.Declined && state != signing.Unknown {
+		next = "/console/signatures/" + id // it was signed in the meantime
+	}
+	return r.Redirect(local(next))
+}
