@@ -91,7 +91,8 @@ func (c *templateChecker) collect(p *packages.Package) {
 				}
 			}
 		case *ast.CallExpr:
-			if i, renders := map[string]int{"r.Render": 0, "c.editPage": 1}[types.ExprString(e.Fun)]; renders {
+			position := map[string]int{"r.Render": 0, "r.render": 0, "c.editPage": 1}
+			if i, renders := position[types.ExprString(e.Fun)]; renders {
 				note(c.views, e.Args[i], e.Args[i+1])
 			}
 		}

@@ -59,7 +59,12 @@ func (c *pages) complaintPage(r *web.Request) (err error) {
 
 func (c *pages) answerComplaint(r *web.Request) error {
 	id := r.PathValue("id")
-	if questions, ok := c.Complaints.(Questions); ok && r.Form.Get("to") != "" {
+	asks := r.Form.Get("do") == "ask" || !r.Form.Has("do") && r.Form.Get("to") != ""
+	if questions, ok := c.Complaints.(Questions); ok && asks {
+		if r.Form.Get("to") == "" {
+			return web.Invalid("to", "form.required")
+		}
+		r.Form.Uses("do", "to", "text")
 		return r.Done(r.URL.Path, questions.Ask(id, exchange.Dept(r.Form.Get("to")), r.Form.As("text", "question")))
 	}
 	text := r.Form.As("text", "answer-text")

@@ -89,6 +89,7 @@ func (c *pages) handleTopic(r *web.Request) error {
 	officer, id, get := r.Officer, r.PathValue("id"), r.Form.Get
 	switch get("action") {
 	case "accept":
+		r.Form.Uses("action", "title")
 		err = c.Topics.Accept(officer, id, get("title"))
 	case "answer":
 		err = c.Topics.Answer(r.Context(), officer, id, get("answer"))

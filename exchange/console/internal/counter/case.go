@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -53,55 +54,66 @@ func (r counter) changeCase() error {
 	if err != nil {
 		return err
 	}
-	ctx, by, next := r.Context(), r.desk.Caller, caseAddress(v.ID)
-	action, target, _ := strings.Cut(r.Form.Text("do"), " ")
-	party, part, _ := strings.Cut(target, " ")
-	switch need := (cases.Ref{Party: party, Need: part}); {
-	case strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/"):
+	if strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
 		if err = r.acceptScans(); err == nil && v.State == cases.Draft { // otherwise it was sent twice
 			return r.submit(v)
 		}
+		return r.Done(caseAddress(v.ID), r.explain(err))
+	}
+	if err := r.saveForm(v); err != nil { // whichever button was pressed
+		return err
+	}
+	r.Form.Uses("do")
+	action, target, _ := strings.Cut(r.Form.Text("do"), " ")
+	party, part, _ := strings.Cut(target, " ")
+	switch need := (cases.Ref{Party: party, Need: part}); {
+	case action == "form":
+		return r.Redirect(after(v, "form"))
 	case action == "retry":
 		return r.retry(v, need)
 	case action == "name":
 		return r.confirmName(v, party)
 	case action == "step":
 		return r.reportStep(v, target)
-	case action == "form":
-		err, next = r.saveForm(v), next+"#form"
 	case action == "paper":
-		_, err = r.desk.Update(ctx, by, v.ID, cases.Update{Materials: []cases.Material{{Ref: need}}})
+		_, err = r.desk.Update(r.Context(), r.desk.Caller, v.ID, cases.Update{Materials: []cases.Material{{Ref: need}}})
+		return r.Done(after(v, "need", party, part), r.explain(err))
 	case action == "withdraw":
-		line, _ := strconv.Atoi(part) // 0 is refused
-		_, err = r.desk.Withdraw(ctx, by, v.ID, cases.Withdrawal{Party: party, Line: line, Officer: r.staff().Operator})
+		w := cases.Withdrawal{Party: party, Officer: r.staff().Operator}
+		w.Line, _ = strconv.Atoi(part) // 0 is refused
+		_, err = r.desk.Withdraw(r.Context(), r.desk.Caller, v.ID, w)
+		return r.Done(after(v, "party", party), r.explain(err))
 	case action == "close", action == "discard" && v.State == cases.Draft:
-		_, err = r.desk.Close(ctx, by, v.ID, cases.Closing{Operator: r.staff().Operator})
-		next = counterPath
-	default:
-		err = web.Invalid("", "counter.error")
+		return r.closeCase(v)
 	}
-	return r.Done(next, r.explain(err))
+	return web.Invalid("", "counter.error")
 }
 
-// saveForm enters only what the clerk has changed. A prefilled value must not outlive its response.
-func (r counter) saveForm(v casework.View) error {
-	var u cases.Update
-	var titles []string
-	for _, f := range v.Form {
-		name := f.Party + "-" + f.Field
-		if f.Value = r.Form.Text("form-" + name); f.Value == r.Form.Text("shown-"+name) {
-			continue
-		}
-		if f.Source != nil && f.Value == f.Source.Value {
-			f.Value = ""
-		}
-		u.Form, titles = append(u.Form, f.FormValue), append(titles, f.Title)
+// after returns the address of the part of a case's page that the clerk has worked on.
+func after(v casework.View, id ...string) string {
+	return caseAddress(v.ID) + "#" + strings.Join(id, "-")
+}
+
+func (r counter) closeCase(v casework.View) error {
+	closing := cases.Closing{Operator: r.staff().Operator, Result: r.Form.Get("result"), Reason: r.Form.Get("reason")}
+	switch {
+	case closing.Result == "" && r.Form.Has("result"): // a program need not send the field
+		return web.Invalid("result", "form.required")
+	case closing.Result == "undecided":
+		closing.Result = ""
 	}
-	_, err := r.desk.Update(r.Context(), r.desk.Caller, v.ID, u)
-	return r.explain(err, titles...)
+	_, err := r.desk.Close(r.Context(), r.desk.Caller, v.ID, closing)
+	if exchange.Is(err, exchange.Conflict) && v.State == cases.Open && closing.Result == cases.Approved {
+		return webui.Refuse(exchange.Conflict, "result", "counter.cannot-approve")
+	}
+	if err == nil {
+		r.Form.Reset()
+	}
+	return r.Done(counterPath, r.explain(err))
 }
 
 func (r counter) retry(v casework.View, need cases.Ref) error {
+	r.Form.As("supervisor", need.Party+"-"+need.Need+"-supervisor")
 	u := cases.Update{Retry: []cases.Ref{need}, Operator: r.staff().Operator, Supervisor: r.staff().Supervisor}
 	requests, err := r.batchRequests(v, cases.ForRetry, "", &u.Signatures)
 	if len(requests) == 0 {
@@ -109,15 +121,17 @@ func (r counter) retry(v casework.View, need cases.Ref) error {
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Update(ctx, r.desk.Caller, v.ID, u)
-		return caseAddress(v.ID), r.explain(err)
+		return after(v, "need", need.Party, need.Need), r.explain(err)
 	})
 }
 
 // reportStep reports on one of this department's steps in a joint case.
 func (r counter) reportStep(v casework.View, step string) (err error) {
+	r.Form.As("supervisor", step+"-supervisor")
+	r.Form.Uses("do", step+"-report", "reason")
 	state, result, _ := strings.Cut(r.Form.Text(step+"-report"), "-")
 	report := cases.Report{Step: step, State: cases.StepState(state), Result: result,
-		Reason: r.Form.Text(step + "-reason"),
+		Reason: r.Form.As("reason", step+"-reason"),
 		Staff:  r.staff()}
 	var requests []signing.Request
 	if report.State == cases.Accepted {
@@ -131,8 +145,8 @@ func (r counter) reportStep(v casework.View, step string) (err error) {
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Report(ctx, r.desk.Caller, v.ID, report)
 		if exchange.Is(err, exchange.Conflict) {
-			err = web.Invalid("", "counter.step-conflict")
+			err = web.Invalid(step+"-report", "counter.step-conflict")
 		}
-		return caseAddress(v.ID), r.explain(err)
+		return after(v, "step", step), r.explain(err)
 	})
 }

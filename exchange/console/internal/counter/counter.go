@@ -6,10 +6,7 @@ import (
 	"embed"
 	"html/template"
 	"io"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"golang.org/x/text/width"
 
@@ -45,7 +42,7 @@ type Deps struct {
 
 // Area returns the pages for which d has what they need.
 func Area(d Deps) *web.Area {
-	a := &web.Area{Files: files, Funcs: template.FuncMap{"cells": cells, "remedy": remedy},
+	a := &web.Area{Files: files, Funcs: template.FuncMap{"cells": cells, "remedy": remedy, "formField": formField},
 		OnLogout: func(r *web.Request) { counter{Request: r, Deps: d}.endInquiry() }}
 	if d.Counter == nil || !d.CanSign {
 		return a
@@ -101,47 +98,11 @@ func (r counter) list() (err error) {
 	search := r.Session.Recall(v.Search)
 	r.Form.Set("search", search)
 	if v.Matters, err = r.matters(); err == nil {
-		v.Cases, v.Next, err = r.desk.List(search, r.Query("cursor"))
+		v.Cases, v.Next, err = r.desk.Find(r.Context(), search, r.Query("cursor"), r.OperatorsNamed(search))
 	}
 	return r.Render("counter", v, err)
 }
 
 func (r counter) search() error {
 	return r.Redirect(counterPath + "?q=" + r.Session.Remember(width.Fold.String(r.Form.Text("search"))))
-}
-
-// subject reads the fields of the template "counter-subject". who names the person in an error.
-func (r counter) subject(prefix, who string) (exchange.Subject, error) {
-	s := exchange.Subject{Kind: exchange.Person, ID: r.Form.Text(prefix + "number")}
-	if kind := r.Form.Text(prefix + "document"); kind == string(exchange.Organisation) {
-		s.Kind = exchange.Organisation
-	} else if kind != "" {
-		s.Document = exchange.Document(kind)
-		s.BirthDate = r.Form.Text(prefix + "born")
-		s.Country = r.Form.Text(prefix + "country")
-	}
-	s, ok := r.desk.Subject(s)
-	if !ok {
-		return s, web.Invalid(prefix+"number", "counter.bad-number", who)
-	}
-	return s, nil
-}
-
-var pointerIndex = regexp.MustCompile(`/\d+`)
-
-// explain translates a refusal by the place in the request that it points to. names has a name for each element of the
-// list there.
-func (r counter) explain(err error, names ...string) error {
-	if !exchange.Is(err, exchange.Invalid) {
-		return err
-	}
-	pointer := exchange.AsError(err).Pointer
-	key := "counter.error" + strings.ReplaceAll(pointerIndex.ReplaceAllString(pointer, ".n"), "/", ".")
-	if r.Optional(key) == "" {
-		key = "counter.error"
-	}
-	if i, err := strconv.Atoi(strings.TrimPrefix(pointerIndex.FindString(pointer), "/")); err == nil && i < len(names) {
-		return web.Invalid("", "counter.error-at", names[i], r.T(key))
-	}
-	return web.Invalid("", key)
 }

@@ -1,6 +1,7 @@
 package counter
 
 import (
+	"cmp"
 	"context"
 
 	"xinqiao/exchange"
@@ -50,7 +51,7 @@ func (r counter) beginInquiry() error {
 	who := r.T("counter.person")
 	subject, err := r.subject("", who)
 	if err != nil || subject.Kind != exchange.Person {
-		return web.Invalid("number", "counter.bad-number", who)
+		return cmp.Or(err, web.Invalid("document", "counter.bad-number", who))
 	}
 	witness, err := r.colleague("witness")
 	if err != nil {

@@ -13,11 +13,13 @@ import (
 
 // confirmName has the clerk and a witness sign that they have checked a party's identity document.
 func (r counter) confirmName(v casework.View, party string) error {
+	r.Form.As("witness", party+"-witness")
+	reason := r.Form.As("name-reason", party+"-name-reason")
 	witness, err := r.colleague("witness")
 	if err != nil {
 		return err
 	}
-	name := cases.NameConfirmation{Party: party, Reason: cases.NameReason(r.Form.Text(party + "-name-reason")),
+	name := cases.NameConfirmation{Party: party, Reason: cases.NameReason(reason),
 		Officers: []exchange.Operator{r.desk.Clerk.Operator, signing.OperatorOf(witness)}}
 	if err := r.desk.CheckName(r.Context(), v.ID, name); err != nil {
 		return r.explain(err)

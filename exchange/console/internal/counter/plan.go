@@ -79,7 +79,7 @@ func (r counter) plan(v planView) error {
 	if p.NotAfter.IsZero() && r.Form.Text("ends") != "" {
 		return web.Invalid("ends", "counter.error.notAfter")
 	}
-	var labels []string
+	var places []place
 	count := map[string]int{}
 	for _, slot := range v.Slots {
 		name, party := r.Form.Text(slot.Prefix+"name"), slot.Role
@@ -87,10 +87,8 @@ func (r counter) plan(v planView) error {
 			continue
 		}
 		subject, err := r.subject(slot.Prefix, slot.Label)
-		if err != nil {
-			return err
-		}
-		labels = append(labels, slot.Label)
+		r.Form.Refuse(err)
+		places = append(places, place{slot.Label, slot.Prefix})
 		p.Parties = append(p.Parties, cases.Person{Role: slot.Role, Name: name, Subject: subject})
 		if count[slot.Role]++; slot.Max > 1 {
 			party += fmt.Sprint("-", count[slot.Role])
@@ -101,9 +99,12 @@ func (r counter) plan(v planView) error {
 			}
 		}
 	}
+	if err := r.Form.Refused(); err != nil {
+		return err
+	}
 	draft, err := r.desk.Plan(r.Context(), r.desk.Caller, p)
 	if exchange.Is(err, exchange.Conflict) {
 		return web.Invalid("case", "counter.cannot-plan")
 	}
-	return r.Done(caseAddress(draft.ID), r.explain(err, labels...))
+	return r.Done(caseAddress(draft.ID), r.explain(err, places...))
 }

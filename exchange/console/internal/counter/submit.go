@@ -36,7 +36,7 @@ func (r counter) acceptScans() error {
 		}
 		token, err := r.desk.AcceptScan(r.PathValue("id"), part.FileName(), content)
 		if exchange.Is(err, exchange.Invalid) { // read on, so that the form keeps its other fields
-			refused = web.Invalid("", "counter.no-document", part.FileName())
+			refused = web.Invalid(part.FormName(), "counter.no-document", part.FileName())
 			return nil
 		}
 		tokens.Add(part.FormName()+"-hash", token)
@@ -60,7 +60,7 @@ func (r counter) files(p casework.PersonView, field string) map[string]string {
 func (r counter) scans(p casework.PersonView, field string) ([]string, error) {
 	list := slices.Sorted(maps.Keys(r.files(p, field)))
 	if len(list) == 0 || len(list) > maxScans {
-		return nil, web.Invalid("", "counter.no-scan", p.Name, r.T("counter."+field), maxScans)
+		return nil, web.Invalid(p.Party.Party+"-"+field, "counter.no-scan", p.Name, r.T("counter."+field), maxScans)
 	}
 	return list, nil
 }
@@ -73,7 +73,7 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 		return !slices.Contains(r.Form.Values[prefix+"agreed"], strconv.Itoa(n))
 	})
 	if (len(s.Agreed) == 0) != r.Form.Has(prefix+"nothing") { // a forgotten sheet would decline everything
-		return s, web.Invalid("", "counter.no-choice", p.Name)
+		return s, web.Invalid(prefix+"agreed", "counter.no-choice", p.Name)
 	} else if len(s.Agreed) == 0 {
 		return s, nil
 	}
@@ -104,7 +104,7 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 // submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets and duties.
 func (r counter) submit(v casework.View) error {
 	a := cases.Application{Plan: v.ID, Staff: r.staff()}
-	var names []string
+	var places []place
 	var witnessed []signing.Field
 	for _, p := range v.People {
 		if p.Sheet == nil {
@@ -115,7 +115,8 @@ func (r counter) submit(v casework.View) error {
 		if err != nil {
 			return err
 		}
-		a.Sheets, names = append(a.Sheets, sheet), append(names, p.Name)
+		a.Sheets = append(a.Sheets, sheet)
+		places = append(places, place{p.Name, p.Party.Party + "-"})
 		witnessed = append(witnessed, r.witnessFields(p, sheet)...)
 	}
 	requests, err := r.batchRequests(v, cases.ForApplication, "", &a.Signatures)
@@ -135,11 +136,11 @@ func (r counter) submit(v casework.View) error {
 	if err := r.desk.Check(r.Context(), a); exchange.Is(err, exchange.Conflict) {
 		return web.Invalid("", "counter.number-taken")
 	} else if err != nil {
-		return r.explain(err, names...)
+		return r.explain(err, places...)
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Submit(ctx, r.desk.Caller, a)
-		return caseAddress(v.ID), r.explain(err, names...)
+		return caseAddress(v.ID), r.explain(err, places...)
 	})
 }
 

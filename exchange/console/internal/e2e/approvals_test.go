@@ -39,10 +39,6 @@ func TestApprovals(t *testing.T) {
 		}
 	}
 	s := w.loginWithSigner(b, demo.Minzheng, exchange.OwnerAdmin)
-	b.open(approvalsPage + "/changes/matters")
-	if b.status() != 404 {
-		t.Errorf("a change that the page cannot show gets %d", b.status())
-	}
 	b.open(approvalsPage)
 	b.wants("没有待办理的共享申请", "没有变更")
 	answerShares(w, b, s)

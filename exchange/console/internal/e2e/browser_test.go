@@ -190,6 +190,13 @@ func (b *tab) click(selector string) {
 	})
 }
 
+// confirm presses a button that must ask first, and agrees.
+func (b *tab) confirm(selector string) {
+	b.t.Helper()
+	b.click(selector)
+	b.click("#confirmed")
+}
+
 // fill sets a field's value. For a radio button or checkbox, it ticks it and ignores the value.
 func (b *tab) fill(selector, value string) {
 	b.t.Helper()

@@ -54,7 +54,7 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.wants("不满意", "等了太久", "ZJ-1")
 	b.inspect("complaint-followup")
 	b.fill("#answer-text", "已增开窗口")
-	b.click("#answer")
+	b.confirm("#answer")
 	b.wants("已回访", "已增开窗口")
 
 	b.open(sealed)
@@ -69,10 +69,10 @@ func TestComplaintsInConsole(t *testing.T) {
 	b.inspectBoth("complaint-open")
 	b.fill("#upheld-yes", "")
 	b.fill("#answer-text", "属实 "+demo.Wife().ID)
-	b.click("#answer")
+	b.confirm("#answer")
 	b.wants("文字中含有身份证号码")
 	b.fill("#answer-text", "属实")
-	b.click("#answer")
+	b.confirm("#answer")
 	b.wants("投诉成立", "xinqiao roster suspend")
 	b.inspect("complaint-upheld")
 	b.open("/console/complaints?state=closed")
@@ -86,10 +86,10 @@ func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
 	const question, reply = "<i>为何查询</i>", "<i>为审核公租房申请</i>"
 	b.fill(fmt.Sprintf("[name=to][value=%s]", a.Requester), "")
 	b.fill("#question", demo.Wife().ID)
-	b.click("#ask")
+	b.confirm("#ask")
 	b.require(".alert + #question:not(:empty)")
 	b.fill("#question", question)
-	b.click("#ask")
+	b.confirm("#ask")
 	for to, want := range map[exchange.Dept]int{a.Requester: http.StatusSeeOther, a.Holder: http.StatusSeeOther,
 		demo.Weijian: http.StatusConflict} {
 		form := url.Values{"to": {string(to)}, "text": {question}}
@@ -109,7 +109,7 @@ func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
 			b.inspectBoth("complaint-question")
 		}
 		b.fill("#answer-text", reply+string(dept))
-		b.click("#answer")
+		b.confirm("#answer")
 		b.open("/console/")
 		b.lacks("问询") // the repeated question made no second task
 	}

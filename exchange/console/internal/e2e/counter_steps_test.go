@@ -33,7 +33,7 @@ func (w world) enrolClerks() {
 		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
 			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}, {usherClerk, "reviewer"}} {
-			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(c[0]), gm.Emmansun(),
+			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(passphraseOf(c[0])), gm.Emmansun(),
 				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
 			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))
 			entries += fmt.Sprintf("- {id: %s, role: %s, key: %[1]s.xq.pem}\n", c[0], c[1])
@@ -44,32 +44,17 @@ func (w world) enrolClerks() {
 	}
 }
 
+func passphraseOf(clerk string) string { return "窗口 2026 " + clerk }
+
 func (w world) clerkKey(dept exchange.Dept, id string) string {
 	return filepath.Join(w.NodeDir(dept), id+".xq")
-}
-
-// publishMatterFor publishes a matter of zhujian for the purpose demo.StoryPurpose. Its one need, "record", is an item
-// that minzheng need not have yet, and the item's field prefills the form field "value".
-func (w world) publishMatterFor(code exchange.Matter, title string, item exchange.Item, field exchange.Field) {
-	w.t.Helper()
-	w.WriteMatter(w.t, demo.Zhujian, string(code)+".yaml", fmt.Sprintf(`matter: %s
-lead: zhujian
-purpose: %s
-title: {zh: %s, en: Rent subsidy}
-parties: [{role: applicant, title: {zh: 申请人, en: Applicant}}]
-needs:
-  - {id: record, title: {zh: 民政记录, en: Civil affairs record}, parties: [applicant], type: income-certificate,
-     origin: exchange, holder: minzheng, item: %s, views: {%s: value}, basis: consent}
-form: [{id: value, title: {zh: 核定依据, en: Finding}, party: applicant, from: record.%[5]s}]
-`, code, demo.StoryPurpose, title, item, field))
-	w.PublishMatters(w.t, demo.Zhujian)
 }
 
 // asClerk logs the console and the signer page in as a clerk.
 func (w workbench) asClerk(dept exchange.Dept, id string) {
 	w.t.Helper()
 	w.b.base = w.Site(dept).URL
-	w.s.unlock(w.clerkKey(dept, id), id, w.b.base)
+	w.s.unlock(w.clerkKey(dept, id), passphraseOf(id), w.b.base)
 	w.s.enter(w.b)
 }
 
@@ -82,7 +67,7 @@ func (w workbench) signInTurn(dept exchange.Dept, clerks []string, texts ...stri
 		w.s.wants(texts...)
 		w.s.press("#sign")
 		w.s.untilShown("#outcome.done")
-		w.s.unlock(w.clerkKey(dept, next), next, w.b.base)
+		w.s.unlock(w.clerkKey(dept, next), passphraseOf(next), w.b.base)
 	}
 	w.s.sign(w.b, texts...)
 }
@@ -127,19 +112,21 @@ func (w workbench) openCaseAs(handler, witness string, matter exchange.Matter, n
 
 func (w workbench) closeCase() {
 	w.t.Helper()
-	w.b.fill("#filed", "")
-	w.b.click("#close")
+	w.b.fill("#result", "withdrawn")
+	w.b.confirm("#close")
 	w.b.wants("已办结")
 }
 
-// citizenSees has a person log in to the portal and find texts in their list of accesses.
-func (w workbench) citizenSees(who exchange.Subject, texts ...string) {
+// citizenSees has a person log in to the portal and find texts on a page.
+func (w workbench) citizenSees(who exchange.Subject, page string, texts ...string) {
 	w.t.Helper()
 	w.b.open(w.Portal + "/login")
 	w.b.fill("#subject", who.ID)
 	w.b.click("#demo")
-	w.b.click(`a[href="/accesses"]`)
-	w.b.unfold("details")
+	w.b.click(`a[href="` + page + `"]`)
+	if page == "/accesses" {
+		w.b.unfold("details")
+	}
 	w.b.wants(texts...)
 	w.b.click("#logout")
 }

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -63,8 +64,14 @@ func counterFamily(w workbench) {
 	b.click("#back")
 	b.fill("#form-applicant-phone", "19900000000")
 	b.fill("#form-applicant-address", "路 1 号 2 室")
-	b.click("#save")
+	b.fill("#reason", "待定")
 	b.click(`[value="withdraw child-1 1"]`)
+	b.inspect("confirm")
+	b.click("#back")
+	b.lacks("授权已撤回")
+	b.confirm(`[value="withdraw child-1 1"]`) // it saves the form too
+	b.require("#party-child-1:target")
+	b.wantsValue("#reason", "待定")
 	b.wants("授权已撤回", "材料未齐")
 	b.wantsValue("#form-applicant-phone", "19900000000")
 	b.wantsValue("#form-child-1-child-name", "") // saving the form has not copied it
@@ -116,7 +123,7 @@ func counterFamily(w workbench) {
 	if err != nil || len(rows) != 2 {
 		w.t.Errorf("%v; want the read and the download under the applicant, got %+v", err, rows)
 	}
-	w.citizenSees(demo.Wife(), "留存的房屋租赁合同")
+	w.citizenSees(demo.Wife(), "/accesses", "留存的房屋租赁合同")
 	for _, private := range []string{demo.Wife().ID, demo.Husband().ID, demo.Child().ID, demo.ChildName} {
 		if bytes.Contains(w.Log.Bytes(), []byte(private)) {
 			w.t.Errorf("the log contains %s", private)
@@ -131,10 +138,11 @@ func (w workbench) planFamily() {
 	b.fill("#case", "ＺＪ-COUNTER-1")
 	b.fillPerson("applicant-1", demo.WifeName, exchange.Subject{ID: demo.Wife().ID[:6] + " " + demo.Wife().ID[6:]})
 	b.fill("#applicant-1-deposit-lease", "minzheng")
-	for number, want := range map[string]string{"9901": "子女 2：证件号码有误", demo.Wife().ID: "子女 2：证件号码与另一位"} {
+	for number, want := range map[string]string{"9901": "子女 2：证件号码有误，应为 18 位，现为 4 位", demo.Wife().ID: "子女 2：证件号码与另一位"} {
 		b.fillPerson("child-2", demo.ChildName, exchange.Subject{ID: number})
 		b.click("#plan")
 		b.wants(want)
+		b.require("#child-2-number[aria-invalid]")
 	}
 	b.fill("#child-2-number", demo.Child().ID)
 	b.click("#plan")
@@ -185,8 +193,8 @@ func (w workbench) submitFamily() {
 	w.s.inspectOffline("signer-batch")
 	w.signInTurn(demo.Zhujian, []string{firstClerk, chiefClerk, secondClerk}, demo.ChildName, demo.Child().ID, "租赁合同")
 	b.wants("材料未齐", "尚未向本部门共享", "本部门自己的记录")
-	b.click(`[value="paper applicant income"]`)
-	b.click(`[value="paper applicant homes"]`)
+	b.confirm(`[value="paper applicant income"]`)
+	b.confirm(`[value="paper applicant homes"]`)
 }
 
 func (w workbench) counterStatus(method, address string, want int) {
@@ -205,7 +213,7 @@ func (w workbench) counterGuards(address, download string) {
 	w.b.wants("窗口工作人员", "ZJ-TOWN-1")
 	w.b.lacks("ZJ-COUNTER-1")
 	for search, want := range map[string]string{"ZJ-COUNTER-1": "没有找到办件", demo.HusbandName: "没有找到办件",
-		demo.UnmarriedName: "ZJ-TOWN-1"} {
+		demo.UnmarriedName: "ZJ-TOWN-1", "王敏": "没有找到办件"} {
 		w.b.fill("#search", search)
 		w.b.click("#find")
 		w.b.wants(want)
@@ -222,7 +230,7 @@ func (w workbench) counterGuards(address, download string) {
 			}
 		}
 	}
-	keys := must(keyring.Open(w.clerkKey(demo.Zhujian, townClerk), []byte(townClerk), gm.Emmansun()))
+	keys := must(keyring.Open(w.clerkKey(demo.Zhujian, townClerk), []byte(passphraseOf(townClerk)), gm.Emmansun()))
 	who := admin.Suspension{Operators: []exchange.Operator{townClerk}}
 	if _, err := node.SuspendBy(ctx, w.HTTP, site.URL, keys, who); err == nil {
 		w.t.Error("a clerk has sent an admin command")
@@ -255,18 +263,18 @@ needs:
 	w.PublishMatters(w.t, demo.Zhujian)
 	w.openCase(code, "ZJ-COUNTER-2", demo.ElderName, demo.Elder())
 	w.b.wants("被拒绝", "请管理员排除原因")
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, w.b.base)
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), w.b.base)
 	w.b.click(`[value="retry applicant one"]`)
 	w.s.sign(w.b, demo.ElderName)
 	w.b.require("[data-name=pending]")
 	w.b.fill("#first-report", "decided-rejected")
-	w.b.click(`[value="step first"]`)
+	w.b.confirm(`[value="step first"]`)
 	w.b.wants("请填写给申请人的说明")
 	w.b.inspect("counter-steps")
-	w.b.click(`[value="paper applicant one"]`)
+	w.b.confirm(`[value="paper applicant one"]`)
 	w.b.fill("#first-report", "decided-approved")
-	w.b.click(`[value="step first"]`)
-	w.b.click(`[value="step second"]`)
+	w.b.confirm(`[value="step first"]`)
+	w.b.confirm(`[value="step second"]`)
 	w.s.sign(w.b, "civil/marriage-history")
 	w.b.wants("已批准", "已受理")
 	w.b.require("#need-applicant-two[data-status=denied]")
@@ -283,6 +291,11 @@ func counterInquiry(w workbench) {
 	b.click("#submit")
 	w.s.press("#sign")
 	b.until(`document.querySelector("h1").textContent.includes("等待赵磊")`)
+	colleague := newBrowser(w.t)
+	keys := must(keyring.Open(w.clerkKey(demo.Renshe, secondClerk), []byte(passphraseOf(secondClerk)), gm.Emmansun()))
+	colleague.open(must(node.LogIn(w.t.Context(), w.HTTP, b.base, keys)))
+	colleague.click("#enter")
+	colleague.wants("王敏（counter-1）请您见证")
 	b.pause()
 	b.click("#cancel")
 	b.wants("王敏")
@@ -320,7 +333,7 @@ func (w workbench) witnessedAct() {
 	}
 	sign := func(text string, clerks ...string) {
 		for _, clerk := range clerks {
-			w.s.unlock(w.clerkKey(demo.Renshe, clerk), clerk, b.base)
+			w.s.unlock(w.clerkKey(demo.Renshe, clerk), passphraseOf(clerk), b.base)
 			w.s.untilShown("#sign:enabled")
 			w.s.wants(text, demo.Widow().ID)
 			w.s.press("#sign")
@@ -350,13 +363,13 @@ func counterName(w workbench) {
 		w.t.Error("a retry is offered beside a mismatch")
 	}
 	b.inspectBoth("counter-name")
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, b.base)
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
 	b.fill("#applicant-name-reason", "changed-name")
 	b.fill("#applicant-witness", secondClerk)
 	b.click(`[value="name applicant"]`)
 	w.signInTurn(demo.Zhujian, []string{firstClerk, secondClerk}, "李新名", demo.Husband().ID, "已改名")
 	b.wants("姓名已经两人确认", "赵磊", demo.WifeName)
-	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), firstClerk, b.base)
+	w.s.unlock(w.clerkKey(demo.Zhujian, firstClerk), passphraseOf(firstClerk), b.base)
 	b.click(`[value="retry applicant household"]`)
 	w.s.sign(b, "李新名")
 	b.require("#need-applicant-household[data-status=fetched]")
@@ -370,13 +383,13 @@ func counterName(w workbench) {
 	b.fill("#witness", secondClerk)
 	b.click("#submit")
 	b.wants("该扫描件属于另一个办件")
-	b.click("#discard")
+	b.confirm("#discard")
 }
 
-func counterKey(w workbench) {
-	const passphrase = "窗口 counter 2026"
+// createKey makes a key in the signer page, and returns the two files that it saves.
+func (w workbench) createKey(passphrase string) (private, public []byte) {
 	s := w.s
-	s.lock()
+	s.openOffline(offline.Signer)
 	eval[bool](s.tab, `document.querySelector("#new").open = true`)
 	s.fill("#new-passphrase", passphrase)
 	s.fill("#repeated", passphrase)
@@ -396,8 +409,11 @@ func counterKey(w workbench) {
 		})
 		return content
 	}
-	keys := must(keyring.Decode(saved("#save-file"), []byte(passphrase), gm.Emmansun()))
-	if !bytes.Equal(saved("#save-public"), gm.MarshalPublicPEM(keys.SignPublic())) {
+	private = saved("#save-file")
+	public = saved("#save-public")
+	keys := must(keyring.Decode(private, []byte(passphrase), gm.Emmansun()))
+	if !bytes.Equal(public, gm.MarshalPublicPEM(keys.SignPublic())) {
 		w.t.Error("the public key is not that of the key file")
 	}
+	return private, public
 }

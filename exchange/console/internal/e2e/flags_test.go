@@ -111,7 +111,7 @@ func watchList(w world, b *tab, subject exchange.Subject) {
 	b.await("/console/flags", "查询了关注名单上的信息主体")
 	b.wants("待处理 1") // the same operator went on, so the incident grew
 	b.open("/console/watchlist")
-	b.click("#watched button")
+	b.confirm("#watched button")
 	b.wants("已移出名单", "名单上还没有任何人")
 	if b.open("/console/sample"); b.status() != http.StatusForbidden {
 		w.t.Errorf("the security administrator gets the sample with status %d", b.status())
@@ -123,8 +123,8 @@ func revealInBulk(w world, b *tab) {
 	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/ledger?case=ZJ-SNOOP")
 	for _, entry := range eval[[]string](b, `[...document.querySelectorAll(".rows .when a")].map(a => a.href)`)[:10] {
 		b.open(entry)
-		b.fill(`form[action$="reveal"] [name=reason]`, "核对投诉")
-		b.click(`form[action$="reveal"] button`)
+		b.fill("#reason", "核对投诉")
+		b.click("#reveal")
 	}
 	b.await("/console/flags?rule=bulk-reveals", "10 次查看信息主体的完整号码")
 	b.click("#flags a")

@@ -149,7 +149,7 @@ func (c *city) complain(b *tab) {
 	desk.click("tbody a")
 	desk.fill("#upheld-yes", "")
 	desk.fill("#answer-text", answer)
-	desk.click("#answer")
+	desk.confirm("#answer")
 
 	b.open("/complaints")
 	b.wants("投诉成立", answer)
@@ -210,7 +210,7 @@ func (c *city) proposeTopic(b *tab) {
 	draft := eval[string](desk, "location.pathname")
 	c.login(desk, demo.Renshe, exchange.SecurityAdmin).open(draft)
 	desk.fill("#review", "同意公开")
-	desk.click("#approve")
+	desk.confirm("#approve")
 	item := data[struct{ Items []citizen.Disclosure }](c, "", "/disclosures", nil).Items[0]
 	desk.open("/console/disclosures/topics")
 	desk.click("tbody a")
@@ -218,7 +218,7 @@ func (c *city) proposeTopic(b *tab) {
 	desk.click("#accept")
 	desk.open(topic)
 	desk.fill("#answer", item.ID)
-	desk.click("#send")
+	desk.confirm("#send")
 
 	b.open("/disclosures")
 	b.inspectPhone("disclosures")

@@ -91,7 +91,7 @@ func (p publisher) draft(title, content string) {
 func (p publisher) approve(id string) {
 	p.login(p.b, demo.Zhujian, exchange.SecurityAdmin).click(`#tasks a[href$="` + id + `"]`)
 	p.b.fill("#review", "已核对，同意公开")
-	p.b.click("#approve")
+	p.b.confirm("#approve")
 	p.b.wants("现行", "已核对，同意公开")
 }
 
@@ -153,7 +153,7 @@ func (p publisher) answerTopics(item string) {
 	b.click("#accept")
 	b.inspect("topic-accepted")
 	b.fill("#answer", item)
-	b.click("#send")
+	b.confirm("#send")
 	b.wants("已答复")
 	p.post(wanted, http.StatusConflict, url.Values{"action": {"refuse"}, "article": {"15"}, "reply": {"改主意"}})
 	p.post(accusing, http.StatusSeeOther, url.Values{"action": {"refuse"}, "article": {"39"}, "reply": {"请向纪检部门反映"}})
@@ -181,7 +181,7 @@ func (p publisher) answerFeedback(item string) {
 	p.b.click("#tasks a") // the earliest deadline
 	p.b.inspect("topic-feedback")
 	p.b.fill("#reply", "下一版会补充")
-	p.b.click("#send")
+	p.b.confirm("#send")
 	got := data[[]citizen.Topic](p.city, p.person, "/topics", nil)[0]
 	if got.ID != filed.ID || got.Reply != "下一版会补充" || !got.Closed.Before(got.Due) ||
 		got.Due.Sub(got.Filed) > 17*24*time.Hour {

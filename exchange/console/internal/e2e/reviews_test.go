@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 )
 
-const openCase = `form[action="/console/reviews"] button`
+const openCase = `[formaction="/console/reviews"]`
 
 // awaitFlag returns the ID of the newest flag at a department.
 func (w world) awaitFlag(dept exchange.Dept) (id string) {

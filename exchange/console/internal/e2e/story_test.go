@@ -3,13 +3,14 @@
 package e2e
 
 import (
+	"os"
 	"path"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 )
 
-// The story's matter is published at the start. The item that it needs does not exist yet.
+// Neither the story's matter nor its item exists at the start.
 const (
 	subsidyMatter = "000714003000"
 	reliefItem    = "civil/relief"
@@ -33,14 +34,21 @@ func shareFromNothing(w workbench) {
 	b.fill("#name-3", "amount")
 	b.click("#next")
 	w.declareItem(title)
-	w.publishItem(title, reliefItem, "amount")
+	b.fill("#keywords", "困难户，")
+	w.publishItem(title, reliefItem, "amount", "困难户")
+	b.fill("#keywords", "困难户、帮扶金")
+	b.click("#rename")
+	w.s.sign(b, "困难户、帮扶金")
 	w.Sync(w.t, demo.Zhujian)
 
 	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	w.find("帮扶金")
+	b.wants(title)
 	w.find("救助标准")
 	b.wants(title, "未授权")
 	b.click("#apply")
-	b.wants("租房补贴", "事项所需")
+	b.fill(`[name=view][value="amount:value"]`, "")
+	b.fill(`#purpose [value="`+string(demo.StoryPurpose)+`"]`, "")
 	request := w.submitApplication(title, "救助标准：原值")
 
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
@@ -49,7 +57,16 @@ func shareFromNothing(w workbench) {
 	b.fill("#document", "民函〔2026〕8号")
 	b.click("#approve")
 	w.s.sign(b, "同意并开通", title)
-	b.open("/console/")
+	w.Sync(w.t, demo.Zhujian)
+
+	w.matterFromGrant(request, title)
+	b.open(request)
+	b.wants("事项“租房补贴”使用这项授权")
+	b.click(".again")
+	b.wants("租房补贴", "事项所需")
+	w.enrolInBrowser()
+
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.wants("尚缺规则")
 	b.click(task)
 	b.click("#rule")
@@ -58,9 +75,64 @@ func shareFromNothing(w workbench) {
 	b.lacks(`id="rule"`, "规则未全部允许")
 	w.Sync(w.t, w.Running()...)
 
-	w.openCase(subsidyMatter, "ZJ-STORY-1", demo.UnmarriedName, citizen)
+	w.openCaseAs("story-1", "story-2", subsidyMatter, "ZJ-STORY-1", demo.UnmarriedName, citizen)
 	b.wants("救助标准", "核定依据", amount)
 	b.lacks("不应提供")
-	w.closeCase()
-	w.citizenSees(citizen, title, "住建")
+	b.fill("#result", "rejected")
+	b.confirm("#close")
+	b.require("#reason[aria-invalid]")
+	b.fill("#reason", "已享受同类补贴")
+	b.confirm("#close")
+	b.fill("#search", "周洁")
+	b.click("#find")
+	b.click("tbody a")
+	b.wants("ZJ-STORY-1", "不予批准", "已享受同类补贴")
+	b.inspectBoth("counter-closed")
+	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/ledger")
+	b.fill("#q", "周洁")
+	b.click("#search")
+	b.wants("ZJ-STORY-1")
+	w.citizenSees(citizen, "/accesses", title, "住建")
+	w.citizenSees(citizen, "/cases", "租房补贴", "已享受同类补贴")
+}
+
+// matterFromGrant has housing publish the story's matter, before the holder has a rule for it.
+func (w workbench) matterFromGrant(grant, item string) {
+	b := w.b
+	w.as(demo.Zhujian, exchange.OwnerAdmin)
+	b.open(grant)
+	b.wants("还没有事项使用这项授权")
+	b.click("#matter")
+	b.click("#add")
+	b.wantsValue("#need-1-title", item)
+	b.fill("#title", "租房补贴")
+	b.fill("#matter", "?")
+	b.fill("#need-1-material-type", "?")
+	b.click("#add-field")
+	b.fill("#field-1-title", "核定依据")
+	b.fill("#field-1-from", "material1.amount")
+	b.click("#preview")
+	b.wants("请把事项名称和基本编码告知共享主管部门", "基线中没有这一材料类型")
+	b.inspectBoth("matter-form")
+	b.fill("#matter", subsidyMatter)
+	b.fill("#need-1-material-type", "income-certificate")
+	b.click("#preview")
+	b.wants("会拒绝查询", "救助标准")
+	b.lacks("income-certificate)")
+	w.signPreview("租房补贴", "〖救助标准〗 (amount)")
+	b.inspectBoth("matter-change")
+	w.countersign(demo.Zhujian, exchange.SecurityAdmin, mattersPage, "租房补贴", "核定依据")
+}
+
+// enrolInBrowser has two clerks make their keys, and housing put them on its roster.
+func (w workbench) enrolInBrowser() {
+	for _, c := range []struct{ id, typed, name string }{{"story-1", "ｓｔｏｒｙ－１", "周洁"}, {"story-2", "story-2", "吴刚"}} {
+		private, public := w.createKey(passphraseOf(c.id))
+		must(0, os.WriteFile(w.clerkKey(demo.Zhujian, c.id), private, 0o600))
+		w.as(demo.Zhujian, exchange.OwnerAdmin)
+		w.fillPerson(exchange.Operator(c.typed), c.name, "case_handler", writeTemp(w.t, "key.pem", public))
+		w.b.click("#preview")
+		w.signPreview(c.id, c.name)
+	}
+	w.countersign(demo.Zhujian, exchange.SecurityAdmin, rosterPage, "周洁", "吴刚")
 }

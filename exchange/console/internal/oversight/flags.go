@@ -1,6 +1,7 @@
 package oversight
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -96,6 +97,12 @@ func (c *pages) flagList(r *web.Request) error {
 	}
 	q := exchange.FlagQuery{Rule: f["rule"], Severity: f["severity"], Department: exchange.Dept(f["department"]),
 		Operator: exchange.Operator(f["operator"]), From: period.From, To: period.To}
+	if id, err := view.OperatorOf(r, f["operator"]); err != nil {
+		return r.Render("flags", v, err)
+	} else if id != "" && cmp.Or(q.Department, r.Self) == r.Self {
+		q.Department = r.Self
+		q.Operator = exchange.Operator(id)
+	}
 	counts, err := c.Flags.Count(r.Context(), q)
 	if err != nil {
 		return err

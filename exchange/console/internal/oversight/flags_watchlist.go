@@ -27,6 +27,7 @@ func (c *pages) watchSubject(r *web.Request) error {
 }
 
 func (c *pages) unwatchSubject(r *web.Request) error {
+	r.Form.Uses("remove")
 	err := c.Flags.Unwatch(r.Context(), r.Officer, r.PathValue("id"))
 	if exchange.Is(err, exchange.NotFound) {
 		return webui.Refuse(exchange.NotFound, "", "watch.gone")

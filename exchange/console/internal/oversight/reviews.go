@@ -111,6 +111,7 @@ func caseTitle(r *web.Request, v exchange.Review) string {
 }
 
 func (c *pages) openReview(r *web.Request) error {
+	r.Form.Uses("entry")
 	var id string
 	index, err := strconv.ParseUint(r.Form.Get("entry"), 10, 64)
 	if flag := r.Form.Get("flag"); flag != "" {
@@ -164,6 +165,7 @@ func (c *pages) reviewPage(r *web.Request) (err error) {
 func (c *pages) reviewStep(r *web.Request) error {
 	act := review.Act{Case: r.PathValue("id"), Action: exchange.ReviewAction(r.Form.Get("action"))}
 	act.Seen, _ = strconv.Atoi(r.Form.Get("seen")) // zero is stale
+	r.Form.Uses("action", "text")
 	switch act.Action {
 	case exchange.StepAsked:
 		act.Due = r.Form.EndOfDay("due")

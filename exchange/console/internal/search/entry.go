@@ -124,6 +124,7 @@ func (c *pages) reveal(r *web.Request) error {
 	if _, err := c.Audit.Reveal(r.Context(), r.Officer, index, reason); err != nil {
 		return err
 	}
+	r.Form.Uses("reason")
 	r.Session.Reveal(index, reason, r.Clock())
 	return r.Redirect(fmt.Sprintf("/console/entries/%d", index))
 }

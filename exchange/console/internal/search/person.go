@@ -69,5 +69,6 @@ func (c *pages) personOfEntry(r *web.Request) error {
 	if err != nil {
 		return err
 	}
+	r.Form.Uses("timeline")
 	return r.Redirect(view.Filter{"person": r.Session.Remember(id)}.At("/console/person"))
 }

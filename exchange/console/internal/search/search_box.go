@@ -44,6 +44,9 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 		return r.Redirect("/console/entries/" + m[1])
 	}
 	found, why := c.interpretAll(r, text, f, d)
+	if why == nil {
+		why = c.resolveOperator(r, found)
+	}
 	var q exchange.LedgerQuery
 	if why == nil {
 		q, why = view.Query(r, found, d)
@@ -127,6 +130,10 @@ func (c *pages) interpret(r *web.Request, text string, f view.Filter, d view.Dir
 		f[name] = value
 		return err
 	}
+	if r.OperatorsNamed(text) != nil {
+		f["operator"] = text
+		return nil
+	}
 	var parameters []string
 	for _, name := range []string{"department", "item", "purpose"} {
 		found, exact := view.LookUp(d.Of(name), text)
@@ -148,4 +155,22 @@ func (c *pages) interpret(r *web.Request, text string, f view.Filter, d view.Dir
 		return web.Invalid("", "person.bad")
 	}
 	return web.Invalid("", "search.unknown", text)
+}
+
+// resolveOperator replaces an operator's name in f with their ID, unless the ledger knows it as somebody's ID.
+func (c *pages) resolveOperator(r *web.Request, f view.Filter) error {
+	id, ambiguous := view.OperatorOf(r, f["operator"])
+	if id == "" && ambiguous == nil {
+		return nil
+	}
+	if name, _, err := c.knownValue(r.Context(), f["operator"]); err != nil || name == "operator" {
+		return err
+	}
+	f["operator"] = id
+	if f["kind"] == "" { // another department may use the same ID
+		f["requester"] = string(r.Self)
+	} else {
+		f["department"] = string(r.Self)
+	}
+	return ambiguous
 }

@@ -81,12 +81,19 @@ func (c *pages) approvalTasks(r *web.Request) (tasks []web.Task, err error) {
 			Since: s.Steps[len(s.Steps)-1].At})
 	}
 	for _, change := range v.Changes {
-		if change.WaitsFor(r.Role) {
-			title := r.T("approvals.task.title", r.T("approvals.kind."+string(change.Kind)), change.Version,
-				r.T("approvals.stage."+string(change.Stage)))
-			tasks = append(tasks, web.Task{Kind: r.T("approvals.task.change"), Title: title,
-				Address: changeAddress(change.Kind), Since: change.Since, Due: change.Due})
+		task := web.Task{Kind: r.T("approvals.task.change"), Address: changeAddress(change.Kind), Since: change.Since,
+			Due: change.Due}
+		kind := r.T("approvals.kind." + string(change.Kind))
+		switch returned := change.Returned; {
+		case returned != nil && returned.Author == r.Role:
+			task.Title = r.T("approvals.task.title", kind, returned.Version, r.T("approvals.stage.returned"))
+			task.Since = returned.Time()
+		case returned == nil && change.WaitsFor(r.Role):
+			task.Title = r.T("approvals.task.title", kind, change.Version, r.T("approvals.stage."+string(change.Stage)))
+		default:
+			continue
 		}
+		tasks = append(tasks, task)
 	}
 	return tasks, nil
 }

@@ -1,8 +1,8 @@
 package sharing
 
 import (
-	"cmp"
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +33,7 @@ type changeView struct {
 	Flips   []approval.Flip  // the latest
 	Titles  view.Titles
 	Preview bool // of an edit that is not saved yet
+	Gaps    []finding
 	People  []rosterRow
 	NewKey  bool // somebody on the roster gets a key that they did not have
 }
@@ -49,7 +50,8 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 		return v, nil
 	}
 	v.Cards, v.People, v.NewKey = compareRules(r, change), rosterRows(r, change), hasNewKey(change)
-	if v.Kind != rule.KindRoster && c.Rules != nil {
+	v.Gaps = wordFindings(r, change.Matters, change.Findings)
+	if v.Kind != rule.KindRoster && v.Kind != rule.KindMatters && c.Rules != nil {
 		pages := 1 // of 200 entries, each about a millisecond
 		if v.Further = r.Form.Get("step") == "further"; v.Further {
 			pages = 25
@@ -66,6 +68,20 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	}
 	v.View, err = r.ViewPayload(v.Payload)
 	return v, err
+}
+
+// markedName matches a name from the node with the code after it, as the signer page shows them.
+var markedName = regexp.MustCompile(`〖([^〗]*)〗 \([^()]*\)`)
+
+// Sentence returns a text of the signer page without its codes.
+func (changeView) Sentence(text string) string { return markedName.ReplaceAllString(text, "$1") }
+
+// List returns the address of the page where the bundle is edited.
+func (v changeView) List() string {
+	if v.Kind == rule.KindRestrictions {
+		return "/console/rules"
+	}
+	return "/console/" + string(v.Kind)
 }
 
 func hasNewKey(change approval.Change) bool {
@@ -103,8 +119,8 @@ func rosterRows(r *web.Request, change approval.Change) (rows []rosterRow) {
 
 func (c *pages) changePage(r *web.Request) error {
 	change, err := c.Approvals.Change(r.Context(), rule.Kind(r.PathValue("kind")))
-	if err != nil || change.Kind == rule.KindMatters {
-		return cmp.Or(err, web.NotFound())
+	if err != nil {
+		return err
 	}
 	v, err := c.viewChange(r, change)
 	return r.Render("approvals_change", v, err)
@@ -118,7 +134,11 @@ func (c *pages) decideChange(r *web.Request) error {
 		return err
 	case r.Form.Get("step") == "further":
 		return c.changePage(r)
-	case r.Form.Get("revision") != change.Revision || !change.WaitsFor(r.Role):
+	case r.Form.Get("revision") != change.Revision:
+		return approval.ErrChanged
+	case r.Form.Get("step") == "return", r.Form.Get("step") == "revert":
+		return c.undoChange(r, change)
+	case !change.WaitsFor(r.Role):
 		return approval.ErrChanged
 	case change.Stage != approval.Unpublished:
 		return c.requestBundleSignature(r, change)
@@ -134,4 +154,29 @@ func (c *pages) requestBundleSignature(r *web.Request, change approval.Change) e
 		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
 			return changeAddress(change.Kind), explainEdit(r, c.Approvals.Sign(ctx, change, by, sig))
 		}})
+}
+
+// returner is an optional part of Approvals.
+type returner interface {
+	Return(c approval.Change, by exchange.AdminRole, reason string) (approval.Decision, error)
+	Revert(c approval.Change) (approval.Decision, error)
+}
+
+// undoChange returns a change to its author, or discards one that was returned.
+func (c *pages) undoChange(r *web.Request, change approval.Change) (err error) {
+	var d approval.Decision
+	switch approvals, ok := c.Approvals.(returner); {
+	case !ok:
+		return web.NotFound()
+	case r.Form.Get("step") == "return":
+		d, err = approvals.Return(change, r.Role, r.Form.Get("reason"))
+	default:
+		d, err = approvals.Revert(change)
+	}
+	if err != nil {
+		return err
+	}
+	return r.Sign(d.Statement, func(ctx context.Context, signed signing.Signed) (string, error) {
+		return r.URL.Path, explainEdit(r, d.Run(ctx, signed))
+	})
 }

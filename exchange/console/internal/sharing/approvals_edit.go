@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"syscall"
@@ -14,20 +13,24 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
-// editPage takes a rule's or a person's form through its steps: fill in, preview, sign. The signature is the first one
-// of the new version. If the edit needs no new version, the officer signs the statement instead.
+// editPage takes the form of a rule, person or matter through its steps: fill in, preview, sign. The signature is the
+// first of the new version. If the edit needs no new version, the officer signs the statement instead.
 func (c *pages) editPage(r *web.Request, page string, form any, revision string, s signing.Statement,
 	propose func(action string) (approval.Change, error)) error {
 	action := r.Form.Get("action")
 	step := r.Form.Get("step")
-	if r.Posted() && (step == "back" || action == "remove" || action == "reinstate") {
+	if r.Posted() && step == "back" {
+		return r.Resume("main")
+	}
+	if r.Posted() && (action == "remove" || action == "reinstate") {
 		r.Form.Accept()
 	}
 	r.Form.Check(r.Form.Get("revision") == revision, "", "edit.error.changed")
-	if !r.Posted() || step == "back" || r.Form.Refused() != nil {
+	if !r.Posted() || r.Form.Refused() != nil {
 		return r.Render(page, form, nil)
 	}
 	change, err := propose(action)
@@ -48,15 +51,16 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 	return r.Render("approvals_change", v, err)
 }
 
-// beginEdit drops an unsigned form that an edit of the files has overtaken.
-func beginEdit(r *web.Request, revision string) {
-	if !r.Posted() && r.Form.Get("revision") != revision {
+// beginEdit gives the form the files' revision. A draft from an older one could undo somebody's edit, so it stays only
+// if it adds something new.
+func beginEdit(r *web.Request, revision string, isNew bool) {
+	if r.Posted() || r.Form.Refused() != nil {
+		return
+	}
+	if !isNew && r.Form.Get("revision") != revision {
 		r.Form.Reset()
 	}
-	if r.Form.Get("action") == "reinstate" { // that form has no fields
-		r.Form.Filled = false
-	}
-	r.Form.Default(url.Values{"revision": {revision}})
+	r.Form.Set("revision", revision)
 }
 
 // explainEdit gives texts to the errors from the node's files.
@@ -65,6 +69,8 @@ func explainEdit(r *web.Request, err error) error {
 	switch {
 	case errors.Is(err, governance.ErrNotSuspended):
 		return approval.ErrUnchanged
+	case errors.Is(err, ledger.ErrFeatureDisabled):
+		return web.Invalid("", "edit.error.feature")
 	case errors.Is(err, approval.ErrBroken):
 		return r.Untranslated("edit.error.invalid", err)
 	case file != nil && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)):

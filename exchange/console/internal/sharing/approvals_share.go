@@ -3,6 +3,7 @@ package sharing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,7 +36,7 @@ func (c *pages) readShare(r *web.Request) (shareView, error) {
 	if v.Use == nil || v.Use.Unused == 0 || v.Use.Idle {
 		v.Answers = slices.DeleteFunc(v.Answers, func(kind approval.AnswerKind) bool { return kind == approval.Narrow })
 	}
-	err = c.addRules(r, &v)
+	err = errors.Join(c.addRules(r, &v), c.addMatters(r, &v))
 	return v, err
 }
 
@@ -110,6 +111,11 @@ func readAnswer(f *web.Form) (a approval.Answer, typed []signing.Field) {
 	case approval.Refuse, approval.Suspend:
 		a.Text, a.Article = read("reason"), read("article")
 	}
+	used := []string{"remove"}
+	for _, field := range typed {
+		used = append(used, field.Name)
+	}
+	f.Uses("answer", used...)
 	return a, typed
 }
 

@@ -4,6 +4,7 @@ package sharing
 import (
 	"embed"
 	"html/template"
+	"strings"
 
 	"xinqiao/exchange/console/internal/view"
 	"xinqiao/exchange/console/internal/web"
@@ -34,7 +35,8 @@ type pages Deps
 func Area(d Deps) *web.Area {
 	c := (*pages)(&d)
 	a := &web.Area{Files: files, Funcs: template.FuncMap{"catalogueAddress": catalogueAddress, "offered": offered,
-		"itemTitle": itemTitle, "fieldTitle": fieldTitle, "modeTitle": modeTitle, "fieldTerms": fieldTerms}}
+		"itemTitle": itemTitle, "fieldTitle": fieldTitle, "modeTitle": modeTitle, "fieldTerms": fieldTerms,
+		"join": strings.Join}}
 	if c.hasSharing() {
 		a.Page(web.Use, "catalogue.title", "/console/catalogue", web.AnyAdministrator, c.cataloguePage)
 		a.Handle("GET /console/catalogue/{holder}/{class}/{name}", web.AnyAdministrator, c.catalogueItemPage)
@@ -77,6 +79,11 @@ func (c *pages) addApprovals(a *web.Area) {
 		a.Page(web.Provide, "rules.title", "/console/rules", readers, c.rulesPage)
 		a.Form("/console/rules/new", web.Approvers, c.editRule, c.editRule)
 		a.Form("/console/rules/edit/{id}", web.Approvers, c.editRule, c.editRule)
+	}
+	if editor, ok := c.Rules.(matterEditor); ok && c.hasSharing() {
+		m := matterPages{c, editor}
+		a.Page(web.Use, "matters.heading", "/console/matters", readers, m.list)
+		a.Form("/console/matters/edit", web.Approvers, m.edit, m.edit)
 	}
 	if c.Roster != nil {
 		a.Page(web.Organisation, "roster.title", "/console/roster", readers, c.rosterPage)

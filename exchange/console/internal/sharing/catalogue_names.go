@@ -21,11 +21,15 @@ func (c *pages) itemIndex(r *web.Request) (itemIndex, error) {
 		return nil, nil
 	}
 	items, err := c.Catalogue.Catalogue(r.Context())
+	return indexItems(items), err
+}
+
+func indexItems(items []exchange.CatalogueItem) itemIndex {
 	index := make(itemIndex, len(items))
 	for i := range items {
 		index[heldItem{items[i].Holder, items[i].Item}] = &items[i]
 	}
-	return index, err
+	return index
 }
 
 // get returns an item. One that is no longer listed has only its code.

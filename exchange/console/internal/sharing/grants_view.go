@@ -28,6 +28,9 @@ type shareView struct {
 	Use   *grantUse // nil if it was not counted
 	Chart *view.Chart
 	Do    approval.AnswerKind // whose form is open
+
+	Usable  bool     // the department can put the items into its matters
+	Matters []string // that have them
 }
 
 type wantedItem struct {

@@ -82,10 +82,34 @@ func (c *pages) maintainItem(r *web.Request) error {
 	switch {
 	case err != nil:
 		return err
+	case r.Form.Has("rename"):
+		return c.setKeywords(r, v.Item.Item)
 	case r.Form.Has("accept"):
 		return c.acceptItem(r, v.Item)
 	}
 	return c.recallItem(r, v.Item.Item)
+}
+
+// keywordEditor is an optional part of Items.
+type keywordEditor interface {
+	Keywords(ctx context.Context, item exchange.Item, typed string) (offer.Change, error)
+}
+
+func (c *pages) setKeywords(r *web.Request, item exchange.Item) error {
+	editor, ok := c.Items.(keywordEditor)
+	if !ok {
+		return web.NotFound()
+	}
+	change, err := editor.Keywords(r.Context(), item, r.Form.Get("keywords"))
+	if err != nil {
+		return err
+	}
+	r.Form.Uses("rename", "keywords")
+	words := cmp.Or(strings.Join(change.Entry.Keywords, r.T("comma")), "—")
+	s := itemStatement("item-keywords", &change.Entry, "keywords", words)
+	return r.Sign(s, func(ctx context.Context, s signing.Signed) (string, error) {
+		return r.URL.Path, change.Apply(ctx, s)
+	})
 }
 
 // acceptItem asks for a signature of the number of rows that the officer saw.
@@ -94,6 +118,7 @@ func (c *pages) acceptItem(r *web.Request, item offer.Item) error {
 	if err != nil {
 		return web.Malformed("no number of rows")
 	}
+	r.Form.Uses("accept")
 	s := itemStatement("source-accept", item.CatalogueItem, "rows", strconv.Itoa(rows))
 	return r.Sign(s, func(ctx context.Context, s signing.Signed) (string, error) {
 		return ownItemAddress + string(item.Item), c.Items.Accept(ctx, item.Item, rows, s)
@@ -118,8 +143,10 @@ func (c *pages) recallItem(r *web.Request, item exchange.Item) error {
 	if r.Form.Get("to") != "" {
 		recall.To = r.Form.Time("to", web.InputTime)
 	}
+	r.Form.Uses("recall", "from", "to", "reason")
 	switch {
 	case r.Form.Has("second"):
+		r.Form.Uses("second")
 		recall = nil
 	case recall.From.Unix() <= 0 || recall.From.After(now):
 		return offer.Invalid("from")

@@ -37,7 +37,7 @@ func (c *pages) beginItem(r *web.Request) error {
 			_, err := io.Copy(upload, part)
 			return err
 		})
-		if file == "" {
+		if file == "" && !r.Form.Has("upload") {
 			return offer.Origin{Database: r.Form.Get("database"), Code: exchange.Item(r.Form.As("code", "code-2"))}, err
 		}
 		return offer.Origin{File: file, Code: exchange.Item(r.Form.As("code", "code-1")),
@@ -63,7 +63,9 @@ func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	if strings.HasSuffix(r.URL.Path, "/sign") && d.Replaces == "" && d.Reports != nil {
 		return r.Render("items_declare", v, err)
 	}
-	r.Form.Values = d.Answers
+	if r.Posted() || !r.Form.Has("most") { // otherwise it has a mapping that the draft may not have yet
+		r.Form.Values = d.Answers
+	}
 	return r.Render("items_draft", v, err)
 }
 
@@ -142,6 +144,7 @@ func itemChange(r *web.Request, c offer.Change) signing.Statement {
 	return itemStatement("item-add", e, append(data, "findings", strconv.Itoa(report.Irregular),
 		"date-order", r.Options("items.date-order", c.Answers.Get("date-order"))[0].Label,
 		"issued-codes", strings.Join(e.IssuedCodes, " "), "title-en", e.TitleEN, "class", e.Class,
+		"keywords", strings.Join(e.Keywords, r.T("comma")),
 		"updated", r.T("catalogue.updated."+e.Updated), "grade", r.T("items.grade."+e.Grade),
 		"purposes", strings.Join(e.Conditions.Scope, r.T("comma")), "privacy-assessment", assessment(e.Privacy),
 		"risk-assessment", assessment(e.Risk), "document", e.Approval, "secrets", r.T("items.noStateSecret.yes"))...)

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/width"
+
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
@@ -112,12 +114,12 @@ func (c *pages) editPerson(r *web.Request) error {
 	if err := receiveKey(r); err != nil && !r.Form.Refuse(err) {
 		return err
 	}
-	beginEdit(r, d.Revision)
+	beginEdit(r, d.Revision, r.Query("id") == "")
 	staff := c.staff(r, d)
 	row := staff[exchange.Operator(r.Query("id"))]
 	p := row.Person
 	if p.ID == "" {
-		p.ID = exchange.Operator(r.Field("roster.id", "text*").BindText(""))
+		p.ID = exchange.Operator(width.Fold.String(r.Field("roster.id", "text*").BindText("")))
 		_, fault := audit.CleanText(string(p.ID), 64)
 		r.Form.CheckLast(p.ID.Valid() && fault == "", "roster.id.hint")
 		r.Form.CheckLast(staff[p.ID].ID == "", "roster.error.taken")

@@ -16,7 +16,7 @@ func (c *pages) bindTies(r *web.Request, t staff.Ties, administrators []string) 
 	if c.Staff == nil {
 		return t
 	}
-	own := c.bindTags(r, "self", "text", []string{t.Self})
+	own := c.bindTags(r, "self", "private", []string{t.Self})
 	r.Form.CheckLast(len(own) < 2, "roster.error.self")
 	choices := r.Plain(administrators)
 	if t.Administrator != "" && !slices.Contains(administrators, t.Administrator) {

@@ -2,7 +2,6 @@ package sharing
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,7 +27,7 @@ func (c *pages) editRule(r *web.Request) error {
 	if err != nil {
 		return brokenFiles(r, "rules", err)
 	}
-	beginEdit(r, d.Revision)
+	beginEdit(r, d.Revision, d.Rule.ID == "")
 	v := ruleForm{RuleDraft: d, Title: titleIn(r, d.Words, d.Rule.Item)}
 	if q.Get("request") != "" {
 		if v.Notice = "rules.request"; d.Rule.ID != "" {
@@ -63,8 +62,7 @@ func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 		r.Form.CheckLast(i < len(v.Rule.To) || out.To != nil || to.Dept != "", "form.required")
 		r.Form.CheckLast(!slices.ContainsFunc(out.To, func(o policy.Recipient) bool { return o.Dept == to.Dept }),
 			"rules.error.twice")
-		signed := field("signed", "select", r.Options("rules.signed", "false", "true"))
-		to.Signed = signed.BindText(fmt.Sprint(to.Signed)) == "true"
+		to.Signed = field("signed", "select", r.Options("rules.signed", "false", "true")).BindBool(to.Signed)
 		to.Matters = web.Bind(field("matters", "checkbox", r.Terms(v.Words.Matters, nil)), to.Matters...)
 		r.Form.CheckLast(to.Dept == "" || to.Matters != nil, "form.required")
 		to.Roles = web.Bind(field("roles", "checkbox", r.Terms(v.Words.Roles, nil)), to.Roles...)

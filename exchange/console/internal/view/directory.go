@@ -150,3 +150,16 @@ func (d Directory) Names(r *web.Request, parameter, text string) string {
 }
 
 func foldText(s string) string { return strings.ToLower(width.Fold.String(s)) }
+
+// OperatorOf returns the ID of this department's operator with a name, or "" if nobody has it.
+func OperatorOf(r *web.Request, name string) (string, error) {
+	found := r.OperatorsNamed(name)
+	if len(found) < 2 {
+		return string(cmp.Or(found...)), nil
+	}
+	var names []string
+	for _, id := range found {
+		names = append(names, r.OperatorName("", id))
+	}
+	return "", web.Invalid("", "filter.namesakes", strings.Join(names, r.T("comma")))
+}

@@ -53,6 +53,9 @@ func (a *Area) Submit(pattern string, roles Roles, show, act Handler) *Route {
 		if err := act(r); !r.Form.Refuse(err) {
 			return err
 		}
+		if r.sendBack() {
+			return nil
+		}
 		return show(r)
 	})
 }

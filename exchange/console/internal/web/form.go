@@ -2,9 +2,8 @@ package web
 
 import (
 	"cmp"
-	"errors"
+	"crypto/rand"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -25,6 +24,9 @@ type Form struct {
 	aliases  map[string]string // see As
 	labels   map[string]string // of the fields that the page has shown, by name
 	bound    []Field           // see Bind
+	used     []string          // see Uses
+	restored bool              // from a draft that the officer has submitted earlier
+	actions  string            // "one" or "several", once the page has shown the form
 }
 
 func newForm(l Locale) *Form {
@@ -42,10 +44,13 @@ func (f *Form) Default(values url.Values) {
 func (f *Form) Reset() {
 	f.Values = url.Values{}
 	f.Filled = false
+	f.restored = false
 }
 
-// Text returns a field's value without surrounding space.
-func (f *Form) Text(name string) string { return strings.TrimSpace(f.Get(name)) }
+// Text returns a field's value without surrounding space. It also takes a common name after As.
+func (f *Form) Text(name string) string {
+	return strings.TrimSpace(f.Get(cmp.Or(f.aliases[name], name)))
+}
 
 // Chosen reports whether a value is ticked.
 func (f *Form) Chosen(name, value string) bool { return slices.Contains(f.Values[name], value) }
@@ -74,71 +79,25 @@ func (f *Form) As(common, field string) string {
 	return f.Text(field)
 }
 
-// Refuse records err and returns true, if it is a webui.Refusal.
-func (f *Form) Refuse(err error) bool {
-	refusal, ok := errors.AsType[webui.Refusal](err)
-	if ok && f.Why(f.fieldOf(refusal)) == "" {
-		f.refusals = append(f.refusals, refusal)
-	}
-	return ok
+// Uses names the fields of the pressed button, in a form with several actions. The others keep their input when the
+// action succeeds.
+func (f *Form) Uses(button string, fields ...string) { f.used = append(fields, button) }
+
+// Begin notes that the page has the form, with "one" or "several" actions. It returns the token of this showing.
+func (f *Form) Begin(actions string) string {
+	f.actions = actions
+	return rand.Text()
 }
 
-// Check refuses a field of a submitted form, unless ok. A field keeps its first refusal.
-func (f *Form) Check(ok bool, field, key string, args ...any) {
-	if !ok && f.posted {
-		f.Refuse(Invalid(field, key, args...))
-	}
-}
+// Actions returns what Begin has noted, or "".
+func (f *Form) Actions() string { return f.actions }
 
-// Refused returns the first refusal, or nil.
-func (f *Form) Refused() webui.Refusal { return cmp.Or(f.refusals...) }
-
-// Accept drops the refusals.
-func (f *Form) Accept() { f.refusals = nil }
-
-// Why returns the reason why a field was refused, or "".
-func (f *Form) Why(name string) string {
-	for _, refusal := range f.refusals {
-		if f.fieldOf(refusal) == name {
-			return f.locale.message(refusal)
+// Restored reports whether the page has shown input that the officer submitted earlier, without effect.
+func (f *Form) Restored() bool {
+	for name := range f.labels {
+		if f.restored && f.actions != "" && f.Get(name) != "" {
+			return true
 		}
 	}
-	return ""
-}
-
-func (f *Form) fieldOf(refusal webui.Refusal) string {
-	_, field, _, _ := refusal.Refusal()
-	return cmp.Or(f.aliases[field], field)
-}
-
-func (f *Form) status() int {
-	if f.refusals == nil {
-		return http.StatusOK
-	}
-	kind, _, _, _ := f.refusals[0].Refusal()
-	status, _ := statusOf(kind)
-	return status
-}
-
-// Summary lists the refusals for the top of the page. The value of each is its field, if the page has shown that.
-func (f *Form) Summary() (list []Option) {
-	for _, refusal := range f.refusals {
-		line := Option{f.fieldOf(refusal), f.locale.message(refusal)}
-		if label, shown := f.labels[line.Value]; !shown {
-			line.Value = ""
-		} else if !strings.Contains(strings.ToLower(line.Label), strings.ToLower(label)) {
-			line.Label = f.locale.T("form.about", label, line.Label)
-		}
-		list = append(list, line)
-	}
-	return list
-}
-
-// Orphaned returns what the officer wrote as "text", if the page no longer has that field.
-func (f *Form) Orphaned() string {
-	name := cmp.Or(f.aliases["text"], "text")
-	if _, shown := f.labels[name]; shown {
-		return ""
-	}
-	return f.Get(name)
+	return false
 }

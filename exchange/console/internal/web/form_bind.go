@@ -47,6 +47,32 @@ func (f *Form) Take() []Field {
 	return fields
 }
 
+// A Row is one element of a list in a form: the input of the template "form-row".
+type Row struct {
+	ID, Title string
+	Fields    []Field
+	Removed   bool
+}
+
+// BindRow binds the fields of a row, and a tick that removes it. A row that the page did not have yet gets its initial
+// values, and one that is removed is not checked.
+func (r *Request) BindRow(id, title string, bind func()) Row {
+	f := r.Form
+	defer func(filled, posted bool) {
+		f.Filled = filled
+		f.posted = posted
+	}(f.Filled, f.posted)
+	row := Row{ID: id, Title: title, Removed: f.Has(id + "-remove")}
+	f.Filled = f.Chosen("row", id)
+	f.posted = f.posted && !row.Removed
+	bind()
+	row.Fields = f.Take()
+	return row
+}
+
+// BindBool binds a choice between the options "false" and "true".
+func (f Field) BindBool(initial bool) bool { return f.BindText(strconv.FormatBool(initial)) == "true" }
+
 // BindText binds a single value.
 func (f Field) BindText(initial string) string { return strings.TrimSpace(cmp.Or(Bind(f, initial)...)) }
 

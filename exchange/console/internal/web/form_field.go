@@ -53,7 +53,8 @@ type Field struct {
 }
 
 // Field describes a form field. key is that of its label; key.hint and key.example are optional. The key's last part
-// is the field's name and ID. kind is an input type, select or textarea, followed by * if the field is required.
+// is the field's name and ID. kind is an input type, select, textarea or private, followed by * if the field is
+// required. private is a text that the browser must not remember.
 func (r *Request) Field(key, kind string, options ...[]Option) Field {
 	f := Field{Label: r.T(key), Hint: r.Optional(key + ".hint"), Example: r.Optional(key + ".example"),
 		Options: slices.Concat(options...), form: r.Form}

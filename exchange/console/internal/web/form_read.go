@@ -3,7 +3,6 @@ package web
 import (
 	"cmp"
 	"io"
-	"maps"
 	"mime"
 	"mime/multipart"
 	"net/http"
@@ -12,8 +11,9 @@ import (
 )
 
 const (
-	maxForm  = 64 << 10 // without its files
-	slowTime = 10 * time.Minute
+	maxForm    = 512 << 10 // without its files
+	maxSkipped = 1 << 30   // the most that is read of refused files, to reach the fields after them
+	slowTime   = 10 * time.Minute
 )
 
 // An upload is a multipart form that is being read.
@@ -31,17 +31,29 @@ func (r *Request) AllowSlow() {
 	_ = control.SetWriteDeadline(time.Now().Add(slowTime))
 }
 
-// readForm fills in the request's form. It reads a multipart form up to the first file.
-func (r *Request) readForm() (err error) {
+// readForm fills in the request's form, from its body or else from the page's draft.
+func (r *Request) readForm() error {
+	r.page = local(r.URL.RequestURI())
 	if !r.Posted() {
-		if r.server.Signatures != nil {
-			maps.Copy(r.Form.Values, r.server.Signatures.Unsent(r.Officer, r.URL.RequestURI()))
-			r.Form.Filled = len(r.Form.Values) > 0
-		}
+		r.server.drafts.restore(r.Officer, r.page, r.Form)
 		return nil
 	}
 	r.Form.Filled = true
 	r.Form.posted = true
+	if err := r.readBody(); err != nil {
+		return err
+	}
+	r.page = local(cmp.Or(r.Form.Get("_page"), r.page))
+	if r.owner != "" {
+		r.token = r.Form.Get("_token")
+	}
+	r.Form.Del("_page")
+	r.Form.Del("_token")
+	return nil
+}
+
+// readBody reads a multipart form only up to its first file.
+func (r *Request) readBody() error {
 	r.upload.body = io.LimitedReader{R: r.Body, N: 4 * maxForm} // with the headers of the parts
 	if media, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); media == "multipart/form-data" {
 		r.upload.parts = multipart.NewReader(&r.upload.body, params["boundary"])
@@ -69,6 +81,7 @@ func (u *upload) next(values url.Values) (err error) {
 			u.texts += len(u.file.FormName()) + len(text) + 1
 		}
 	}
+	u.file = nil
 	return Invalid("", "form.unreadable")
 }
 
@@ -83,7 +96,20 @@ func (r *Request) Upload(limit int64, receive func(*multipart.Part) error) (err 
 		err = cmp.Or(receive(u.file), u.next(r.Form.Values))
 	}
 	if tooLarge || u.body.N == 0 {
-		return Invalid("", "form.too-large", limit>>20)
+		err = Invalid("", "form.too-large", limit>>20)
 	}
+	r.skipFiles()
 	return err
+}
+
+// skipFiles reads the fields that follow the files which nobody has taken.
+func (r *Request) skipFiles() {
+	if r.upload.file == nil || r.ContentLength > maxSkipped {
+		return
+	}
+	r.AllowSlow()
+	r.upload.body.N = maxSkipped
+	for r.upload.file != nil {
+		_ = r.upload.next(r.Form.Values) // the form then has the earlier fields only
+	}
 }

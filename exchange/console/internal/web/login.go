@@ -7,15 +7,17 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/adminlog"
-	"xinqiao/exchange/lang"
 )
 
 // loginView is the log-in page. Opening the one-time link shows a button and
 // uses nothing up, so that what fetches links ahead of people burns no code.
-type loginView struct{ Code, Next string }
+type loginView struct {
+	Code, Next string
+	Kept       bool // a form waits for the officer
+}
 
 func loginPage(r *Request) error {
-	v := loginView{Next: local(cmp.Or(r.Form.Get("next"), r.Query("next")))}
+	v := loginView{Next: local(cmp.Or(r.Form.Get("next"), r.Query("next"))), Kept: r.URL.Query().Has("kept")}
 	if code := r.Query("code"); len(code) <= 64 {
 		v.Code = code
 	}
@@ -45,7 +47,7 @@ func (s *server) login(r *Request) error {
 	r.Officer = officer
 	return s.record(r, adminlog.Login, func() error {
 		http.SetCookie(r.Response, webui.Cookie(s.sessions.cookie, s.sessions.begin(officer)))
-		return r.Redirect(local(r.Form.Get("next")))
+		return r.Redirect(cmp.Or(s.drafts.interrupted(officer), local(r.Form.Get("next"))))
 	})
 }
 
@@ -65,15 +67,6 @@ func (s *server) endSession(r *Request) {
 		}
 	}
 	s.sessions.end(r.Request)
-}
-
-func language(r *Request) error {
-	l, known := lang.Parse(r.Form.Get("lang"))
-	if !known {
-		return Malformed("unknown language")
-	}
-	http.SetCookie(r.Response, webui.LanguageCookie(l))
-	return r.Redirect(local(r.Form.Get("next")))
 }
 
 // local returns where to go next: an address of this console, never one that a

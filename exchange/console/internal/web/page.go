@@ -7,6 +7,8 @@ import (
 	"html/template"
 	"net/url"
 	"time"
+
+	"xinqiao/exchange"
 )
 
 // A Page is the data of a template. The page's own view is V.
@@ -48,9 +50,23 @@ type layout struct {
 	CSS, Icon string
 }
 
+// Asking returns the colleagues who wait for the officer's signature.
+func (l layout) Asking() []exchange.Operator {
+	type inbox interface {
+		Asking(string) []exchange.Operator
+	}
+	if requests, ok := l.server.Signatures.(inbox); ok && l.Officer != "" {
+		return requests.Asking(l.Officer)
+	}
+	return nil
+}
+
 // Here returns the address of the page that the officer sees. A form may be posted to another.
 func (r *Request) Here() string {
-	if from, err := url.Parse(r.Referer()); err == nil && r.Posted() {
+	if r.token != "" {
+		return r.page
+	}
+	if from, err := url.Parse(r.Referer()); err == nil && r.Posted() && from.Path != "" {
 		return local(from.RequestURI())
 	}
 	return local(r.URL.RequestURI())
@@ -60,6 +76,16 @@ func (r *Request) Here() string {
 func (r *Request) Render(name string, view any, err error) error {
 	if err != nil && !r.Form.Refuse(err) {
 		return err
+	}
+	if r.sendBack() {
+		return nil
+	}
+	return r.render(name, view)
+}
+
+func (r *Request) render(name string, view any) error {
+	if r.token != "" && r.kept == nil {
+		r.keep(r.input())
 	}
 	s := r.server
 	around := layout{Page: Page{r, view}, Menu: r.menu(), CSS: s.css, Icon: s.icon}

@@ -71,11 +71,12 @@ func statusOf(kind exchange.Kind) (status int, key string) {
 type problemView struct {
 	Code  exchange.Code
 	Trace string
+	Kept  bool // the page of the submitted form has its input
 }
 
 // problem responds with a page that says what went wrong.
 func (r *Request) problem(err error) {
-	v := problemView{Trace: r.trace}
+	v := problemView{Trace: r.trace, Kept: r.token != ""}
 	r.Status = 0
 	r.Form.Accept()
 	if !r.Form.Refuse(err) {
@@ -93,7 +94,7 @@ func (r *Request) problem(err error) {
 	if r.sent != 0 { // too late for a page
 		return
 	}
-	if err := r.Render("problem", v, nil); err != nil {
+	if err := r.render("problem", v); err != nil {
 		r.Fault = err
 		http.Error(r.Response, "internal", http.StatusInternalServerError)
 	}

@@ -28,6 +28,10 @@ type Request struct {
 	sent         int             // the response's status
 	act          *adminlog.Event // set if the request is an audited act
 	upload       upload
+	owner        string // of drafts: the officer, also if their session has timed out
+	page         string // the address of the page that has the form
+	token        string // names one showing of the form; "" unless it was posted from the template "form"
+	kept         *draft
 }
 
 // Query returns a parameter of the address.
@@ -41,10 +45,18 @@ func (r *Request) Redirect(address string) error { return r.Done(address, nil) }
 
 // Done continues at an address, unless it returns err.
 func (r *Request) Done(address string, err error) error {
-	if err == nil {
-		http.Redirect(r.Response, r.Request, address, http.StatusSeeOther)
+	if err != nil {
+		return err
 	}
-	return err
+	if d, ok := r.unused(address); ok {
+		r.keep(d)
+	}
+	return r.redirect(address)
+}
+
+func (r *Request) redirect(address string) error {
+	http.Redirect(r.Response, r.Request, address, http.StatusSeeOther)
+	return nil
 }
 
 // Name returns what people call a department.
@@ -71,6 +83,17 @@ func (r *Request) OperatorName(dept exchange.Dept, id exchange.Operator) string 
 		}
 	}
 	return string(id)
+}
+
+// OperatorsNamed returns this department's operators who have a name.
+func (r *Request) OperatorsNamed(name string) []exchange.Operator {
+	type index interface {
+		Named(string) []exchange.Operator
+	}
+	if roster, ok := r.server.Roster.(index); ok && name != "" {
+		return roster.Named(name)
+	}
+	return nil
 }
 
 // Signer returns what people call an officer.

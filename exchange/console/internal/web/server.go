@@ -52,6 +52,7 @@ type server struct {
 	Config
 	*Site
 	sessions *sessions
+	drafts   drafts
 	tries    limiter
 	areas    []*Area
 	links    []*Link // in the menu's order
@@ -60,6 +61,7 @@ type server struct {
 // New returns the handler of the areas' routes.
 func New(cfg Config, site *Site, areas []*Area) http.Handler {
 	s := &server{Config: cfg, Site: site, sessions: newSessions(cfg), areas: areas}
+	s.drafts = drafts{clock: cfg.Clock, of: map[string][]*draft{}}
 	mux := http.NewServeMux()
 	for _, a := range append([]*Area{s.area()}, areas...) {
 		s.links = append(s.links, a.links...)
@@ -81,6 +83,10 @@ func (s *server) area() *Area {
 	a.Handle("POST /console/language", everyone, language)
 	a.Handle("GET /console/static/{file}", everyone, s.static)
 	a.Handle("/console/", AnyOfficer, func(*Request) error { return NotFound() })
+	for pattern, button := range map[string]Handler{"POST /console/form/confirm": confirmPage,
+		"POST /console/form/leave": leave, "POST /console/form/clear": clearForm} {
+		a.Handle(pattern, AnyOfficer, button).Audited = false
+	}
 	if s.Signatures != nil {
 		a.Handle("GET /console/signatures/{id}", AnyOfficer, s.signaturePage)
 		a.Handle("POST /console/signatures/{id}/cancel", AnyOfficer, s.cancelSignature)
@@ -163,6 +169,8 @@ func (s *server) dispatch(r *Request, route *Route) {
 		err = &exchange.Error{Kind: exchange.Denied}
 	case r.Method == http.MethodGet && route.pattern != "/console/":
 		err = r.Redirect("/console/login?next=" + url.QueryEscape(r.URL.RequestURI()))
+	case r.Posted():
+		err = interrupt(r)
 	default:
 		err = r.Redirect("/console/login")
 	}
@@ -173,8 +181,9 @@ func (s *server) dispatch(r *Request, route *Route) {
 
 // identify finds the request's officer, if it has a session and they still have a role.
 func (s *server) identify(r *Request) {
-	officer, memory, ok := s.sessions.officer(r.Request)
-	if !ok {
+	officer, memory := s.sessions.officer(r.Request)
+	if memory == nil {
+		r.owner = officer
 		return
 	}
 	if r.Role = s.Role(r.Context(), officer); r.Role == "" {
@@ -182,22 +191,23 @@ func (s *server) identify(r *Request) {
 		return
 	}
 	r.Officer = officer
+	r.owner = officer
 	r.Session = memory
 }
 
 func (s *server) handle(r *Request, route *Route) error {
-	run := func() error {
-		if err := r.readForm(); err != nil {
-			return err
-		}
-		return route.handle(r)
-	}
+	run := func() error { return route.handle(r) }
 	if route.Audited && !r.Is(RoleClerk) { // the ledger records the work of clerks
 		act := run
 		run = func() error { return s.record(r, adminlog.Console, act) }
 	}
-	if route.WhileBehind || r.Method != http.MethodGet {
-		return run()
+	switch err := r.readForm(); {
+	case err != nil:
+		return err
+	case r.Posted() && route.Audited:
+		return s.submit(r, run)
+	case r.Method == http.MethodGet && !route.WhileBehind:
+		return s.Read(r.Context(), run)
 	}
-	return s.Read(r.Context(), run)
+	return run()
 }

@@ -48,8 +48,10 @@ func (s *sessions) begin(officer string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, v := range s.open {
-		if v.officer == officer || !s.live(v, now) {
+		if v.officer == officer {
 			delete(s.open, k)
+		} else if !s.live(v, now) {
+			s.open[k] = &session{officer: v.officer}
 		}
 	}
 	s.open[s.engine.Sum([]byte(token))] = &session{officer: officer, began: now, lastSeen: now}
@@ -57,10 +59,11 @@ func (s *sessions) begin(officer string) string {
 }
 
 // officer returns whose session the request carries, with its memory, and keeps it from idling out.
-func (s *sessions) officer(r *http.Request) (string, *Memory, bool) {
+// A session that has timed out has no memory, and grants nothing. It only tells whose late form to keep.
+func (s *sessions) officer(r *http.Request) (string, *Memory) {
 	c, err := r.Cookie(s.cookie)
 	if err != nil {
-		return "", nil, false
+		return "", nil
 	}
 	now := s.clock()
 	key := s.engine.Sum([]byte(c.Value))
@@ -68,14 +71,14 @@ func (s *sessions) officer(r *http.Request) (string, *Memory, bool) {
 	defer s.mu.Unlock()
 	v := s.open[key]
 	if v == nil {
-		return "", nil, false
+		return "", nil
 	}
 	if !s.live(v, now) {
-		delete(s.open, key)
-		return "", nil, false
+		s.open[key] = &session{officer: v.officer}
+		return v.officer, nil
 	}
 	v.lastSeen = now
-	return v.officer, &v.memory, true
+	return v.officer, &v.memory
 }
 
 func (s *sessions) end(r *http.Request) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"xinqiao/crypto/gm"
 )
 
 const (
@@ -17,6 +19,7 @@ type Memory struct {
 	mu      sync.Mutex
 	texts   []rememberedText // oldest first
 	reveals []rememberedReveal
+	last    *submission
 }
 
 type rememberedText struct{ token, text string }
@@ -27,8 +30,8 @@ type rememberedReveal struct {
 	until  time.Time
 }
 
-func appendBounded[T any](list []T, v T) []T {
-	return append(list[max(0, len(list)+1-maxRemembered):], v)
+func appendBounded[T any](list []T, v T, most int) []T {
+	return append(list[max(0, len(list)+1-most):], v)
 }
 
 // Remember returns a random token that stands for a text, such as a subject's identifier, in this session's addresses.
@@ -36,7 +39,7 @@ func (m *Memory) Remember(text string) (token string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	token = rand.Text()
-	m.texts = appendBounded(m.texts, rememberedText{token, text})
+	m.texts = appendBounded(m.texts, rememberedText{token, text}, maxRemembered)
 	return token
 }
 
@@ -54,7 +57,7 @@ func (m *Memory) Recall(token string) string {
 func (m *Memory) Reveal(index uint64, reason string, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.reveals = appendBounded(m.reveals, rememberedReveal{index, reason, now.Add(revealLasts)})
+	m.reveals = appendBounded(m.reveals, rememberedReveal{index, reason, now.Add(revealLasts)}, maxRemembered)
 }
 
 // Revealed returns the reason for which an entry's subject is still revealed.
@@ -67,4 +70,14 @@ func (m *Memory) Revealed(index uint64, now time.Time) (reason string, ok bool) 
 		}
 	}
 	return "", false
+}
+
+// submission returns the session's last submission if it has the key, and otherwise begins one.
+func (m *Memory) submission(key gm.Digest) *submission {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.last == nil || m.last.key != key {
+		m.last = &submission{key: key}
+	}
+	return m.last
 }

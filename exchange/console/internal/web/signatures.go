@@ -18,6 +18,7 @@ type Signatures interface {
 	Add(officer string, r signing.Request) (id string)
 	Status(officer, id string) signing.Status
 	Decline(officer, id string) signing.State
+	// Deprecated: The console keeps unsigned input itself, and does not call Unsent.
 	Unsent(officer, back string) map[string][]string
 }
 
@@ -39,10 +40,11 @@ func (r *Request) Statement(s signing.Statement, run signing.Action) signing.Req
 
 // Await is Sign for any request, or a chain of them.
 func (r *Request) Await(request signing.Request) error {
-	request.Back = r.URL.RequestURI()
-	request.Form = r.Form.Values
+	request.Back = r.page
+	r.keep(r.input())
 	for step := &request; step != nil; step = step.Then {
 		run := step.Run
+		last := step.Then == nil
 		record := r.signatureRecorder(step.Payload)
 		step.Run = func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error) {
 			err = record(by.ID, func(*adminlog.Event) error {
@@ -52,10 +54,21 @@ func (r *Request) Await(request signing.Request) error {
 			if refusal, ok := errors.AsType[webui.Refusal](err); ok {
 				return "", refusal // without its cause, which could let the officer sign again
 			}
+			if err == nil && last {
+				r.signed(next)
+			}
 			return next, err
 		}
 	}
-	return r.Redirect("/console/signatures/" + r.server.Signatures.Add(r.Officer, request))
+	return r.redirect("/console/signatures/" + r.server.Signatures.Add(r.Officer, request))
+}
+
+// signed drops the input that has taken effect.
+func (r *Request) signed(next string) {
+	r.server.drafts.drop(r.Officer, r.page)
+	if d, ok := r.unused(next); ok {
+		r.server.drafts.put(r.Officer, d)
+	}
 }
 
 type signatureView struct {
@@ -74,7 +87,7 @@ func (s *server) signaturePage(r *Request) (err error) {
 		r.Status = http.StatusNotFound
 		return r.Render("signatures", v, nil)
 	case signing.Done:
-		return r.Redirect(local(v.Next))
+		return r.Redirect(v.Next)
 	case signing.Waiting, signing.Running:
 		if !v.Paused {
 			r.Response.Header().Set("Refresh", "2")

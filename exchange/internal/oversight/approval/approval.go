@@ -76,7 +76,7 @@ type Config struct {
 	Catalogue     func(context.Context) ([]exchange.CatalogueItem, error)
 	OperatorName  func(exchange.Operator) string
 	// Restore undoes an unsigned change in the files.
-	Restore func(*governance.Signing, governance.RosterChange) error
+	Restore func(*governance.Signing, governance.RosterChange, Staff) error
 }
 
 // Service is safe for concurrent use.
@@ -85,6 +85,7 @@ type Service struct {
 	// answers holds the signed answers to share requests. They are about departments, and name no subject.
 	answers records.Table[signing.Signed]
 	returns records.Table[Return] // the latest of each kind
+	before  records.Table[staffBefore]
 
 	sharing sync.Mutex // held from checking a share request until it is answered
 	files   sync.Mutex // held while the rules directory is read or written
@@ -93,6 +94,7 @@ type Service struct {
 // New returns a Service, and declares its tables.
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg,
+		before:  records.NewTable[staffBefore](cfg.Records, "statement", records.Indefinite, records.Kept),
 		returns: records.NewTable[Return](cfg.Records, "statement", records.Indefinite, records.Kept),
 		answers: records.NewTable[signing.Signed](cfg.Records, "statement", records.Indefinite, records.Kept)}
 }

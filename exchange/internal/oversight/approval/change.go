@@ -81,7 +81,7 @@ func (c Change) WaitsFor(role exchange.AdminRole) bool {
 func (s *Service) Changes(ctx context.Context) ([]Change, error) {
 	s.files.Lock()
 	defer s.files.Unlock()
-	return s.changes(ctx, governance.BundleKinds()...)
+	return s.changes(ctx, bundleKinds()...)
 }
 
 // Change returns the state of one kind of bundle, or an error of kind NotFound.
@@ -305,7 +305,7 @@ func (s *Service) publish(ctx context.Context, kind rule.Kind) error {
 		s.cfg.Log.Warn("failed to publish a signed bundle", "kind", kind, "err", err)
 		return fmt.Errorf("%w: %w", ErrUnpublished, err)
 	}
-	return nil
+	return s.forgetBefore(kind)
 }
 
 // presigned is a rule.Signer for a signature that the signer page has made.

@@ -76,7 +76,8 @@ type Edit struct {
 	Reinstate []exchange.Operator
 	Write     func() error // returns ErrChanged if the files have changed since they were read
 
-	Names map[exchange.Operator]string // that Write will give to People
+	Names  map[exchange.Operator]string // that Write will give to People
+	Before Staff                        // those whom Write edits or removes
 }
 
 // Propose returns the change that an edit would make. Nothing is written until an administrator signs.
@@ -132,6 +133,9 @@ func (s *Service) apply(ctx context.Context, c Change) error {
 		return ErrChanged
 	case c.edit == nil:
 		return nil
+	}
+	if err := s.noteBefore(c); err != nil {
+		return err
 	}
 	return c.edit.Write()
 }

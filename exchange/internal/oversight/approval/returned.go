@@ -95,7 +95,7 @@ func (s *Service) Revert(c Change) (Decision, error) {
 	}
 	return s.decision("change-revert", c, func(signing.Signed) error {
 		if c.Stage == Unsigned { // a returned reinstatement leaves nothing in the files
-			if err := s.cfg.Restore(c.next, c.Roster); err != nil {
+			if err := s.restore(c); err != nil {
 				return err
 			}
 		}

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
@@ -76,15 +77,23 @@ func (w *draft) check(ctx context.Context) error {
 	return err
 }
 
-// checkFiles refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
+// checkFiles refuses a new entry that cannot be added.
 func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) error {
-	edited, err := d.Publisher.CheckAddition(ctx, entry)
-	if errors.Is(err, ledger.ErrFeatureDisabled) {
+	return cmp.Or(d.checkPublishable(ctx, entry), d.checkCode(ctx, entry.Item))
+}
+
+// checkPublishable refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
+func (d *Desk) checkPublishable(ctx context.Context, entry exchange.CatalogueItem) error {
+	switch edited, err := d.Publisher.CheckAddition(ctx, entry); {
+	case len(entry.Keywords) > 0 && !d.Host.Ledger.Enabled(ledger.FeatureKeywords):
+		return webui.Refuse(exchange.Invalid, "keywords", "items.keywords.disabled")
+	case errors.Is(err, ledger.ErrFeatureDisabled):
 		return offer.Refuse("feature", "")
-	} else if err == nil && edited {
+	case err == nil && edited:
 		return offer.Refuse("edited", "")
+	default:
+		return err
 	}
-	return cmp.Or(err, d.checkCode(ctx, entry.Item))
 }
 
 // checkCode refuses a code that is malformed or taken. It may be empty.

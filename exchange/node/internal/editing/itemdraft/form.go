@@ -202,6 +202,7 @@ func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.F
 	e.Title, e.TitleEN, e.Class = text("title"), cmp.Or(text("titleEn"), text("title")), text("class")
 	e.Updated, e.Grade, e.Approval = text("updated"), text("grade"), text("approval")
 	e.Privacy, e.Risk, e.Conditions = assessment("privacy"), assessment("risk"), d.conditions(answers["conditions"])
+	e.Keywords = SplitKeywords(text("keywords"))
 	e.NoStateSecret, e.NoWorkSecret = answers.Has("noStateSecret"), answers.Has("noStateSecret")
 	if problems := catalogue.Check(*e); len(problems) > 0 {
 		pointer := strings.Replace(problems[0].Pointer, "Assessment/sm3", "Report", 1)
@@ -209,4 +210,10 @@ func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.F
 	}
 	files, err := d.files()
 	return *e, files, err
+}
+
+// SplitKeywords reads the search words that an officer has typed.
+func SplitKeywords(typed string) []string {
+	typed = strings.NewReplacer("、", ",", "；", ",", ";", ",").Replace(typed)
+	return slices.DeleteFunc(splitList(typed), func(word string) bool { return word == "" })
 }

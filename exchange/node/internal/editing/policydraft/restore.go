@@ -14,11 +14,11 @@ import (
 )
 
 // Restore rewrites the files behind an unsigned bundle, so that they match the version that was signed last.
-func (e *Editor) Restore(next *governance.Signing, change governance.RosterChange) error {
+func (e *Editor) Restore(next *governance.Signing, change governance.RosterChange, before approval.Staff) error {
 	dir := e.Host.Config.Rules
 	switch next.Kind {
 	case rule.KindRoster:
-		return e.restoreRoster(next.Last, change)
+		return e.restoreRoster(next.Last, change, before)
 	case rule.KindMatters:
 		dir = governance.MattersDir(dir)
 	}
@@ -37,7 +37,7 @@ func (e *Editor) Restore(next *governance.Signing, change governance.RosterChang
 }
 
 // restoreRoster writes one person at a time. After a failure, it can be repeated for the rest.
-func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterChange) error {
+func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterChange, before approval.Staff) error {
 	tickets, err := governance.ReadTickets(e.Host.Config.Rules)
 	if err != nil {
 		return err
@@ -53,6 +53,10 @@ func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterC
 	for _, was := range people {
 		p := approval.Person{ID: was.ID, Name: e.Name(was.ID), Roles: was.Roles, Unit: was.Unit,
 			Ties: e.Ties().Of[was.ID]}
+		if old, edited := before[was.ID]; edited {
+			p.Name = old.Name
+			p.Ties = old.Ties
+		}
 		for _, t := range tickets {
 			if t.Operator == p.ID && roster.Holds(e.Host.ID.Engine, t) {
 				p.Key, _ = gm.ParsePublicKey(t.Key[:]) // zero if there is none

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/normalize"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
@@ -31,6 +32,17 @@ type names struct {
 
 // Name returns an operator's name in the configuration file, or "".
 func (e *Editor) Name(id exchange.Operator) string { return e.current().of[id] }
+
+// Named returns the operators who have a name, in order.
+func (e *Editor) Named(name string) (found []exchange.Operator) {
+	for id, own := range e.current().of {
+		if same, _ := normalize.Equal("text", own, name); same {
+			found = append(found, id)
+		}
+	}
+	slices.Sort(found)
+	return found
+}
 
 // Ties returns what the configuration file declares about the operators.
 func (e *Editor) Ties() staff.Declared { return e.current().ties }
@@ -104,8 +116,9 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		if err != nil {
 			return approval.Change{}, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 		}
-		named := map[exchange.Operator]string{p.ID: p.Name}
-		return e.propose(ctx, approval.Edit{Kind: rule.KindRoster, People: people, Names: named}, files)
+		edit := approval.Edit{Kind: rule.KindRoster, People: people, Names: map[exchange.Operator]string{p.ID: p.Name},
+			Before: approval.Staff{p.ID: {Name: e.Name(p.ID), Ties: ties.Of[p.ID]}}}
+		return e.propose(ctx, edit, files)
 	}
 	var book governance.RuleBook
 	err = book.LoadBaseline(cfg.Department, standing)

@@ -1,0 +1,65 @@
+package counter
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/internal/core/webui"
+)
+
+// subject reads the fields of the template "counter-subject". who names the person in an error.
+func (r counter) subject(prefix, who string) (exchange.Subject, error) {
+	s := exchange.Subject{Kind: exchange.Person, ID: r.Form.Text(prefix + "number")}
+	if kind := r.Form.Text(prefix + "document"); kind == string(exchange.Organisation) {
+		s.Kind = exchange.Organisation
+	} else if kind != "" {
+		s.Document = exchange.Document(kind)
+		s.BirthDate = r.Form.Text(prefix + "born")
+		s.Country = r.Form.Text(prefix + "country")
+	}
+	s, ok := r.desk.Subject(s)
+	switch length := utf8.RuneCountInString(strings.Join(strings.Fields(s.ID), "")); {
+	case ok:
+		return s, nil
+	case s.Document == "" && length != 18:
+		return s, web.Invalid(prefix+"number", "counter.bad-number.length", who, length)
+	case s.Document == "":
+		return s, web.Invalid(prefix+"number", "counter.bad-number.check", who)
+	case s.BirthDate == "":
+		return s, web.Invalid(prefix+"born", "counter.bad-number.born", who)
+	case s.Document == exchange.Passport && len(s.Country) != 3:
+		return s, web.Invalid(prefix+"country", "counter.bad-number.country", who)
+	}
+	return s, web.Invalid(prefix+"number", "counter.bad-number", who)
+}
+
+var pointerIndex = regexp.MustCompile(`/\d+`)
+
+// A place is one element of a list in a request: what the clerk calls it, and how its fields' names begin.
+type place struct{ name, prefix string }
+
+// explain gives a text and a field to an error of the API, by the place in the request that it points to.
+func (r counter) explain(err error, places ...place) error {
+	if !exchange.Is(err, exchange.Invalid) {
+		return err
+	}
+	pointer := exchange.AsError(err).Pointer
+	pattern := pointerIndex.ReplaceAllString(pointer, "/n")
+	key := "counter.error" + strings.ReplaceAll(pattern, "/", ".")
+	if r.Optional(key) == "" {
+		key = "counter.error"
+	}
+	fields := map[string]string{"/case": "case", "/notAfter": "ends", "/parties/n/name": "name",
+		"/parties/n/subject": "number", "/sheets/n": "deputy", "/sheets/n/guardian": "number",
+		"/sheets/n/evidence": "scan", "/names/n/reason": "name-reason", "/witness": "witness",
+		"/supervisor": "supervisor", "/reason": "reason", "/result": "result"}
+	i, err := strconv.Atoi(strings.TrimPrefix(pointerIndex.FindString(pointer), "/"))
+	if err == nil && i < len(places) {
+		return web.Invalid(places[i].prefix+fields[pattern], "form.about", places[i].name, webui.Key(key))
+	}
+	return web.Invalid(fields[pattern], key)
+}
