@@ -357,7 +357,8 @@ type keptFile struct {
 // a backup that somebody opens does not open the keyring in it.
 func keptFiles(c host.Config) []keptFile {
 	list := []keptFile{{"genesis", c.Genesis, false}, {"sign_cert", c.SignCert, false}, {"enc_cert", c.EncCert, false}, {"crl", c.CRL, false},
-		{"web.cert", c.Web.Cert, false}, {"web.key", c.Web.Key, false}, {"catalogue", c.Catalogue, false}, {"rules", c.Rules, true}, {vaultName, c.Vault, true}}
+		{"web.cert", c.Web.Cert, false}, {"web.key", c.Web.Key, false}, {"catalogue", c.Catalogue, false},
+		{rulesName, c.Rules, true}, {vaultName, c.Vault, true}}
 	if _, agent := host.AgentSocket(c.Keyring); !agent {
 		list = append(list, keptFile{"keyring", c.Keyring, false})
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
 )
@@ -66,10 +67,13 @@ func missingExports(c host.Config) (paths []string) {
 	return slices.Compact(paths) // items may share a workbook
 }
 
-const vaultName = "vault"
+const (
+	rulesName = "rules"
+	vaultName = "vault"
+)
 
-// expand returns f or, if it is a directory, the files directly in it and in a vault's subdirectories. It follows
-// symbolic links, as the node does.
+// expand returns f or, if it is a directory, the files directly in it, in a vault's subdirectories and in the rules'
+// directory of matters. It follows symbolic links, as the node does.
 func (f keptFile) expand() (files []keptFile, err error) {
 	if !f.dir {
 		return []keptFile{f}, checkReadable(f.path)
@@ -92,9 +96,15 @@ func (f keptFile) expand() (files []keptFile, err error) {
 		}
 		file := keptFile{name: f.name + "/" + e.Name(), path: filepath.Join(f.path, e.Name())}
 		switch err := checkReadable(file.path); {
+		case errors.Is(err, errNotRegular) && file.name == governance.MattersDir(rulesName):
+			matters, err := keptFile{file.name, file.path, true}.expand()
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, matters...)
 		case err == nil:
 			files = append(files, file)
-		case errors.Is(err, errNotRegular): // such as a subdirectory, which the node does not read
+		case errors.Is(err, errNotRegular): // such as another subdirectory, which the node does not read
 		case errors.Is(err, fs.ErrNotExist) && e.Type().IsRegular(): // deleted since the listing
 		default:
 			return nil, err

@@ -150,6 +150,33 @@ func TestBackupOfLongFiles(t *testing.T) {
 	}
 }
 
+func TestBackupHasTheMatters(t *testing.T) {
+	t.Parallel()
+	c := host.Config{Rules: t.TempDir(), Data: t.TempDir()}
+	restored := map[string]bool{"a.yaml": true, "matters/a.yaml": true, "matters/old/a.yaml": false, "b/a.yaml": false}
+	for name := range restored {
+		if err := host.PlaceFile(filepath.Join(c.Rules, name), []byte(name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var out bytes.Buffer
+	p := partWriter{t.Context(), &out}
+	files, err := listBackupFiles(c)
+	if err := errors.Join(err, p.putFiles(files), p.put(part{End: &backupEnd{}}, nil)); err != nil {
+		t.Fatal(err)
+	}
+	c.Rules = filepath.Join(t.TempDir(), "rules")
+	s := restoring{host: host.New(c, host.Options{}), in: &backupReader{from: &out}}
+	if err := s.files(); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range restored {
+		if got, err := os.ReadFile(filepath.Join(c.Rules, name)); (string(got) == name) != want {
+			t.Errorf("%s: got %q, %v; want it restored: %t", name, got, err, want)
+		}
+	}
+}
+
 func TestListBackupFiles(t *testing.T) {
 	t.Parallel()
 	c := host.Config{Rules: t.TempDir(), Data: t.TempDir(),

@@ -298,8 +298,9 @@ func (s *restoring) files() error {
 		}
 		unit, name, within := strings.Cut(p.File, "/")
 		f, known := places[unit]
+		isMatter := p.File == filepath.Join(governance.MattersDir(rulesName), filepath.Base(name))
 		switch {
-		case !known || f.dir != within || within && name != filepath.Base(name):
+		case !known || f.dir != within || within && name != filepath.Base(name) && !isMatter:
 			continue // the configuration here does without it
 		case within && filled(f.path):
 			continue
@@ -311,6 +312,8 @@ func (s *restoring) files() error {
 		}
 		if unit == vaultName {
 			name = vaultdir.Sharded(name)
+		}
+		if within {
 			if err := os.MkdirAll(filepath.Dir(filepath.Join(f.path+".restoring", name)), 0o700); err != nil {
 				return fmt.Errorf("restore %s: %w", p.File, err)
 			}

@@ -4,8 +4,12 @@ import (
 	"maps"
 	"path/filepath"
 
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 )
+
+// SharedMatters is the name of the matters among the directories of SharedFiles.
+const SharedMatters = "matters"
 
 // SharedFiles returns the paths of the configuration's files and directories that both hosts of a department need, by
 // names that are the same on both. They need not exist. The configuration itself and the vault are not among them.
@@ -23,5 +27,6 @@ func SharedFiles(c host.Config) (files, dirs map[string]string) {
 		}
 	}
 	maps.DeleteFunc(files, func(_, path string) bool { return path == "" })
-	return files, map[string]string{"rules": c.Rules, "issuers": filepath.Join(filepath.Dir(c.Genesis), "issuers")}
+	return files, map[string]string{rulesName: c.Rules, SharedMatters: governance.MattersDir(c.Rules),
+		"issuers": filepath.Join(filepath.Dir(c.Genesis), "issuers")}
 }

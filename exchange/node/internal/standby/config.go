@@ -30,6 +30,10 @@ import (
 
 const mainFile = "config"
 
+// mattersMarker is an empty entry of configFiles.Files. It says that the sender has a directory of matters. Earlier
+// releases did not copy that directory, so without the marker the receiver's may be the only one, and is kept.
+const mattersMarker = "has-matters"
+
 // configFiles is the configuration with the files that it names. They go in one message, so that the loss of the
 // active host leaves the standby with a consistent set.
 type configFiles struct {
@@ -49,6 +53,9 @@ func configPaths(c host.Config, others map[string]configFile) (files, dirs map[s
 	files, dirs = maintain.SharedFiles(c)
 	files[mainFile], files["systems-pending"] = host.ConfigFile(c), systemlog.PendingFile(c)
 	files["source-rows"], files["exports"] = filepath.Join(c.Vault, vaultdir.RowCountsFile), sources.ExportsFile(c)
+	if _, marked := others[mattersMarker]; others != nil && !marked {
+		delete(dirs, maintain.SharedMatters)
+	}
 	for name, dir := range dirs {
 		entries, err := os.ReadDir(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -113,6 +120,9 @@ func readConfig(path string) (s configSnapshot, err error) {
 	}
 	for _, dir := range dirs {
 		s.stamps.add(dir)
+	}
+	if _, err := os.Stat(dirs[maintain.SharedMatters]); err == nil {
+		s.Files[mattersMarker] = configFile{}
 	}
 	for name, file := range s.paths {
 		s.stamps.add(file)

@@ -43,7 +43,7 @@ func Seed(path, dir string, local host.Local) (outside []string, err error) {
 		}
 		now.Files["passphrase"] = configFile{Content: content, Mode: 0o600}
 	}
-	for _, state := range []string{"systems-pending", "source-rows", "exports"} {
+	for _, state := range []string{"systems-pending", "source-rows", "exports", mattersMarker} {
 		delete(now.Files, state)
 	}
 	base, err := filepath.Abs(filepath.Dir(path))
