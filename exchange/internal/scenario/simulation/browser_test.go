@@ -68,6 +68,31 @@ func (p page) first(pattern string) string {
 	return found[0]
 }
 
+var attribute = regexp.MustCompile(`([\w-]+)(?:="([^"]*)")?`)
+
+// form returns what a browser would submit of the inputs and selections in the page's main part.
+func (p page) form() url.Values {
+	_, p.body, _ = strings.Cut(p.body, "<main")
+	form := url.Values{}
+	var selection string
+	for _, tag := range markup.FindAllString(p.body, -1) {
+		a := url.Values{} // the element's name counts as an attribute
+		for _, m := range attribute.FindAllStringSubmatch(tag, -1) {
+			a.Set(m[1], html.UnescapeString(m[2]))
+		}
+		choice := a.Get("type") == "checkbox" || a.Get("type") == "radio"
+		switch {
+		case a.Has("input") && (!choice || a.Has("checked")):
+			form.Add(a.Get("name"), a.Get("value"))
+		case a.Has("select"):
+			selection = a.Get("name")
+		case a.Has("selected"):
+			form.Add(selection, a.Get("value"))
+		}
+	}
+	return form
+}
+
 func (p page) decode(into any) { check(json.Unmarshal([]byte(p.ok().body), into)) }
 
 // original returns the holder's file from an annotated copy.

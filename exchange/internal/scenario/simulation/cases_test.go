@@ -3,8 +3,11 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
@@ -36,6 +39,7 @@ func (s *simulation) submitCase(st step) {
 		plan.Deposits = []cases.Deposited{{Ref: cases.Ref{Party: "applicant", Need: "deed"}, Holder: police}}
 	}
 	draft := must(s.system(requester).PlanCase(s.ctx, plan))
+	s.checkDefinition(draft.Needs[0].Title)
 	c.id = draft.ID
 	c.declined = c.declined && st.slip != "one officer"
 	sheet := cases.SignedSheet{Party: "applicant", Root: draft.Parties[0].Sheet.Root, Channel: "window",
@@ -53,6 +57,19 @@ func (s *simulation) submitCase(st step) {
 	}
 	s.cases = append(s.cases, c)
 	s.checkNewCase(c, caseText(s.awaitCase(c)))
+}
+
+// planCase begins a case only to see which definition it follows.
+func (s *simulation) planCase(number string, p person) {
+	draft := must(s.system(requester).PlanCase(s.ctx, cases.Plan{Matter: demo.StoryMatter, Case: exchange.Case(number),
+		Parties: []cases.Person{{Role: "applicant", Name: p.name, Subject: p.subject()}}}))
+	s.checkDefinition(draft.Needs[0].Title)
+}
+
+func (s *simulation) checkDefinition(shown string) {
+	if !strings.Contains(shown, s.needTitle) {
+		s.violate(twoSign, "a new case does not follow the matter that both administrators signed last", shown)
+	}
 }
 
 func (s *simulation) awaitCase(c *caseFile) (got cases.Case) {
@@ -155,18 +172,51 @@ func (s *simulation) viewCase(st step) {
 	}
 }
 
-// endCase closes a case of the calling system, or withdraws one line of its sheet.
-func (s *simulation) endCase(step) {
-	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return !c.atCounter && !c.closed && !c.lost }))
+// endCase closes a case, or has the calling system withdraw one line of its sheet.
+func (s *simulation) endCase(st step) {
+	atCounter := st.number%6 == 0 // mostly the calling system, which has two ways to end a case
+	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool {
+		return c.atCounter == atCounter && !c.closed && !c.lost && (!atCounter || c.flaw == nil)
+	}))
 	s.dependOnRoster()
 	system := s.system(requester)
-	if c.declined || s.rand.IntN(2) == 0 {
-		must(system.CloseCase(s.ctx, c.id, witnesses()[0]))
-		c.closed = true
+	if c.atCounter || c.declined || s.rand.IntN(2) == 0 {
+		s.closeCase(c)
 		return
 	}
 	line := oneOf(s.rand, must(system.Case(s.ctx, c.id)).Parties[0].Sheet.Lines...)
 	must(system.WithdrawLine(s.ctx, c.id, cases.Withdrawal{Party: "applicant", Line: line.Number,
 		Officer: witnesses()[0]}))
 	c.withdrawn[string(line.Provider)] = true
+}
+
+// closeCase closes a case with or without a decision, which its applicant then reads in the portal.
+func (s *simulation) closeCase(c *caseFile) {
+	type decision struct{ Result, Reason string }
+	reason := "reason for " + c.number
+	want := oneOf(s.rand, decision{}, decision{cases.Rejected, reason}, decision{cases.Withdrawn, reason})
+	if c.atCounter {
+		form := url.Values{"do": {"close"}, "result": {cmp.Or(want.Result, "undecided")}, "reason": {want.Reason}}
+		if p := s.clerk(c.clerk).post(c.address(), form).ok(); p.path != "/console/counter" {
+			check(p)
+		}
+	} else {
+		must(s.system(requester).DecideCase(s.ctx, c.id,
+			cases.Closing{Operator: witnesses()[0], Result: want.Result, Reason: want.Reason}))
+	}
+	c.closed = true
+	if c.flaw != nil { // a case under a wrong name need not be on the person's list
+		return
+	}
+	type listed struct {
+		Number   string
+		Closed   bool
+		Decision decision
+	}
+	var list struct{ Data struct{ Cases []listed } }
+	s.sync()
+	s.portalOf(c.person).get("/api/v1/cases").decode(&list)
+	if !slices.Contains(list.Data.Cases, listed{c.number, true, want}) {
+		s.violate(truthful, "the portal does not show how a case has ended", fmt.Sprint(c.number, want, list.Data))
+	}
 }

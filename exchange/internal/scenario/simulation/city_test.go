@@ -88,7 +88,7 @@ func newModel() model {
 		},
 		roles: map[item][]string{}, tokens: map[string][]string{}, unrepaired: map[string]bool{},
 		wrongNames: map[person]int{}, accesses: map[access]bool{}, confirmed: map[uint64]bool{},
-		reviewed: map[uint64]bool{},
+		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)",
 	}
 	for _, it := range items() {
 		m.roles[it] = []string{handler}

@@ -86,6 +86,9 @@ func (s *simulation) counterCase(st step) {
 		}
 		return nil
 	})
+	if submitted {
+		s.checkDefinition(shown.text())
+	}
 	c.files = shown.find(`href="(/console/counter/files/[^"]+)"`)
 	s.checkNewCase(c, shown.body+download(clerk, c))
 }

@@ -130,6 +130,7 @@ type model struct {
 	tokens     map[string][]string // of each department's partner system; only the last is valid
 	unrepaired map[string]bool     // departments that have lost data, and whose administrator has not acted yet
 	wrongNames map[person]int
+	needTitle  string // of the first need, in the matter that is in force
 
 	bases     []*basis
 	cases     []*caseFile

@@ -74,9 +74,30 @@ func (s *simulation) takeOver(step) {
 	s.awaitReady()
 }
 
-// restore replaces a lost disk from the last backup.
-func (s *simulation) restore(step) {
+// interrupt has a department continue on its standby or, without one, from a fresh backup or after a restart.
+func (s *simulation) interrupt(st step, dept string, loseDisk bool) {
+	switch {
+	case dept == s.paired:
+		s.takeOver(st)
+	case loseDisk:
+		s.saveBackup(dept)
+		s.replaceDisk(dept)
+	default:
+		s.epoch++
+		s.stop(dept)
+		s.start(dept)
+		s.awaitReady()
+	}
+}
+
+func (s *simulation) restore(st step) {
 	dept := oneOf(s.rand, s.singleHosts()...)
+	s.replaceDisk(dept)
+	s.callUnrepaired(st, dept)
+}
+
+// replaceDisk replaces a lost disk from the last backup.
+func (s *simulation) replaceDisk(dept string) {
 	cfg := s.config(dept)
 	saved := s.backups[dept]
 	s.stop(dept)
@@ -90,12 +111,13 @@ func (s *simulation) restore(step) {
 }
 
 // rollBack reverts a host to its snapshot, and runs rejoin as the manual says.
-func (s *simulation) rollBack(step) {
+func (s *simulation) rollBack(st step) {
 	dept := oneOf(s.rand, s.singleHosts()...)
 	s.stop(dept)
 	s.copyDisk(dept+".snapshot", dept)
 	must(node.Rejoin(s.config(dept)))
 	s.resume(dept, s.snapshots[dept])
+	s.callUnrepaired(st, dept)
 }
 
 // resume starts a node that has gone back to a step, and waits for the log line that the manual names.
@@ -107,9 +129,10 @@ func (s *simulation) resume(dept string, step int) {
 		return bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
 	})
 	s.awaitReady()
+}
 
-	// Callers do not wait for the administrator.
-	st := s.current
+// callUnrepaired calls a department that has lost data. Callers do not wait for its administrator.
+func (s *simulation) callUnrepaired(st step, dept string) {
 	s.tryTokens(st)
 	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.holder == dept && v.id != "" }))
 	st.item = v.item

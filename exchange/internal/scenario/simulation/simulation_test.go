@@ -54,6 +54,7 @@ type simulation struct {
 	rand         *rand.Rand   // of the current step
 	dependencies []dependency // of the current step
 	violations   []violation
+	proposals    int // made so far by returnChange
 
 	idle, excused, seen, prohibited int
 }

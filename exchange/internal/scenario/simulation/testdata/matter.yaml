@@ -5,8 +5,8 @@ purpose: housing-eligibility
 parties:
   - {role: applicant, title: {zh: 申请人, en: Applicant}}
 needs:
-  - {id: job, title: {zh: 单位, en: Job}, parties: [applicant], type: lease, origin: exchange, holder: minzheng,
-     item: register/job, views: {value: value}, basis: consent}
+  - {id: job, title: {zh: 单位, en: Job (edition 0)}, parties: [applicant], type: lease, origin: exchange,
+     holder: minzheng, item: register/job, views: {value: value}, basis: consent}
   - {id: home, title: {zh: 户籍, en: Home}, parties: [applicant], type: lease, origin: exchange, holder: gongan,
      item: register/home, views: {value: value}, basis: statutory_duty,
      statute: [{act: 政务数据共享条例, article: 第二十四条, duty: 资格核定}]}
