@@ -48,6 +48,10 @@ func (s *Service) decide(ctx context.Context, r *record, c cases.Closing) error 
 		if err := s.checkApproval(ctx, r); err != nil {
 			return err
 		}
+		if n := find(r.Needs, r.lacks); n != nil {
+			return conflict("retry that need or take paper for it, with POST /api/v1/cases/{id}/updates",
+				"the required material %s/%s is missing", n.Party, n.ID)
+		}
 	}
 	r.Decision = &decision{Result: c.Result, Reason: reason, At: s.party.Clock().Unix(), Operator: c.Operator}
 	return nil

@@ -187,6 +187,11 @@ func (r *record) current(id string) bool {
 	return r.obtainer(id) == r.Self && (st == nil || st.State != cases.Pending && !st.State.Ended())
 }
 
+// lacks reports whether this department requires a material now, and does not have it.
+func (r *record) lacks(n *need) bool {
+	return r.current(n.ID) && !r.spec(n.ID).Optional && !n.Status.Satisfied()
+}
+
 // ready reports whether this department can decide.
 func (r *record) ready(got *answers) bool {
 	if r.doubtedParty() != nil {
@@ -196,7 +201,7 @@ func (r *record) ready(got *answers) bool {
 		return false
 	}
 	for _, n := range r.Needs {
-		if n.Status == cases.Invalid || r.current(n.ID) && !r.spec(n.ID).Optional && !n.Status.Satisfied() {
+		if n.Status == cases.Invalid || r.lacks(&n) {
 			return false
 		}
 	}

@@ -4,9 +4,11 @@ import (
 	"maps"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/core/webui"
 )
 
 // edited returns what the clerk has typed into a field of the application form, if they have changed it. A prefilled
@@ -41,15 +43,23 @@ func (r counter) saveForm(v casework.View) error {
 	var u cases.Update
 	var places []place
 	for _, f := range v.Form {
-		var ok bool
-		if f.Value, ok = edited(r.Request, f); !ok {
+		value, ok := edited(r.Request, f)
+		if !ok {
 			continue
 		}
+		name := f.Party + "-" + f.Field
+		if r.Form.Has("shown-"+name) && r.Form.Text("shown-"+name) != strings.TrimSpace(f.Value) && value != f.Value {
+			r.Form.Refuse(webui.Refuse(exchange.Conflict, "form-"+name, "counter.overtaken", f.Value))
+		}
+		f.Value = value
 		if f.Source != nil && f.Value == f.Source.Value {
 			f.Value = ""
 		}
 		u.Form = append(u.Form, f.FormValue)
-		places = append(places, place{f.Title, "form-" + f.Party + "-" + f.Field})
+		places = append(places, place{prefix: "form-" + name})
+	}
+	if err := r.Form.Refused(); err != nil {
+		return err
 	}
 	if u.Form != nil || r.Form.Get("do") == "form" {
 		if _, err := r.desk.Update(r.Context(), r.desk.Caller, v.ID, u); err != nil {

@@ -7,6 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -48,7 +49,7 @@ func (r counter) beginInquiry() error {
 		return web.NotFound()
 	}
 	r.endInquiry()
-	who := r.T("counter.person")
+	who := webui.Key("counter.person")
 	subject, err := r.subject("", who)
 	if err != nil || subject.Kind != exchange.Person {
 		return cmp.Or(err, web.Invalid("document", "counter.bad-number", who))

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy/matter"
 )
 
@@ -23,10 +24,11 @@ type planView struct {
 // A partySlot is the fields for one person.
 type partySlot struct {
 	matter.Party
-	Prefix, Label string
-	Required      bool
-	Further       bool // it is offered once the slot before it is in use
-	Deposits      []matter.Need
+	Prefix   string
+	Label    lang.Text
+	Required bool
+	Further  bool // it is offered once the slot before it is in use
+	Deposits []matter.Need
 }
 
 func (r counter) newCase() error {
@@ -56,10 +58,11 @@ func newPlanView(r *web.Request, d matter.Definition) planView {
 			return n.Origin != matter.Deposit || !slices.Contains(n.Parties, role.Role)
 		})
 		for i := range role.Max {
-			slot := partySlot{role, fmt.Sprintf("%s-%d-", role.Role, i+1), r.Local(role.Title), i < role.Min,
+			slot := partySlot{role, fmt.Sprintf("%s-%d-", role.Role, i+1), lang.Text(role.Title), i < role.Min,
 				i > 0, deposits}
 			if role.Max > 1 {
-				slot.Label += fmt.Sprint(" ", i+1)
+				slot.Label.ZH += fmt.Sprint(" ", i+1)
+				slot.Label.EN += fmt.Sprint(" ", i+1)
 			}
 			v.Slots = append(v.Slots, slot)
 		}

@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange/internal/core/webui"
 )
 
-// subject reads the fields of the template "counter-subject". who names the person in an error.
-func (r counter) subject(prefix, who string) (exchange.Subject, error) {
+// subject reads the fields of the template "counter-subject". who names the person as an argument of a refusal.
+func (r counter) subject(prefix string, who any) (exchange.Subject, error) {
 	s := exchange.Subject{Kind: exchange.Person, ID: r.Form.Text(prefix + "number")}
 	if kind := r.Form.Text(prefix + "document"); kind == string(exchange.Organisation) {
 		s.Kind = exchange.Organisation
@@ -27,6 +27,8 @@ func (r counter) subject(prefix, who string) (exchange.Subject, error) {
 		return s, nil
 	case s.Document == "" && length != 18:
 		return s, web.Invalid(prefix+"number", "counter.bad-number.length", who, length)
+	case s.Document == "" && s.Check(exchange.Real) == nil:
+		return s, web.Invalid(prefix+"number", "counter.bad-number.real", who)
 	case s.Document == "":
 		return s, web.Invalid(prefix+"number", "counter.bad-number.check", who)
 	case s.BirthDate == "":
@@ -40,7 +42,10 @@ func (r counter) subject(prefix, who string) (exchange.Subject, error) {
 var pointerIndex = regexp.MustCompile(`/\d+`)
 
 // A place is one element of a list in a request: what the clerk calls it, and how its fields' names begin.
-type place struct{ name, prefix string }
+type place struct {
+	name   any
+	prefix string
+}
 
 // explain gives a text and a field to an error of the API, by the place in the request that it points to.
 func (r counter) explain(err error, places ...place) error {
@@ -59,6 +64,9 @@ func (r counter) explain(err error, places ...place) error {
 		"/supervisor": "supervisor", "/reason": "reason", "/result": "result"}
 	i, err := strconv.Atoi(strings.TrimPrefix(pointerIndex.FindString(pointer), "/"))
 	if err == nil && i < len(places) {
+		if places[i].name == nil { // the label names it
+			return web.Invalid(places[i].prefix, key)
+		}
 		return web.Invalid(places[i].prefix+fields[pattern], "form.about", places[i].name, webui.Key(key))
 	}
 	return web.Invalid(fields[pattern], key)

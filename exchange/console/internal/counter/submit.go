@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -60,7 +61,8 @@ func (r counter) files(p casework.PersonView, field string) map[string]string {
 func (r counter) scans(p casework.PersonView, field string) ([]string, error) {
 	list := slices.Sorted(maps.Keys(r.files(p, field)))
 	if len(list) == 0 || len(list) > maxScans {
-		return nil, web.Invalid(p.Party.Party+"-"+field, "counter.no-scan", p.Name, r.T("counter."+field), maxScans)
+		return nil,
+			web.Invalid(p.Party.Party+"-"+field, "counter.no-scan", p.Name, webui.Key("counter."+field), maxScans)
 	}
 	return list, nil
 }
@@ -82,7 +84,7 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 		return s, err
 	}
 	d := &exchange.Deputy{MinorsView: exchange.MinorsView(r.Form.Text(prefix + "view"))}
-	if d.Subject, err = r.subject(prefix, r.T("counter.deputy-of", p.Name)); err != nil {
+	if d.Subject, err = r.subject(prefix, web.Invalid("", "counter.deputy-of", p.Name)); err != nil {
 		return s, err
 	}
 	if r.Form.Text(prefix+"from")+r.Form.Text(prefix+"until") != "" {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -49,7 +50,12 @@ func editMatters(w workbench) {
 	b.click("#preview")
 	b.navigate(func() { eval[bool](b, "history.back(), true") })
 	b.wantsValue(need+"-exception", "早年的登记尚未补录")
-	b.click("#preview")
+	b.navigate(func() { eval[bool](b, "history.forward(), true") })
+	b.require("#sign")
+	// An edit that leaves this definition alone keeps the input, and asks for another look.
+	other := strings.Replace(w.nodeFile(demo.Zhujian, "rules/matters/public-rental-housing.yaml"), "\n", "\n# x\n", 1)
+	w.WriteMatter(w.t, demo.Zhujian, "public-rental-housing.yaml", other)
+	b.click("#sign")
 	w.signPreview("早年的登记尚未补录")
 	w.countersign(demo.Zhujian, exchange.SecurityAdmin, mattersPage, `结婚证: "原件" #1`)
 }
@@ -88,6 +94,7 @@ func returnChanges(w workbench) {
 		b.click(`main a[href="` + c.page + `"]`)
 		b.wants("<b>仍在使用")
 		if c.page == rosterPage {
+			b.wants("王敏")
 			b.inspectBoth("change-returned")
 		}
 		b.click("#revert")

@@ -14,7 +14,7 @@ type watchListView struct {
 
 func (c *pages) watchListPage(r *web.Request) (err error) {
 	var v watchListView
-	if done := r.Query("done"); done == "added" || done == "removed" {
+	if done := r.Query("done"); (done == "added" || done == "removed") && r.Form.Refused() == nil {
 		v.Done = done
 	}
 	v.List, err = c.Flags.WatchList(r.Context(), r.Officer)

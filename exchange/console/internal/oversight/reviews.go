@@ -172,6 +172,7 @@ func (c *pages) reviewStep(r *web.Request) error {
 	case exchange.StepProposed:
 		act.Verdict = exchange.Verdict(r.Form.Get("verdict"))
 	case exchange.StepSuspended:
+		r.Form.Uses("action", "text", "operator")
 		act.Operator = exchange.Operator(r.Form.Get("operator"))
 	}
 	part := map[exchange.ReviewAction]string{exchange.StepAsked: "ask", exchange.StepJustified: "record",

@@ -38,7 +38,7 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 		return r.Redirect(view.Filter{"person": session.Remember(id)}.At("/console/person"))
 	}
 	if typed.Has("subject") { // the released form, which takes nothing else
-		return refuseSearch(r, f, d, text, web.Invalid("", "person.bad"))
+		return refuseSearch(r, f, d, text, web.Invalid("q", "person.bad"))
 	}
 	if m := entryNumber.FindStringSubmatch(width.Fold.String(text)); m != nil {
 		return r.Redirect("/console/entries/" + m[1])
@@ -151,10 +151,13 @@ func (c *pages) interpret(r *web.Request, text string, f view.Filter, d view.Dir
 	case len(parameters) > 1:
 		f["about"] = text
 		return nil
+	case !strings.Contains(text, " ") && d.Everyday(text) != "":
+		f["item"] = d.Everyday(text)
+		return nil
 	case likeIdentifier.MatchString(strings.ToUpper(strings.Join(strings.Fields(width.Fold.String(text)), ""))):
-		return web.Invalid("", "person.bad")
+		return web.Invalid("q", "person.bad")
 	}
-	return web.Invalid("", "search.unknown", text)
+	return web.Invalid("q", "search.unknown", text)
 }
 
 // resolveOperator replaces an operator's name in f with their ID, unless the ledger knows it as somebody's ID.

@@ -43,6 +43,7 @@ type rosterRow struct {
 	Change        string // added, reinstated, removed or changed
 	ID            exchange.Operator
 	Before, After string
+	Name          string
 }
 
 func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView, err error) {
@@ -109,10 +110,16 @@ func rosterRows(r *web.Request, change approval.Change) (rows []rosterRow) {
 		rows = append(rows, row)
 	}
 	for _, p := range change.Roster.Changed {
-		rows = append(rows, rosterRow{"changed", p[0].ID, duties(p[0]), duties(p[1])})
+		rows = append(rows, rosterRow{Change: "changed", ID: p[0].ID, Before: duties(p[0]), After: duties(p[1])})
 	}
 	for _, p := range change.Roster.Removed {
 		rows = append(rows, rosterRow{Change: "removed", ID: p.ID, Before: duties(p)})
+	}
+	for i, row := range rows {
+		rows[i].Name = r.OperatorName("", row.ID)
+		if name := change.Names[row.ID]; name != "" {
+			rows[i].Name = r.T("roster.named", name, row.ID)
+		}
 	}
 	return rows
 }

@@ -2,11 +2,14 @@ package sharing
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/http"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 
 	"xinqiao/exchange/console/internal/web"
@@ -26,24 +29,28 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 	if r.Posted() && step == "back" {
 		return r.Resume("main")
 	}
-	if r.Posted() && (action == "remove" || action == "reinstate") {
+	if r.Form.Submitted() && (action == "remove" || action == "reinstate") {
 		r.Form.Accept()
 	}
 	r.Form.Check(r.Form.Get("revision") == revision, "", "edit.error.changed")
-	if !r.Posted() || r.Form.Refused() != nil {
+	if !r.Form.Submitted() || r.Form.Refused() != nil {
 		return r.Render(page, form, nil)
 	}
 	change, err := propose(action)
 	switch {
 	case err != nil:
 		return r.Render(page, form, explainEdit(r, err))
+	case change.Save != nil && !r.Posted():
+		return r.Render(page, form, nil)
 	case change.Save != nil:
 		s.Fields = slices.DeleteFunc(s.Fields, func(f signing.Field) bool { return f.Value == "" })
 		return r.Sign(s, func(ctx context.Context, signed signing.Signed) (string, error) {
 			return "/console/" + string(change.Kind), explainEdit(r, change.Save(ctx, signed))
 		})
-	case step == "sign":
+	case step == "sign" && r.Posted():
 		return c.requestBundleSignature(r, change)
+	case r.Hold():
+		return nil
 	}
 	v, err := c.viewChange(r, change)
 	v.Preview = true
@@ -51,16 +58,26 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 	return r.Render("approvals_change", v, err)
 }
 
-// beginEdit gives the form the files' revision. A draft from an older one could undo somebody's edit, so it stays only
-// if it adds something new.
-func beginEdit(r *web.Request, revision string, isNew bool) {
-	if r.Posted() || r.Form.Refused() != nil {
-		return
-	}
-	if !isNew && r.Form.Get("revision") != revision {
+// beginEdit returns the form's revision: that of the files, and that of what it edits. Input survives an edit of
+// something else. A draft from before an edit of the same thing is dropped, or it could undo that.
+func beginEdit(r *web.Request, files string, edited any) (revision string) {
+	encoded, _ := json.Marshal(edited) // it is plain data
+	sum := r.Engine.Sum(encoded)
+	own := fmt.Sprintf(".%x", sum[:16])
+	revision = files + own
+	switch seen := r.Form.Get("revision"); {
+	case seen == revision:
+	case strings.HasSuffix(seen, own):
+		if r.Form.Get("step") == "sign" { // the change now has more than its preview showed
+			r.Form.Del("step")
+		}
+	case r.Form.Submitted() || r.Form.Refused() != nil:
+		return revision
+	default:
 		r.Form.Reset()
 	}
 	r.Form.Set("revision", revision)
+	return revision
 }
 
 // explainEdit gives texts to the errors from the node's files.
@@ -69,6 +86,8 @@ func explainEdit(r *web.Request, err error) error {
 	switch {
 	case errors.Is(err, governance.ErrNotSuspended):
 		return approval.ErrUnchanged
+	case errors.Is(err, approval.ErrTooLarge):
+		return approval.ErrTooLarge
 	case errors.Is(err, ledger.ErrFeatureDisabled):
 		return web.Invalid("", "edit.error.feature")
 	case errors.Is(err, approval.ErrBroken):

@@ -30,6 +30,7 @@ type matterForm struct {
 	r       *web.Request
 	facts   matter.Facts
 	items   itemIndex
+	saved   []matter.Need
 	granted map[heldItem][]exchange.View
 }
 
@@ -48,9 +49,9 @@ func (c matterPages) edit(r *web.Request) error {
 	if err != nil {
 		return err
 	}
-	beginEdit(r, d.Revision, v.IsNew)
+	revision := beginEdit(r, d.Revision, v.Definition)
 	v.useGrants(shares)
-	more := r.Form.Get("more")
+	more := r.PostForm.Get("more")
 	r.Form.Del("more")
 	if more == "need" {
 		more = r.Form.Get("source")
@@ -69,7 +70,7 @@ func (c matterPages) edit(r *web.Request) error {
 	v.review()
 	s := signing.Statement{Kind: "matter-draft", Fields: []signing.Field{
 		{Name: "matter", Value: r.Local(v.Definition.Title) + " " + string(v.Definition.Matter)}}}
-	return c.editPage(r, "matters_form", v, d.Revision, s, func(action string) (approval.Change, error) {
+	return c.editPage(r, "matters_form", v, revision, s, func(action string) (approval.Change, error) {
 		if action == "remove" {
 			return d.Remove(v.Definition.Matter)
 		}
@@ -87,6 +88,7 @@ func newMatterForm(r *web.Request, d approval.MatterDraft) (*matterForm, error) 
 	}
 	for _, f := range slices.Concat(d.Files, d.Removed) {
 		if string(f.Matter) == r.Query("id") { // a deep copy, because the draft compares the edit with its own
+			v.saved = f.Needs
 			return v, canon.Unmarshal(canon.MustMarshal(f.Definition), &v.Definition)
 		}
 	}
@@ -246,7 +248,7 @@ func (v *matterForm) bindFields() {
 
 // review refuses what the ledger would not let the department publish.
 func (v *matterForm) review() {
-	if !v.r.Posted() || v.r.Form.Refused() != nil {
+	if !v.r.Form.Submitted() || v.r.Form.Refused() != nil {
 		return
 	}
 	rows := slices.DeleteFunc(slices.Clone(v.Needs), func(row web.Row) bool { return row.Removed })

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -173,8 +174,13 @@ func (v *matterForm) bindTerms(prefix string, n *matter.Need) {
 		n.Provenance = web.Bind(v.field(prefix, "provenance", "checkbox*", kinds), n.Provenance...)
 		return
 	}
-	f := v.field(prefix, "must-exist", "select", r.Options("matters.must-exist", "false", "true"))
-	n.MustExist = f.BindBool(n.MustExist)
+	f := v.field(prefix, "must-exist", "select*", r.Blank("matters.choose"),
+		r.Options("matters.must-exist", "true", "false"))
+	var initial string // neither is a safe default: a household record must exist, and a marriage need not
+	if slices.ContainsFunc(v.saved, func(old matter.Need) bool { return old.ID == n.ID }) {
+		initial = strconv.FormatBool(n.MustExist)
+	}
+	n.MustExist = f.BindText(initial) == "true"
 	r.Form.CheckLast(!n.MustExist || slices.ContainsFunc(n.Views, func(v exchange.View) bool { return !v.IsTotal() }),
 		"matters.error.totals")
 }

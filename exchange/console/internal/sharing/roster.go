@@ -114,9 +114,9 @@ func (c *pages) editPerson(r *web.Request) error {
 	if err := receiveKey(r); err != nil && !r.Form.Refuse(err) {
 		return err
 	}
-	beginEdit(r, d.Revision, r.Query("id") == "")
 	staff := c.staff(r, d)
 	row := staff[exchange.Operator(r.Query("id"))]
+	revision := beginEdit(r, d.Revision, []any{row.Person, row.Key.Bytes(), d.Ties[row.ID]})
 	p := row.Person
 	if p.ID == "" {
 		p.ID = exchange.Operator(width.Fold.String(r.Field("roster.id", "text*").BindText("")))
@@ -151,7 +151,7 @@ func (c *pages) editPerson(r *web.Request) error {
 	if r.Form.Get("action") == "remove" {
 		p, s.Kind, s.Fields = approval.Person{ID: p.ID}, "operator-removal", s.Fields[:1]
 	}
-	return c.editPage(r, "roster_form", v, d.Revision, s, func(action string) (approval.Change, error) {
+	return c.editPage(r, "roster_form", v, revision, s, func(action string) (approval.Change, error) {
 		if action == "reinstate" {
 			return d.Reinstate(p.ID)
 		}

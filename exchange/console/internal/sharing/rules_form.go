@@ -27,7 +27,11 @@ func (c *pages) editRule(r *web.Request) error {
 	if err != nil {
 		return brokenFiles(r, "rules", err)
 	}
-	beginEdit(r, d.Revision, d.Rule.ID == "")
+	var saved *policy.Rule
+	if d.Rule.ID != "" {
+		saved = &d.Rule
+	}
+	revision := beginEdit(r, d.Revision, saved)
 	v := ruleForm{RuleDraft: d, Title: titleIn(r, d.Words, d.Rule.Item)}
 	if q.Get("request") != "" {
 		if v.Notice = "rules.request"; d.Rule.ID != "" {
@@ -42,7 +46,7 @@ func (c *pages) editRule(r *web.Request) error {
 	v.bindFields(r, &edited)
 	v.bindLimits(r, &edited)
 	statement := signing.Statement{Kind: "rule-revert", Fields: []signing.Field{{Name: "item", Value: v.Title}}}
-	return c.editPage(r, "rules_form", v, d.Revision, statement, func(action string) (approval.Change, error) {
+	return c.editPage(r, "rules_form", v, revision, statement, func(action string) (approval.Change, error) {
 		if action == "remove" {
 			return d.Propose(nil)
 		}

@@ -11,12 +11,14 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/internal/core/everyday"
 	"xinqiao/policy"
 )
 
 // A Directory has the names that officers know for the codes that the ledger holds.
 type Directory struct {
 	departments, Items, Purposes []policy.Term
+	catalogue                    []exchange.CatalogueItem
 	IssuedCodes                  []string
 }
 
@@ -34,6 +36,7 @@ func (c *Reader) Directory(r *web.Request) (d Directory, err error) {
 		if err != nil {
 			return d, fmt.Errorf("read the catalogue: %w", err)
 		}
+		d.catalogue = items
 		for _, i := range items {
 			d.Items = append(d.Items, policy.Term{Code: string(i.Item), ZH: i.Title, EN: i.TitleEN})
 			d.IssuedCodes = append(d.IssuedCodes, i.IssuedCodes...)
@@ -162,4 +165,16 @@ func OperatorOf(r *web.Request, name string) (string, error) {
 		names = append(names, r.OperatorName("", id))
 	}
 	return "", web.Invalid("", "filter.namesakes", strings.Join(names, r.T("comma")))
+}
+
+// Everyday returns the codes of the items that the catalogue's search finds by name, as a value of the parameter item.
+func (d Directory) Everyday(text string) string {
+	words := everyday.Parse(text)
+	var codes []string
+	for i, item := range d.catalogue {
+		if len(words) > 0 && len(words.WithoutItem(&d.catalogue[i])) == 0 {
+			codes = append(codes, string(item.Item))
+		}
+	}
+	return strings.Join(codes, " ")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -25,7 +26,10 @@ func eventOf(r *Request, kind, officer string) adminlog.Event {
 }
 
 func targetOf(r *Request) string {
-	operator, _ := audit.CleanText(r.Form.Get("operator"), 64) // alone, so that a bad one cannot void the ID
+	operator, _ := audit.CleanText(r.Form.Get("operator"), 64)           // alone, so that a bad one cannot void the ID
+	if r.Form.used != nil && !slices.Contains(r.Form.used, "operator") { // it belongs to another action of the page
+		operator = ""
+	}
 	return cmp.Or(r.PathValue("id"), r.PathValue("index"), r.PathValue("item"), r.Query("id")) + " " + operator
 }
 

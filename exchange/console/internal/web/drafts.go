@@ -18,6 +18,7 @@ const (
 // A draft is the input of a form that has not taken effect.
 type draft struct {
 	page   string
+	token  string // of the showing that it came from
 	values url.Values
 	saved  time.Time
 
@@ -70,9 +71,22 @@ func (s *drafts) restore(officer, page string, f *Form) {
 	f.restored = !d.passing && d.refusals == nil
 	maps.Copy(f.aliases, d.aliases)
 	if !d.passing {
-		s.of[officer] = append(s.of[officer], &draft{page: page, values: d.values, saved: d.saved,
+		s.of[officer] = append(s.of[officer], &draft{page: page, token: d.token, values: d.values, saved: d.saved,
 			shown: d.refusals, aliases: d.aliases})
 	}
+}
+
+// held returns the input that a showing of a page has submitted, or nil if that is no longer its draft.
+func (s *drafts) held(officer, page, token string) url.Values {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.remove(officer, "")
+	for _, d := range s.of[officer] {
+		if d.page == page && d.token == token {
+			return cloneValues(d.values)
+		}
+	}
+	return nil
 }
 
 func (s *drafts) drop(officer, page string) {

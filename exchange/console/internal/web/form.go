@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"crypto/rand"
 	"maps"
 	"net/url"
 	"slices"
@@ -24,6 +23,7 @@ type Form struct {
 	aliases  map[string]string // see As
 	labels   map[string]string // of the fields that the page has shown, by name
 	bound    []Field           // see Bind
+	listed   bool              // see Summary
 	used     []string          // see Uses
 	restored bool              // from a draft that the officer has submitted earlier
 	actions  string            // "one" or "several", once the page has shown the form
@@ -83,13 +83,10 @@ func (f *Form) As(common, field string) string {
 // action succeeds.
 func (f *Form) Uses(button string, fields ...string) { f.used = append(fields, button) }
 
-// Begin notes that the page has the form, with "one" or "several" actions. It returns the token of this showing.
-func (f *Form) Begin(actions string) string {
-	f.actions = actions
-	return rand.Text()
-}
+// Submitted reports whether the form is being checked: it was posted, or is held for a preview.
+func (f *Form) Submitted() bool { return f.posted }
 
-// Actions returns what Begin has noted, or "".
+// Actions returns what Page.Begin has noted, or "".
 func (f *Form) Actions() string { return f.actions }
 
 // Restored reports whether the page has shown input that the officer submitted earlier, without effect.

@@ -67,6 +67,9 @@ func (r *Request) BindRow(id, title string, bind func()) Row {
 	f.posted = f.posted && !row.Removed
 	bind()
 	row.Fields = f.Take()
+	for i := range row.Fields {
+		row.Fields[i].row = title + " · "
+	}
 	return row
 }
 

@@ -26,6 +26,12 @@ func (Page) AskAt(action, key, about string) template.HTMLAttr {
 	return detour("/console/form/confirm", url.Values{"action": {action}, "key": {key}, "about": {about}})
 }
 
+// AskChoice is Ask for a button that carries out the choice in a field. The choices' labels are family.VALUE.
+func (p Page) AskChoice(key, about, field, family string) template.HTMLAttr {
+	return detour("/console/form/confirm",
+		url.Values{"action": {p.Here()}, "key": {key}, "about": {about}, "field": {field}, "family": {family}})
+}
+
 // Leave returns the attributes of a button that opens a page.
 func (Page) Leave(address string) template.HTMLAttr {
 	return detour("/console/form/leave", url.Values{"next": {address}})
@@ -49,13 +55,20 @@ func (r *Request) setAside() {
 	}
 }
 
-type confirmView struct{ Action, Label, Effect, About string }
+type confirmView struct{ Action, Label, Effect, About, Choice string }
 
 func confirmPage(r *Request) error {
+	if !r.Form.Submitted() {
+		return NotFound()
+	}
 	r.setAside()
+	if r.Hold() {
+		return nil
+	}
 	key := r.Query("key")
 	return r.Render("confirm", confirmView{Action: local(r.Query("action")), Label: r.T(key),
-		Effect: r.Optional(key + ".ask"), About: r.Query("about")}, nil)
+		Effect: r.Optional(key + ".ask"), About: r.Query("about"),
+		Choice: r.Optional(r.Query("family") + "." + r.Form.Get(r.Query("field")))}, nil)
 }
 
 func leave(r *Request) error {

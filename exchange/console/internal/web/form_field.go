@@ -50,6 +50,7 @@ type Field struct {
 
 	form   *Form
 	values []string
+	row    string // goes before the label in the list of refusals
 }
 
 // Field describes a form field. key is that of its label; key.hint and key.example are optional. The key's last part
@@ -109,6 +110,6 @@ func (f Field) Has(value string) bool { return slices.Contains(f.values, value) 
 
 // Why returns the reason why the field was refused, or "". It also notes that the page shows the field.
 func (f Field) Why() string {
-	f.form.labels[f.Name] = f.Label
+	f.form.labels[f.Name] = f.row + f.Label
 	return f.form.Why(f.Name)
 }

@@ -2,11 +2,14 @@ package web
 
 import (
 	"cmp"
+	"encoding/hex"
+	"errors"
 	"io"
 	"mime"
 	"mime/multipart"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 )
 
@@ -31,9 +34,28 @@ func (r *Request) AllowSlow() {
 	_ = control.SetWriteDeadline(time.Now().Add(slowTime))
 }
 
+var errNotHeld = errors.New("the form has taken effect, or was changed")
+
+// tokenPrefix ties a form to the officer who was shown it. Somebody else may log in at the browser while it is open.
+func (r *Request) tokenPrefix() string {
+	sum := r.Engine.Sum([]byte(r.owner))
+	return hex.EncodeToString(sum[:8])
+}
+
 // readForm fills in the request's form, from its body or else from the page's draft.
 func (r *Request) readForm() error {
 	r.page = local(r.URL.RequestURI())
+	if token := r.Query("_token"); token != "" && !r.Posted() { // after Hold
+		r.page = local(r.Query("_page"))
+		held := r.server.drafts.held(r.Officer, r.page, token)
+		if held == nil {
+			return errNotHeld
+		}
+		r.Form.Values = held
+		r.Form.Filled = true
+		r.Form.posted = true
+		return nil
+	}
 	if !r.Posted() {
 		r.server.drafts.restore(r.Officer, r.page, r.Form)
 		return nil
@@ -44,8 +66,12 @@ func (r *Request) readForm() error {
 		return err
 	}
 	r.page = local(cmp.Or(r.Form.Get("_page"), r.page))
-	if r.owner != "" {
-		r.token = r.Form.Get("_token")
+	if token := r.Form.Get("_token"); r.owner != "" && token != "" {
+		if !strings.HasPrefix(token, r.tokenPrefix()) {
+			r.Form.Reset()
+			return Conflict("form.foreign")
+		}
+		r.token = token
 	}
 	r.Form.Del("_page")
 	r.Form.Del("_token")

@@ -56,7 +56,12 @@ func (f *Form) status() int {
 }
 
 // Summary lists the refusals for the top of the page. The value of each is its field, if the page has shown that.
+// It returns them once, so that a page can place them itself.
 func (f *Form) Summary() (list []Option) {
+	if f.listed {
+		return nil
+	}
+	f.listed = true
 	for _, refusal := range f.refusals {
 		line := Option{f.fieldOf(refusal), f.locale.message(refusal)}
 		if label, shown := f.labels[line.Value]; !shown {

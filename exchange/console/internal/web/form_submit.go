@@ -57,7 +57,7 @@ func (s *server) submit(r *Request, handle func() error) error {
 // input returns all that the request has submitted.
 func (r *Request) input() draft {
 	r.skipFiles()
-	return draft{page: r.page, values: r.Form.Values}
+	return draft{page: r.page, token: r.token, values: r.Form.Values}
 }
 
 func (r *Request) keep(d draft) {
@@ -86,16 +86,37 @@ func (r *Request) unused(next string) (d draft, ok bool) {
 	return d, r.Form.used != nil && r.token != ""
 }
 
-// sendBack redirects a browser to its refused form. A page that answered the POST could not be reached with Back.
+// fromBrowser reports whether a form needs a redirect. A page that answered its POST could not be reached with Back.
+func (r *Request) fromBrowser() bool {
+	return r.token != "" && r.Header.Get("Sec-Fetch-Mode") == "navigate"
+}
+
+// Hold redirects a browser to a GET of the same address, in which the form is Submitted again. It is for a preview or a
+// question. If it returns false, the handler shows that now.
+func (r *Request) Hold() bool {
+	if !r.fromBrowser() {
+		return false
+	}
+	if r.kept == nil {
+		r.keep(r.input())
+	}
+	q := r.URL.Query()
+	q.Set("_page", r.page)
+	q.Set("_token", r.token)
+	http.Redirect(r.Response, r.Request, r.URL.EscapedPath()+"?"+q.Encode()+"#top", http.StatusSeeOther)
+	return true
+}
+
+// sendBack redirects a browser to its refused form.
 func (r *Request) sendBack() bool {
-	if r.token == "" || r.Form.Refused() == nil || r.Header.Get("Sec-Fetch-Mode") != "navigate" {
+	if !r.fromBrowser() || r.Form.Refused() == nil {
 		return false
 	}
 	d := r.input()
 	d.refusals = r.Form.refusals
 	d.aliases = r.Form.aliases
 	r.keep(d)
-	http.Redirect(r.Response, r.Request, r.page, http.StatusSeeOther)
+	http.Redirect(r.Response, r.Request, r.page+"#refusals", http.StatusSeeOther)
 	return true
 }
 

@@ -230,6 +230,26 @@ func TestLateFormWaitsForTheSameOfficer(t *testing.T) {
 	b.login("wang").leadsTo("/console/")
 }
 
+func TestFormActsOnlyAsTheOfficerWhoOpenedIt(t *testing.T) {
+	t.Parallel()
+	b := newNotebook(t).browserOf("wang")
+	form := b.fill(notePage, "title", "remark")
+	b.login("zhao")
+	b.post(notePage, form).shows(http.StatusConflict, "", "")
+	b.get(notePage).shows(http.StatusOK, "", "")
+	b.wantsSaved()
+}
+
+func TestFormIsKeptAfterALoginElsewhere(t *testing.T) {
+	t.Parallel()
+	b := newNotebook(t).browserOf("wang")
+	form := b.fill(notePage, "title", "remark")
+	elsewhere := b.browserOf("wang")
+	b.post(notePage, form).leadsTo("/console/login?kept")
+	elsewhere.get(notePage).shows(http.StatusOK, "title", "remark")
+	b.wantsSaved()
+}
+
 func TestConcurrentRepeatsActOnce(t *testing.T) {
 	t.Parallel()
 	for _, cancelled := range []bool{false, true} {
@@ -309,11 +329,14 @@ func TestUsesKeepsTheOtherFields(t *testing.T) {
 func TestAskActsOnlyOnceConfirmed(t *testing.T) {
 	t.Parallel()
 	b := newNotebook(t).browserOf("wang")
-	question := b.post(b.get(notePage).target("publish"), b.fill(notePage, "title", "remark"))
+	asked := b.post(b.get(notePage).target("publish"), b.fill(notePage, "title", "remark"))
+	address, _, _ := strings.Cut(asked.Header().Get("Location"), "#")
+	question := b.get(address)
 	question.shows(http.StatusOK, "title", "remark", `id="confirmed"`)
 	b.get(notePage).shows(http.StatusOK, "title", "remark")
 	b.wantsSaved()
 	b.post(notePage, question.form()).leadsTo(notePage)
+	b.get(address).leadsTo(notePage) // Back does not ask again
 	b.wantsSaved("title")
 }
 

@@ -3,6 +3,7 @@ package web
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"fmt"
 	"html/template"
 	"net/url"
@@ -42,6 +43,12 @@ func (p Page) Steps(family string, values ...string) Field {
 	return Field{Options: p.Options(family, values...), values: []string{fmt.Sprint(p.V)}}
 }
 
+// Begin notes that the page has the form, with "one" or "several" actions. It returns the token of this showing.
+func (p Page) Begin(actions string) string {
+	p.Form.actions = actions
+	return p.tokenPrefix() + rand.Text()
+}
+
 // layout is what is shown around a page.
 type layout struct {
 	Page
@@ -63,7 +70,7 @@ func (l layout) Asking() []exchange.Operator {
 
 // Here returns the address of the page that the officer sees. A form may be posted to another.
 func (r *Request) Here() string {
-	if r.token != "" {
+	if r.token != "" || r.Query("_token") != "" {
 		return r.page
 	}
 	if from, err := url.Parse(r.Referer()); err == nil && r.Posted() && from.Path != "" {

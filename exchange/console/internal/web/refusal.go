@@ -42,6 +42,8 @@ func (l Locale) message(refusal webui.Refusal) string {
 		switch arg := arg.(type) {
 		case lang.Text:
 			args[i] = arg.In(l.Lang)
+		case webui.Refusal:
+			args[i] = l.message(arg)
 		case webui.Key:
 			args[i] = l.T(string(arg))
 		}

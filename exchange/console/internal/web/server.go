@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -83,6 +84,7 @@ func (s *server) area() *Area {
 	a.Handle("POST /console/language", everyone, language)
 	a.Handle("GET /console/static/{file}", everyone, s.static)
 	a.Handle("/console/", AnyOfficer, func(*Request) error { return NotFound() })
+	a.Handle("GET /console/form/confirm", AnyOfficer, confirmPage).WhileBehind = true
 	for pattern, button := range map[string]Handler{"POST /console/form/confirm": confirmPage,
 		"POST /console/form/leave": leave, "POST /console/form/clear": clearForm} {
 		a.Handle(pattern, AnyOfficer, button).Audited = false
@@ -202,6 +204,8 @@ func (s *server) handle(r *Request, route *Route) error {
 		run = func() error { return s.record(r, adminlog.Console, act) }
 	}
 	switch err := r.readForm(); {
+	case errors.Is(err, errNotHeld):
+		return r.redirect(r.page)
 	case err != nil:
 		return err
 	case r.Posted() && route.Audited:

@@ -33,6 +33,7 @@ type session struct {
 	began    time.Time
 	lastSeen time.Time
 	memory   Memory
+	replaced bool // by a later login
 }
 
 func (s *sessions) live(v *session, now time.Time) bool {
@@ -48,10 +49,10 @@ func (s *sessions) begin(officer string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, v := range s.open {
-		if v.officer == officer {
+		if v.officer == officer && v.replaced {
 			delete(s.open, k)
-		} else if !s.live(v, now) {
-			s.open[k] = &session{officer: v.officer}
+		} else if v.officer == officer || !s.live(v, now) {
+			s.open[k] = &session{officer: v.officer, replaced: v.replaced || v.officer == officer}
 		}
 	}
 	s.open[s.engine.Sum([]byte(token))] = &session{officer: officer, began: now, lastSeen: now}
@@ -59,7 +60,8 @@ func (s *sessions) begin(officer string) string {
 }
 
 // officer returns whose session the request carries, with its memory, and keeps it from idling out.
-// A session that has timed out has no memory, and grants nothing. It only tells whose late form to keep.
+// A session that has timed out or was replaced has no memory, and grants nothing. It only tells whose late
+// form to keep.
 func (s *sessions) officer(r *http.Request) (string, *Memory) {
 	c, err := r.Cookie(s.cookie)
 	if err != nil {
@@ -74,7 +76,7 @@ func (s *sessions) officer(r *http.Request) (string, *Memory) {
 		return "", nil
 	}
 	if !s.live(v, now) {
-		s.open[key] = &session{officer: v.officer}
+		s.open[key] = &session{officer: v.officer, replaced: v.replaced}
 		return v.officer, nil
 	}
 	v.lastSeen = now

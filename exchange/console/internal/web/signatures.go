@@ -90,7 +90,7 @@ func (s *server) signaturePage(r *Request) (err error) {
 		return r.Redirect(v.Next)
 	case signing.Waiting, signing.Running:
 		if !v.Paused {
-			r.Response.Header().Set("Refresh", "2")
+			r.Response.Header().Set("Refresh", "2; url="+r.URL.Path) // an inherited fragment would only scroll
 		}
 	case signing.Failed:
 		v.Failure = signatureFailure(r, v.Err)

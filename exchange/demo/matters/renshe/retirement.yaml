@@ -37,6 +37,7 @@ needs:
     holder: gongan
     item: population/household-record
     views: {name: value, birth_date: value}
+    must_exist: true
     basis: consent
   - id: contributions
     title: {zh: 缴费年限, en: Years of contributions}

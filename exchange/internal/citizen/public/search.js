@@ -18,7 +18,9 @@ function splitWord(word) {
     for (let at = 0; at + size <= word.length; at++) {
       const terms = synonyms.get(word.slice(at, at + size).join(''));
       if (terms) {
-        const rests = [word.slice(0, at), word.slice(at + size)].filter((rest) => rest.length > 1);
+        const filler = /^(我要|我想|我的|查询|查|办理|证明|信息|记录|材料|情况)+$/u;
+        const rests = [word.slice(0, at), word.slice(at + size)]
+          .filter((rest) => rest.length > 1 && !filler.test(rest.join('')));
         return [terms, ...rests.flatMap(splitWord)];
       }
     }

@@ -5,6 +5,7 @@ package everyday
 
 import (
 	_ "embed"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -56,6 +57,9 @@ func Parse(text string) (s Search) {
 	return s
 }
 
+// filler matches what people say around an everyday word, as in 我要查社保 and 低保证明.
+var filler = regexp.MustCompile(`^(我要|我想|我的|查询|查|办理|证明|信息|记录|材料|情况)+$`)
+
 // split cuts a word around the longest everyday word in it, since Chinese has no spaces: 社保缴费 is 社保 and 缴费.
 // A single character beside it is dropped, as in 户口本, and so is the word for an office, as in 民政局.
 func split(word []rune, synonyms map[string][]string) Search {
@@ -67,7 +71,7 @@ func split(word []rune, synonyms map[string][]string) Search {
 			}
 			s := Search{terms}
 			for _, rest := range [][]rune{word[:at], word[at+size:]} {
-				if len(rest) > 1 {
+				if len(rest) > 1 && !filler.MatchString(string(rest)) {
 					s = append(s, split(rest, synonyms)...)
 				}
 			}

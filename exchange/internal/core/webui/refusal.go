@@ -6,7 +6,7 @@ import "xinqiao/exchange"
 type Refusal interface {
 	error
 	// Refusal returns the kind, the name of the form field at fault ("" for the whole form), and the key and arguments
-	// of the message. An argument may be a lang.Text or a Key.
+	// of the message. An argument may be a lang.Text, a Key, or a Refusal that stands for its message.
 	Refusal() (kind exchange.Kind, field, key string, args []any)
 }
 

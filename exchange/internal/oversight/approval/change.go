@@ -44,10 +44,11 @@ type Change struct {
 	First    exchange.Administrator // who has signed, of HalfSigned
 	Returned *Return                // until it is signed again or reverted
 
-	Payload signing.Payload         // what the signer page receives
-	Roster  governance.RosterChange // of a roster
-	Rules   []policy.Rule           // those in new or changed files
-	Before  []policy.Rule           // those that were in changed or removed files
+	Payload signing.Payload              // what the signer page receives
+	Roster  governance.RosterChange      // of a roster
+	Names   map[exchange.Operator]string // of its people, where the configuration does not have them
+	Rules   []policy.Rule                // those in new or changed files
+	Before  []policy.Rule                // those that were in changed or removed files
 	Files   map[string][]byte
 	Words   rule.Vocabulary
 
@@ -227,8 +228,8 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 	standing governance.Standing) (err error) {
 	c.next = next
 	bundle, previous := next.Bundle()
-	if _, err := bundle.Encode(); err != nil { // it may be too large
-		return err
+	if _, err := bundle.Encode(); err != nil {
+		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
 	attached.Files, attached.Previous = next.Files, previous
 	if c.Payload, err = signing.NewBundlePayload(bundle.Manifest, attached); err != nil {

@@ -3,6 +3,7 @@ package approval
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"xinqiao/exchange"
@@ -24,9 +25,19 @@ func (s *Service) addNames(ctx context.Context, c *Change, standing governance.S
 		return err
 	}
 	book.Words.Items = slices.Concat(published, c.Words.Items) // a rule may be about a draft
-	edit := cmp.Or(c.edit, &Edit{})
+	before, err := s.staffBefore(*c)
+	if err != nil {
+		return err
+	}
+	c.Names = map[exchange.Operator]string{}
+	for _, p := range c.Roster.Removed {
+		c.Names[p.ID] = before[p.ID].Name
+	}
+	if c.edit != nil {
+		maps.Copy(c.Names, c.edit.Names)
+	}
 	glossary := signing.Glossary{Words: book.Words, Materials: book.Baseline.Materials,
-		Operator: func(id exchange.Operator) string { return cmp.Or(edit.Names[id], s.cfg.OperatorName(id)) }}
+		Operator: func(id exchange.Operator) string { return cmp.Or(c.Names[id], s.cfg.OperatorName(id)) }}
 	c.Payload.Names = glossary.Names(c.Payload)
 	return nil
 }

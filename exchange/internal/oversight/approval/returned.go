@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger/durable"
@@ -69,8 +68,8 @@ func (s *Service) Return(c Change, by exchange.AdminRole, reason string) (Decisi
 	if !c.MayReturn(by) {
 		return Decision{}, ErrChanged
 	}
-	reason = strings.TrimSpace(strings.ReplaceAll(reason, "\r\n", "\n"))
-	if reason == "" || !utf8.ValidString(reason) || utf8.RuneCountInString(reason) > MaxReturnReason {
+	reason, fault := audit.CleanText(reason, MaxReturnReason)
+	if fault != "" {
 		return Decision{}, webui.Refuse(exchange.Invalid, "reason", "approvals.return.error.reason", MaxReturnReason)
 	}
 	d := s.decision("change-return", c, func(signed signing.Signed) error {

@@ -3,6 +3,7 @@
 package offer
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"time"
@@ -100,14 +101,17 @@ type Refusal struct {
 }
 
 // Error returns the reason and the English detail.
-func (r *Refusal) Error() string { return r.Reason + ": " + r.Field + r.Detail.EN }
+func (r *Refusal) Error() string { return r.Reason + ": " + cmp.Or(r.Detail.EN, r.Field) }
 
 // Refusal implements webui.Refusal.
 func (r *Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) {
-	if r.Field != "" {
+	if r.Reason == "field" {
 		return exchange.Invalid, r.Field, "items.error.field", []any{webui.Key("items." + r.Field)}
 	}
-	return exchange.Invalid, "", "items.error." + r.Reason, []any{r.Detail}
+	fields := map[string]string{"unreadable": "file", "wide": "file", "no-rows": "file", "no-identifiers": "file",
+		"older": "as-of", "database": "database", "date-order": "date-order", "params": "key",
+		"issuedCodes": "issuedCodes", "no-responses": "from"}
+	return exchange.Invalid, cmp.Or(r.Field, fields[r.Reason]), "items.error." + r.Reason, []any{r.Detail}
 }
 
 // Refuse returns a Refusal whose detail needs no translation.

@@ -21,7 +21,7 @@ func (d *doctor) outdatedFiles(ctx context.Context) {
 	if err != nil {
 		return // other findings report a node that does not serve
 	}
-	for _, kind := range governance.BundleKinds() {
+	for _, kind := range append(governance.BundleKinds(), rule.KindMatters) {
 		state := FindingWarn
 		if kind == rule.KindRoster {
 			state = FindingFail

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/catalogue"
@@ -110,7 +111,7 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	for _, e := range catalogue.Check(d.entry) { // the declarations are still missing
 		var i int
 		if n, _ := fmt.Sscanf(e.Pointer, "/fields/%d", &i); n == 1 {
-			return source.Report{}, offer.Refuse("column", d.fields[i].column.title())
+			return source.Report{}, d.refuseColumn(d.fields[i].column, "label", "column")
 		} else if name := strings.Split(e.Pointer, "/")[1]; name == "fields" || name == "params" ||
 			name == "issuedCodes" {
 			return source.Report{}, offer.Refuse(name, "")
@@ -124,7 +125,7 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	role, shared := answers.Get("role"+n), answers.Has("shared"+n)
 	switch _, err := d.column(c.title()); {
 	case err != nil && (shared || role != ""):
-		return offer.Refuse("twice", c.title())
+		return d.refuseColumn(c, "shared", "twice")
 	case role == "subject" && d.subject == nil && c.identifies():
 		d.subject = c
 	case role == "subject":
@@ -132,7 +133,7 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	case role == "other":
 		d.notSubjects = append(d.notSubjects, c)
 	case c.hasIdentifiers() && c.title() != "":
-		return offer.Refuse("role", c.title())
+		return d.refuseColumn(c, "role", "role")
 	}
 	if !shared {
 		return nil
@@ -144,7 +145,7 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	if usableName(f.Name) && !slices.ContainsFunc(d.fields, func(other *field) bool { return other.Name == f.Name }) {
 		f.TitleEN = englishTitle(string(f.Name))
 	} else if named != "" {
-		return offer.Refuse("name", c.title())
+		return d.refuseColumn(c, "name", "name")
 	} else {
 		f.Name, f.TitleEN = exchange.Field(fmt.Sprint("column_", i+1)), f.Title
 	}
@@ -156,13 +157,18 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	}
 	switch codes := strings.TrimSpace(strings.ReplaceAll(answers.Get("codes"+n), "＝", "=")); {
 	case checkChoices([]string{"text", "code", "number", "date"}, f.Type) != nil:
-		return offer.Refuse("column", c.title())
+		return d.refuseColumn(c, "type", "column")
 	case codes != "" && f.setCodes(codes) != nil:
-		return offer.Refuse("codes", c.title())
+		return d.refuseColumn(c, "codes", "codes")
 	case f.Type == "date" && c.ambiguousDate && d.dateOrder == "":
 		return offer.Refuse("date-order", c.title())
 	}
 	return nil
+}
+
+func (d *draft) refuseColumn(c *column, field, reason string) error {
+	return &offer.Refusal{Reason: reason, Field: fmt.Sprint(field, "-", slices.Index(d.columns, c)+1),
+		Detail: lang.Text{ZH: c.title(), EN: c.title()}}
 }
 
 // mapRows passes the answers about a list to the interview's own checks.
