@@ -156,7 +156,11 @@ func (w workbench) refusedRules(address string) {
 	} {
 		refused(address, fault, want)
 	}
-	refused("/console/rules/new?item="+string(demo.MarriageRecord), "", "已有另一条规则")
+	fresh := "/console/rules/new?item=" + string(demo.MarriageRecord)
+	w.b.open(fresh)
+	refused(fresh, "revision="+eval[string](w.b, `document.querySelector("[name=revision]").value`), "已有另一条规则")
+	w.b.open(address)
+	w.b.click("#clear-form")
 }
 
 func editRoster(w workbench) {
