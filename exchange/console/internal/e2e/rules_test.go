@@ -160,7 +160,6 @@ func (w workbench) refusedRules(address string) {
 	w.b.open(fresh)
 	refused(fresh, "revision="+eval[string](w.b, `document.querySelector("[name=revision]").value`), "已有另一条规则")
 	w.b.open(address)
-	w.b.click("#clear-form")
 }
 
 func editRoster(w workbench) {

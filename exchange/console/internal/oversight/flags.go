@@ -85,7 +85,8 @@ func (c *pages) flagList(r *web.Request) error {
 	}
 	state := r.Query("state")
 	if state == "" { // a link from another page asks for all of somebody's flags
-		if state = string(exchange.FlagOpen); v.Narrowed {
+		state = string(exchange.FlagOpen)
+		if v.Narrowed {
 			state = anyState
 		}
 	}

@@ -116,7 +116,8 @@ func (c *pages) operator(r *web.Request, dept exchange.Dept,
 		return err
 	} else if c.Decisions != nil && !v.Foreign {
 		serving, err := c.Decisions.Serving(r.Context(), operator)
-		if v.Stopped = !serving; err != nil {
+		v.Stopped = !serving
+		if err != nil {
 			return err
 		}
 	}

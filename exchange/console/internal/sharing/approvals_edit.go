@@ -2,9 +2,9 @@ package sharing
 
 import (
 	"context"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net/http"
 	"path/filepath"
@@ -63,7 +63,7 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 func beginEdit(r *web.Request, files string, edited any) (revision string) {
 	encoded, _ := json.Marshal(edited) // it is plain data
 	sum := r.Engine.Sum(encoded)
-	own := fmt.Sprintf(".%x", sum[:16])
+	own := hex.EncodeToString(sum[:16])
 	revision = files + own
 	switch seen := r.Form.Get("revision"); {
 	case seen == revision:

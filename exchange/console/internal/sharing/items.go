@@ -36,7 +36,8 @@ type ownItemsView struct {
 }
 
 func (c *pages) ownItems(r *web.Request, item string) (v ownItemsView, err error) {
-	if v.Overview, err = c.Items.Overview(r.Context(), r.Officer, exchange.Item(item)); item == "" {
+	v.Overview, err = c.Items.Overview(r.Context(), r.Officer, exchange.Item(item))
+	if item == "" {
 		return v, err
 	}
 	i := slices.IndexFunc(v.Items, func(own offer.Item) bool { return string(own.Item) == item })

@@ -71,7 +71,8 @@ func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 		r.Form.CheckLast(to.Dept == "" || to.Matters != nil, "form.required")
 		to.Roles = web.Bind(field("roles", "checkbox", r.Terms(v.Words.Roles, nil)), to.Roles...)
 		r.Form.CheckLast(to.Dept == "" || to.Roles != nil, "form.required")
-		if v.Recipients = append(v.Recipients, r.Form.Take()); to.Dept != "" {
+		v.Recipients = append(v.Recipients, r.Form.Take())
+		if to.Dept != "" {
 			out.To = append(out.To, to)
 		}
 	}
@@ -154,7 +155,8 @@ func (v *ruleForm) bindLimits(r *web.Request, out *policy.Rule) {
 			return r.Field(key+"-"+p.Name, "number*").Labelled(r.T("rules."+key, r.Either(p.Title, p.TitleEN)))
 		}
 		limit := v.Rule.Params[p.Name]
-		if limit.MaxYearsBack = field("years").BindNumber(limit.MaxYearsBack, 0, 100); p.Type == exchange.ParamMonths {
+		limit.MaxYearsBack = field("years").BindNumber(limit.MaxYearsBack, 0, 100)
+		if p.Type == exchange.ParamMonths {
 			limit.MaxMonths = field("months").BindNumber(limit.MaxMonths, 1, 1200)
 		}
 		out.Params[p.Name] = limit
