@@ -1,6 +1,9 @@
 package exchange
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // CatalogueItem describes what a department holds (政务数据目录项): the nine attributes of
 // the Government Data Sharing Regulation, Art. 13, and what has to be there before they
@@ -86,6 +89,29 @@ type CatalogueField struct {
 	// what the whole of it looks like, as a regular expression. Schema has both.
 	Values  []string `json:"values,omitempty" cbor:"9,keyasint,omitempty"`
 	Pattern string   `json:"pattern,omitempty" cbor:"10,keyasint,omitempty"`
+	// Unit is what a number is measured in, such as 元.
+	Unit string `json:"unit,omitempty" cbor:"11,keyasint,omitempty"`
+	// KeyPart adds the field to the key of a list, after RowSpec.Key.
+	KeyPart bool `json:"keyPart,omitempty" cbor:"12,keyasint,omitempty"`
+}
+
+// Label returns the Chinese title with the unit.
+func (f CatalogueField) Label() string {
+	if strings.Contains(f.Title, "（"+f.Unit+"）") || strings.Contains(f.Title, "("+f.Unit+")") || f.Unit == "" {
+		return f.Title
+	}
+	return f.Title + "（" + f.Unit + "）"
+}
+
+// LabelEN returns the English title with the unit.
+func (f CatalogueField) LabelEN() string {
+	if f.TitleEN == f.Title {
+		return f.Label()
+	}
+	if strings.Contains(f.TitleEN, "("+f.Unit+")") || f.Unit == "" {
+		return f.TitleEN
+	}
+	return f.TitleEN + " (" + f.Unit + ")"
 }
 
 // Categories lists the kinds of sensitive personal information (PIPL Art. 28).

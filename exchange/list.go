@@ -17,6 +17,21 @@ type RowSpec struct {
 	Max int   `json:"max" cbor:"2,keyasint"` // a request that selects more rows is denied
 }
 
+// KeyFields returns the fields that together identify and order the rows of a list, or nil for any other item.
+func (c CatalogueItem) KeyFields() []CatalogueField {
+	if c.Rows == nil {
+		return nil
+	}
+	first, _ := c.Field(c.Rows.Key)
+	key := []CatalogueField{first}
+	for _, f := range c.Fields {
+		if f.KeyPart {
+			key = append(key, f)
+		}
+	}
+	return key
+}
+
 // A Row is one record of an item that is a list, or one of several licences.
 type Row struct {
 	Fields  []Disclosed
@@ -76,7 +91,7 @@ func (c CatalogueItem) DescribeTotal(v View) (zh, en string, ok bool) {
 	}
 	switch {
 	case t.Sum:
-		zh, en = f.Title+"合计", fmt.Sprintf("the total of %q", f.TitleEN)
+		zh, en = f.Label()+"合计", fmt.Sprintf("the total of %q", f.LabelEN())
 	case c.Rows != nil && c.Rows.Key == v.Field:
 		zh, en = "记录条数", "the number of records"
 	default:

@@ -3,6 +3,7 @@ package exchange
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 )
 
 // SchemaDialect is the JSON Schema that Schema speaks.
@@ -33,9 +34,13 @@ func (c CatalogueItem) Schema() map[string]any {
 func (c CatalogueItem) listDefinitions() map[string]any {
 	definitions := map[string]any{}
 	if c.Rows != nil {
+		var key []string
+		for _, f := range c.KeyFields() {
+			key = append(key, string(f.Name))
+		}
 		definitions["rows"] = map[string]any{"type": "array", "items": map[string]any{"$ref": "#"},
 			"maxItems": json.Number(fmt.Sprint(c.Rows.Max)), "description": "Unique and ordered by " +
-				string(c.Rows.Key)}
+				strings.Join(key, ", ")}
 	}
 	const year, month = `(19|2[0-9])[0-9]{2}`, `-(0[1-9]|1[0-2])`
 	params, required := map[string]any{}, []any{}
@@ -56,7 +61,8 @@ func (c CatalogueItem) listDefinitions() map[string]any {
 }
 
 func (f CatalogueField) schema() map[string]any {
-	s := map[string]any{"title": f.Title, "description": f.TitleEN, "type": []any{"string", "null"}, "minLength": json.Number("1")}
+	s := map[string]any{"title": f.Label(), "description": f.LabelEN(), "type": []any{"string", "null"},
+		"minLength": json.Number("1")}
 	switch f.Type {
 	case "date":
 		s["format"] = "date"

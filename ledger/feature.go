@@ -67,6 +67,8 @@ const (
 	FeatureTableIndexes Feature = "table-indexes"
 	// FeatureKeywords lets a catalogue item have search words.
 	FeatureKeywords Feature = "keywords"
+	// FeatureContracts lets a catalogue state the unit of a number, and a list's key of several fields.
+	FeatureContracts Feature = "contracts"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -111,6 +113,7 @@ func gates() []gate {
 		{feature: FeatureSignedReviews},
 		{feature: FeatureTableIndexes},
 		{feature: FeatureKeywords},
+		{feature: FeatureContracts},
 	}
 }
 

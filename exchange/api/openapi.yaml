@@ -3501,6 +3501,8 @@ components:
         predicates: {type: array, items: {type: string}}
         values: {type: array, items: {type: string}, description: 'The permitted values of a text or code field.'}
         pattern: {type: string, description: A regular expression for the whole value of a text or code.}
+        unit: {type: string, description: 'What a number is measured in.', examples: [元]}
+        keyPart: {type: boolean, description: 'The field follows `rows.key` in the key of a list.'}
         modes: {type: array, items: {type: string, enum: [exists, compare, predicate, mask, value]}, description: 'The disclosure modes that rules may permit.'}
     LedgerSearch:
       type: object

@@ -106,7 +106,10 @@ func TestFormat(t *testing.T) {
 	items[0].IssuedCodes = []string{"91990203M0009TT71X"}
 	golden.Value(t, "catalogue-issued-codes", items)
 	items[0].Keywords = []string{"红本"}
-	golden.Whole(t, "catalogue-keywords", items)
+	golden.Value(t, "catalogue-keywords", items)
+	items[0].Fields[0].Unit = "元"
+	items[0].Fields[0].KeyPart = true
+	golden.Whole(t, "catalogue-contracts", items)
 	golden.Whole(t, "word", correction.Message{Suite: gm.Suite, Salt: run(0x20), ID: ledger.ID{1, 15: 4}, Entry: ledger.ID{1, 15: 3}, Field: "marital_status", State: exchange.CorrectionKept, At: 1795426200123,
 		Value: "离异", Evidence: []string{strings.Repeat("a5", 32)}, Wish: "更正", Reason: "已核实"})
 	golden.Whole(t, "status", material.Standings{Suspended: bytes.Repeat([]byte{7}, 16), Revoked: bytes.Repeat([]byte{8}, 32), Replaced: bytes.Repeat([]byte{9}, 16),

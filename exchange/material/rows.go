@@ -79,23 +79,21 @@ func Order(item exchange.CatalogueItem, rows []Row) error {
 	if len(rows) > item.Rows.Max {
 		return ErrTooManyRows
 	}
-	key, _ := item.Field(item.Rows.Key)
-	keyOf := func(r Row) string {
-		value, _ := r.Value(key.Name)
-		return value
-	}
-	if slices.ContainsFunc(rows, func(r Row) bool { return keyOf(r) == "" }) {
-		return CellError{key.Name}
-	}
-	compare := func(a, b Row) int {
-		if key.Type == "number" {
-			x, okX := number(keyOf(a), true)
-			y, okY := number(keyOf(b), true)
-			if okX && okY {
-				return x.Cmp(y)
+	key := item.KeyFields()
+	for _, f := range key {
+		for _, r := range rows {
+			if value, _ := r.Value(f.Name); value == "" {
+				return CellError{f.Name}
 			}
 		}
-		return cmp.Compare(keyOf(a), keyOf(b))
+	}
+	compare := func(a, b Row) int {
+		for _, f := range key {
+			if order := compareBy(f, a, b); order != 0 {
+				return order
+			}
+		}
+		return 0
 	}
 	slices.SortFunc(rows, compare)
 	for i := 1; i < len(rows); i++ {
@@ -104,6 +102,19 @@ func Order(item exchange.CatalogueItem, rows []Row) error {
 		}
 	}
 	return nil
+}
+
+func compareBy(f exchange.CatalogueField, a, b Row) int {
+	left, _ := a.Value(f.Name)
+	right, _ := b.Value(f.Name)
+	if f.Type == "number" {
+		x, okX := number(left, true)
+		y, okY := number(right, true)
+		if okX && okY {
+			return x.Cmp(y)
+		}
+	}
+	return cmp.Compare(left, right)
 }
 
 // total decides a predicate over all rows. A sum needs a number in every row: an empty cell is not zero.

@@ -165,6 +165,8 @@ func (c *item) fields() {
 			"use one of: "+strings.Join(exchange.Categories(), ", "))
 		c.values(at, f)
 		c.totals(at, f)
+		c.unit(at, f)
+		c.keyPart(at, f)
 		ordered := len(f.Modes) > 0 && f.Modes[0] > exchange.Never
 		for j, m := range f.Modes {
 			ordered = ordered && m <= exchange.Value && (j == 0 || f.Modes[j-1] < m)
@@ -178,6 +180,17 @@ func (c *item) fields() {
 			"the mode predicate is listed without predicates",
 			"list the predicates, such as age>=18, or remove the mode")
 	}
+}
+
+func (c *item) unit(at string, f exchange.CatalogueField) {
+	const maxLength = 20
+	if f.Unit == "" {
+		return
+	}
+	c.text(at+"/unit", f.Unit)
+	c.unless(f.Type == "number" && utf8.RuneCountInString(f.Unit) <= maxLength, at+"/unit",
+		"it is too long, or the field is not a number",
+		fmt.Sprintf("give a number's unit in at most %d characters", maxLength))
 }
 
 // values looks at what a field says of its values. A pattern is only read here: it is for its owner

@@ -42,6 +42,10 @@ func TestCheck(t *testing.T) {
 		"no title":           {func(c *exchange.CatalogueItem) { c.Title = "" }, []string{"/title"}},
 		"a title that hides": {func(c *exchange.CatalogueItem) { c.TitleEN = "Marriage\u202e record" }, []string{"/titleEn"}},
 		"no version":         {func(c *exchange.CatalogueItem) { c.Version = 0 }, []string{"/version"}},
+		"a unit of a text":   {func(c *exchange.CatalogueItem) { c.Fields[0].Unit = "元" }, []string{"/fields/0/unit"}},
+		"a key without a list": {func(c *exchange.CatalogueItem) {
+			c.Fields[0].KeyPart = true
+		}, []string{"/fields/0/keyPart"}},
 		"bad keywords": {func(c *exchange.CatalogueItem) {
 			c.Keywords = []string{"红本", "", "a\nb", strings.Repeat("字", 21)}
 		}, []string{"/keywords/1", "/keywords/2", "/keywords/3"}},

@@ -26,6 +26,14 @@ func (c *item) rows() {
 	}
 }
 
+// keyPart checks a further field of a list's key.
+func (c *item) keyPart(at string, f exchange.CatalogueField) {
+	extends := c.Rows != nil && c.Rows.Key != f.Name && c.Rows.Key != exchange.ECertField
+	c.unless(!f.KeyPart || extends && f.Type != "image" && f.Type != exchange.PartType, at+"/keyPart",
+		"the field cannot extend a list's key",
+		"set it in a list that is no licence, on a text, code, date or number other than rows.key")
+}
+
 // params checks the declarations of parameters.
 func (c *item) params() {
 	_, licence := c.Field(exchange.ECertField)

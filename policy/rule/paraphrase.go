@@ -219,7 +219,7 @@ func (w *wording) bases(list []policy.BasisKind) string {
 func (w *wording) fields(b *strings.Builder, r policy.Rule, c exchange.CatalogueItem) {
 	title := func(f exchange.Field) string {
 		cf, _ := field(c, f)
-		return w.pick(cf.Title, cf.TitleEN, string(f))
+		return w.pick(cf.Label(), cf.LabelEN(), string(f))
 	}
 	order := slices.Sorted(maps.Keys(r.Fields))
 	if len(c.Fields) > 0 {

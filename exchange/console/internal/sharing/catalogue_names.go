@@ -48,7 +48,7 @@ func itemTitle(r *web.Request, item *exchange.CatalogueItem) string {
 // fieldTitle names a field.
 func fieldTitle(r *web.Request, item *exchange.CatalogueItem, name exchange.Field) string {
 	field, _ := item.Field(name)
-	return cmp.Or(r.Either(field.Title, field.TitleEN), string(name))
+	return cmp.Or(r.Either(field.Label(), field.LabelEN()), string(name))
 }
 
 // modeTitle says what a view discloses of its field.

@@ -104,7 +104,7 @@ func (v *ruleForm) bindFields(r *web.Request, out *policy.Rule) {
 	out.Fields = map[exchange.Field][]exchange.View{}
 	open := false
 	for _, field := range v.Item.Fields {
-		f := r.Field("field-"+string(field.Name), "checkbox").Labelled(r.Either(field.Title, field.TitleEN))
+		f := r.Field("field-"+string(field.Name), "checkbox").Labelled(r.Either(field.Label(), field.LabelEN()))
 		if field.Sensitive {
 			f.Label = r.T("rules.sensitive", f.Label)
 		}

@@ -114,7 +114,7 @@ func (c *Reader) Titles(r *web.Request) (Titles, error) {
 		t.items[i.Item] = r.Either(i.Title, i.TitleEN)
 		t.fields[i.Item] = map[exchange.Field]string{}
 		for _, f := range i.Fields {
-			t.fields[i.Item][f.Name] = r.Either(f.Title, f.TitleEN)
+			t.fields[i.Item][f.Name] = r.Either(f.Label(), f.LabelEN())
 		}
 	}
 	return t, nil

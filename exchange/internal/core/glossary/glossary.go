@@ -51,7 +51,7 @@ func Read(ctx context.Context, p *party.Party) (Glossary, error) {
 		g.Items[c.Holder][string(c.Item)] = lang.Text{ZH: c.Title, EN: c.TitleEN}
 		fields := Names{}
 		for _, f := range c.Fields {
-			fields[string(f.Name)] = lang.Text{ZH: f.Title, EN: f.TitleEN}
+			fields[string(f.Name)] = lang.Text{ZH: f.Label(), EN: f.LabelEN()}
 		}
 		g.fields[itemName{c.Holder, c.Item}] = fields
 	}

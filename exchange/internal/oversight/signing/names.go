@@ -68,7 +68,7 @@ func paramOf(item exchange.Item) string { return "param " + string(item) }
 func (n Names) addItem(c exchange.CatalogueItem) {
 	n["item "+string(c.Item)] = lang.Text{ZH: c.Title, EN: c.TitleEN}
 	for _, f := range c.Fields {
-		n[fieldOf(c.Item)+" "+string(f.Name)] = lang.Text{ZH: f.Title, EN: f.TitleEN}
+		n[fieldOf(c.Item)+" "+string(f.Name)] = lang.Text{ZH: f.Label(), EN: f.LabelEN()}
 	}
 	for _, p := range c.Params {
 		n[paramOf(c.Item)+" "+p.Name] = lang.Text{ZH: p.Title, EN: p.TitleEN}

@@ -143,7 +143,7 @@ func (w SheetWriter) Names(q exchange.Question) map[string]string {
 		string(q.Purpose): w.term(w.words.Purposes, string(q.Purpose))}
 	for _, v := range q.Views {
 		f, _ := item.Field(v.Field)
-		names[string(v.Field)] = w.named(f.Title, f.TitleEN, string(v.Field))
+		names[string(v.Field)] = w.named(f.Label(), f.LabelEN(), string(v.Field))
 	}
 	return names
 }

@@ -225,7 +225,7 @@ func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.Catalogue
 	}
 	line("approval", e.Approval)
 	for _, f := range e.Fields {
-		note := fmt.Sprintf("%s, %v", f.Title, f.Modes)
+		note := fmt.Sprintf("%s, %v", f.Label(), f.Modes)
 		if f.Sensitive {
 			note += cli.Sprintf(cmd, ", sensitive")
 		}

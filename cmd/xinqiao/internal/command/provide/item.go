@@ -150,7 +150,7 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 		} else if f.Values != nil {
 			note = " (" + strings.Join(f.Values, ", ") + ")"
 		}
-		cli.Row(w, f.Name, f.Type, cli.Visible(f.Title+note))
+		cli.Row(w, f.Name, f.Type, cli.Visible(f.Label()+note))
 	}
 	if r.NamesUnchecked {
 		cli.Printf(cmd, w, "This item cannot check names: it has no nameField. See xinqiao manual govern/catalogue.\n")

@@ -214,7 +214,7 @@ func printReleased(w io.Writer, item trialItem, prefix string, fields []api.Rele
 		for _, f := range item.Fields {
 			if f.Name == released.Field.Field {
 				cli.Row(w, prefix+cli.Visible(cmp.Or(released.Predicate, string(f.Name))),
-					cli.Visible(f.Title), cli.Visible(value))
+					cli.Visible(f.Label()), cli.Visible(value))
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package publish
 
 import (
 	"fmt"
+	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
@@ -23,6 +24,7 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 			{c.Table != nil, "table", ledger.FeatureDeliveries},
 			{len(c.IssuedCodes) > 0, "issuedCodes", ledger.FeatureIssuedCodes},
 			{len(c.Keywords) > 0, "keywords", ledger.FeatureKeywords},
+			{slices.ContainsFunc(c.Fields, NeedsContracts), "unit or keyPart", ledger.FeatureContracts},
 		} {
 			if use.used && !p.host.Ledger.Enabled(use.feature) {
 				return disabled(fmt.Sprintf("%s: %s", c.Item, use.keys), use.feature)
@@ -31,6 +33,9 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 	}
 	return nil
 }
+
+// NeedsContracts reports whether a field can be published only with ledger.FeatureContracts.
+func NeedsContracts(f exchange.CatalogueField) bool { return f.Unit != "" || f.KeyPart }
 
 // checkRuleFeatures refuses rules with keys that older nodes do not know: they would read none of the bundle.
 func (p *Publisher) checkRuleFeatures(b rule.Bundle) error {
