@@ -13,6 +13,7 @@ const (
 	MergedAmount  = "#MERGED!"
 	Unresolved    = "#UNRESOLVED!"
 	NotMillis     = "#MILLISECONDS!"
+	Struck        = "#STRUCK!"
 )
 
 // MarkerError returns the error that a marker stands for, or nil for any other cell.
@@ -30,6 +31,9 @@ func MarkerError(cell string) *Error {
 	case Unresolved:
 		return &Error{Cause: "the value is an unresolved reference",
 			Remedy: "have the source write out each value in full"}
+	case Struck:
+		return &Error{Cause: "all or part of the value is struck through",
+			Remedy: "delete the struck text, or remove the strike-through"}
 	case NotMillis:
 		return &Error{Cause: "the number is not a plausible time in milliseconds",
 			Remedy: "check the unit, or remove the field from milliseconds"}

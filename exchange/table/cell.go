@@ -11,13 +11,13 @@ import (
 
 // content is what a cell or a shared string contains.
 type content struct {
-	text    string
-	stored  bool // there is a value, possibly empty
+	text    string // for joinRuns
+	stored  bool   // there is a value, possibly empty
 	formula bool
 	array   string // the range that an array formula fills
 }
 
-// readContent consumes the rest of an element. It joins rich-text runs and omits phonetic guides.
+// readContent consumes the rest of an element. It marks rich-text runs and omits phonetic guides.
 func readContent(d *xmlReader) (c content, err error) {
 	var text strings.Builder
 	for depth, inValue := 1, false; depth > 0 && err == nil; {
@@ -33,6 +33,7 @@ func readContent(d *xmlReader) (c content, err error) {
 			} else {
 				depth, inValue = depth+1, name == "v" || name == "t"
 				c.stored = c.stored || inValue
+				text.WriteString(runMark(t))
 			}
 		case xml.EndElement:
 			depth, inValue = depth-1, false
@@ -40,9 +41,9 @@ func readContent(d *xmlReader) (c content, err error) {
 			if inValue {
 				text.Write(t)
 			}
-			if text.Len() > maxText {
-				return c, tooLarge("a cell of more than 2 MiB")
-			}
+		}
+		if text.Len() > maxText {
+			return c, tooLarge("a cell of more than 2 MiB")
 		}
 	}
 	c.text = unescape(text.String())
@@ -75,25 +76,34 @@ func (b *workbook) readString(r *xmlReader, e xml.StartElement) error {
 	return cmp.Or(err, b.strings.add(c.text, &b.memory))
 }
 
+// readValue returns a cell's text, and whether any of it is struck through.
+func (b *workbook) readValue(kind, style, rowStyle, value string) (text string, struck bool, err error) {
+	if kind == "s" && value != "" {
+		i, err := strconv.Atoi(strings.TrimSpace(value))
+		if err != nil {
+			return "", false, err
+		}
+		if value, err = b.strings.get(i); err != nil {
+			return "", false, err
+		}
+	}
+	format, struck := b.style(style)
+	if style == "" {
+		_, struck = b.style(rowStyle)
+	}
+	value, struck = joinRuns(value, struck)
+	text, err = b.cellText(kind, format, value)
+	return text, struck, err
+}
+
 // cellText converts a stored value to text. An error value such as #N/A is returned as it would be saved in CSV.
-func (b *workbook) cellText(kind, style, value string) (string, error) {
+func (b *workbook) cellText(kind string, format numberFormat, value string) (string, error) {
 	if value == "" {
 		return "", nil
-	}
-	var format numberFormat
-	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(b.styles) {
-		var custom bool
-		if format, custom = b.formats[b.styles[i]]; !custom {
-			format = builtinFormat(b.styles[i])
-		}
 	}
 	switch kind {
 	case "e":
 		return value, nil
-	case "s":
-		i, err := strconv.Atoi(strings.TrimSpace(value))
-		text, missing := b.strings.get(i)
-		return format.applyText(unguard(text)), cmp.Or(err, missing)
 	case "b":
 		truth, err := strconv.ParseBool(value)
 		return strings.ToUpper(strconv.FormatBool(truth)), err

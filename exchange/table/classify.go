@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,14 +19,9 @@ var (
 	shortIdentifier = regexp.MustCompile(`^[='"‘’]*([0-9a-z]{2}\d[0-9a-z]{5}-?[\dx]|ma[0-9a-z]{6}-?[\dx]|` +
 		`[0-9a-z]*\d{9}[0-9a-z]*|[0-9a-z]{2}\d{6}[0-9a-z]+)['"‘’]*$`)
 
-	totalsLabel = regexp.MustCompile(`^[(\[【]?((本页)?(合计|总计|小计|共计|累计|汇总|总数|总人数|记录数)|` +
-		`(grand|sub)?totals?|sum|rows|((合计|总计|共计|共|第)?\d+(条|行|人|户|家|项|页)(记录|数据)?[,/]?)+|` +
-		`\d+(rows?|records?)(selected|affected)?|以下空白)([:(].*|[)\]】.。]*)$`)
-	noteLabel = regexp.MustCompile(`^(注|备注|说明|(数据)?来源|(制表|填表|填报|审核|负责|导出|打印)(人|单位|日期|时间)?|` +
-		`notes?|source|(exported|generated|printed)(on|at|by)?):`)
 	rowCount = regexp.MustCompile(`(?:共|[共合总]计):? *(\d[\d,]*)[条行]|(?:记录总?数|总[条行]数|^rows):? *(\d[\d,]*)|` +
 		`^\(?(\d+)(?:rows?|records?)`)
-	ruleLine = regexp.MustCompile(`^[-=+]{2,}$`)
+	phoneLabel = regexp.MustCompile(`(电话|手机号?|联系方式|tel|phone):$`)
 )
 
 func isVisible(r rune) bool {
@@ -67,7 +63,14 @@ func hasIdentifier(cells []string) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(cells, isIdentifier)
+	previous := ""
+	for _, cell := range cells {
+		if isIdentifier(cell) && (!phoneLabel.MatchString(fold(previous)) || longIdentifier.MatchString(fold(cell))) {
+			return true
+		}
+		previous = cmp.Or(cell, previous)
+	}
+	return false
 }
 
 func isIdentifier(cell string) bool {
@@ -81,24 +84,8 @@ func isIdentifier(cell string) bool {
 	return longIdentifier.MatchString(key) && longIdentifier.MatchString(fold(datePattern.ReplaceAllString(cell, "/")))
 }
 
-// isFooter reports whether a row without an identifier is a total, a note or a horizontal rule.
-func isFooter(cells []string) bool {
-	keys := slices.DeleteFunc(foldAll(cells), func(key string) bool { return key == "" })
-	switch {
-	case len(keys) == 0:
-		return false
-	case noteLabel.MatchString(keys[0]):
-		for i := 1; i < len(keys); i++ {
-			if !strings.Contains(keys[i], ":") && !strings.HasSuffix(keys[i-1], ":") {
-				return false
-			}
-		}
-		return true
-	case totalsLabel.MatchString(keys[0]):
-		// Beside the label there are only figures. A word could be somebody's name.
-		return !slices.ContainsFunc(keys[1:], func(key string) bool {
-			return strings.ContainsFunc(key, unicode.IsLetter) && !strings.ContainsFunc(key, unicode.IsDigit)
-		})
-	}
-	return ruleLine.MatchString(strings.Join(keys, "")) && len(keys[0]) > 2
+// isFullIdentifier is isIdentifier without prose, telephone numbers and short codes.
+func isFullIdentifier(cell string) bool {
+	key := fold(cell)
+	return len(key) >= 15 && shortIdentifier.MatchString(key)
 }

@@ -15,6 +15,7 @@ type token struct {
 var (
 	formatToken = regexp.MustCompile(`(?is)"[^"]*"|[\\_*].|\[[^\]]*\]|general|G/通用格式|am/pm|a/p|e[+-]|.`)
 	condition   = regexp.MustCompile(`\[[<>=]`)
+	elapsedTime = regexp.MustCompile(`(?i)\[(h+|m+|s+)\]`)
 	zeroPadding = regexp.MustCompile(`^(0{2,32})(\.0+)?$`)
 
 	// These match a section's shape, in which each run of placeholders is one #.
@@ -82,6 +83,7 @@ func parseFormat(code string) (f numberFormat) {
 	switch {
 	case strings.ContainsAny(placeholders, "ymdhs"):
 		f.clock = !strings.ContainsAny(placeholders, "yd") && strings.ContainsAny(placeholders+shape, "hs:")
+		f.elapsed = elapsedTime.MatchString(code)
 		f.date, f.unknown = !f.clock, !dateShape.MatchString(shape)
 	case !slices.ContainsFunc(all, func(section []token) bool { return !isPlain(section) }):
 		if m := zeroPadding.FindStringSubmatch(placeholders); m != nil {

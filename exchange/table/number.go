@@ -16,6 +16,7 @@ import (
 type numberFormat struct {
 	date    bool
 	clock   bool // a time of day or a duration
+	elapsed bool // a duration, whose hours go beyond 24
 	digits  int  // the integer part is padded with zeros to this length
 	unknown bool // it changes a number's text in a way that is not rendered
 
@@ -23,21 +24,49 @@ type numberFormat struct {
 	number, text []token
 }
 
-// readStyles reads the list of number formats or of cell styles, and ignores other elements.
+// cellStyle has the IDs of a number format and a font.
+type cellStyle struct{ format, font int }
+
+// style returns the number format of the style with an index, and whether its font is struck through.
+func (b *workbook) style(index string) (format numberFormat, struck bool) {
+	if index == "" {
+		return format, false
+	}
+	i, err := strconv.Atoi(index)
+	if err != nil || i < 0 || i >= len(b.styles) {
+		return format, false
+	}
+	style := b.styles[i]
+	format, custom := b.formats[style.format]
+	if !custom {
+		format = builtinFormat(style.format)
+	}
+	return format, style.font >= 0 && style.font < len(b.struckFonts) && b.struckFonts[style.font]
+}
+
+// readStyles reads the list of number formats, fonts or cell styles, and ignores other elements.
 func (b *workbook) readStyles(r *xmlReader, list xml.StartElement) error {
-	if list.Name.Local != "numFmts" && list.Name.Local != "cellXfs" {
+	if list.Name.Local != "numFmts" && list.Name.Local != "cellXfs" && list.Name.Local != "fonts" {
 		return nil
 	}
 	return r.each(func(r *xmlReader, e xml.StartElement) error {
 		id, err := strconv.Atoi(cmp.Or(strings.TrimSpace(attribute(e, "numFmtId")), "0"))
 		code := attribute(e, "formatCode")
+		struck := false
+		contentErr := r.each(func(_ *xmlReader, property xml.StartElement) error {
+			struck = struck || isStrike(property)
+			return nil
+		})
 		switch e.Name.Local {
+		case "font":
+			b.struckFonts = append(b.struckFonts, struck)
 		case "numFmt":
 			b.formats[id] = parseFormat(code)
 		case "xf":
-			b.styles = append(b.styles, id)
+			font, _ := strconv.Atoi(attribute(e, "fontId")) // the default is 0
+			b.styles = append(b.styles, cellStyle{id, font})
 		}
-		return cmp.Or(err, b.memory.spend(192+128*len(code), "styles"), r.each(nil))
+		return cmp.Or(err, b.memory.spend(192+128*len(code), "styles"), contentErr)
 	})
 }
 
@@ -45,7 +74,7 @@ func (b *workbook) readStyles(r *xmlReader, list xml.StartElement) error {
 func builtinFormat(id int) numberFormat {
 	in := func(first, last int) bool { return first <= id && id <= last }
 	if in(18, 21) || in(32, 35) || in(45, 47) || in(55, 56) {
-		return numberFormat{clock: true}
+		return numberFormat{clock: true, elapsed: id == 46}
 	}
 	return numberFormat{date: in(14, 22) || in(27, 36) || in(50, 58), unknown: in(59, 81)}
 }
@@ -53,7 +82,8 @@ func builtinFormat(id int) numberFormat {
 // apply renders a stored number. Spreadsheets keep 15 significant digits, so a longer number is written in
 // scientific notation: in full it would pass for somebody else's identifier.
 func (f numberFormat) apply(value string, date1904 bool) string {
-	const lastDay = 2958465 // 9999-12-31
+	const lastDay = 2958465       // 9999-12-31
+	const longestDuration = 10000 // days
 	n, err := strconv.ParseFloat(strings.TrimSpace(value), 64)
 	if err != nil || math.IsNaN(n) {
 		return value
@@ -69,6 +99,8 @@ func (f numberFormat) apply(value string, date1904 bool) string {
 	case f.number != nil:
 		return fillDigits(f.number, strconv.FormatFloat(n, 'f', 0, 64))
 	case n < 0 || n >= lastDay+1:
+	case f.clock && (n >= 1 && !f.elapsed || n >= longestDuration): // the format hides a date
+		return normalize.UnknownFormat
 	case f.clock:
 		return fmt.Sprintf("%02d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60)
 	case f.date && (date1904 || n >= 1 && int(n) != 60): // day 60 is 1900-02-29, which did not exist

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strconv"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -38,7 +36,7 @@ type Options struct {
 	Sheet    string   // may be empty if only one sheet contains data. Text files ignore it.
 	Columns  []string // names that the header row must contain; empty detects the header
 	// MarkBadCells replaces a workbook's cell that cannot be read with a marker such as normalize.Uncomputed.
-	// Otherwise such a cell in a column in use fails the table.
+	// Otherwise such a cell in a column in use fails the table, and so does a row that is struck through.
 	MarkBadCells bool
 	// CellCost is for a caller that keeps all rows: the bytes that it needs for a cell, beside the text. The rows then
 	// count against a workbook's memory limit. Text files ignore it.
@@ -56,12 +54,15 @@ type Row struct {
 	Err error
 	// Merged lists the columns whose value a merged cell shares with other rows.
 	Merged []int
+	// Struck is set if the row's identifier, or every filled cell, is struck through. The cells keep their text.
+	Struck bool
 }
 
 // record is a row before it is classified.
 type record struct {
 	Row
-	bad []badCell
+	bad          []badCell
+	unterminated bool // no line ending follows
 }
 
 // badCell is a cell of a workbook whose text is not known.
@@ -77,16 +78,18 @@ type scanner interface {
 
 // Reader returns the data rows of one table. It is not safe for concurrent use.
 type Reader struct {
-	records scanner
-	input   *decoder // nil for a workbook
-	header  header
-	used    map[int]bool // columns that the caller has named
-	titles  map[string]bool
-	started bool // a data row has been found below the header
-	skipped int
-	stated  []int
-	mark    bool // Options.MarkBadCells
-	err     error
+	records  scanner
+	input    *decoder // nil for a workbook
+	header   header
+	used     map[int]bool // columns that the caller has named
+	titles   map[string]bool
+	started  bool // a data row has been found below the header
+	inFooter bool // the previous row is a footer
+	notes    layoutNotes
+	skipped  int
+	stated   []int
+	mark     bool // Options.MarkBadCells
+	err      error
 
 	book     *workbook // nil for a text file
 	cellCost int
@@ -168,6 +171,7 @@ func stream(c chunks, head []byte, o Options) (*Reader, error) {
 
 func newReader(records scanner, input *decoder, h header) *Reader {
 	r := &Reader{records: records, input: input, header: h, used: map[int]bool{}, titles: map[string]bool{}}
+	r.notes = layoutNotes{units: map[string]bool{}, pages: map[int]bool{}}
 	for i, key := range h.keys {
 		r.used[i] = len(h.wanted) == 0 || slices.Contains(h.wanted, key)
 	}
@@ -209,6 +213,9 @@ func (r *Reader) Next() (Row, error) {
 	for r.err == nil {
 		var rec record
 		if rec, r.err = r.records.scan(); r.err != nil {
+			if r.err == io.EOF && r.book != nil {
+				r.notes.OtherSheets = r.book.otherSheets(r.header)
+			}
 			break
 		}
 		var data bool
@@ -218,6 +225,7 @@ func (r *Reader) Next() (Row, error) {
 			}
 		}
 		if r.err = cmp.Or(r.err, r.retain(rec.Cells, data)); data && r.err == nil {
+			r.notes.addData(&rec)
 			return rec.Row, nil
 		}
 	}
@@ -257,7 +265,7 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 				rec.Line)
 			return true, nil
 		}
-	case above:
+	case above, !r.started && isUnitRow(rec.Cells) && !r.header.resembles(rec.Cells):
 		r.titles[rowKey(rec.Cells)] = true
 		r.skip(rec.Cells)
 		return false, nil
@@ -268,27 +276,47 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		}
 		r.skip(rec.Cells)
 		return false, nil
-	case isFooter(rec.Cells), len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:
+	case isFooter(rec.Cells), r.inFooter && continuesFooter(rec.Cells):
+		r.inFooter = true
+		r.skip(rec.Cells)
+		return false, nil
+	case len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:
 		r.skip(rec.Cells)
 		return false, nil
 	}
+	r.started = true
+	r.inFooter = false
+	if err := r.markBadCells(rec); err != nil {
+		return false, err
+	}
+	return !isBlank(rec.Cells), nil
+}
+
+// markBadCells sets rec.Struck and applies Options.MarkBadCells.
+func (r *Reader) markBadCells(rec *record) error {
+	rec.Struck = r.isStruck(rec)
+	if rec.Struck {
+		if !r.mark {
+			return exchange.Errorf("line %d: the row is struck through: delete it, or remove the strike-through",
+				rec.Line)
+		}
+		rec.bad = slices.DeleteFunc(rec.bad, badCell.struck)
+	}
 	for _, c := range rec.bad {
 		if r.used[c.column] && !r.mark {
-			return false, exchange.Errorf("line %d, column %d: %w", rec.Line, c.column+1,
-				normalize.MarkerError(c.marker))
+			return exchange.Errorf("line %d, column %d: %w", rec.Line, c.column+1, normalize.MarkerError(c.marker))
 		} else if r.used[c.column] {
 			rec.Cells[c.column] = c.marker
 		}
 	}
-	r.started = true
-	return !isBlank(rec.Cells), nil
+	return nil
 }
 
 func (r *Reader) skip(cells []string) {
 	r.skipped++
-	if m := rowCount.FindStringSubmatch(rowKey(cells)); m != nil {
-		n, _ := strconv.Atoi(strings.ReplaceAll(m[1]+m[2]+m[3], ",", "")) // too many digits give the largest int
-		r.stated = append(r.stated, n)
+	r.notes.addText(cells)
+	if key := rowKey(cells); rowCount.MatchString(key) {
+		r.stated = append(r.stated, findNumber(rowCount, key))
 	}
 }
 

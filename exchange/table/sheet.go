@@ -21,6 +21,7 @@ type sheetScanner struct {
 	book        *workbook
 	decoder     *xmlReader
 	line        int
+	rowStyle    string
 	cells       []string
 	size, total int    // bytes in the current row, and in all so far
 	pending     []span // by first row
@@ -130,6 +131,7 @@ func (s *sheetScanner) startRow(start xml.StartElement) error {
 		return errDamaged
 	}
 	s.line, s.cells = line, s.cells[:0]
+	s.rowStyle = attribute(start, "s")
 	return nil
 }
 
@@ -152,7 +154,10 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 			s.arrays[c] = bottom
 		}
 	}
-	text, err := s.book.cellText(kind, attribute(start, "s"), content.text)
+	text, struck, err := s.book.readValue(kind, attribute(start, "s"), s.rowStyle, content.text)
+	if struck {
+		rec.bad = append(rec.bad, badCell{column - 1, normalize.Struck})
+	}
 	missing := content.text == "" && (kind != "str" || !content.stored)
 	if content.formula && (s.stale || missing) || s.arrays[column] >= s.line {
 		rec.bad = append(rec.bad, badCell{column - 1, normalize.Uncomputed})

@@ -62,6 +62,7 @@ func (s *splitter) scan() (record, error) {
 		}
 		s.rest = s.rest[1:]
 	}
+	rec.unterminated = s.rest == ""
 	if strings.HasPrefix(s.rest, "\r\n") {
 		s.rest = s.rest[2:]
 	} else if s.rest != "" {

@@ -26,7 +26,8 @@ var (
 	columns = []string{"身份证号", "状况"}
 )
 
-// dump renders the rows as "line:cell|cell", with "!" for a row error, and the skipped rows as "-n".
+// dump renders the rows as "line:cell|cell", with "!" for a row error, "~" for a struck row,
+// and the skipped rows as "-n".
 func dump(data []byte, o table.Options) (string, error) {
 	r, err := table.Open(data, o)
 	if err != nil {
@@ -46,6 +47,8 @@ func dump(data []byte, o table.Options) (string, error) {
 			return "", err
 		case row.Err != nil:
 			out = append(out, fmt.Sprint(row.Line, "!", strings.Join(row.Cells, "|")))
+		case row.Struck:
+			out = append(out, fmt.Sprint(row.Line, "~", strings.Join(row.Cells, "|")))
 		default:
 			out = append(out, fmt.Sprint(row.Line, ":", strings.Join(row.Cells[:len(r.Columns())], "|")))
 		}

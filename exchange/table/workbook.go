@@ -15,13 +15,15 @@ import (
 
 // workbook holds what the cells of the sheets refer to. The sheets stay in the file.
 type workbook struct {
-	memory   budget
-	sheets   []*sheet
-	strings  *stringTable
-	styles   []int                // the number format's ID, by style index
-	formats  map[int]numberFormat // the custom ones, by ID
-	date1904 bool
-	stale    bool // the stored results of formulas cannot be trusted
+	memory      budget
+	sheets      []*sheet
+	strings     *stringTable
+	unread      []*sheet // those that Options.Sheet leaves out
+	styles      []cellStyle
+	struckFonts []bool
+	formats     map[int]numberFormat // the custom ones, by ID
+	date1904    bool
+	stale       bool // the stored results of formulas cannot be trusted
 }
 
 type sheet struct {
@@ -124,8 +126,9 @@ func (b *workbook) relationships(parts map[string]*zip.File, name string) (map[s
 // year's copy, so it is neither appended nor ignored.
 func (b *workbook) choose(o Options) (*sheet, error) {
 	var names, withData []string
-	for _, s := range b.sheets {
+	for i, s := range b.sheets {
 		if s.name == o.Sheet || o.Sheet == "" && len(b.sheets) == 1 {
+			b.unread = slices.Concat(b.sheets[:i], b.sheets[i+1:])
 			return s, nil
 		}
 		names = append(names, s.name)

@@ -85,7 +85,8 @@ func TestWorkbookCells(t *testing.T) {
 		{-3, `_ "¥"* #,##0.00_ ;_ "¥"* \-#,##0.00_ ;_ "¥"* "-"??_ ;_ @_ `, "-3"}, {3, `0_);[Red]\(0\)`, "3"},
 		{42875, `[$-F800]dddd\,\ mmmm\ dd\,\ yyyy`, "2017-05-20"}, {42875, `yyyy\.m\.d`, "2017-05-20"},
 		{1, `[=1]"男";[=2]"女"`, "#FORMAT!"}, {0, `0;-0;"未知"`, "#FORMAT!"}, {5.5, `0.0"万"`, "#FORMAT!"},
-		{42876, `"JZ"yyyymmdd`, "#FORMAT!"},
+		{42876, `"JZ"yyyymmdd`, "#FORMAT!"}, {42875.5, "h:mm", "#FORMAT!"}, {42875.5, 21, "#FORMAT!"},
+		{42875.5, 46, "#FORMAT!"}, {1.5, 46, "36:00:00"},
 	} {
 		f, style := fill(t, excelize.NewFile(), first, "$H\n$A"), excelize.Style{}
 		if code, ok := c.format.(string); ok {
