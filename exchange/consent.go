@@ -202,6 +202,8 @@ type LedgerRow struct {
 	Viewing  *Viewing  `json:"viewing,omitempty"` // of an entry that says that somebody has looked
 	// DeferredUntil is set in an open row whose request deferred the notice. The subject must not be told before then.
 	DeferredUntil time.Time `json:"deferredUntil,omitzero"`
+	// Load is the index of the load from which an open access was answered. Searches leave it out.
+	Load uint64 `json:"load,omitempty"`
 }
 
 // Erasure is the end of an access's detail.

@@ -9,6 +9,8 @@ type RecallForm struct {
 	From   time.Time `json:"from"`
 	To     time.Time `json:"to"`
 	Reason string    `json:"reason"`
+	// Load, if set, limits the recall to the responses from the load with this ledger index.
+	Load uint64 `json:"load,omitempty"`
 }
 
 // A Recall (数据召回) asks the recipients of an item's responses in a period to re-examine what they based on them.

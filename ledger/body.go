@@ -41,6 +41,8 @@ type Body struct {
 	Unit exchange.Unit `cbor:"17,keyasint,omitempty"`
 	// Deferred is when the subject may first see the access, in Unix ms, or 0. Its tags link to no other access.
 	Deferred int64 `cbor:"18,keyasint,omitempty"`
+	// Load is the index of the entry that recorded the export or the contract from which the holder answered, or 0.
+	Load uint64 `cbor:"19,keyasint,omitempty"`
 	// Watch means that the request asked to be told of changes in Views, and that no value was released.
 	Watch bool `cbor:"30,keyasint,omitempty"`
 }

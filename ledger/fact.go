@@ -48,6 +48,7 @@ const (
 	FactWitnesses       FactType = 24 // key "authority"; set by the authority: the members that cosign checkpoints
 	FactRecall          FactType = 25 // key an id; the provider's, to the authority, or a grantee's confirmation
 	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
+	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: an item's data in force
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -60,7 +61,7 @@ var factNames = map[FactType]string{
 	FactCatalogue: "catalogue", FactRecovery: "recovery", FactStep: "share-step", FactEmergency: "emergency", FactReview: "emergency-review",
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
-	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host",
+	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
 }
 
 // String returns the type's name.
@@ -81,7 +82,7 @@ func (t FactType) pair() bool {
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
-		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall
+		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall || t == FactLoad
 }
 
 // Action is what happens to a fact.
@@ -120,6 +121,7 @@ const (
 	maxShared  = 8 << 10 // a share grant, or a step of a request for one
 	maxReview  = 4 << 10
 	maxAnswer  = 128 // to a correction: what is said beside it stays between the two
+	maxLoad    = 1 << 10
 	maxWider   = MaxNarrowings * gm.HashSize
 )
 
@@ -129,6 +131,9 @@ const MaxContent = maxContent
 // MaxCatalogueParts bounds in how many facts a department's catalogue may stand, and, without
 // FeatureStatusParts, its earlier statuses.
 const MaxCatalogueParts = 128
+
+// MaxLoadFacts bounds the items of one department that have a FactLoad at the same time.
+const MaxLoadFacts = 10_000
 
 // CatalogueKey is the key of one part of a department's catalogue, or of its earlier
 // statuses, counted from 0: its name, a hyphen and at least four digits. The last hyphen
@@ -150,11 +155,11 @@ func cutCatalogueKey(key string) (dept exchange.Dept, part int) {
 
 // owner returns the department that the key names, which is malformed otherwise.
 func (c *FactChange) owner() exchange.Dept {
-	if c.Type != FactCatalogue && c.Type != FactEarlierStatus {
+	if c.Type != FactCatalogue && c.Type != FactEarlierStatus && c.Type != FactLoad {
 		return exchange.Dept(c.Key)
 	}
 	dept, part := cutCatalogueKey(c.Key)
-	if c.Type == FactCatalogue && part >= MaxCatalogueParts {
+	if c.Type == FactCatalogue && part >= MaxCatalogueParts || c.Type == FactLoad && part >= MaxLoadFacts {
 		return ""
 	}
 	return dept
@@ -192,6 +197,8 @@ func (t FactType) room() int {
 		return len(Given)
 	case FactCorrection:
 		return maxAnswer
+	case FactLoad:
+		return maxLoad
 	}
 	return maxContent
 }
@@ -303,7 +310,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
 	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems,
-		FactVerdict, FactMatters, FactHost:
+		FactVerdict, FactMatters, FactHost, FactLoad:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee

@@ -69,6 +69,8 @@ const (
 	FeatureKeywords Feature = "keywords"
 	// FeatureContracts lets a catalogue state the unit of a number, and a list's key of several fields.
 	FeatureContracts Feature = "contracts"
+	// FeatureLoads records each item's data in force, and names it in the detail of an access.
+	FeatureLoads Feature = "loads"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -114,6 +116,7 @@ func gates() []gate {
 		{feature: FeatureTableIndexes},
 		{feature: FeatureKeywords},
 		{feature: FeatureContracts},
+		{feature: FeatureLoads, facts: []FactType{FactLoad}},
 	}
 }
 

@@ -139,6 +139,7 @@ func (s *server) toRow(r exchange.LedgerRow, l lang.Language) Row {
 		out.Fields = append(out.Fields, Field(v))
 	}
 	out.Reasons, out.DeferredUntil = s.reasons(r.Reasons, l), r.DeferredUntil
+	out.Load = r.Load
 	return out
 }
 

@@ -3017,6 +3017,7 @@ components:
         from: {type: string, format: date-time}
         to: {type: string, format: date-time, description: 'The end of the period (exclusive).'}
         reason: {type: string}
+        load: {type: integer, description: 'If present, only the responses from the load with this ledger index.'}
         published: {type: string, format: date-time}
         recipients:
           type: array
@@ -3565,6 +3566,9 @@ components:
         operator: {$ref: '#/components/schemas/Reference'}
         unit: {$ref: '#/components/schemas/Unit'}
         supervisor: {$ref: '#/components/schemas/Reference'}
+        load:
+          type: integer
+          description: The ledger index of the load from which the holder answered. Searches leave it out.
         deferredUntil:
           description: The request deferred its notice. Do not tell the subject of the access before this time.
           type: string

@@ -415,6 +415,7 @@ type Row struct {
 	Viewing  *exchange.Viewing   `json:"viewing,omitempty"`
 
 	DeferredUntil time.Time `json:"deferredUntil,omitzero"`
+	Load          uint64    `json:"load,omitempty"`
 }
 
 // Erasure is exchange.Erasure in JSON.

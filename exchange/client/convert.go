@@ -133,6 +133,7 @@ func toRow(r api.Row) (exchange.LedgerRow, error) {
 		Requester: r.Requester, Class: r.Class, Emergency: r.Emergency, Leaf: r.LeafHash, Cosigned: r.Cosigned, Open: r.Open, Item: r.Item, Purpose: r.Purpose,
 		Case: r.Case, Operator: r.Operator, Unit: r.Unit, Supervisor: r.Supervisor, Authority: r.Authority, Signed: r.Signed, Rule: r.Rule, Reasons: toReasons(r.Reasons), Disposed: r.Disposed, Viewing: r.Viewing}
 	out.DeferredUntil = r.DeferredUntil
+	out.Load = r.Load
 	if r.Outcome != "" {
 		var err error
 		if out.Outcome, err = exchange.ParseOutcome(r.Outcome); err != nil {

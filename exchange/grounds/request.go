@@ -204,6 +204,7 @@ func (q *Request) Body(a *ledger.Access, d ledger.Body, msg []byte) []byte {
 	}
 	want.Salt, want.Rule, want.Reasons, want.Request, want.Beside = d.Salt, d.Rule, d.Reasons, msg, d.Beside
 	want.Emergencies = d.Emergencies
+	want.Load = d.Load
 	return canon.MustMarshal(want)
 }
 

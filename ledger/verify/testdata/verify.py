@@ -335,7 +335,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 27)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 28)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -353,7 +353,7 @@ FRAME_BODY = {1: among("SM-1"), 2: text, 3: DEPT, 4: HASH, 5: NUMBER, 6: HASH, 7
 LEAF = {1: blob, 2: HASH, 3: COUNT, 4: integer, 5: among(1, 2, 3), 6: among(*range(14), *range(32, 37)), 7: NUMBER}
 BODY = {1: HASH, 2: text, 3: {1: text, 2: text, 3: Opt(text), 4: Opt(text), 5: Opt(text)}, 4: many({1: text, 2: CODE, 3: Opt(text)}), 5: text, 6: text, 7: text,
         8: text, 9: Opt(text), 10: Opt(text), 11: Opt(many({1: text, 2: Opt(text), 3: Opt(text)})), 12: Opt(blob), 13: Opt(text), 14: Opt(many(text)),
-        15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 18: Opt(integer), 30: Opt(among(True))}
+        15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 18: Opt(integer), 19: Opt(NUMBER), 30: Opt(among(True))}
 
 MEMBER = {1: text, 2: text, 3: text, 4: among(True, False), 5: text, 6: text, 7: Opt(many({1: text, 2: text, 3: text, 4: Opt(integer)})),
           8: Opt({1: text, 2: text})}
@@ -401,13 +401,13 @@ def check_access(access, author):
     must(all((key == "") == (version == 0) and len(key) <= 40 for key, version in access[5]), "a basis that is half filled")
 
 
-PART = {11: "0(0[0-9]{2}|1[01][0-9]|12[0-7])", 19: "([0-9]{4}|[1-9][0-9]{4,17})"}
+PART = {27: "[0-9]{4}", 11: "0(0[0-9]{2}|1[01][0-9]|12[0-7])", 19: "([0-9]{4}|[1-9][0-9]{4,17})"}
 
 
 def check_fact(fact, _):
     kind, key, shared = fact[1], fact[2], fact[1] in (6, 7, 8, 13, 14, 15, 16, 18, 25)
     must((4 in fact) == (5 in fact) == shared and (not shared or fact[4] != fact[5]), "provider and grantee")
-    if kind in (11, 19):
+    if kind in (11, 19, 27):
         key, _, part = key.rpartition("-")
         must(re.fullmatch(PART[kind], part) and len(fact[2]) <= 40, "no part of a catalogue")
     conform(key, matching("[0-9a-f]{32}") if shared else DEPT)
@@ -419,11 +419,11 @@ def check_fact(fact, _):
          "a host fact that is withdrawn or has more than content")
     must(13 not in fact or (kind, fact[3]) == (10, 1), "a continuation that is no set of a status list")
     must(kind not in (4, 17) or key != "authority", "the authority as a member")
-    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
+    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 27: 1024, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
     must(7 not in fact or fact[7] > fact.get(6, 0), "a validity that ends before it begins")
     if fact[3] == 2:
-        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
+        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
     elif fact[3] == 3:
         struck = fact.get(9)
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
@@ -1585,7 +1585,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))
