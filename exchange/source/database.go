@@ -45,6 +45,9 @@ type Query struct {
 	// State is an optional SELECT of one row that describes the last load, in one or more of the columns ready,
 	// as_of and row_count.
 	State string `yaml:"state,omitempty"`
+	// StoredRows declares that SQL returns rows as they are stored: no value depends on other rows, as a total does.
+	// Such a row is also served while the table is incomplete.
+	StoredRows bool `yaml:"stored_rows,omitempty"`
 
 	Options *Options `yaml:",inline"`
 }
@@ -197,6 +200,7 @@ func (t *tables) isMariaDB() bool {
 // transaction is a read-only transaction for one item.
 type transaction struct {
 	*sql.Tx
+	began     time.Time
 	zone      *time.Location // the item's
 	session   *time.Location // in which MariaDB prints TIMESTAMP columns, if that is another
 	describes bool           // see describing
@@ -204,6 +208,7 @@ type transaction struct {
 
 func (t *tables) begin(ctx context.Context, zone *time.Location, level sql.IsolationLevel) (tx transaction, err error) {
 	tx.zone = zone
+	tx.began = t.office.Clock()
 	_, tx.describes = t.db.Driver().(describingDriver)
 	if tx.Tx, err = t.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true, Isolation: level}); err != nil || !t.isMariaDB() {
 		return tx, err

@@ -17,6 +17,9 @@ import (
 func (t *tables) findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error) {
 	q := t.queries[item.Item]
 	found, outdated, err := t.lookup(ctx, q, id)
+	if q.scanned.Load() == nil && (id == nobody(q.item.about) || found.certify(q.item.claimOf(found.records)) == nil) {
+		return found, err // neither a probe nor a stored row waits for the first scan
+	}
 	if outdated && t.rescanBriefly(ctx, q) {
 		found, _, err = t.lookup(ctx, q, id)
 	}
@@ -35,26 +38,50 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 		return found, false, err
 	}
 	defer func() { _ = tx.Rollback() }() // there is nothing to commit
-	state, err := q.readState(ctx, tx, t.office.Clock())
-	if found.asOf = state.asOf; err == nil {
-		found.records, err = q.findRows(ctx, tx, known.spellings)
+	state, err := q.readState(ctx, tx)
+	if err != nil {
+		return found, false, err
 	}
-	scanned := known.scan != nil || q.Scan == "" || q.derived
-	if err != nil || scanned && len(found.records) >= max(1, known.rows) && !q.item.NeedsLists() && !q.aggregates {
-		return found, false, err // a value depends only on its row
+	records, err := q.findRows(ctx, tx, known.spellings)
+	if err != nil {
+		return found, false, err
 	}
-	outdated, err = q.checkWhole(ctx, tx, known, found.records, state)
-	if err == nil { // a load may have begun during the lookup
-		_, err = q.readState(ctx, tx, t.office.Clock())
+	return q.gatherEvidence(ctx, tx, known, state, records)
+}
+
+// gatherEvidence adds to a lookup's records what certify needs, and the time of the data.
+func (q *query) gatherEvidence(
+	ctx context.Context, tx transaction, known subjectScan, state loadState, records []record,
+) (found recordSet, outdated bool, err error) {
+	found = recordSet{records: records, asOf: state.asOf, evidence: known.evidence}
+	rows := q.compare(known, found.records)
+	accepted := rows.same && known.held == nil
+	found.intact = accepted || q.StoredRows
+	dependsOnOthers := len(found.records) == 0 || q.item.NeedsLists() || found.total || rows.zero
+
+	status := q.currentStatus()
+	if accepted && !q.item.NeedsLists() && !errors.Is(status.cause, errMeaning) {
+		// The ordinary case needs no further query: the accepted scan saw this very row.
+		found.held = cmp.Or(status.cause, status.held)
+	} else {
+		err = q.checkWhole(ctx, tx, known.scan, state, rows)
+		if err != nil && !errors.Is(err, ErrHeld) {
+			return found, false, err
+		}
+		found.held = cmp.Or(err, known.held)
+		outdated = q.Scan != "" && err != nil || status.rejected != nil ||
+			known.scan != nil && !state.equal(known.scan.state)
+		if dependsOnOthers { // a load may have begun during the lookup
+			if _, err := q.readState(ctx, tx); err != nil {
+				return found, false, err
+			}
+		}
 	}
-	// A row that has arrived since the scan may have a spelling that the lookup misses.
-	if s := known.scan; s != nil && (state.asOf.IsZero() || s.index.report.AsOf.Before(state.asOf)) {
-		found.asOf = s.index.report.AsOf
+	if known.scan != nil && (dependsOnOthers || found.held != nil) {
+		// A row that has arrived since the scan may have a spelling that the lookup misses.
+		found.asOf = earlierTime(found.asOf, known.scan.index.report.AsOf)
 	}
-	if found.doubt = known.doubt; q.totals {
-		err = cmp.Or(err, known.doubt)
-	}
-	return found, outdated && (known.scan != nil || id != nobody(q.item.about)), err
+	return found, outdated, nil
 }
 
 // findRows returns the rows under all spellings. A row that an earlier spelling has found counts once, because a
@@ -76,7 +103,7 @@ func (q *query) findRows(ctx context.Context, tx transaction, spellings []string
 		}
 		stored := 1
 		if i > 0 && q.countsCheaply(tx) { // other spellings are rare
-			stored, err = q.countRows(ctx, tx, spelling)
+			stored, err = q.countRows(ctx, tx, spelling, nil)
 		}
 		if stored > 0 {
 			err = q.eachOf(ctx, tx, spelling, visit)

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,15 +22,13 @@ var (
 	sqlTopRows   = regexp.MustCompile(`(?i)\b(?:limit|fetch|top|rownum)\b`)
 	sqlCondition = regexp.MustCompile(`(?i)\b(?:where|and|having|join)\b`)
 	sqlGroup     = regexp.MustCompile(`(?i)\bgroup\s+by\b`)
-	sqlTotal     = regexp.MustCompile(`(?i)\b(?:count|sum)\s*\(`)
-	sqlAggregate = regexp.MustCompile(`(?i)\b(?:count|sum|avg|min|max|exists|\w*agg|group_concat)\s*\(|` +
-		`\b(?:left|right|full)\s+(?:outer\s+)?join\b`)
 )
 
 // query is one item of an open database.
 type query struct {
 	Query
 	item *mapping
+	seed maphash.Seed // of the fingerprints
 
 	// What the text of SQL shows:
 	parameters int  // how often the driver needs the identifier
@@ -37,8 +36,7 @@ type query struct {
 	echoes     bool // it may return the requested identifier instead of the stored one
 	limited    bool // it returns only some of a subject's rows in the scan
 	filtered   bool // it may return none of them
-	totals     bool // it counts or adds
-	aggregates bool // one result depends on other rows, or on their absence
+	grouped    bool // it has GROUP BY; this can only withhold an answer
 
 	scanner
 }
@@ -53,8 +51,8 @@ func newQuery(config Query, item *mapping, mariadb bool) *query {
 		return len(words.FindAllString(lookup, -1)) - len(words.FindAllString(scan, -1))
 	}
 	q := &query{Query: config, item: item, parameters: 1, limited: surplus(sqlFirstRows) > 0,
-		filtered: config.Scan != "" && surplus(sqlCondition) > 1, totals: sqlTotal.MatchString(lookup),
-		aggregates: sqlAggregate.MatchString(lookup) || sqlTopRows.MatchString(lookup)}
+		filtered: config.Scan != "" && surplus(sqlCondition) > 1, grouped: sqlGroup.MatchString(lookup),
+		seed: maphash.MakeSeed()}
 	for _, at := range sqlParameter.FindAllStringSubmatchIndex(lookup, -1) {
 		q.echoes = q.echoes || at[2] < 0 || !sqlWhere.MatchString(lookup[:at[0]])
 	}
@@ -63,7 +61,7 @@ func newQuery(config Query, item *mapping, mariadb bool) *query {
 	}
 	if q.Scan == noScan {
 		q.Scan = ""
-	} else if q.Scan == "" && !q.echoes && (!q.totals || sqlGroup.MatchString(lookup)) {
+	} else if q.Scan == "" && !q.echoes {
 		q.Scan, q.derived = deriveScan(q.SQL, lookup), true
 	}
 	return q
@@ -145,16 +143,4 @@ func (q *query) columns(names []string, scan bool) (header []column, at []int, e
 		}
 	}
 	return header, at, nil
-}
-
-// isZeroTotal reports whether a row is what a counting query returns for a subject without any rows.
-func (q *query) isZeroTotal(values []string) (zero bool) {
-	for i := range values {
-		if q.totals && q.item.isAmount(i) {
-			if zero = isNothing(values[i]); !zero {
-				break
-			}
-		}
-	}
-	return zero
 }

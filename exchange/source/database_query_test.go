@@ -14,7 +14,7 @@ func TestDerivedScan(t *testing.T) {
 		"SELECT a FROM t WHERE m=@p1 OR f=@p1":         "SELECT a FROM t WHERE m IS NOT NULL OR f IS NOT NULL",
 		"SELECT sum(a) FROM t WHERE id=:1 GROUP BY id": "SELECT sum(a) FROM t WHERE id IS NOT NULL GROUP BY id",
 
-		"SELECT count(*) FROM t WHERE id=?": "", "SELECT $1 FROM t WHERE id=$1": "", "SELECT a FROM f($1)": "",
+		"SELECT ?, count(*) FROM t": "", "SELECT $1 FROM t WHERE id=$1": "", "SELECT a FROM f($1)": "",
 		"SELECT TOP 1 a FROM t WHERE id=@p1": "", "SELECT a FROM t WHERE id>=$1": "",
 	} {
 		if got := newQuery(Query{SQL: lookup}, &mapping{}, false).Scan; got != want {

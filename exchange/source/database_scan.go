@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/realtime"
 )
@@ -17,13 +18,16 @@ import (
 // sampleTimeout bounds the lookups of a scan's sample in a table without an index.
 const sampleTimeout = 2 * time.Second
 
-// scan is what a lookup cannot find out by itself: who has how many rows, and the irregular identifiers. It holds no
-// values, and is immutable.
+// scan is what a lookup cannot find out by itself: who has which rows, and the irregular identifiers. It holds no
+// subject's values, and is immutable.
 type scan struct {
 	index     *index
 	spellings map[string][]string // stored identifiers that are not canonical, by key
 	sample    []sampled
-	gone      []sampled // the subjects of the previous sample that have lost rows
+	gone      []sampled                // the subjects of the previous sample that have lost rows
+	controls  map[string][]fingerprint // what the lookup gave for some stored identifiers
+	defaults  []record                 // what it gives for an identifier that nobody has
+	tallies   []fieldTally             // by field; nil once the scan has ended
 	state     loadState
 	began     time.Time
 }
@@ -38,9 +42,10 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 		return nil, err
 	}
 	defer func() { _ = tx.Rollback() }() // there is nothing to commit
-	if s.state, err = q.readState(ctx, tx, s.began); err != nil {
+	if s.state, err = q.readState(ctx, tx); err != nil {
 		return nil, err
 	}
+	s.tallies = make([]fieldTally, len(q.item.Fields))
 	var columns []string
 	for _, f := range q.item.Fields {
 		columns = append(columns, string(f.Name))
@@ -58,6 +63,13 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	if err := s.index.finish(ctx, s.state.rows); err != nil {
 		return nil, err
 	}
+	if !q.StoredRows {
+		s.index.size.values = map[exchange.Field]valueCounts{}
+		for i, f := range q.item.Fields {
+			s.index.size.values[f.Name] = s.tallies[i].counts()
+		}
+	}
+	s.tallies = nil
 	r := &s.index.report
 	if r.AsOf = cmp.Or(s.state.asOf, s.began); q.derived && q.limited { // the lookup picks one of them
 		r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Kind == Duplicate })
@@ -67,12 +79,7 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 }
 
 func (s *scan) add(q *query, r row) error {
-	if q.isZeroTotal(r.values) {
-		// An outer join keeps such rows when the counted table is emptied, so they are no evidence.
-		if id := q.item.parseID(r.subjects[0]); id.State == normalize.Valid && id.Key == r.subjects[0] {
-			return nil
-		}
-	}
+	r.fingerprint = string(q.fingerprint(r.values))
 	err := s.index.add(r)
 	for i, id := range s.index.owners {
 		stored := r.subjects[i]
@@ -81,6 +88,9 @@ func (s *scan) add(q *query, r row) error {
 		}
 		if id.Key != stored && !slices.Contains(s.spellings[id.Key], stored) {
 			s.spellings[id.Key] = append(s.spellings[id.Key], stored)
+		}
+		for field, value := range r.values {
+			s.tallies[field].add(stored, value, q.item.isZero(field, value))
 		}
 		if len(s.sample) < sampleSize { // reservoir sampling
 			s.sample = append(s.sample, sampled{spelling: stored})
@@ -93,13 +103,20 @@ func (s *scan) add(q *query, r row) error {
 
 // countSample looks up this scan's sample and the previous one. It drops the subjects that the lookup does not find.
 func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err error) {
-	if previous := q.scanned.Load(); previous != nil {
-		s.gone, _, err = q.missing(ctx, tx, previous.sample, sampleTimeout)
+	err = q.eachOf(ctx, tx, nobody(q.item.about), func(r row) error {
+		s.defaults = append(s.defaults, q.record(r))
+		return nil
+	})
+	if previous := q.scanned.Load(); previous != nil && err == nil {
+		s.gone, _, err = q.missing(ctx, tx, previous, previous.sample, sampleTimeout)
 	}
 	for i, start := 0, realtime.Start(); i < len(s.sample) && err == nil && start.Elapsed() < sampleTimeout; i++ {
-		s.sample[i].rows, err = q.countRows(ctx, tx, s.sample[i].spelling)
+		s.sample[i].rows, err = q.countRows(ctx, tx, s.sample[i].spelling, s.defaults)
 	}
 	s.sample = slices.DeleteFunc(s.sample, func(s sampled) bool { return s.rows == 0 })
+	if err == nil {
+		err = s.chooseControls(ctx, tx, q)
+	}
 	if errors.Is(err, ErrMapping) { // the lookup does not take that spelling
 		return nil
 	}

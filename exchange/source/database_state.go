@@ -22,6 +22,18 @@ type loadState struct {
 	rows []int     // its counts of its rows
 }
 
+func (s loadState) equal(other loadState) bool {
+	return s.asOf.Equal(other.asOf) && slices.Equal(s.rows, other.rows)
+}
+
+// earlierTime returns the earlier of two times of data, where zero means current.
+func earlierTime(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
 // dataTime reads the time that a source gives for its data: a date, a timestamp, or Unix time.
 func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
 	at, err := parseTime(m.format, raw)
@@ -80,4 +92,13 @@ func parseTime(format normalize.Format, raw string) (time.Time, error) {
 		return time.UnixMilli(n), nil
 	}
 	return format.Time(raw)
+}
+
+// readState runs the state query, and notes its result for the report.
+func (q *query) readState(ctx context.Context, tx transaction) (loadState, error) {
+	state, err := tx.state(ctx, q.State, q.item, tx.began)
+	if errors.Is(err, ErrHeld) {
+		q.update(func(s *scanStatus) { s.held = err })
+	}
+	return state, err
 }

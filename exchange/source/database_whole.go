@@ -4,163 +4,126 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"time"
-
-	"github.com/jackc/pgx/v5"
-
-	"xinqiao/exchange/source/internal/realtime"
 )
 
-const (
-	sampleSize = 32
-	// All of the sample is looked up at most once per sampleInterval, and for no longer than sampleBudget. In between,
-	// an answer that found nothing looks up one of its subjects.
-	sampleInterval = 500 * time.Millisecond
-	sampleBudget   = 20 * time.Millisecond
-)
-
-// sampled is a subject that a scan saw, and the number of rows that the lookup gave for it then.
-type sampled struct {
-	spelling string
-	rows     int
-}
+// A table can be emptied or reloaded at any time after its scan. The checks here compare it with that scan while a
+// request is answered. They only gather evidence: certify decides.
 
 // subjectScan is what the scan in force knows about one subject.
 type subjectScan struct {
 	scan      *scan // nil if there is none. Its index may be closed.
 	spellings []string
-	rows      int // that the lookup must find
-	doubt     error
+	rows      []fingerprint
+	evidence
 }
 
 func (q *query) scanOf(id string) (known subjectScan, err error) {
 	keys := q.item.keys(id)
-	if known.spellings = commonSpellings(q.item.about, keys); id == nobody(q.item.about) {
+	known.spellings = commonSpellings(q.item.about, keys)
+	if id == nobody(q.item.about) {
 		known.spellings = known.spellings[:1]
 	}
 	q.reading.RLock()
 	defer q.reading.RUnlock()
 	if known.scan = q.scanned.Load(); known.scan == nil {
+		known.read = q.Scan == "" || q.derived // the owner has not asked for a scan
 		return known, nil
 	}
 	for _, key := range keys {
 		known.spellings = append(known.spellings, known.scan.spellings[key]...)
 	}
 	rows, doubt, err := known.scan.index.lookup(keys)
-	if known.rows, known.doubt = len(rows), doubt; q.filtered {
-		known.rows = 0
-	} else if q.limited {
-		known.rows = min(known.rows, 1)
+	for _, r := range rows {
+		known.rows = append(known.rows, fingerprint(r.values[0]))
 	}
+	known.evidence = indexEvidence(doubt)
+	known.total = !q.StoredRows && (q.grouped || len(known.scan.defaults) > 0)
 	return known, err
 }
 
-// readState runs the state query, and notes its result for the report.
-func (q *query) readState(ctx context.Context, tx transaction, now time.Time) (loadState, error) {
-	state, err := tx.state(ctx, q.State, q.item, now)
-	if errors.Is(err, ErrHeld) {
-		q.update(func(s *scanStatus) { s.held = err })
-	}
-	return state, err
+// comparison says how a subject's rows differ from those in the scan.
+type comparison struct {
+	same    bool // there are rows, and they are exactly the scan's
+	changed bool // a row is new or has other values
+	lost    bool // a row is gone, or a value has become zero
+	zero    bool // a value is zero, as a total over no rows is
 }
 
-// checkWhole returns ErrHeld unless the table is whole now, and reports whether a new scan is needed.
-func (q *query) checkWhole(
-	ctx context.Context, tx transaction, known subjectScan, found []record, state loadState,
-) (outdated bool, err error) {
-	rows := 0
+func (q *query) compare(known subjectScan, found []record) (c comparison) {
 	for _, r := range found {
-		if !q.totals || !q.isZeroTotal(q.item.valuesOf(r)) {
-			rows++
+		current := q.fingerprint(q.item.valuesOf(r))
+		if current.zeros() > 0 && !q.StoredRows {
+			c.zero = true
+			c.lost = len(found) == 1 && len(known.rows) == 1 && current.zeros() > known.rows[0].zeros()
+		}
+		// A default row for a subject whom the scan did not see is how the query says "no record".
+		absent := known.scan != nil && len(known.rows) == 0 && slices.ContainsFunc(known.scan.defaults, r.sameValues)
+		if !absent && !slices.Contains(known.rows, current) {
+			c.changed = true
 		}
 	}
-	s, status := known.scan, q.currentStatus()
-	if s == nil && q.Scan != "" && (!q.derived || status.err == nil) {
-		return true, heldf("the scan query has not completed yet")
+	c.same = len(found) > 0 && len(found) == len(known.rows) && !c.changed
+	switch {
+	case q.filtered: // the lookup leaves out rows of the scan, so only the sample can show a loss
+		c.lost = false
+	case q.limited && len(found) > 0: // the lookup picks among the rows
+	case len(found) < len(known.rows):
+		c.lost = true
+	}
+	return c
+}
+
+// checkWhole returns ErrHeld unless the table is whole now. s is the scan in force, if there is one.
+func (q *query) checkWhole(ctx context.Context, tx transaction, s *scan, state loadState, rows comparison) error {
+	unscannable := q.Scan == "" || q.derived && q.currentStatus().err != nil // the report warns of it
+	if s == nil && !unscannable {
+		return heldf("the scan query has not completed yet")
+	}
+	err := q.checkTable(ctx, tx, s, state, rows.same)
+	if err == nil || errors.Is(err, ErrHeld) {
+		q.update(func(s *scanStatus) { s.held = err }) // for the report
+	}
+	switch {
+	case err != nil || s == nil:
+		return err
+	case rows.lost:
+		// Only a new scan can tell a deletion from the start of a reload.
+		return heldf("the lookup finds fewer rows than the scan did: if this persists, make sql and scan agree")
+	case rows.changed:
+		// This is an ordinary update, unless other subjects have changed with it.
+		return q.checkControls(ctx, tx, s)
+	}
+	return nil
+}
+
+// checkTable makes the checks that concern every subject. confirmed is as for checkSample.
+func (q *query) checkTable(ctx context.Context, tx transaction, s *scan, state loadState, confirmed bool) error {
+	status := q.currentStatus()
+	if errors.Is(status.cause, errMeaning) {
+		return status.cause // no count of rows can end this hold
 	}
 	for _, n := range state.rows {
-		if err = q.item.hold(loadSize{n, n}); s == nil {
-			err = q.item.admit(loadSize{n, n})
+		size := loadSize{rows: n, stated: n}
+		if s == nil { // the state query's count stands in for a scan
 			q.update(func(s *scanStatus) { s.rows = n })
+			return q.item.admit(size)
 		}
-	}
-	if s != nil && err == nil {
-		err = q.checkSample(ctx, tx, s, status, rows > 0 && rows == known.rows)
-	}
-	if err != nil && !errors.Is(err, ErrHeld) {
-		return false, err
-	}
-	q.update(func(s *scanStatus) { s.held = err })
-	if err == nil && rows < known.rows {
-		err = heldf("the lookup finds fewer rows than the scan did: if this persists, make sql and scan agree")
-	}
-	return s != nil && (err != nil || status.rejected != nil || !state.asOf.Equal(s.state.asOf) ||
-		!slices.Equal(state.rows, s.state.rows)), err
-}
-
-// checkSample looks up subjects of the scan in force. confirmed says that the lookup has just found one.
-func (q *query) checkSample(ctx context.Context, tx transaction, s *scan, status scanStatus, confirmed bool) error {
-	if status.rejected != nil { // a large table need not be scanned to see that the missing subjects are back
-		gone, checked, err := q.missing(ctx, tx, status.rejected.gone, time.Second)
-		if err != nil || checked == 0 || len(gone) > 0 {
-			return cmp.Or(err, status.cause)
-		}
-		return nil
-	}
-	if len(s.sample) == 0 {
-		return nil
-	}
-	first := rand.IntN(len(s.sample))
-	if status.held == nil && status.sampled.Elapsed() < sampleInterval {
-		if confirmed {
-			return nil
-		}
-		if gone, _, err := q.missing(ctx, tx, s.sample[first:first+1], sampleBudget); err != nil || gone == nil {
+		if err := q.item.hold(size); err != nil {
 			return err
 		}
 	}
-	gone, checked, err := q.missing(ctx, tx, slices.Concat(s.sample[first:], s.sample[:first]), sampleBudget)
-	q.update(func(s *scanStatus) { s.sampled = realtime.Start() })
-	if err == nil && (len(gone) == checked || float64(len(gone))*100 > q.item.maxShrink*float64(checked)) {
-		return heldf("%d of %d sampled subjects have lost rows since the last scan", len(gone), checked)
-	}
-	return err
-}
-
-// missing returns the subjects that have fewer rows than they had. It stops when the budget is used up.
-func (q *query) missing(
-	ctx context.Context, tx transaction, sample []sampled, budget time.Duration,
-) (gone []sampled, checked int, err error) {
-	for start := realtime.Start(); checked < len(sample) && (checked == 0 || start.Elapsed() < budget); checked++ {
-		rows, err := q.countRows(ctx, tx, sample[checked].spelling)
-		if err != nil {
-			return nil, checked, err
-		} else if rows < sample[checked].rows {
-			gone = append(gone, sample[checked])
-		}
-	}
-	return gone, checked, nil
-}
-
-// countsCheaply reports whether the server's count of selected rows can replace reading them.
-func (q *query) countsCheaply(tx transaction) bool { return tx.describes && !q.totals && !q.echoes }
-
-func (q *query) countRows(ctx context.Context, tx transaction, spelling string) (n int, err error) {
-	if q.countsCheaply(tx) {
-		result, err := tx.ExecContext(ctx, q.SQL, pgx.QueryExecModeExec, spelling)
-		if err != nil {
-			return 0, withhold(withoutValues(err), spelling)
-		}
-		selected, err := result.RowsAffected()
-		return int(selected), err
-	}
-	err = q.eachOf(ctx, tx, spelling, func(r row) error {
-		if !q.isZeroTotal(r.values) {
-			n++
-		}
+	if s == nil {
 		return nil
-	})
-	return n, err
+	}
+	if status.rejected == nil {
+		return q.checkSample(ctx, tx, s, confirmed)
+	}
+	// The last scan is held. A large table need not be scanned again to see that the missing subjects are back.
+	gone, checked, err := q.missing(ctx, tx, s, status.rejected.gone, time.Second)
+	if err != nil || checked == 0 || len(gone) > 0 {
+		return cmp.Or(err, status.cause)
+	}
+	return nil
 }

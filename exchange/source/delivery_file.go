@@ -81,11 +81,15 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 		return err
 	}
 	report := c.finish(state)
+	found := evidence{read: true}
 	if report.Held {
 		t.report.Store(&report)
-		return heldf("%s", report.Incomplete)
+		found.held = heldf("%s", report.Incomplete)
 	} else if report.Incomplete != "" {
-		return fmt.Errorf("%w: %s", ErrIncomplete, report.Incomplete)
+		found.doubt = fmt.Errorf("%w: %s", ErrIncomplete, report.Incomplete)
+	}
+	if err := found.certify(allRows); err != nil {
+		return err
 	}
 	m.AsOf, m.UnassignedRows = state.asOf, report.Unidentified
 	return out.Flush()

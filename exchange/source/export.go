@@ -1,7 +1,6 @@
 package source
 
 import (
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -82,10 +81,11 @@ func (x *export) read(lookup func(*snapshot) error) error {
 func (x *export) findAll(id string) (found recordSet, err error) {
 	err = x.read(func(s *snapshot) error {
 		rows, doubt, err := s.index.lookup(x.item.keys(id))
-		found = recordSet{asOf: s.modified, doubt: doubt}
+		found = recordSet{asOf: s.modified, evidence: indexEvidence(doubt)}
+		found.intact = true
 		for _, at := range rows {
-			if at.line == s.index.lastLine && errors.Is(doubt, ErrHeld) {
-				return doubt // the row itself may be cut short
+			if at.line == s.index.lastLine {
+				found.intact = false // a partial file may end within this row
 			}
 			found.records = append(found.records, x.record(s, id, at))
 		}

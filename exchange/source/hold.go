@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"sync"
@@ -38,6 +39,8 @@ func heldf(format string, args ...any) error { return heldError{exchange.Message
 type loadSize struct {
 	rows   int
 	stated int // by the source itself; equal to rows if it agrees or states nothing
+
+	values map[exchange.Field]valueCounts // of a database scan whose rows may be totals
 }
 
 // measure compares a load's rows with the counts that it states, for all of it or for each page. A stated count
@@ -49,9 +52,9 @@ func measure(rows, nonRecords int, stated []int) loadSize {
 	}
 	matches := func(n int) bool { return rows-nonRecords <= n && n <= rows }
 	if len(stated) == 0 || matches(most) || matches(sum) {
-		return loadSize{rows, rows}
+		return loadSize{rows: rows, stated: rows}
 	}
-	return loadSize{rows, most}
+	return loadSize{rows: rows, stated: most}
 }
 
 // RowCounts holds the number of rows in each item's last accepted load. It is safe for concurrent use. The zero value
@@ -68,6 +71,8 @@ type RowCounts struct {
 type acceptedRows struct {
 	Rows    int  `json:"rows"`
 	ByOwner bool `json:"byOwner,omitempty"`
+
+	Values map[exchange.Field]valueCounts `json:"values,omitempty"`
 }
 
 // OpenRowCounts reads the counts that are stored in dir, and stores their changes. If they are damaged, every item is
@@ -117,8 +122,9 @@ func (c *RowCounts) set(item exchange.Item, next acceptedRows) error {
 func (m *mapping) hold(size loadSize) error {
 	last, known := m.counts.get(m.Item)
 	const remedy = ": load all rows, or run xinqiao source accept %s --rows %d"
+	emptied := m.emptiedField(last.Values, size.values)
 	switch lost := last.Rows - size.rows; {
-	case last.ByOwner && lost == 0:
+	case last.ByOwner && lost == 0 && emptied == "":
 		return nil
 	case !known && m.counts.err != nil:
 		return heldf("cannot read %s: %v"+remedy, rowCountsFile, m.counts.err.Error(), m.Item, size.rows)
@@ -128,6 +134,9 @@ func (m *mapping) hold(size loadSize) error {
 		return heldf("the source has shrunk from %d rows to %d"+remedy, last.Rows, size.rows, m.Item, size.rows)
 	case size.rows == 0 && !m.allowEmpty:
 		return heldf("there are no rows"+remedy, m.Item, size.rows)
+	case emptied != "":
+		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
+			emptied, m.Item, size.rows)
 	}
 	return nil
 }
@@ -136,8 +145,9 @@ func (m *mapping) hold(size loadSize) error {
 func (m *mapping) admit(size loadSize) error {
 	c, held := m.counts, m.hold(size)
 	var err error
-	if last, _ := c.get(m.Item); held == nil && last.Rows != size.rows {
-		err = c.set(m.Item, acceptedRows{Rows: size.rows})
+	if last, _ := c.get(m.Item); held == nil && (last.Rows != size.rows || !maps.Equal(last.Values, size.values)) {
+		err = c.set(m.Item, acceptedRows{Rows: size.rows, Values: size.values,
+			ByOwner: last.ByOwner && last.Rows == size.rows})
 	}
 	if c.log != nil && err != nil {
 		c.log.Error("failed to store a source's row count", "item", m.Item, "err", err)

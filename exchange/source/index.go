@@ -67,6 +67,8 @@ type row struct {
 	cells     []string // all of them
 	header    []column // of cells; it may be shorter
 	malformed bool     // the cells cannot be assigned to columns
+
+	fingerprint string // of values; a scan stores it in their place
 }
 
 // column is a column of an export or a scan.

@@ -165,8 +165,8 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &index{item: x.item, rows: rows, report: s.Report, size: loadSize{s.Rows, s.Stated}, lastLine: s.LastLine,
-		quarantine: s.Quarantine, doubtful: s.Doubtful}, nil
+	return &index{item: x.item, rows: rows, report: s.Report, size: loadSize{rows: s.Rows, stated: s.Stated},
+		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful}, nil
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

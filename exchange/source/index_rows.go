@@ -29,7 +29,7 @@ func (x *index) store(id normalize.ID, r row, kind rowKind) error {
 		}
 	}
 	if !x.keepValues {
-		r.values = nil
+		r.values = []string{r.fingerprint}
 	}
 	return x.put(stored, listKey, r.line, id.Key, r.values...)
 }
@@ -90,7 +90,7 @@ func (x *index) keyOf(r row) (key, column string) {
 }
 
 // lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
-// returns enough to show that. doubt is as in recordSet.
+// returns enough to show that. doubt is for indexEvidence.
 func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
 	if err := x.quarantine.check(keys); err != nil {
 		return nil, nil, err

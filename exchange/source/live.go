@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -65,7 +64,7 @@ type Signer = material.Signer
 // finder is a source at work. It has no judgement of its own: live compares whom and
 // what the record is about. It is safe for concurrent use.
 type finder interface {
-	// findAll returns the records of an identifier. No records and no doubt certify that there are none. An answer
+	// findAll returns the records of an identifier, with the evidence that certify decides on. An answer
 	// that is not as configured is ErrMapping or ErrAnswer; other errors without a kind are those of a system that
 	// cannot be asked now.
 	findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error)
@@ -201,8 +200,15 @@ func (l *live) fetch(
 	}
 	err = item.guard.pass(ctx, permit.Requester(), l.within, l.office.Clock, func(ctx context.Context) error {
 		found, err := l.findAll(ctx, item, subject.Key())
-		if asOf = found.asOf; err != nil || len(found.records) == 0 {
-			return cmp.Or(err, found.doubt, ErrNoRecord)
+		if err != nil {
+			return err
+		}
+		asOf = found.asOf
+		if err := found.certify(item.claimOf(found.records)); err != nil {
+			return err
+		}
+		if len(found.records) == 0 {
+			return ErrNoRecord
 		}
 		draft.Fields, err = l.fields(ctx, item, found.records[0], permit.Views())
 		return err

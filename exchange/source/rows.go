@@ -26,8 +26,7 @@ var ErrTooManyRows error = &exchange.Error{Kind: exchange.Integrity, Code: excha
 type recordSet struct {
 	records []record
 	asOf    time.Time // zero for current data
-	// doubt says why the subject may have further rows; it is nil if the system can certify that there are none.
-	doubt error
+	evidence
 }
 
 // FetchRows returns the subject's rows that the permit's parameters select, of an item that is a list or has
@@ -110,8 +109,8 @@ func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSe
 // selectRecords returns the records in the requested periods. A list also says that there are no others, so it needs
 // the certainty of a "no record", however many rows it has.
 func (m *mapping) selectRecords(found recordSet, params exchange.Params) (selected []record, err error) {
-	if m.Rows != nil && found.doubt != nil {
-		return nil, found.doubt
+	if err := found.certify(m.claimOf(found.records)); err != nil {
+		return nil, err
 	}
 	if found.records, err = m.withoutFiller(found.records); err != nil {
 		return nil, err
@@ -134,7 +133,7 @@ func (m *mapping) selectRecords(found recordSet, params exchange.Params) (select
 	case m.Rows != nil && len(selected) > m.Rows.Max:
 		return nil, ErrTooManyRows
 	case len(selected) == 0:
-		return nil, found.doubt
+		return nil, found.certify(allRows)
 	}
 	return selected, nil
 }

@@ -276,7 +276,9 @@ func (w *web) close() error {
 func (w *web) findAll(ctx context.Context, item exchange.CatalogueItem, id string) (found recordSet, err error) {
 	e := w.items[item.Item]
 	rows, asOf, err := w.lookUp(ctx, e, id)
-	if found.asOf = asOf; errors.Is(err, ErrNoRecord) {
+	found.asOf = asOf
+	found.read = err == nil || errors.Is(err, ErrNoRecord)
+	if errors.Is(err, ErrNoRecord) {
 		return found, nil
 	} else if len(rows) > 1 && !item.NeedsLists() {
 		return found, ErrAmbiguous

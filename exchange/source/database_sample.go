@@ -1,0 +1,87 @@
+package source
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"xinqiao/exchange/source/internal/realtime"
+)
+
+const (
+	sampleSize = 32
+	// All of the sample is looked up at most once per sampleInterval, and for no longer than sampleBudget. In between,
+	// an answer that found nothing looks up one of its subjects.
+	sampleInterval = 500 * time.Millisecond
+	sampleBudget   = 20 * time.Millisecond
+)
+
+// sampled is a subject that a scan saw, and the number of rows that the lookup gave for it then.
+type sampled struct {
+	spelling string
+	rows     int
+}
+
+// checkSample returns ErrHeld if too many of the scan's sampled subjects have lost rows. confirmed says that the
+// lookup has just found a subject with all of their rows.
+func (q *query) checkSample(ctx context.Context, tx transaction, s *scan, confirmed bool) error {
+	if len(s.sample) == 0 {
+		return nil
+	}
+	first := rand.IntN(len(s.sample))
+	if status := q.currentStatus(); status.held == nil && status.sampled.Elapsed() < sampleInterval {
+		// The sample passed a moment ago. One subject shows that the table has not been emptied since.
+		if confirmed {
+			return nil
+		}
+		if gone, _, err := q.missing(ctx, tx, s, s.sample[first:first+1], sampleBudget); err != nil || gone == nil {
+			return err
+		}
+	}
+	gone, checked, err := q.missing(ctx, tx, s, slices.Concat(s.sample[first:], s.sample[:first]), sampleBudget)
+	q.update(func(s *scanStatus) { s.sampled = realtime.Start() })
+	if err == nil && (len(gone) == checked || float64(len(gone))*100 > q.item.maxShrink*float64(checked)) {
+		return heldf("%d of %d sampled subjects have lost rows since the last scan", len(gone), checked)
+	}
+	return err
+}
+
+// missing returns the subjects that have fewer rows than they had. It stops when the budget is used up.
+func (q *query) missing(
+	ctx context.Context, tx transaction, s *scan, sample []sampled, budget time.Duration,
+) (gone []sampled, checked int, err error) {
+	for start := realtime.Start(); checked < len(sample) && (checked == 0 || start.Elapsed() < budget); checked++ {
+		rows, err := q.countRows(ctx, tx, sample[checked].spelling, s.defaults)
+		if err != nil {
+			return nil, checked, err
+		} else if rows < sample[checked].rows {
+			gone = append(gone, sample[checked])
+		}
+	}
+	return gone, checked, nil
+}
+
+// countsCheaply reports whether the server's count of selected rows can replace reading them.
+func (q *query) countsCheaply(tx transaction) bool { return tx.describes && !q.echoes }
+
+// countRows returns how many rows the lookup gives for a spelling, apart from those equal to a default.
+func (q *query) countRows(ctx context.Context, tx transaction, spelling string, defaults []record) (n int, err error) {
+	if q.countsCheaply(tx) && len(defaults) == 0 {
+		result, err := tx.ExecContext(ctx, q.SQL, pgx.QueryExecModeExec, spelling)
+		if err != nil {
+			return 0, withhold(withoutValues(err), spelling)
+		}
+		selected, err := result.RowsAffected()
+		return int(selected), err
+	}
+	err = q.eachOf(ctx, tx, spelling, func(r row) error {
+		if !slices.ContainsFunc(defaults, q.record(r).sameValues) {
+			n++
+		}
+		return nil
+	})
+	return n, err
+}

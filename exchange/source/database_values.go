@@ -1,0 +1,177 @@
+package source
+
+import (
+	"context"
+	"encoding/binary"
+	"hash/maphash"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/realtime"
+)
+
+// Any column may be a total, hidden in a view, a function or a join. When the table behind it is emptied, the query
+// keeps its rows and only their values change. So scans and lookups also compare values.
+
+const (
+	trackedValues  = 3 // of each field; all others form one more group
+	randomControls = 8
+	controlBudget  = 250 * time.Millisecond
+)
+
+// A fingerprint stands for a row's values: one byte that counts its zeros, then a keyed hash.
+type fingerprint string
+
+func (f fingerprint) zeros() byte { return f[0] }
+
+func (q *query) fingerprint(values []string) fingerprint {
+	var hash maphash.Hash
+	hash.SetSeed(q.seed)
+	zeros := 0
+	for i, value := range values {
+		maphash.WriteComparable(&hash, len(value))
+		hash.WriteString(value)
+		if q.item.isZero(i, value) {
+			zeros++
+		}
+	}
+	b := [9]byte{byte(min(zeros, math.MaxUint8))}
+	binary.BigEndian.PutUint64(b[1:], hash.Sum64())
+	return fingerprint(b[:])
+}
+
+// isZero reports whether a field has a value that totals commonly give for no rows.
+func (m *mapping) isZero(field int, value string) bool {
+	switch value {
+	case "0", "false", "无", "否":
+		return true
+	}
+	return strings.Trim(value, "0.") == "" && m.isAmount(field)
+}
+
+// valueCounts says how much one field of a scan tells its subjects apart.
+type valueCounts struct {
+	Filled int `json:"filled"` // rows in which it is neither blank nor zero
+	Empty  int `json:"empty"`  // the other rows
+	Zero   int `json:"zero"`   // those of them with a zero
+	Varied int `json:"varied"` // rows without the most common of the tracked values
+}
+
+// emptiedField returns a field that has changed as a total does when its table loses rows, or "".
+func (m *mapping) emptiedField(before, now map[exchange.Field]valueCounts) exchange.Field {
+	for _, f := range m.Fields {
+		was := before[f.Name]
+		is, measured := now[f.Name]
+		lost := min(was.Filled-is.Filled, is.Empty-was.Empty) // deleted rows are counted elsewhere
+		shrunk := lost > fewRows && float64(lost)*100 > m.maxShrink*float64(was.Filled)
+		allZero := lost > 0 && is.Filled == 0 && is.Zero > was.Zero
+		allEqual := was.Varied > fewRows && is.Varied == 0 && f.Type != "date" // a reload may stamp every row
+		if measured && (shrunk || (allZero || allEqual) && !m.allowEmpty) {
+			return f.Name
+		}
+	}
+	return ""
+}
+
+// fieldTally groups a scan's rows by the value of one field.
+type fieldTally struct {
+	valueCounts
+	groups [trackedValues + 1]struct {
+		value       string
+		rows        int
+		first, last string // subjects, as stored
+	}
+}
+
+func (t *fieldTally) add(subject, value string, zero bool) {
+	if zero {
+		t.Zero++
+	}
+	if zero || value == "" {
+		t.Empty++
+	} else {
+		t.Filled++
+	}
+	i := 0
+	for i < trackedValues && t.groups[i].rows > 0 && t.groups[i].value != value {
+		i++
+	}
+	g := &t.groups[i]
+	if g.rows == 0 {
+		g.value = value
+		g.first = subject
+	}
+	g.last = subject
+	g.rows++
+}
+
+func (t *fieldTally) counts() valueCounts {
+	rows, most := t.groups[trackedValues].rows, 0
+	for _, g := range t.groups[:trackedValues] {
+		rows += g.rows
+		most = max(most, g.rows)
+	}
+	t.Varied = rows - most
+	return t.valueCounts
+}
+
+// chooseControls looks up subjects with different values in each field. A random sample alone would miss a total that
+// is zero for most people.
+func (s *scan) chooseControls(ctx context.Context, tx transaction, q *query) error {
+	var subjects []string
+	for _, t := range s.tallies {
+		for _, g := range t.groups {
+			subjects = append(subjects, g.first, g.last)
+		}
+	}
+	for _, subject := range s.sample[:min(len(s.sample), randomControls)] {
+		subjects = append(subjects, subject.spelling)
+	}
+	s.controls = map[string][]fingerprint{}
+	start := realtime.Start()
+	for _, subject := range subjects {
+		if subject == "" || s.controls[subject] != nil || start.Elapsed() > sampleTimeout {
+			continue
+		}
+		rows, err := q.fingerprintsOf(ctx, tx, subject)
+		if err != nil {
+			return err
+		}
+		s.controls[subject] = rows
+	}
+	return nil
+}
+
+// checkControls returns ErrHeld if more than one of the scan's controls no longer has the rows that it had.
+func (q *query) checkControls(ctx context.Context, tx transaction, s *scan) error {
+	checked, changed := 0, 0
+	start := realtime.Start()
+	for subject, before := range s.controls {
+		if checked > 1 && start.Elapsed() > controlBudget {
+			break
+		}
+		now, err := q.fingerprintsOf(ctx, tx, subject)
+		if err != nil {
+			return err
+		}
+		checked++
+		if slices.ContainsFunc(before, func(f fingerprint) bool { return !slices.Contains(now, f) }) {
+			changed++
+		}
+		if changed > 1 {
+			return heldf("the values of several subjects have changed since the last scan")
+		}
+	}
+	return nil
+}
+
+func (q *query) fingerprintsOf(ctx context.Context, tx transaction, spelling string) (rows []fingerprint, err error) {
+	err = q.eachOf(ctx, tx, spelling, func(r row) error {
+		rows = append(rows, q.fingerprint(r.values))
+		return nil
+	})
+	return rows, err
+}
