@@ -64,7 +64,7 @@ func house() houseRules {
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
 			"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},
 			"golang.org/x/oauth2":          {"exchange/internal/citizen/portal", "exchange/console/internal/e2e"},
-			"golang.org/x/net":             {"exchange/node", "exchange/node/internal/proxy"},
+			"golang.org/x/net":             {"exchange/node", "exchange/node/internal/proxy", "exchange/table"},
 			"net/http": {"cmd/xinqiao/...", "crypto/httpsig", "exchange/admin", "exchange/api", "exchange/bench/...",
 				"exchange/client", "exchange/console/...", "exchange/demo", "exchange/node/...", "exchange/nodetest",
 				"exchange/peer", "exchange/source", "exchange/internal/citizen/inquiry",

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"time"
+	"unicode"
 
 	"xinqiao/exchange"
 )
@@ -28,7 +29,9 @@ var (
 	clock = regexp.MustCompile(`^([上下]午)? ?([01]?\d|2[0-3])[:时]?([0-5]\d)分?(?::?([0-5]\d)(?:[.,]\d+)?秒?)?` +
 		` ?([AaPp][Mm]|[上下]午)? ?(Z|UTC|GMT|(?:UTC|GMT)?[+-][01]\d(?::?[0-5]\d)?)?$`)
 	// noEnd matches the far dates that stand for "without end".
-	noEnd = regexp.MustCompile(`^(?:9999-|\d999-|\d\d99-12-31|\d000-01-01|4712-12-31)`)
+	noEnd     = regexp.MustCompile(`^(?:9999-|\d999-|\d\d99-12-31|\d000-01-01|4712-12-31)`)
+	noEndWord = regexp.MustCompile(`(?i)^\(?(?:至?(?:长期|永久|终[身生]|无限期)(?:有效)?|(?:无固定|不约定|[无不]限?)期限|永不过期|` +
+		`permanent|perpetual|indefinite|long[- ]term|no expiry|never expires|infinity)\)?$`)
 )
 
 // A timestamp is a date with an optional time of day.
@@ -68,9 +71,15 @@ func (f Format) Time(raw string) (time.Time, error) {
 	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, zone), nil
 }
 
+// IsNoEnd reports whether a cell has a word such as 长期 in place of an end date.
+func IsNoEnd(cell string) bool { return noEndWord.MatchString(squeeze(fold(Text(cell)))) }
+
 // plausibleDate is Date for a stored value, which may be what a program writes when it has none.
 func (f Format) plausibleDate(raw string) (string, error) {
 	day, err := f.Date(raw)
+	if err != nil && IsNoEnd(raw) {
+		return "9999-12-31", nil
+	}
 	switch day {
 	case "", "0000-12-30", "0000-12-31", "0001-01-01", "0001-01-03", "1000-01-01", "1753-01-01", "1800-01-01",
 		"1899-12-30", "1899-12-31", "1900-01-01":
@@ -119,6 +128,9 @@ func (f Format) parseNumeric(s string) (timestamp, error) {
 	case serialDate.MatchString(s):
 		return timestamp{}, &Error{Cause: "the date is a spreadsheet's serial number",
 			Remedy: "format the column as dates and export again"}
+	case strings.ContainsFunc(s, unicode.IsLetter):
+		return timestamp{}, &Error{Cause: "the value is not a date",
+			Remedy: "write the date as 2017-05-20; in a source, map a word with codes or the contract's no_end"}
 	}
 	return timestamp{}, badDate("the value is not a date")
 }

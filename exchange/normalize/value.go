@@ -69,6 +69,9 @@ func (f Format) Value(field exchange.CatalogueField, raw string) (string, error)
 	case len(s) == longID && s[longID-1] == 'x' && wellFormed(exchange.Person, strings.ToUpper(s)):
 		return strings.ToUpper(s), nil
 	}
+	if err := checkWithheld(field, s); err != nil {
+		return "", err
+	}
 	return s, nil
 }
 

@@ -56,7 +56,7 @@ func TestValues(t *testing.T) {
 func TestTextKeepsItsBytes(t *testing.T) {
 	for _, raw := range []string{"无", "-", "Null", "测　一", "（甲）１号", "'t Hart", "2017/5/20", "a\nb", "测\ue863",
 		"José·Muñoz", "NÃO", "Ääni", "Þórður", "Çağrı", "Nguyễn Đỗ", "Хан", "Иванов", "Ελένη", "ئەلى", "Ω·m", "α",
-		"濮光海", "濮\ue863", "濮阳市", "鄢然", "阿测·买试", "90m²", "±5°", "张××", "R&D 50%", "why?", "a.b@example.cn"} {
+		"濮光海", "濮\ue863", "濮阳市", "鄢然", "阿测·买试", "90m²", "±5°", "××", "R&D 50%", "why?", "a.b@example.cn"} {
 		if got, err := value("text", raw); got != raw || err != nil {
 			t.Errorf("%q: got %q, %v", raw, got, err)
 		}

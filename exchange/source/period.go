@@ -39,6 +39,7 @@ func (m *mapping) period(p exchange.Param, f exchange.CatalogueField, raw string
 	case month != nil:
 		number := "0" + strings.Join(month[2:], "")
 		value, err = month[1]+"-"+number[len(number)-2:], nil
+	case normalize.IsNoEnd(raw): // not a month
 	default: // a workbook stores a month as its first day
 		if value, err = m.format.Value(exchange.CatalogueField{Type: "date"}, raw); err == nil && value != "" {
 			value = value[:len("2006-01")]

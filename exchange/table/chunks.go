@@ -20,6 +20,7 @@ type chunks struct {
 	size   int64
 	step   int              // usual length of a piece
 	order  binary.ByteOrder // of UTF-16; nil for the other encodings
+	markup bool             // a piece may also end after a tag: a page can be one long line
 	offset int64
 	buf    []byte
 }
@@ -36,7 +37,10 @@ func (c *chunks) next() ([]byte, error) {
 		}
 		last := c.offset+int64(n) == c.size
 		if !last {
-			n = c.lastLineEnd()
+			n = c.lastEnd('\n')
+		}
+		if n == 0 && c.markup && want >= chunkSize {
+			n = c.lastEnd('>')
 		}
 		if last || n > 0 {
 			c.offset += int64(n)
@@ -48,8 +52,8 @@ func (c *chunks) next() ([]byte, error) {
 	}
 }
 
-// lastLineEnd returns the offset after the last complete line ending in the buffer, or 0.
-func (c *chunks) lastLineEnd() int {
+// lastEnd returns the offset after the last terminator or lone CR in the buffer, or 0.
+func (c *chunks) lastEnd(terminator uint16) int {
 	width := 1
 	if c.order != nil {
 		width = 2
@@ -60,7 +64,7 @@ func (c *chunks) lastLineEnd() int {
 		if c.order != nil {
 			unit = c.order.Uint16(c.buf[end-2:])
 		}
-		if unit == '\n' || unit == '\r' && end < last {
+		if unit == terminator || unit == '\r' && end < last {
 			return end
 		}
 	}

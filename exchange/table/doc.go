@@ -1,7 +1,7 @@
-// Package table reads CSV files and .xlsx workbooks as departments export them.
+// Package table reads CSV files, .xlsx workbooks and HTML tables as departments export them.
 //
-// Text may be separated by commas, semicolons or tabs, use any line ending, and be encoded in UTF-8, UTF-16 or
-// GB 18030. Titles, repeated headers, totals and empty rows are skipped.
+// Text may be separated by commas, semicolons, tabs or signs such as |, use any line ending, and be encoded in UTF-8,
+// UTF-16 or GB 18030. Titles, repeated headers, totals, signatures and empty rows are skipped.
 //
 // A row that is missed can become a signed "no record". A row with a cell that resembles an identifier is therefore
 // always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
@@ -10,5 +10,6 @@
 // Limits: Open takes at most 256 MiB. Stream takes a workbook of that size, or a text file of 8 GiB whose rows have
 // at most 16 MiB. A workbook has at most 512 MiB when unpacked, and a row at most 16,384 cells and 2 MiB.
 // Its sheets are streamed; its compressed shared strings, styles and merged ranges must fit in 64 MiB.
+// HTML is streamed like text, with a workbook's limits for a row.
 // The header must be among the first 100 rows that are not empty. Nothing is written to disk.
 package table

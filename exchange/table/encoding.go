@@ -3,6 +3,7 @@ package table
 import (
 	"bytes"
 	"encoding/binary"
+	"io"
 	"strings"
 	"unicode"
 	"unicode/utf16"
@@ -18,7 +19,8 @@ const bom = "\ufeff"
 type decoder struct {
 	chunks
 	convert func(data []byte, line int) (string, error)
-	line    int // on which the next piece starts
+	line    int    // on which the next piece starts
+	unread  string // by Read, of the last piece
 }
 
 // newDecoder detects the encoding, or checks the given one. head is the beginning of the file.
@@ -102,6 +104,19 @@ func (d *decoder) text() (text string, err error) {
 		text = strings.TrimSuffix(text, "\x1a") // DOS tools end a file with Ctrl-Z
 	}
 	return text, err
+}
+
+// Read returns the text as a stream.
+func (d *decoder) Read(b []byte) (n int, err error) {
+	if d.unread == "" && d.done() {
+		return 0, io.EOF
+	}
+	if d.unread == "" {
+		d.unread, err = d.text()
+	}
+	n = copy(b, d.unread)
+	d.unread = d.unread[n:]
+	return n, err
 }
 
 // explain returns an encoding error in the unread text if there is one, and otherwise err. A wrong encoding causes

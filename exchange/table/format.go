@@ -9,8 +9,32 @@ import (
 	"xinqiao/exchange"
 )
 
-var markup = regexp.MustCompile(
-	`(?i)^\s*(<(!doctype|!--|\?xml|html|head|meta|body|table|style|div)[\s>]|mime-version:)`)
+var (
+	// markup matches the start of a document, or a table that has only a title or other tags before it.
+	markup = regexp.MustCompile(`(?is)^\s*(<(!doctype|\?xml|html|head|meta|body|table|style|div|workbook)[\s>]|<!--|` +
+		`mime-version:|([^\n<,;\t|]*\s*)(<\w.*)?<table[\s>])`)
+	xmlWorkbook = regexp.MustCompile(`<(ss:)?Workbook[\s>]`)
+	webArchive  = regexp.MustCompile(`(?i)^\s*mime-version:`)
+)
+
+// asciiStart returns the beginning of a file without a BOM, and with ASCII readable even if it is in UTF-16.
+func asciiStart(data []byte) []byte {
+	for _, mark := range []string{bom, "\xff\xfe", "\xfe\xff", "\x84\x31\x95\x33"} {
+		data = bytes.TrimPrefix(data, []byte(mark))
+	}
+	return bytes.ReplaceAll(data[:min(len(data), headSize)], []byte{0}, nil)
+}
+
+// checkMarkupFormat names the formats that resemble HTML, but would be misread as such.
+func checkMarkupFormat(start []byte) error {
+	switch {
+	case xmlWorkbook.Match(start):
+		return unsupported("Excel 2003 XML")
+	case webArchive.Match(start):
+		return unsupported("MHTML")
+	}
+	return nil
+}
 
 func unsupported(format string) error {
 	return exchange.Errorf("the file is %s: save it as .xlsx or CSV", format)

@@ -63,7 +63,7 @@ func findHeader(rows []Row, columns []string) (header, error) {
 		}
 	}
 	return header{score: len(columns) - len(fewest)}, exchange.Errorf("column %s is missing from the header: "+
-		"check its name, and that a CSV file uses commas, semicolons or tabs", strings.Join(fewest, ", "))
+		"check its name, and that a CSV file uses commas, semicolons, tabs or |", strings.Join(fewest, ", "))
 }
 
 // detectHeader returns the first row with the most labels above the data.

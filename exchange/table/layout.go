@@ -27,9 +27,9 @@ var (
 	pageNumber = regexp.MustCompile(`第 ?(\d+) ?页|(?:页[码次]|当前页|\bpage)[ :]*(\d+)|(\d+) ?/ ?\d+ ?页`)
 	pageTotal  = regexp.MustCompile(`(?:[共总]计?:?|/) ?(\d+) ?页|(?:总页数|total pages)[ :]*(\d+)|` +
 		`(?:页[码次数]|当前页|\bpage)[ :]*\d+ ?(?:/|of) ?(\d+)`)
-	partShown = regexp.MustCompile(`(?:显示|展示|导出|列出|返回)了?(?:前|最[近新]) ?\d[\d,]* ?万?[条行]|` +
+	partShown = regexp.MustCompile(`(?:显示|展示|导出|列出|返回)了?(?:前|最[近新]) ?\d[\d, ]*万?[条行]|` +
 		`[仅只](?:显示|展示|导出|列出)了?(?:部分(?:数据|记录|结果)|当前页|本页| ?\d[\d,]* ?万?[条行])|[已被]截断|\(节选\)|` +
-		`\b(?:first|top|limited to) \d[\d,]* (?:rows|records|results)|\b(?:results?|output) (?:\w+ )?truncated`)
+		`\b(?:first|top|limited to) \d[\d, ]*(?:rows|records|results)|\b(?:results?|output) (?:\w+ )?truncated`)
 	rangeShown = regexp.MustCompile(`(?:showing|displaying|rows|records) \d[\d,]*(?: ?(?:-|–|to) ?[\d,]+)? of ` +
 		`(\d[\d,]*)|\d ?条? ?[-~到至] ?第? ?\d+ ?[条项行]?(?:记录|结果)?[ ,/]*总?共 ?(\d[\d,]*) ?[条项行]`)
 	continues = regexp.MustCompile(`(?:^|[^\pL])(?:未完(?:待续)?|待续|[接转续]下页|to be continued)` + wordEnd)

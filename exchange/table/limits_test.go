@@ -91,7 +91,7 @@ func TestWorkbookLimits(t *testing.T) {
 	if !strings.Contains(err.Error(), "cells repeat") {
 		t.Errorf("one long string in every row: %v", err)
 	}
-	if err := (&sheetScanner{total: maxSheetText}).grow("a"); err == nil {
+	if err := (&sheetScanner{grid: grid{total: maxSheetText}}).grow("a"); err == nil {
 		t.Error("the text of a sheet is unlimited")
 	}
 	if _, err := ReadAll(io.MultiReader(pack(nil), bytes.NewReader(make([]byte, maxBuffered)))); err == nil {

@@ -35,7 +35,7 @@ type Options struct {
 	Encoding string   // "utf-8", "utf-16" or "gb18030"; empty detects it. Workbooks ignore it.
 	Sheet    string   // may be empty if only one sheet contains data. Text files ignore it.
 	Columns  []string // names that the header row must contain; empty detects the header
-	// MarkBadCells replaces a workbook's cell that cannot be read with a marker such as normalize.Uncomputed.
+	// MarkBadCells replaces a workbook or HTML cell that cannot be read with a marker such as normalize.Uncomputed.
 	// Otherwise such a cell in a column in use fails the table, and so does a row that is struck through.
 	MarkBadCells bool
 	// CellCost is for a caller that keeps all rows: the bytes that it needs for a cell, beside the text. The rows then
@@ -63,6 +63,7 @@ type record struct {
 	Row
 	bad          []badCell
 	unterminated bool // no line ending follows
+	note         bool // it is outside the table
 }
 
 // badCell is a cell of a workbook whose text is not known.
@@ -158,6 +159,12 @@ func readHead(file io.ReaderAt, size int64) ([]byte, error) {
 }
 
 func stream(c chunks, head []byte, o Options) (*Reader, error) {
+	if start := asciiStart(head); markup.Match(start) {
+		if err := checkMarkupFormat(start); err != nil {
+			return nil, err
+		}
+		return openHTML(c, head, o)
+	}
 	input, err := newDecoder(c, head, o.Encoding)
 	if err != nil {
 		return nil, err
@@ -276,7 +283,7 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		}
 		r.skip(rec.Cells)
 		return false, nil
-	case isFooter(rec.Cells), r.inFooter && continuesFooter(rec.Cells):
+	case rec.note, isFooter(rec.Cells), r.inFooter && continuesFooter(rec.Cells):
 		r.inFooter = true
 		r.skip(rec.Cells)
 		return false, nil

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/xml"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,34 +17,22 @@ import (
 // sheetScanner decodes a sheet one row at a time. It does not use excelize's Rows, which takes malformed XML for
 // the end of the sheet and does not tell a number from text or an uncomputed formula from an empty cell.
 type sheetScanner struct {
-	book        *workbook
-	decoder     *xmlReader
-	line        int
-	rowStyle    string
-	cells       []string
-	size, total int    // bytes in the current row, and in all so far
-	pending     []span // by first row
-	active      []merge
-	stale       bool        // as in workbook
-	arrays      map[int]int // by column, the last row that a stale array formula fills
-	err         error
+	grid
+	book     *workbook
+	decoder  *xmlReader
+	rowStyle string
+	stale    bool        // as in workbook
+	arrays   map[int]int // by column, the last row that a stale array formula fills
+	err      error
 }
-
-// merge is the first column of a merged range that spans several rows.
-type merge struct {
-	column, top, bottom int
-	value, marker       string // marker as in badCell
-}
-
-// span is a merge that the scanner has not reached yet.
-type span struct{ column, top, bottom int32 }
 
 func (b *workbook) scanner(s *sheet) *sheetScanner {
 	if err := s.readTail(&b.memory); err != nil {
 		return &sheetScanner{err: err}
 	}
 	in, err := s.part.Open() // holds only memory, so it need not be closed
-	return &sheetScanner{book: b, decoder: newXMLReader(in), pending: s.merges, err: err,
+	r := newXMLReader(in)
+	return &sheetScanner{grid: grid{pending: s.merges, offset: r.decoder.InputOffset}, book: b, decoder: r, err: err,
 		stale: b.stale || s.stale, arrays: map[int]int{}}
 }
 
@@ -81,18 +68,6 @@ func (s *sheet) readTail(memory *budget) error {
 	slices.SortFunc(s.merges, func(a, b span) int { return cmp.Compare(a.top, b.top) })
 	s.read = err == nil
 	return err
-}
-
-// grow counts a cell against the limits of its row and its sheet.
-func (s *sheetScanner) grow(text string) error {
-	if s.size += stringSize + len(text); s.size > maxText {
-		return tooLarge("a row of more than 2 MiB")
-	} else if s.total += len(text); s.total > maxSheetText {
-		return tooLarge("more than 1 GiB of text on a sheet")
-	} else if int64(s.total) > 4*maxText+maxExpansion*s.decoder.decoder.InputOffset() {
-		return tooLarge("long text that too many cells repeat")
-	}
-	return nil
 }
 
 func (s *sheetScanner) scan() (record, error) {
@@ -166,66 +141,6 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 	}
 	*s.cell(column - 1) = text
 	return cmp.Or(err, s.grow(text))
-}
-
-// cell returns a cell of the current row, which it extends as needed.
-func (s *sheetScanner) cell(column int) *string {
-	for len(s.cells) <= column {
-		s.cells = append(s.cells, "")
-	}
-	return &s.cells[column]
-}
-
-// fillMerged repeats the value of a merged range in each of its rows that has content of its own, and sets rec.Merged.
-func (s *sheetScanner) fillMerged(rec *record) error {
-	s.active = slices.DeleteFunc(s.active, func(m merge) bool { return m.bottom < s.line })
-	for ; len(s.pending) > 0 && int(s.pending[0].top) <= s.line; s.pending = s.pending[1:] {
-		if p := s.pending[0]; int(p.top) == s.line && len(s.active) <= maxColumns {
-			m := merge{column: int(p.column), top: s.line, bottom: int(p.bottom), value: *s.cell(int(p.column))}
-			if i := slices.IndexFunc(rec.bad, func(c badCell) bool { return c.column == m.column }); i >= 0 {
-				m.marker = rec.bad[i].marker
-			}
-			s.active = append(s.active, m)
-		}
-	}
-	if len(s.active) > maxColumns {
-		return errDamaged // the ranges overlap
-	}
-	for _, m := range s.active {
-		if err := s.grow(m.value); err != nil {
-			return err
-		}
-	}
-	if len(s.active) == 0 || isBlank(s.cells) {
-		return nil
-	}
-	end := s.recordEnd()
-	for _, m := range s.active {
-		if cell := s.cell(m.column); *cell == "" {
-			*cell = m.value
-		}
-		if m.marker != "" {
-			rec.bad = append(rec.bad, badCell{m.column, m.marker})
-		}
-		if m.value != "" && (m.top < s.line || m.bottom > end) {
-			rec.Merged = append(rec.Merged, m.column)
-		}
-	}
-	return nil
-}
-
-// recordEnd returns the last row that all filled cells of the current row span.
-func (s *sheetScanner) recordEnd() int {
-	bottoms, end := map[int]int{}, math.MaxInt
-	for _, m := range s.active {
-		bottoms[m.column] = m.bottom
-	}
-	for column, cell := range s.cells {
-		if cell != "" {
-			end = min(end, max(s.line, bottoms[column]))
-		}
-	}
-	return end
 }
 
 func attribute(start xml.StartElement, name string) string {

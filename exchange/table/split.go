@@ -12,7 +12,7 @@ import (
 type splitter struct {
 	rest      string
 	line      int
-	delimiter byte
+	delimiter string
 	literalCR bool // a lone CR does not end a line
 	// starved is set when a result depends on where rest ends. Copies of the splitter share it.
 	starved *bool
@@ -57,10 +57,10 @@ func (s *splitter) scan() (record, error) {
 			rec.Err = exchange.Errorf("line %d, column %d: text follows a closing quote: "+
 				"quote the whole cell and double the quotes in it", s.line, len(s.cells))
 		}
-		if s.rest == "" || s.rest[0] != s.delimiter {
+		if s.rest == "" || s.rest[0] != s.delimiter[0] {
 			break
 		}
-		s.rest = s.rest[1:]
+		s.rest = s.rest[len(s.delimiter):]
 	}
 	rec.unterminated = s.rest == ""
 	if strings.HasPrefix(s.rest, "\r\n") {
@@ -75,9 +75,13 @@ func (s *splitter) scan() (record, error) {
 
 // cellEnd returns the offset of the first delimiter or line ending in text.
 func (s *splitter) cellEnd(text string, literalCR bool) int {
+	first := s.delimiter[0]
 	for i := range len(text) {
 		c := text[i]
-		if c == s.delimiter || c == '\n' || c == '\r' && (!literalCR || i+1 == len(text) || text[i+1] == '\n') {
+		if c == first && (len(s.delimiter) == 1 || strings.HasPrefix(text[i:], s.delimiter)) {
+			return i
+		}
+		if c == '\n' || c == '\r' && (!literalCR || i+1 == len(text) || text[i+1] == '\n') {
 			if literalCR && c == '\r' && i+1 == len(text) {
 				*s.starved = true
 			}

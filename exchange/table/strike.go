@@ -65,7 +65,7 @@ func (r *Reader) isStruck(rec *record) bool {
 		if !c.struck() {
 			continue
 		}
-		if r.used[c.column] && isFullIdentifier(rec.Cells[c.column]) {
+		if cell := rec.Cells[c.column]; r.used[c.column] && len(cell) >= 15 && isIdentifier(cell) { // no mobile number
 			return true
 		}
 		rest[c.column] = ""

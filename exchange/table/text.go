@@ -1,7 +1,6 @@
 package table
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,7 +10,9 @@ import (
 
 var (
 	sepDirective = regexp.MustCompile(`(?i)^"?sep=([,;\t|])"?[,;\t]*(\r\n|\r|\n)`)
-	anyDelimiter = regexp.MustCompile(`[,;\t，]`)
+	anyDelimiter = regexp.MustCompile(`[,;\t，|\x01]`)
+	// psql ends each line of a cell but the last with +, and leaves the other cells blank on the next line.
+	psqlWrap = regexp.MustCompile(`^ [^\n]*\+(\||\r?\n +\|)`)
 )
 
 // textTable checks the records of delimited text against the shape of its header.
@@ -58,29 +59,16 @@ func extend(text string, input *decoder) (string, error) {
 }
 
 // detectLayout finds the delimiter and the header in the first lines of a file.
-func detectLayout(text string, o Options, starved *bool) (_ *textTable, err error) {
-	text = strings.TrimLeft(text, bom)
-	if markup.MatchString(text) {
-		return nil, unsupported("HTML or XML, whatever its name says")
+func detectLayout(text string, o Options, starved *bool) (*textTable, error) {
+	start := splitter{rest: strings.TrimLeft(text, bom), line: 1, starved: starved}
+	delimiters := []string{",", ";", "\t"}
+	if m := sepDirective.FindStringSubmatch(start.rest); m != nil {
+		delimiters = m[1:2]
+		start.rest = start.rest[len(m[0]):]
+		start.line++
 	}
-	delimiters, line := ",;\t", 1
-	if m := sepDirective.FindStringSubmatch(text); m != nil {
-		delimiters, line, text = m[1], 2, text[len(m[0]):]
-	}
-	var best *textTable
-	for _, delimiter := range []byte(delimiters) {
-		start := splitter{rest: text, line: line, delimiter: delimiter, starved: starved}
-		trial := start
-		rows, scanErr := preview(&trial)
-		h, headerErr := findHeader(rows, o.Columns)
-		if best == nil || h.score > best.header.score {
-			best, err = &textTable{splitter: start, header: h, usual: usualWidth(rows, h)}, nil
-			if headerErr != nil {
-				err = cmp.Or(scanErr, headerErr)
-			}
-		}
-	}
-	return best, err
+	t := chooseDelimiter(start, delimiters, o.Columns)
+	return &textTable{splitter: t.start, header: t.header, usual: usualWidth(t.rows, t.header)}, t.err
 }
 
 // usualWidth returns the number of cells in a data row. Empty surplus cells count as trailing delimiters only if
@@ -135,11 +123,19 @@ func (t *textTable) scanLoaded() (record, error) {
 		rec.Err = exchange.Errorf("line %d: the row has %d cells and the header has %d: "+
 			"add missing cells, and quote any cell that contains the delimiter", rec.Line, len(rec.Cells), t.header.cells)
 	}
+	if t.delimiter == "|" && before.rest[0] == ' ' && slices.ContainsFunc(rec.Cells, endsInPlus) {
+		*t.starved = *t.starved || t.rest == ""
+		if psqlWrap.MatchString(before.rest) {
+			rec.Err = exchange.Errorf("line %d: a cell continues on the next line: export the table as CSV", rec.Line)
+		}
+	}
 	if rec.Err != nil {
 		rec.Cells = t.separate(rec.Cells)
 	}
 	return rec, nil
 }
+
+func endsInPlus(cell string) bool { return strings.HasSuffix(cell, "+") }
 
 // separate splits a malformed row at every delimiter, so that neither misplaced quotes nor the delimiter of another
 // export hide its identifier inside a longer cell.
@@ -147,7 +143,7 @@ func (t *textTable) separate(cells []string) []string {
 	if len(cells) == 1 {
 		return anyDelimiter.Split(cells[0], maxColumns)
 	}
-	return strings.SplitN(strings.Join(cells, string(t.delimiter)), string(t.delimiter), maxColumns)
+	return strings.SplitN(strings.Join(cells, t.delimiter), t.delimiter, maxColumns)
 }
 
 func (t *textTable) fits(cells []string) bool {
@@ -171,7 +167,7 @@ func (t *textTable) rejoin(from splitter, rec record) record {
 // swallowsRows reports whether a quoted cell of several lines is really rows between two stray quotes, which is
 // valid CSV. It is if it has an identifier in a column where this row has one, or in lines shaped like rows.
 func (t *textTable) swallowsRows(cells []string) bool {
-	delimiter := string(t.delimiter)
+	delimiter := t.delimiter
 	for column, cell := range cells {
 		if !isMultiline(cell) || len(cells) > 1 && !strings.Contains(cell, delimiter) {
 			continue

@@ -81,11 +81,23 @@ func encode(e encoding.Encoding, text string) string {
 func gb(text string) string { return encode(simplifiedchinese.GB18030, text) }
 
 var textCases = map[string]struct{ file, want string }{
-	"clean":              {"$H\n$A,已婚\n$X, 未婚 ", "2:$A|已婚 3:$X| 未婚 "},
-	"header only":        {"$H\n", ""},
-	"semicolons":         {"\ufeff身份证号;状况\r\n$A;1,5\r\n", "2:$A|1,5"},
-	"tabs":               {"\"身份证号\"\t\"状况\"\n$A\ta,b;c\n", "2:$A|a,b;c"},
-	"sep":                {"sep=;\r\n身份证号;状况\n$A;a\n\x1a", "3:$A|a"},
+	"clean":            {"$H\n$A,已婚\n$X, 未婚 ", "2:$A|已婚 3:$X| 未婚 "},
+	"header only":      {"$H\n", ""},
+	"semicolons":       {"\ufeff身份证号;状况\r\n$A;1,5\r\n", "2:$A|1,5"},
+	"tabs":             {"\"身份证号\"\t\"状况\"\n$A\ta,b;c\n", "2:$A|a,b;c"},
+	"sep":              {"sep=;\r\n身份证号;状况\n$A;a\n\x1a", "3:$A|a"},
+	"pipes":            {"甲,乙\n身份证号|状况\n$A|a\n$X|\n", "3:$A|a 4:$X| -1"},
+	"pipes and commas": {"身份证号|状况|\n$A|a,b;c|\n", "2:$A|a,b;c"},
+	"double pipes":     {"身份证号||状况\n$A||a|b\n$X||\n", "2:$A|a|b 3:$X|"},
+	"long delimiter":   {"身份证号|+|状况\n$A|+|+1\n", "2:$A|+1"},
+	"carets":           {"\"身份证号\"^\"状况\"\n\"$A\"^\"a^b\"\n", "2:$A|a^b"},
+	"tildes":           {gb("身份证号~状况\n$A~葉亅\n"), "2:$A|葉亅"},
+	"Hive":             {"身份证号\x01状况\n$A\x01a\n", "2:$A|a"},
+	"pipes in cells":   {"$H,a|b|c|d\n$A,a,1|2|3|4\n", "2:$A|a|1|2|3|4"},
+	"psql": {" 身份证号 | 状况\n---+---\n $A | A+\n $X | b+\n   | c\n(2 rows)\n",
+		"3: $A | A+ 4! $X | b+ 5:   | c -2"},
+	"mysql": {"+--+--+\n| 身份证号 | 状况 |\n+--+--+\n| $A | a |\n+--+--+\n1 row in set (0.00 sec)\n",
+		"4:| $A | a  -4"},
 	"CR":                 {"$H\r$A,a\r$X,b\r", "2:$A|a 3:$X|b"},
 	"mixed line endings": {"$H\n$A,a\r$X,b\r\n", "2:$A|a 3:$X|b"},
 	"CR in a cell":       {"$H\n$A,a\rb\n", "2:$A|a\rb"},
@@ -204,6 +216,9 @@ func TestNoRowIsLost(t *testing.T) {
 
 func FuzzOpen(f *testing.F) {
 	for _, c := range textCases {
+		f.Add([]byte(expand(c.file)), false)
+	}
+	for _, c := range htmlCases {
 		f.Add([]byte(expand(c.file)), false)
 	}
 	f.Add([]byte(expand(rawRows)), true)

@@ -125,7 +125,7 @@ func (t Table) set(form *exchange.LicenceForm, column exchange.CatalogueField, c
 	case "validFrom":
 		form.ValidFrom, err = dayOrTime(cell, 0)
 	case "validTo":
-		if term := strings.TrimSuffix(cell, "有效"); term != "长期" && term != "永久" && term != "无固定期限" {
+		if !normalize.IsNoEnd(cell) {
 			form.ValidTo, err = dayOrTime(cell, 1)
 		}
 	default:
