@@ -40,7 +40,8 @@ func TestNoEnd(t *testing.T) {
 		}
 	}
 	for _, cell := range []string{"至今", "非长期", "待定", "一直有效"} {
-		if got, err := value("date", cell); err == nil || !strings.Contains(err.Error(), "codes or the contract's no_end") {
+		got, err := value("date", cell)
+		if err == nil || !strings.Contains(err.Error(), "codes or the contract's no_end") {
 			t.Errorf("%q: got %q, %v", cell, got, err)
 		}
 	}

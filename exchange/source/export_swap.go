@@ -42,7 +42,8 @@ type attempt struct {
 }
 
 func (x *export) isLarge(size int64) bool {
-	return size > largeText || size > largeWorkbook && strings.EqualFold(filepath.Ext(x.File), ".xlsx")
+	ext := strings.ToLower(filepath.Ext(x.File))
+	return size > largeText || size > largeWorkbook && (ext == ".xlsx" || ext == ".xls")
 }
 
 // refresh loads the version that the hash file names, or starts to. If it returns nil, x.loaded can be served.

@@ -39,12 +39,13 @@ func chooseDelimiter(s splitter, usual []string, columns []string) trial {
 			best = t
 		}
 	}
-	if best.err == nil && best.isTable() {
+	if best.isTable() {
 		return best
 	}
 	for _, delimiter := range rareDelimiters(best.rows) {
 		t := tryDelimiter(s, delimiter, columns)
-		if t.header.score > best.header.score && (len(columns) > 0 || t.isTable()) {
+		better := t.header.score > best.header.score
+		if better && len(columns) > 0 || t.isTable() && (better || !best.isTable()) {
 			best = t
 		}
 	}
@@ -63,7 +64,7 @@ func (t *trial) isTable() bool {
 			balance--
 		}
 	}
-	return len(t.header.names) > 1 && balance >= 0
+	return t.err == nil && len(t.header.names) > 1 && balance >= 0
 }
 
 // rareDelimiters returns the first few candidates in rows, the longest first.

@@ -96,7 +96,9 @@ func continuesFooter(cells []string) bool {
 	return len(keys) == 1 && (formDate.MatchString(keys[0]) || noteItem.MatchString(keys[0]))
 }
 
-// isUnitRow reports whether a row has only units, as the second tier of a header may.
+// isUnitRow reports whether a row has only units and dashes, as the second tier of a header may.
 func isUnitRow(cells []string) bool {
-	return !isBlank(cells) && !slices.ContainsFunc(filledKeys(cells), func(key string) bool { return Unit(key) == "" })
+	return !isBlank(cells) && !slices.ContainsFunc(filledKeys(cells), func(key string) bool {
+		return strings.Trim(key, "-—/") != "" && Unit(key) == ""
+	})
 }

@@ -63,7 +63,6 @@ func (n *layoutNotes) addData(rec *record) {
 
 // addText reads a row that is not data.
 func (n *layoutNotes) addText(cells []string) {
-	const maxUnits = 100
 	text := plainText(strings.Join(cells, " "))
 	units := findUnits(statedUnit, text)
 	for _, cell := range cells {
@@ -71,11 +70,7 @@ func (n *layoutNotes) addText(cells []string) {
 			units = append(units, Unit(cell))
 		}
 	}
-	for _, unit := range units {
-		if unit != "" && len(n.units) < maxUnits {
-			n.units[strings.Clone(unit)] = true
-		}
-	}
+	n.addUnits(units)
 	if page := findNumber(pageNumber, text); page > 0 && len(n.pages) < maxStated {
 		n.pages[page] = true
 	}
@@ -83,6 +78,15 @@ func (n *layoutNotes) addText(cells []string) {
 	n.total = max(n.total, findNumber(rangeShown, text))
 	n.incomplete = n.incomplete || continues.MatchString(text)
 	n.Truncated = n.Truncated || partShown.MatchString(text) || n.incomplete && n.rows == 0
+}
+
+func (n *layoutNotes) addUnits(units []string) {
+	const maxUnits = 100
+	for _, unit := range units {
+		if unit != "" && len(n.units) < maxUnits {
+			n.units[strings.Clone(unit)] = true
+		}
+	}
 }
 
 // findNumber returns the number that one of a pattern's groups captures, or 0.

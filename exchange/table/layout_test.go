@@ -64,11 +64,14 @@ func TestLayoutOfTitlesAndFooters(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]table.Layout{
-		"$H\n,万元\n$A,1\n$X,2\n": {Units: []string{"万元"}},
-		"$H\n$A,1\n$X,2":        {Unterminated: true},
+		"号,收入/元\n$A,1\n号,收入/元\n$X,2\n":   {},
+		"$H\n本人,税前（元）\n$A,1\n":           {Units: []string{"元"}},
+		"$H\n-,万元\n$A,1\n$X,2\n":         {Units: []string{"万元"}},
+		"$H\n$A,1\n$X,2":                 {Unterminated: true},
 		"$H\n$A,单位：元\n接下页\n$X,第1页/共5页\n": {},
 	} {
-		if got, rows := readLayout(t, []byte(expand(text)), table.Options{}); rows != 2 || !reflect.DeepEqual(got, want) {
+		got, rows := readLayout(t, []byte(expand(text)), table.Options{})
+		if rows != 2 || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %d rows, %+v; want %+v", text, rows, got, want)
 		}
 	}
@@ -109,7 +112,8 @@ func TestStruck(t *testing.T) {
 	style, err := f.NewStyle(&excelize.Style{Font: font})
 	check(t, err, f.SetRowStyle(first, 2, 2, style),
 		f.SetCellRichText(first, "B5", []excelize.RichTextRun{{Text: "52", Font: font}, {Text: "48"}}),
-		f.SetCellRichText(first, "A6", []excelize.RichTextRun{{Text: idA[:6], Font: font}, {Text: idA[6:], Font: font}}),
+		f.SetCellRichText(first, "A6",
+			[]excelize.RichTextRun{{Text: idA[:6], Font: font}, {Text: idA[6:], Font: font}}),
 		f.SetCellRichText(first, "B7", []excelize.RichTextRun{{Text: "f", Font: &excelize.Font{Bold: true}}}),
 		f.SetCellRichText(first, "A9", []excelize.RichTextRun{{Text: idA, Font: font}, {Text: idX}}))
 	for _, cell := range []string{"A3", "B4", "B7", "B8"} {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -290,6 +291,8 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 	case len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:
 		r.skip(rec.Cells)
 		return false, nil
+	case !r.started: // data without an identifier, or a second tier with new names
+		r.notes.addUnits(findUnits(statedUnit, plainText(strings.Join(rec.Cells, " "))))
 	}
 	r.started = true
 	r.inFooter = false
@@ -321,7 +324,9 @@ func (r *Reader) markBadCells(rec *record) error {
 
 func (r *Reader) skip(cells []string) {
 	r.skipped++
-	r.notes.addText(cells)
+	// A repeated column name says nothing new.
+	isName := func(cell string) bool { return r.header.known[fold(cell)] }
+	r.notes.addText(slices.DeleteFunc(slices.Clone(cells), isName))
 	if key := rowKey(cells); rowCount.MatchString(key) {
 		r.stated = append(r.stated, findNumber(rowCount, key))
 	}

@@ -82,8 +82,9 @@ func (d *Desk) Begin(ctx context.Context, officer string, receive func(upload io
 		return id, d.explain(w, d.checkExport(ctx, w))
 	}
 	name := "item-" + id + ".csv"
-	if strings.EqualFold(filepath.Ext(w.File), ".xlsx") {
-		name = "item-" + id + ".xlsx"
+	switch ext := strings.ToLower(filepath.Ext(w.File)); ext {
+	case ".xlsx", ".xls", ".txt", ".htm", ".html":
+		name = "item-" + id + ext
 	}
 	return id, cmp.Or(w.rename(name), d.explain(w, d.survey(ctx, w, "")))
 }

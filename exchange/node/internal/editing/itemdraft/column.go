@@ -35,7 +35,7 @@ type column struct {
 	seed         maphash.Seed
 	fingerprints []uint64 // of the first cells, up to its capacity; 0 for an empty one
 
-	filled, persons, creditCodes, orgCodes, dates, numbers, shortCodes, serials int
+	filled, persons, creditCodes, orgCodes, dates, noEnds, numbers, shortCodes, serials int
 
 	mentions              map[exchange.SubjectKind]bool // some cell has an identifier of this kind
 	binary, ambiguousDate bool
@@ -95,6 +95,7 @@ func (c *column) observe(cell string, p exchange.Population) {
 	count(&c.orgCodes, !person && org.State == normalize.Valid)
 	count(&c.creditCodes, !person && org.State == normalize.Valid && len(org.Key) == 18)
 	count(&c.dates, date != "")
+	count(&c.noEnds, dateErr != nil && normalize.IsNoEnd(cell))
 	count(&c.numbers, numberErr == nil)
 	count(&c.shortCodes, shortCode.MatchString(cell))
 	count(&c.serials, serialDigits.MatchString(cell))
@@ -130,7 +131,7 @@ func (c *column) fieldType() string {
 		return "number"
 	case c.coded(), c.mostly(c.persons + c.creditCodes), codeTitle.MatchString(c.title()):
 		return "code"
-	case c.mostly(c.dates):
+	case c.dates > 0 && c.mostly(c.dates+c.noEnds):
 		return "date"
 	case c.mostly(c.numbers) && c.serials > 0: // as a number it would lose its leading zeros
 		return "code"
