@@ -53,6 +53,7 @@ func house() houseRules {
 			"github.com/ebitengine": {sdfLoader}, // links a program dynamically
 			"golang.org/x/term":     {"cmd/xinqiao/internal/cli"},
 			"golang.org/x/text": {"exchange", "exchange/console/...", "exchange/normalize", "exchange/source",
+				"exchange/source/internal/profile",
 				"exchange/source/internal/document", "exchange/source/internal/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp",

@@ -31,7 +31,8 @@ var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "
 	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
 	"exchange/internal/readable/stamp", "exchange/node", "exchange/node/internal/*",
 	"exchange/node/internal/editing/*", "exchange/normalize",
-	"exchange/source", "exchange/table", "ledger", "policy/catalogue", "policy/matter"}
+	"exchange/source", "exchange/source/internal/profile", "exchange/table",
+	"ledger", "policy/catalogue", "policy/matter"}
 
 // keyArgument gives the position of the key for each function that takes one.
 var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,

@@ -158,6 +158,7 @@ const (
 	ReasonSourceData      = maintain.ReasonSourceData
 	ReasonSourceSilent    = maintain.ReasonSourceSilent
 	ReasonSourceStale     = maintain.ReasonSourceStale
+	ReasonSourceContract  = maintain.ReasonSourceContract
 	ReasonSourceUnscanned = maintain.ReasonSourceUnscanned
 	ReasonAddress         = maintain.ReasonAddress
 	ReasonSpace           = maintain.ReasonSpace

@@ -43,6 +43,9 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 		return found, false, err
 	}
 	records, err := q.findRows(ctx, tx, known.spellings)
+	if err == nil {
+		records, err = q.item.recordsInForce(records)
+	}
 	if err != nil {
 		return found, false, err
 	}
@@ -131,7 +134,8 @@ func (q *query) findRows(ctx context.Context, tx transaction, spellings []string
 }
 
 func (q *query) record(from row) record {
-	r := record{subject: from.subjects[0], others: slices.Clone(from.subjects[1:]), values: map[exchange.Field]string{}}
+	r := record{subject: from.subjects[0], others: slices.Clone(from.subjects[1:]), values: map[exchange.Field]string{},
+		status: from.status}
 	for i, f := range q.item.Fields {
 		r.values[f.Name] = from.values[i]
 	}
@@ -140,7 +144,7 @@ func (q *query) record(from row) record {
 
 // sameRow reports whether two results are one stored row. Equal values under two stored identifiers are two rows.
 func (q *query) sameRow(a, b record) bool {
-	return a.sameValues(b) && slices.Equal(a.others, b.others) &&
+	return a.sameValues(b) && slices.Equal(a.others, b.others) && a.status == b.status &&
 		(a.subject == b.subject || q.echoes && q.item.parseID(a.subject).Key == q.item.parseID(b.subject).Key)
 }
 

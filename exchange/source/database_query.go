@@ -83,9 +83,16 @@ func deriveScan(lookup, blanked string) string {
 	return lookup
 }
 
-// eachOf runs the lookup for one spelling of an identifier.
+// eachOf runs the lookup for one spelling of an identifier, and skips the rows that are not in force.
 func (q *query) eachOf(ctx context.Context, tx transaction, spelling string, visit func(row) error) error {
-	if err := q.each(ctx, tx, q.SQL, slices.Repeat([]any{spelling}, q.parameters), visit); err != nil {
+	err := q.each(ctx, tx, q.SQL, slices.Repeat([]any{spelling}, q.parameters), func(r row) (err error) {
+		r.status, err = q.item.contract.statusOf(r.cell)
+		if err != nil || r.status == notInForce {
+			return err
+		}
+		return visit(r)
+	})
+	if err != nil {
 		return withhold(err, spelling)
 	}
 	return nil
@@ -131,8 +138,13 @@ func (q *query) columns(names []string, scan bool) (header []column, at []int, e
 	for _, f := range q.item.Fields {
 		wanted = append(wanted, string(f.Name))
 	}
+	for _, f := range q.item.contract.filters {
+		if find(names, f.column) < 0 {
+			return nil, nil, errNoContractColumn(f.column)
+		}
+	}
 	for i, name := range names {
-		if find(names, name) != i || !scan && find(wanted, name) < 0 {
+		if find(names, name) != i || !scan && find(wanted, name) < 0 && !q.item.contract.names(name) {
 			return nil, nil, fmt.Errorf("%w: column %q is none of them, or stands twice", ErrMapping, name)
 		}
 		header = append(header, column{name, find(declared, name) >= 0})

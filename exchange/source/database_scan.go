@@ -60,7 +60,7 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	if err := s.countSample(ctx, tx, q); err != nil {
 		return nil, err
 	}
-	if err := s.index.finish(ctx, s.state.rows); err != nil {
+	if err := s.index.finish(ctx, s.state); err != nil {
 		return nil, err
 	}
 	if !q.StoredRows {
@@ -81,14 +81,15 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 func (s *scan) add(q *query, r row) error {
 	r.fingerprint = string(q.fingerprint(r.values))
 	err := s.index.add(r)
+	for _, o := range s.index.coOwners {
+		s.addSpelling(o.id, r.subjects[o.column])
+	}
 	for i, id := range s.index.owners {
 		stored := r.subjects[i]
 		if id.State != normalize.Valid {
 			continue
 		}
-		if id.Key != stored && !slices.Contains(s.spellings[id.Key], stored) {
-			s.spellings[id.Key] = append(s.spellings[id.Key], stored)
-		}
+		s.addSpelling(id, stored)
 		for field, value := range r.values {
 			s.tallies[field].add(stored, value, q.item.isZero(field, value))
 		}
@@ -99,6 +100,12 @@ func (s *scan) add(q *query, r row) error {
 		}
 	}
 	return err
+}
+
+func (s *scan) addSpelling(id normalize.ID, stored string) {
+	if id.Key != stored && !slices.Contains(s.spellings[id.Key], stored) {
+		s.spellings[id.Key] = append(s.spellings[id.Key], stored)
+	}
 }
 
 // countSample looks up this scan's sample and the previous one. It drops the subjects that the lookup does not find.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/profile"
 )
 
 // clockSkew is how far the clock of a source may be ahead.
@@ -18,8 +19,9 @@ const clockSkew = 5 * time.Minute
 
 // loadState is what a source says about its own data.
 type loadState struct {
-	asOf time.Time // zero if it does not say
-	rows []int     // its counts of its rows
+	asOf   time.Time      // zero if it does not say
+	rows   []int          // its counts of its rows
+	layout profile.Layout // of a file
 }
 
 func (s loadState) equal(other loadState) bool {

@@ -36,7 +36,9 @@ func (q *query) scanOf(id string) (known subjectScan, err error) {
 	}
 	rows, doubt, err := known.scan.index.lookup(keys)
 	for _, r := range rows {
-		known.rows = append(known.rows, fingerprint(r.values[0]))
+		if r.status == inForce {
+			known.rows = append(known.rows, fingerprint(r.values[0]))
+		}
 	}
 	known.evidence = indexEvidence(doubt)
 	known.total = !q.StoredRows && (q.grouped || len(known.scan.defaults) > 0)

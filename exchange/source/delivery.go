@@ -93,6 +93,9 @@ func (d *Department) FetchTable(
 	ctx, cancel := context.WithTimeout(ctx, l.within)
 	defer cancel()
 	file, err := t.fetch(ctx, want)
+	if err == nil {
+		err = t.item.checkAge(file.manifest.AsOf, t.office.Clock())
+	}
 	if err != nil {
 		return exchange.Part{}, exchange.Manifest{}, fmt.Errorf("fetch %s: %w", item.Item, err)
 	}
@@ -205,10 +208,11 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 	}
 	c := newRowConverter(t.item, t.rows.columns())
 	state, err := t.rows.scan(ctx, func(r row) error {
-		if c.convert(r, ""); t.office.Progress != nil && c.report.Rows%progressRows == 0 {
+		_, err := c.convert(r, "")
+		if t.office.Progress != nil && c.report.Rows%progressRows == 0 {
 			t.office.Progress(t.item.Item, c.report.Rows)
 		}
-		return nil
+		return err
 	})
 	if err == nil {
 		report := c.finish(state)

@@ -66,8 +66,9 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	}
 	values, invalid := make([]string, len(fields)), make([]bool, len(fields))
 	state, err := t.rows.scan(ctx, func(r row) error {
-		if yield(ctx); !c.convert(r, s.area) {
-			return nil
+		yield(ctx)
+		if wanted, err := c.convert(r, s.area); !wanted {
+			return err
 		}
 		for i, at := range positions {
 			values[i], invalid[i] = c.values[at], c.invalid[at]

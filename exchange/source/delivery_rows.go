@@ -19,6 +19,7 @@ type rowConverter struct {
 	values  []string
 	invalid []bool
 
+	survey                 survey
 	report                 Report
 	sawRounded, sawZeroEnd bool // see finish
 }
@@ -27,20 +28,24 @@ func newRowConverter(item *mapping, columns []string) *rowConverter {
 	n := len(item.Fields)
 	return &rowConverter{item: item, columns: columns, area: item.position(item.Table.Area),
 		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
-		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true}}
+		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true},
+		survey: survey{item: item}}
 }
 
 func (m *mapping) position(name exchange.Field) int {
 	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
 }
 
-// convert sets values and invalid if the row lies in the area, and reports whether it does. "" is every area.
-func (c *rowConverter) convert(r row, area string) bool {
-	if c.report.Rows++; !c.assign(r) || area != "" && !exchange.InArea(c.values[c.area], area) {
-		return false
+// convert sets values and invalid if the row counts and lies in the area, and reports that. "" is every area.
+func (c *rowConverter) convert(r row, area string) (bool, error) {
+	c.report.Rows++
+	status, err := c.statusOf(r)
+	if err != nil || status >= notInForce || !c.assign(r) || area != "" && !exchange.InArea(c.values[c.area], area) {
+		return false, err
 	}
 	// A row that cannot be tied to its person would be read unseen. It still counts, but only its area is delivered.
-	identified := c.person < 0 || c.identify(r)
+	// The same goes for a row that may not be in force.
+	identified := status == inForce && (c.person < 0 || c.identify(r))
 	for i, f := range c.item.Fields {
 		switch {
 		case i == c.area || !c.wanted[i]:
@@ -54,7 +59,26 @@ func (c *rowConverter) convert(r row, area string) bool {
 			}
 		}
 	}
-	return true
+	return true, nil
+}
+
+// statusOf profiles a row, and reports it if it is doubtful.
+func (c *rowConverter) statusOf(r row) (rowStatus, error) {
+	if r.malformed {
+		return undeclared, nil // assign reports it
+	}
+	var person string
+	if c.person >= 0 {
+		person = normalize.Text(r.values[c.person])
+	}
+	status, column, err := c.survey.add(r, person)
+	if status == undeclared {
+		c.report.add(unknownStatus.finding(r.line, column))
+	} else if status == inForce && r.struck {
+		c.report.add(struck.finding(r.line, ""))
+		status = undeclared
+	}
+	return status, err
 }
 
 // assign reads the row's division code, and reports whether the row can be delivered to anybody.
@@ -98,5 +122,7 @@ func (c *rowConverter) finish(state loadState) Report {
 		r.Incomplete = fmt.Sprintf("a spreadsheet has rounded the identifiers: export column %s as text",
 			c.columns[c.person])
 	}
-	return r.withHold(c.item.admit(measure(r.Rows, r.Unidentified, state.rows)))
+	size := measure(r.Rows, r.Unidentified, state.rows)
+	size.load = c.survey.finish(state.layout, r)
+	return r.withHold(c.item.admit(size))
 }

@@ -41,7 +41,7 @@ func newExportScanner(t *Tables, item *mapping, o Office) (rowScanner, error) {
 	return exportScanner{&export{Table: config, item: item, office: o, path: filepath.Join(t.Dir, config.File)}}, nil
 }
 
-func (s exportScanner) columns() []string { return s.export.fieldColumns() }
+func (s exportScanner) columns() []string { return s.export.item.contract.fieldColumns }
 
 func (s exportScanner) version() (string, error) {
 	v, _, err := s.export.readHash()
@@ -67,15 +67,15 @@ func (s exportScanner) scan(ctx context.Context, visit func(row) error) (loadSta
 		return loadState{}, err
 	}
 	defer func() { _ = done() }() // it was only read
-	rows, err := x.openRows(file, nil)
+	rows := exportReader{export: x, file: file, state: loadState{asOf: modified}}
+	err = rows.each(visit)
 	if err == nil {
-		defer rows.Close()
-		err = rows.each(visit)
+		err = rows.eachUndeclared(func(sheet string, _ row) error { return undeclaredSheet(sheet) })
 	}
 	if err != nil {
 		return loadState{}, x.errorf("%w", err)
 	}
-	return loadState{modified, rows.StatedRows()}, nil
+	return rows.state, nil
 }
 
 // databaseScanner runs an item's scan query.
@@ -119,10 +119,15 @@ func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (state
 	if err != nil {
 		return state, err
 	}
+	var header []column
 	for i, name := range result.names {
+		header = append(header, column{name: name})
 		result.names[i] = strings.ToLower(name) // Oracle returns unquoted names in upper case
 	}
-	if !slices.Equal(slices.Sorted(slices.Values(result.names)), slices.Sorted(slices.Values(s.names))) {
+	fields := slices.DeleteFunc(slices.Clone(result.names), func(name string) bool {
+		return s.item.contract.names(name) && !slices.Contains(s.names, name)
+	})
+	if !slices.Equal(slices.Sorted(slices.Values(fields)), slices.Sorted(slices.Values(s.names))) {
 		return state, fmt.Errorf("%w: the scan query returns the columns %q, want %q",
 			ErrMapping, result.names, s.names)
 	}
@@ -135,7 +140,7 @@ func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (state
 		for i, name := range s.names {
 			values[i] = cells[slices.Index(result.names, name)]
 		}
-		if err := visit(row{line: line, values: values}); err != nil {
+		if err := visit(row{line: line, values: values, cells: cells, header: header}); err != nil {
 			return state, err
 		}
 	}

@@ -95,7 +95,8 @@ func (x *export) findAll(id string) (found recordSet, err error) {
 }
 
 func (x *export) record(s *snapshot, id string, at indexed) record {
-	found := record{subject: id, values: map[exchange.Field]string{}, line: at.line, columns: x.Fields}
+	found := record{subject: id, values: map[exchange.Field]string{}, line: at.line, columns: x.Fields,
+		status: at.status}
 	for i, f := range x.item.Fields {
 		found.values[f.Name] = at.values[i]
 	}

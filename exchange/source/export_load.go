@@ -121,21 +121,20 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 
 // parse indexes the rows with their mapped cells. Its errors quote no cell.
 func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
-	index, err := newIndex(x.item, x.Subject, x.fieldColumns(), x.office, true)
+	index, err := newIndex(x.item, x.Subject, x.item.contract.fieldColumns, x.office, true)
 	if err != nil {
 		return nil, err
 	}
 	defer index.endBuild()
-	rows, err := x.openRows(file, index.subjects)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
+	rows := exportReader{export: x, file: file, subjects: index.subjects}
 	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
 		return nil, err
 	}
-	index.report.Skipped = rows.Skipped()
-	if err := index.finish(ctx, rows.StatedRows()); err != nil {
+	if err := rows.eachUndeclared(index.noteOtherSheet); err != nil {
+		return nil, err
+	}
+	index.report.Skipped = rows.skipped
+	if err := index.finish(ctx, rows.state); err != nil {
 		return nil, err
 	}
 	return index, nil

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 
 	"xinqiao/exchange/normalize"
@@ -19,24 +20,21 @@ type exportRows struct {
 	identifier       func(cells []string) string // of the first subject column; nil for a table
 }
 
-// fieldColumns returns the names of the fields' columns, in the catalogue's order.
-func (x *export) fieldColumns() (names []string) {
-	for _, f := range x.item.Fields {
-		names = append(names, x.Fields[f.Name])
-	}
-	return names
-}
-
-func (x *export) openRows(file *pinnedFile, subjects []string) (*exportRows, error) {
-	names := slices.Concat(subjects, x.item.notSubjects, x.fieldColumns())
+func (x *export) openRows(file *pinnedFile, sheet string, subjects []string) (*exportRows, error) {
+	names := slices.Concat(subjects, x.item.notSubjects, x.item.contract.fieldColumns)
 	reader, err := table.Stream(file, file.size,
-		table.Options{Encoding: x.Encoding, Sheet: x.Sheet, Columns: names, MarkBadCells: true})
+		table.Options{Encoding: x.Encoding, Sheet: sheet, Columns: names, MarkBadCells: true})
 	if err != nil {
 		return nil, err
 	}
 	at, declared := make([]int, len(names)), len(names)-len(x.item.Fields)
 	for i, name := range names {
 		if at[i], err = reader.Index(name); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(x.item.contract.Columns)) {
+		if _, err := reader.Index(name); err != nil {
 			return nil, err
 		}
 	}
@@ -61,6 +59,7 @@ func (e *exportRows) each(visit func(row) error) error {
 			return err
 		}
 		r.line, r.cells, r.malformed = next.Line, next.Cells, next.Err != nil
+		r.struck = next.Struck
 		for i, at := range e.subjects {
 			if bad := normalize.MarkerError(r.cells[at]); bad != nil { // the row could be anybody's
 				return fmt.Errorf("line %d, column %d: %w", r.line, at+1, bad)
@@ -83,5 +82,5 @@ func (e *exportRows) each(visit func(row) error) error {
 // isAmount reports whether a field is a number that does not label its row, as a year does.
 func (m *mapping) isAmount(field int) bool {
 	_, selects := m.param(m.Fields[field].Name)
-	return m.Fields[field].Type == "number" && !selects && field != m.key
+	return m.Fields[field].Type == "number" && !selects && !m.isKey(m.Fields[field])
 }

@@ -1,31 +1,24 @@
 package source
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"log/slog"
-	"maps"
-	"os"
-	"path/filepath"
-	"sync"
+	"sync/atomic"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
-	"xinqiao/exchange/internal/supply/vaultdir"
-	"xinqiao/ledger/durable"
+	"xinqiao/exchange/source/internal/profile"
 )
 
-// ErrHeld reports data that is empty, has shrunk sharply or is being reloaded. Its exchange.Kind is Unavailable.
+// ErrHeld reports data that is partial, has changed its meaning or is being reloaded. Its exchange.Kind is Unavailable.
 var ErrHeld error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
 	Msg: "absences and totals are withheld", Hint: "retry later with the same idempotency key", Err: lookup.ErrHeld}
 
 const (
-	rowCountsFile        = vaultdir.RowCountsFile
 	defaultShrinkPercent = 10
-	fewRows              = 3 // a small source may lose so many, whatever their share
+	fewRows              = profile.FewRows
 )
 
 // heldError is ErrHeld with its cause.
@@ -35,10 +28,31 @@ func (heldError) Unwrap() error { return ErrHeld }
 
 func heldf(format string, args ...any) error { return heldError{exchange.Messagef(format, args...)} }
 
+// meaningHold is a hold under which no row is served either.
+func meaningHold(cause *exchange.Message) error { return meaningError{heldError{cause}} }
+
+type meaningError struct{ heldError }
+
+func (e meaningError) Unwrap() []error { return []error{e.heldError, errMeaning} }
+
+// measuredLoad is a load's profile with the result of its last comparison, which every lookup needs.
+type measuredLoad struct {
+	*profile.Profile
+	compared atomic.Pointer[differences]
+}
+
+// differences are the holds that a load's profile gives, each nil if there is none.
+type differences struct {
+	reference              *profile.Profile
+	breach                 error // of the contract
+	meaning, partial, loss *exchange.Message
+}
+
 // loadSize is the size of an export or a scan.
 type loadSize struct {
 	rows   int
-	stated int // by the source itself; equal to rows if it agrees or states nothing
+	stated int           // by the source itself; equal to rows if it agrees or states nothing
+	load   *measuredLoad // nil if the rows were not read
 
 	values map[exchange.Field]valueCounts // of a database scan whose rows may be totals
 }
@@ -57,83 +71,36 @@ func measure(rows, nonRecords int, stated []int) loadSize {
 	return loadSize{rows: rows, stated: most}
 }
 
-// RowCounts holds the number of rows in each item's last accepted load. It is safe for concurrent use. The zero value
-// keeps the counts in memory.
-type RowCounts struct {
-	path string // empty if changes are not stored
-	log  *slog.Logger
-	err  error // why the stored counts are unknown
-
-	mu       sync.Mutex
-	accepted map[exchange.Item]acceptedRows
-}
-
-type acceptedRows struct {
-	Rows    int  `json:"rows"`
-	ByOwner bool `json:"byOwner,omitempty"`
-
-	Values map[exchange.Field]valueCounts `json:"values,omitempty"`
-}
-
-// OpenRowCounts reads the counts that are stored in dir, and stores their changes. If they are damaged, every item is
-// held until its owner accepts it.
-func OpenRowCounts(dir string, log *slog.Logger) *RowCounts {
-	c := &RowCounts{path: filepath.Join(dir, rowCountsFile), log: log}
-	raw, err := os.ReadFile(c.path)
-	if err == nil {
-		err = json.Unmarshal(raw, &c.accepted)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.accepted, c.err = nil, err
-	}
-	return c
-}
-
-// ReadRowCounts is OpenRowCounts for a check, which stores nothing.
-func ReadRowCounts(dir string) *RowCounts {
-	c := OpenRowCounts(dir, nil)
-	if c.path = ""; errors.Is(c.err, fs.ErrPermission) { // the data's owner need not have the node's account
-		c.err = nil
-	}
-	return c
-}
-
-func (c *RowCounts) get(item exchange.Item) (last acceptedRows, known bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	last, known = c.accepted[item]
-	return last, known
-}
-
-func (c *RowCounts) set(item exchange.Item, next acceptedRows) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.accepted == nil {
-		c.accepted = map[exchange.Item]acceptedRows{}
-	}
-	if c.accepted[item] = next; c.path == "" {
-		return nil
-	}
-	raw, _ := json.Marshal(c.accepted) // it has only numbers and booleans
-	return durable.Replace(c.path, 0o600, durable.Bytes(raw), nil)
-}
-
-// hold returns ErrHeld unless a load of this size may certify absences and totals.
+// hold returns ErrHeld unless a load may certify absences and totals.
 func (m *mapping) hold(size loadSize) error {
 	last, known := m.counts.get(m.Item)
+	if !known {
+		last.err = m.counts.err
+	}
 	const remedy = ": load all rows, or run xinqiao source accept %s --rows %d"
+	found := m.compare(size, last.profile)
+	peak := max(last.Peak, last.Rows)
+	accepted := last.ByOwner && last.Rows == size.rows
 	emptied := m.emptiedField(last.Values, size.values)
-	switch lost := last.Rows - size.rows; {
-	case last.ByOwner && lost == 0 && emptied == "":
-		return nil
-	case !known && m.counts.err != nil:
-		return heldf("cannot read %s: %v"+remedy, rowCountsFile, m.counts.err.Error(), m.Item, size.rows)
-	case size.stated != size.rows:
+	switch {
+	case errors.Is(found.breach, errMeaning):
+		return found.breach
+	case found.meaning != nil:
+		return meaningHold(found.meaning)
+	case found.breach != nil:
+		return found.breach
+	case last.err != nil:
+		return heldf("cannot read %s: %v"+remedy, rowCountsFile, last.err.Error(), m.Item, size.rows)
+	case found.partial != nil && !(accepted && last.profile == nil): // without keys, only the count is known
+		return heldError{found.partial}
+	case size.stated != size.rows && !accepted:
 		return heldf("the source states %d rows and has %d"+remedy, size.stated, size.rows, m.Item, size.rows)
-	case (lost > fewRows || m.maxShrink == 0) && float64(lost)*100 > m.maxShrink*float64(last.Rows):
-		return heldf("the source has shrunk from %d rows to %d"+remedy, last.Rows, size.rows, m.Item, size.rows)
-	case size.rows == 0 && !m.allowEmpty:
+	case profile.Shrunk(peak, size.rows, m.maxShrink/100):
+		return heldf("the source has shrunk from %d rows to %d"+remedy, peak, size.rows, m.Item, size.rows)
+	case size.rows == 0 && !m.allowEmpty && !accepted:
 		return heldf("there are no rows"+remedy, m.Item, size.rows)
+	case found.loss != nil:
+		return heldError{found.loss}
 	case emptied != "":
 		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
 			emptied, m.Item, size.rows)
@@ -141,16 +108,30 @@ func (m *mapping) hold(size loadSize) error {
 	return nil
 }
 
-// admit is hold for a new load. One that passes is what the next is compared with.
-func (m *mapping) admit(size loadSize) error {
-	c, held := m.counts, m.hold(size)
-	var err error
-	if last, _ := c.get(m.Item); held == nil && (last.Rows != size.rows || !maps.Equal(last.Values, size.values)) {
-		err = c.set(m.Item, acceptedRows{Rows: size.rows, Values: size.values,
-			ByOwner: last.ByOwner && last.Rows == size.rows})
+func (m *mapping) compare(size loadSize, reference *profile.Profile) *differences {
+	if size.load == nil {
+		return &differences{}
 	}
-	if c.log != nil && err != nil {
-		c.log.Error("failed to store a source's row count", "item", m.Item, "err", err)
+	if found := size.load.compared.Load(); found != nil && found.reference == reference {
+		return found
+	}
+	c := profile.Comparison{Load: size.load.Profile, Reference: cmp.Or(reference, &profile.Profile{}),
+		Tolerance: m.maxShrink / 100, Item: m.Item, Rows: size.rows}
+	found := &differences{reference, m.breach(c.Load), c.Meaning(), c.Partial(), c.Loss()}
+	size.load.compared.Store(found)
+	return found
+}
+
+// admit is hold for a new load. One that passes raises the reference.
+func (m *mapping) admit(size loadSize) error {
+	m.latest.Store(&size)
+	c := m.counts
+	held := m.hold(size)
+	if held == nil {
+		last, _ := c.get(m.Item)
+		if err := c.raise(m.Item, last, size); err != nil && c.log != nil {
+			c.log.Error("failed to store a source's reference", "item", m.Item, "err", err)
+		}
 	}
 	if was := m.held.Swap(held != nil); c.log != nil && held != nil && !was {
 		c.log.Warn("a source is held: absences and totals are withheld", "item", m.Item, "cause", held.Error())
@@ -158,7 +139,24 @@ func (m *mapping) admit(size loadSize) error {
 	return held
 }
 
-// Accept ends the hold on an item whose data has really shrunk. rows must be the number that it has now, so that the
+// accept makes the latest load the reference, if it has that many rows and keeps the contract.
+func (m *mapping) accept(rows int, tooOld error) error {
+	size := m.latest.Load()
+	if size == nil || size.rows != rows {
+		size = &loadSize{rows: rows, stated: rows}
+	}
+	if breach := cmp.Or(m.compare(*size, nil).breach, tooOld); breach != nil {
+		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource, Msg: breach.Error(),
+			Hint: "a load that breaks the contract cannot be accepted"}
+	}
+	if err := m.counts.raise(m.Item, acceptedRows{Rows: rows, ByOwner: true}, *size); err != nil {
+		return fmt.Errorf("store the reference: %w", err)
+	}
+	m.held.Store(false)
+	return nil
+}
+
+// Accept ends the hold on an item whose data has really changed. rows must be the number that it has now, so that the
 // owner accepts only the load that they have examined.
 func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) error {
 	l := d.of(item)
@@ -169,14 +167,15 @@ func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) e
 	if err := l.probe(ctx, item, true); err != nil {
 		return err
 	}
-	if r := l.report(item); r.Rows != rows || !r.Held && !r.Scanned {
+	r := l.report(item)
+	if r.Rows != rows || !r.Held && !r.Scanned {
 		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource,
 			Msg:  fmt.Sprintf("the node has counted %d rows, not %d", r.Rows, rows),
 			Hint: "run xinqiao source check, and make sure that the load has finished"}
 	}
-	if err := l.items[item].counts.set(item, acceptedRows{Rows: rows, ByOwner: true}); err != nil {
-		return fmt.Errorf("store the row count: %w", err)
+	m := l.items[item]
+	if err := m.accept(rows, m.checkAge(r.AsOf, l.office.Clock())); err != nil {
+		return err
 	}
-	l.items[item].held.Store(false)
 	return l.probe(ctx, item, true)
 }

@@ -44,9 +44,10 @@ type index struct {
 	builder              *diskmap.Builder
 	keepValues           bool           // false if rows are looked up elsewhere
 	owners, above        []normalize.ID // of the current row and the last with a subject, by subject column
+	coOwners             []coOwner      // of the last row with a subject
+	survey               survey
 	nonRecords           int
 	encoded              []byte
-	keyColumn            string   // see keyOf
 	zeroEnded            suspects // valid identifiers that look rounded
 	zeroEndedFindings    earliest // what to report if they are quarantined
 	sawRounded, sawExact bool     // whether some identifier was certainly rounded, and some certainly was not
@@ -57,16 +58,25 @@ type index struct {
 type indexed struct {
 	line   int
 	values []string
+	status rowStatus
+}
+
+// coOwner is a further subject in a subject column's cell.
+type coOwner struct {
+	id     normalize.ID
+	column int
 }
 
 // row is a row as it is stored.
 type row struct {
 	line      int
-	subjects  []string // the identifiers, as in index.subjects
-	values    []string // of the item's fields, in the catalogue's order
-	cells     []string // all of them
-	header    []column // of cells; it may be shorter
-	malformed bool     // the cells cannot be assigned to columns
+	subjects  []string  // the identifiers, as in index.subjects
+	values    []string  // of the item's fields, in the catalogue's order
+	cells     []string  // all of them
+	header    []column  // of cells; it may be shorter
+	malformed bool      // the cells cannot be assigned to columns
+	struck    bool      // it is struck through
+	status    rowStatus // only a database's lookup sets it
 
 	fingerprint string // of values; a scan stores it in their place
 }
@@ -90,7 +100,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
-		progress: o.Progress, report: Report{Scanned: true},
+		progress: o.Progress, report: Report{Scanned: true}, survey: survey{item: item},
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
 		above: make([]normalize.ID, 1+len(item.otherSubjects))}, err
 }
@@ -99,6 +109,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 func (x *index) endBuild() {
 	_ = x.builder.Close() // its files are temporary
 	x.builder, x.encoded, x.zeroEnded, x.zeroEndedFindings = nil, nil, suspects{}, earliest{}
+	x.survey = survey{}
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
 
@@ -112,8 +123,8 @@ func (x *index) add(r row) error {
 	if x.lastLine = r.line; r.malformed {
 		return x.addMalformed(r)
 	}
-	for i, cell := range r.subjects {
-		x.owners[i] = x.item.parseID(cell)
+	if err := x.readOwners(r); err != nil {
+		return err
 	}
 	kind := x.item.kindOf(r.values)
 	if kind == totalRow || kind == noneRow {
@@ -126,17 +137,70 @@ func (x *index) add(r row) error {
 	}
 	for i, id := range x.owners {
 		x.checkID(id, i, r)
-		if id.State == normalize.Valid && !x.among(x.owners[:i], id) {
-			if err := x.store(id, r, kind); err != nil {
-				return err
-			}
-		}
 	}
 	if kind == totalRow || kind == noneRow {
+		return x.store(r, fillerRow)
+	}
+	return x.addRecord(r, kind)
+}
+
+// readOwners sets x.owners and x.coOwners.
+func (x *index) readOwners(r row) error {
+	above := x.coOwners
+	x.coOwners = nil
+	for i, cell := range r.subjects {
+		x.owners[i] = x.item.parseID(cell)
+		if x.owners[i].State == normalize.Valid {
+			continue
+		}
+		for _, id := range x.item.coOwners(cell) {
+			x.owners[i] = id
+			x.coOwners = append(x.coOwners, coOwner{id, i})
+		}
+	}
+	if slices.ContainsFunc(x.owners, identifies) {
 		return nil
 	}
+	for _, o := range above { // x.above has only one of them
+		if err := x.note(continued, r.line, x.subjects[o.column], o.id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// allOwners returns the current row's identifiers.
+func (x *index) allOwners() []normalize.ID {
+	ids := slices.Clip(x.owners)
+	for _, o := range x.coOwners {
+		ids = append(ids, o.id)
+	}
+	return ids
+}
+
+// addRecord stores a row as far as the contract lets it count.
+func (x *index) addRecord(r row, kind rowKind) error {
+	var subject string
+	if x.owners[0].State == normalize.Valid {
+		subject = x.group(x.owners[0].Key)
+	}
+	status, column, err := x.survey.add(r, subject)
+	switch {
+	case err != nil, status == notInForce:
+		return err
+	case status == deletion:
+		return x.store(r, deletedRow)
+	case r.struck:
+		err = x.note(struck, r.line, x.subjects[0], x.allOwners()...)
+	case status == undeclared:
+		err = x.note(unknownStatus, r.line, column, x.allOwners()...)
+	case kind == recordRow:
+		err = x.store(r, ownRow)
+	default:
+		err = x.store(r, fillerRow)
+	}
 	x.checkCells(r, kind)
-	return x.searchOtherCells(r)
+	return cmp.Or(err, x.searchOtherCells(r))
 }
 
 func identifies(id normalize.ID) bool { return id.State != normalize.Unidentified }
@@ -201,7 +265,7 @@ func (x *index) checkValid(id normalize.ID, cell, column string, line int) {
 	case short:
 		x.sawShort = true
 		x.report.add(newFinding(Repaired, line, column, "the identifier is in the old short form", "none needed"))
-	case id.Key != cell:
+	case id.Key != cell && x.coOwners == nil:
 		x.report.add(newFinding(Repaired, line, column,
 			"the identifier differs in case, width, spacing or quoting", "none needed"))
 	}
@@ -229,8 +293,8 @@ func (x *index) checkCells(r row, kind rowKind) {
 	}
 }
 
-// finish makes the decisions that depend on all rows. stated are the source's own counts of them.
-func (x *index) finish(ctx context.Context, stated []int) (err error) {
+// finish makes the decisions that depend on all rows.
+func (x *index) finish(ctx context.Context, state loadState) (err error) {
 	d := duplicates{index: x}
 	x.rows, err = x.builder.Build(ctx, func(key, value []byte) bool { yield(ctx); return d.visit(key, value) })
 	if err != nil {
@@ -247,7 +311,8 @@ func (x *index) finish(ctx context.Context, stated []int) (err error) {
 	r.addAll(d.twins)
 	r.addAll(d.doubtful)
 	r.Skipped += x.nonRecords
-	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, stated)
+	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state.rows)
+	x.size.load = x.survey.finish(state.layout, r)
 	switch {
 	case cmp.Or(x.quarantine.Overflow, x.doubtful.Overflow) > 0:
 		r.setIncomplete("more than %d different identifiers are damaged or misplaced: "+

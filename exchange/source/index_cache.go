@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/diskmap"
+	"xinqiao/exchange/source/internal/profile"
 	"xinqiao/ledger/durable"
 )
 
@@ -133,6 +134,7 @@ type indexState struct {
 	Report                 Report
 	Rows, Stated, LastLine int
 	Quarantine, Doubtful   suspects
+	Profile                *profile.Profile
 }
 
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
@@ -149,7 +151,8 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	wrap := func(key []byte) ([]byte, error) { return c.keys.SealLocal(cachePurpose, inputs, key) }
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
 		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
-			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful})
+			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
+			built.size.load.Profile})
 	}, nil)
 }
 
@@ -165,7 +168,8 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &index{item: x.item, rows: rows, report: s.Report, size: loadSize{rows: s.Rows, stated: s.Stated},
+	size := loadSize{rows: s.Rows, stated: s.Stated, load: &measuredLoad{Profile: s.Profile}}
+	return &index{item: x.item, rows: rows, report: s.Report, size: size,
 		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful}, nil
 }
 

@@ -72,7 +72,7 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	if string(listKey) != d.listKey {
 		d.listKey, d.listLine = string(listKey), line
 	} else if d.listKey != "" { // otherwise a cell is bad
-		d.repeated.add(keyedFinding(Duplicate, line, d.index.keyColumn,
+		d.repeated.add(keyedFinding(Duplicate, line, d.index.keyColumn(),
 			exchange.Messagef("line %d has the same subject and key", d.listLine),
 			"remove one of the rows, or choose a rows.key that tells them apart"))
 	}

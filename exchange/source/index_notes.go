@@ -11,12 +11,19 @@ import (
 type entryKind byte
 
 const (
-	ownRow    entryKind = iota
-	fillerRow           // see rowKind
-	mentioned           // the subject is in a column that is not declared
-	continued           // a row below the subject's has no identifier
-	subtotal            // one of the subject's rows has a total's label outside its key
+	ownRow       entryKind = iota
+	fillerRow              // see rowKind
+	deletedRow             // see deletion
+	mentioned              // the subject is in a column that is not declared
+	continued              // a row below the subject's has no identifier
+	subtotal               // one of the subject's rows has a total's label outside its key
+	onOtherSheet           // the subject is on a sheet that is not declared
+	// These block the subject's values too.
+	unknownStatus // see undeclared
+	struck
 )
+
+const undeclaredCause = "the contract does not say whether the row is in force"
 
 // finding describes a note.
 func (k entryKind) finding(line int, column string) Finding {
@@ -24,6 +31,14 @@ func (k entryKind) finding(line int, column string) Finding {
 	case mentioned:
 		return newFinding(Doubtful, line, column, "the column has an identifier and is not declared",
 			"list the column under other_subjects or not_subjects")
+	case onOtherSheet:
+		return newFinding(Doubtful, line, column, "the subject is on this sheet, which is not declared",
+			"list the sheet under sheets or ignored_sheets in the contract")
+	case unknownStatus:
+		return newFinding(Doubtful, line, column, undeclaredCause,
+			"list the value under in_force or not_in_force in the contract")
+	case struck:
+		return newFinding(Doubtful, line, column, "the row is struck through", "delete the row, or remove the line")
 	case continued:
 		return newFinding(Doubtful, line, column, "the row has no identifier and may continue the one above",
 			"fill in the identifier, or set continuation_rows for an export")
@@ -80,11 +95,11 @@ func (x *index) searchOtherCells(r row) (err error) {
 			continue
 		}
 		if x.item.Rows != nil && isTotalLabel(r.cells[i]) {
-			err = x.note(subtotal, r.line, c.name, x.owners...)
+			err = x.note(subtotal, r.line, c.name, x.allOwners()...)
 		}
 		for _, id := range normalize.FindIDs(x.item.about, r.cells[i], x.item.population) {
 			switch {
-			case err != nil, x.among(x.owners, id):
+			case err != nil, x.among(x.allOwners(), id):
 			case id.State == normalize.Valid:
 				err = x.note(mentioned, r.line, c.name, id)
 			case !id.CouldBe(x.item.keys(x.owners[0].Key)): // unless it is a masked copy of the row's own identifier
@@ -94,4 +109,15 @@ func (x *index) searchOtherCells(r row) (err error) {
 		}
 	}
 	return err
+}
+
+// noteOtherSheet notes the subjects in a row of a sheet that is not declared.
+func (x *index) noteOtherSheet(sheet string, r row) error {
+	for _, cell := range r.cells {
+		ids := append(normalize.FindIDs(x.item.about, cell, x.item.population), x.item.parseID(cell))
+		if err := x.note(onOtherSheet, r.line, sheet, ids...); err != nil {
+			return err
+		}
+	}
+	return nil
 }

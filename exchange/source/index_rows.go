@@ -18,20 +18,25 @@ func (x *index) group(id string) string {
 	return keys[len(keys)-1]
 }
 
-// store adds a row for a valid identifier.
-func (x *index) store(id normalize.ID, r row, kind rowKind) error {
-	listKey, stored := "", ownRow
-	if kind != recordRow {
-		stored = fillerRow
-	} else if x.item.NeedsLists() {
-		if key, column := x.keyOf(r); key != "" {
-			listKey, x.keyColumn = key, column
-		}
+// store adds the current row once for each of its subjects.
+func (x *index) store(r row, kind entryKind) error {
+	var listKey string
+	if kind != fillerRow && x.item.NeedsLists() {
+		listKey = x.item.keyOf(r.values)
 	}
 	if !x.keepValues {
 		r.values = []string{r.fingerprint}
 	}
-	return x.put(stored, listKey, r.line, id.Key, r.values...)
+	owners := x.allOwners()
+	for i, id := range owners {
+		if id.State != normalize.Valid || x.among(owners[:i], id) {
+			continue
+		}
+		if err := x.put(kind, listKey, r.line, id.Key, r.values...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // put adds an entry to its identifier's group. The encoding sorts by list key, then by line.
@@ -65,28 +70,33 @@ func (e entry) finding() Finding {
 	return e.kind.finding(e.line, string(column))
 }
 
-// keyOf returns what must differ between a subject's rows, and its column: the list's key, within each year that a
-// parameter selects. It is empty if a cell is bad.
-func (x *index) keyOf(r row) (key, column string) {
+// keyOf returns what must differ between a subject's rows: the list's key, within each year that a parameter
+// selects. It is empty if a cell is bad.
+func (m *mapping) keyOf(values []string) string {
 	var parts []string
-	for i, f := range x.item.Fields {
-		p, selects := x.item.param(f.Name)
-		isKey := x.item.Rows != nil && x.item.Rows.Key == f.Name
-		if !isKey && (!selects || p.Type != exchange.ParamYear) {
+	for i, f := range m.Fields {
+		p, selects := m.param(f.Name)
+		if !m.isKey(f) && (!selects || p.Type != exchange.ParamYear) {
 			continue
 		}
-		value, bad := x.item.convert(f, r.values[i])
+		value, bad := m.convert(f, values[i])
 		if bad != nil {
-			return "", ""
+			return ""
 		}
-		if !isKey {
+		if !m.isKey(f) {
 			value = value[:len("2006")]
 		}
-		if parts = append(parts, value); isKey || column == "" {
-			column = x.columns[i]
-		}
+		parts = append(parts, value)
 	}
-	return strings.Join(parts, "\x00"), column
+	return strings.Join(parts, "\x00")
+}
+
+// keyColumn returns the column in which a repeated key is reported.
+func (x *index) keyColumn() string {
+	if x.item.key >= 0 {
+		return x.columns[x.item.key]
+	}
+	return x.columns[x.item.position(x.item.Params[0].Field)]
 }
 
 // lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
@@ -103,9 +113,12 @@ func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
 		case e.isNote():
 			f := e.finding()
 			doubt = fmt.Errorf("%w: line %d, column %s: %s", ErrIncomplete, f.Line, f.Column, f.Cause)
-			ambiguous = ambiguous || e.kind == continued && !x.item.NeedsLists()
+			ambiguous = ambiguous || e.kind >= unknownStatus || e.kind == continued && !x.item.NeedsLists()
 		default:
 			found := indexed{line: e.line}
+			if e.kind == deletedRow {
+				found.status = deletion
+			}
 			for len(e.values) > 0 {
 				var value []byte
 				value, e.values = diskmap.Cut(e.values)

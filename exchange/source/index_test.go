@@ -39,7 +39,7 @@ func indexOf(t *testing.T, id, value string, rows int) *index {
 	for line := 1; line <= rows && err == nil; line++ {
 		err = x.add(row{line: line, subjects: []string{id}, values: []string{value}})
 	}
-	if err := errors.Join(err, x.finish(t.Context(), nil)); err != nil {
+	if err := errors.Join(err, x.finish(t.Context(), loadState{})); err != nil {
 		t.Fatal(err)
 	}
 	x.endBuild()

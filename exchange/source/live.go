@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -76,6 +77,7 @@ type record struct {
 	subject string                    // whose it is, as the system says
 	values  map[exchange.Field]string // as stored
 	others  []string                  // the identifiers under other_subjects
+	status  rowStatus
 
 	// Only an export sets these.
 	line    int
@@ -131,7 +133,8 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		}
 		m, err := newMapping(o.Items[i], about, k.options(item), o)
 		if err == nil {
-			err = errors.Join(m.documents.check(c.Tables != nil), m.checkSubjectOptions(c))
+			err = errors.Join(m.documents.check(c.Tables != nil), m.checkSubjectOptions(c),
+				m.bindContract(cmp.Or(k.options(item), &Options{}).Contract, c))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 	_ "time/tzdata" // servers often have no zone database
+	"unicode"
 
 	"github.com/goccy/go-yaml/ast"
 
@@ -42,6 +43,8 @@ type Options struct {
 	NotSubjects []string `yaml:"not_subjects,omitempty"`
 	// ContinuationRows states that an export's row with a blank identifier or a ditto mark is about the subject above.
 	ContinuationRows bool `yaml:"continuation_rows,omitempty"`
+	// Contract says what the data means. Without one, every row is in force.
+	Contract *Contract `yaml:"contract,omitempty"`
 }
 
 // Literal is a YAML scalar as it is written. Decoded as a plain string, the code 010 would become 8.
@@ -54,13 +57,14 @@ func (l *Literal) UnmarshalYAML(node ast.Node) error {
 		*l = Literal(node.GetToken().Value)
 		return nil
 	}
-	return fmt.Errorf("line %d: codes must be plain or quoted values", node.GetToken().Position.Line)
+	return fmt.Errorf("line %d: write a plain or quoted value", node.GetToken().Position.Line)
 }
 
 const (
 	// defaultZone is not UTC+8: China had summer time from 1986 to 1991, which would move dates of birth by a day.
 	defaultZone                = "Asia/Shanghai"
 	defaultUnidentifiedPercent = 1
+	maxCoOwners                = 100
 )
 
 // mapping converts what a source stores about one item to what the catalogue describes. It is safe for concurrent
@@ -80,6 +84,8 @@ type mapping struct {
 	continuationRows           bool
 	key                        int // position of a list's key among the fields, or -1
 
+	contract  contract
+	latest    atomic.Pointer[loadSize] // the last load, held or not
 	counts    *RowCounts
 	maxShrink float64     // percent
 	held      atomic.Bool // the last load was held, and that is logged
@@ -172,6 +178,24 @@ func (m *mapping) parseID(raw string) normalize.ID {
 	return id
 }
 
+// coOwners returns the subjects of a list's row whose cell has several valid identifiers and nothing else.
+func (m *mapping) coOwners(cell string) (ids []normalize.ID) {
+	parts := strings.FieldsFunc(cell, func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune("、,，;；/／|&和与及", r)
+	})
+	if len(parts) < 2 || len(parts) > maxCoOwners || m.Rows == nil {
+		return nil
+	}
+	for _, part := range parts {
+		id := m.parseID(part)
+		if id.State != normalize.Valid {
+			return nil
+		}
+		ids = append(ids, id)
+	}
+	return ids
+}
+
 func (m *mapping) keys(id string) []string {
 	return normalize.Keys(exchange.Subject{Kind: m.about, ID: id})
 }
@@ -192,6 +216,8 @@ func (m *mapping) checkOwner(stored, id string) error {
 	switch parsed := m.parseID(stored); {
 	case parsed.State == normalize.Valid && slices.Contains(m.keys(id), parsed.Key):
 		return nil
+	case slices.ContainsFunc(m.coOwners(stored), func(o normalize.ID) bool { return slices.Contains(m.keys(id), o.Key) }):
+		return nil
 	case parsed.CouldBe(m.keys(id)):
 		return ErrQuarantined
 	}
@@ -209,6 +235,10 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	if bad := normalize.MarkerError(raw); bad != nil {
 		return "", bad
 	}
+	raw, unconfirmed := m.resolveStandIn(f, raw)
+	if unconfirmed != nil {
+		return "", unconfirmed
+	}
 	raw, ok := m.decode(f, raw)
 	if !ok {
 		return fail("the code is not mapped", "add it to codes in the source's configuration, or correct the cell")
@@ -221,9 +251,11 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 		return "", bad
 	}
 	switch {
-	case value == "" && m.Rows != nil && f.Name == m.Rows.Key:
+	case value == "" && m.isKey(f):
 		return fail("the row has no key", "fill in the cell, or choose another rows.key in the catalogue")
 	case value == "":
+	case f.Unit != "" && !strings.HasPrefix(f.Unit, "元") && strings.HasSuffix(normalize.Text(raw), "元"):
+		return fail("the cell states another unit than the catalogue", "write the number in the catalogue's unit")
 	case len(f.Values) > 0 && !slices.Contains(f.Values, value):
 		return fail("the value is not in the catalogue's list", "map it with codes, or correct the cell")
 	case f.Pattern != "" && !m.patterns[f.Name].MatchString(value):
@@ -233,6 +265,10 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 			"store and export the column in UTF-8 or GB 18030, not GBK")
 	}
 	return value, nil
+}
+
+func (m *mapping) isKey(f exchange.CatalogueField) bool {
+	return m.Rows != nil && (f.Name == m.Rows.Key || f.KeyPart)
 }
 
 // decode applies the field's codes. A text field with codes takes only those, and the values that they stand for.

@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"embed"
+	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -18,7 +19,7 @@ var translations embed.FS
 // table.
 func Translations() fs.FS { return translations }
 
-// Report describes the data that is loaded for one item. It contains no identifier or value.
+// Report describes the data that is loaded for one item. It contains no identifier and no rare value.
 type Report struct {
 	Source string        `json:"source"`
 	Item   exchange.Item `json:"item"`
@@ -47,6 +48,12 @@ type Report struct {
 	BadCells     int `json:"badCells"`
 	TooManyRows  int `json:"tooManyRows,omitempty"` // subjects of a list
 	Doubtful     int `json:"doubtful,omitempty"`    // subjects
+	// NotInForce counts those of Rows that the contract leaves out.
+	NotInForce int `json:"notInForce,omitempty"`
+	// Profile is set if the rows were read.
+	Profile *Profile `json:"profile,omitempty"`
+	// Uncompared is true if a check without keys could not open the item's reference profile.
+	Uncompared bool `json:"uncompared,omitempty"`
 	// Findings holds the first 10,000 of each kind, ordered by line.
 	Findings []Finding `json:"findings,omitempty"`
 }
@@ -153,7 +160,7 @@ func (r Report) Reliable() bool {
 // withHold returns the report with the cause of a hold, if there is one.
 func (r Report) withHold(held error) Report {
 	if held != nil {
-		cause, _ := held.(heldError)
+		cause, _ := errors.AsType[heldError](held)
 		r.Held, r.Incomplete, r.IncompleteKey = true, held.Error(), cause.Message
 	}
 	return r
@@ -197,6 +204,9 @@ func (l *live) report(name exchange.Item) (r Report) {
 		r = system.report(name)
 	}
 	r.Source, r.Item = l.name, name
+	reference, _ := item.counts.get(name)
+	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil
+	r = r.withHold(item.checkAge(r.AsOf, l.office.Clock()))
 	if err := item.probed.Load(); err != nil && *err != nil {
 		r.Error = (*err).Error()
 	}

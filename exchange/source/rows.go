@@ -86,24 +86,22 @@ func sameSelection(a, b exchange.Param) bool {
 	return a.Name == b.Name && a.Type == b.Type && a.Field == b.Field
 }
 
-// findAll returns the subject's own records, whatever the system responds.
+// findAll returns the subject's own records that are in force, whatever the system responds.
 func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSet, error) {
 	found, err := l.system.findAll(ctx, item.CatalogueItem, id)
-	switch {
-	case err != nil:
-	case len(found.records) > 1 && !item.NeedsLists():
-		if err = ErrAmbiguous; found.records[0].line > 0 {
-			err = fmt.Errorf("line %d: %w", found.records[0].line, err)
-		}
-	case len(found.records) > maxSubjectRows:
-		err = ErrTooManyRows
+	if err != nil {
+		return found, err
 	}
+	if len(found.records) > maxSubjectRows {
+		return found, ErrTooManyRows
+	}
+	var foreign error
 	for _, r := range found.records {
-		if err == nil {
-			err = item.checkOwners(r, id)
-		}
+		foreign = cmp.Or(foreign, item.checkOwners(r, id))
 	}
-	return found, err
+	found.held = cmp.Or(item.checkAge(found.asOf, l.office.Clock()), found.held)
+	found.records, err = item.recordsInForce(found.records)
+	return found, cmp.Or(err, foreign)
 }
 
 // selectRecords returns the records in the requested periods. A list also says that there are no others, so it needs

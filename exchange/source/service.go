@@ -280,7 +280,7 @@ func (w *web) findAll(ctx context.Context, item exchange.CatalogueItem, id strin
 	found.read = err == nil || errors.Is(err, ErrNoRecord)
 	if errors.Is(err, ErrNoRecord) {
 		return found, nil
-	} else if len(rows) > 1 && !item.NeedsLists() {
+	} else if len(rows) > 1 && !item.NeedsLists() && e.item.contract.filters == nil {
 		return found, ErrAmbiguous
 	}
 	for i := 0; err == nil && i < len(rows); i++ {

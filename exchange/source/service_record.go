@@ -96,6 +96,11 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		other, _, _ := row.get(path)
 		found.others = append(found.others, other.Literal())
 	}
+	found.status, _ = e.item.contract.statusOf(func(path string) (string, bool) { // an unreadable one is undeclared
+		v, _, err := row.get(path)
+		text, single := v.Text()
+		return text, err == nil && single
+	})
 	if !e.SubjectOmitted {
 		subject, _, err := row.get(e.Subject)
 		if errors.Is(err, document.ErrReference) {
@@ -176,7 +181,7 @@ func (e *endpoint) checkUnmapped(row responseRow) error {
 		return nil
 	}
 	path := row.value.Unmapped(slices.Concat(slices.Collect(maps.Values(e.Fields)), e.Ignore, e.item.otherSubjects,
-		[]string{e.Subject, strings.TrimPrefix(e.AsOf, e.Record)}))
+		e.item.contract.filterColumns(), []string{e.Subject, strings.TrimPrefix(e.AsOf, e.Record)}))
 	if path == "" {
 		return nil
 	} else if strings.ContainsAny(path, "0123456789") { // objects can be keyed by people's numbers

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/document"
+	"xinqiao/exchange/source/internal/profile"
 )
 
 // TrialRequest is a lookup that an operator makes to test the mapping of a service's item.
@@ -52,6 +53,8 @@ type Trial struct {
 	// Conditions are evaluated on the last response.
 	Conditions []TrialCondition `json:"conditions"`
 	Rows       [][]TrialField   `json:"rows"`
+	// Profile covers only these rows.
+	Profile *Profile `json:"profile,omitempty"`
 }
 
 // TrialCondition is one path of none, found or wrong_name.
@@ -120,7 +123,8 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	if bad := e.item.CheckParams(r.Params); bad != nil && r.Response == nil {
 		return Trial{}, bad
 	}
-	t := trial{Trial{Item: r.Item, Masked: !r.ShowValues, Conditions: []TrialCondition{}, Rows: [][]TrialField{}}, e}
+	t := trial{e: e,
+		Trial: Trial{Item: r.Item, Masked: !r.ShowValues, Conditions: []TrialCondition{}, Rows: [][]TrialField{}}}
 	in, _ := newInputs(lookup.WithParams(lookup.WithName(ctx, r.Name), r.Params), e, subject.Key(), w.clock())
 	var last response
 	rows, asOf, err := e.collect(in, func(in inputs) (res response, err error) {
@@ -147,8 +151,12 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	for _, row := range rows {
 		err = cmp.Or(err, t.addRow(row, in.id))
 	}
-	if err == nil && len(rows) > 1 && !e.item.NeedsLists() {
-		err = ErrAmbiguous
+	if err == nil {
+		t.records, err = e.item.recordsInForce(t.records)
+		t.Profile = e.profileOf(rows)
+		if err == nil && len(t.records) == 0 {
+			err = ErrNoRecord
+		}
 	}
 	switch {
 	case err == nil:
@@ -161,10 +169,41 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	return t.Trial, nil
 }
 
+// profileOf measures one subject's rows.
+func (e *endpoint) profileOf(rows []responseRow) *Profile {
+	present := map[string]string{}
+	for _, r := range rows {
+		r.value.Leaves("", present)
+	}
+	for path := range e.item.contract.Columns {
+		present[path] = ""
+	}
+	var header []column
+	for _, path := range slices.Sorted(maps.Keys(present)) {
+		if normalize.FindIDs(e.item.about, path, e.item.population) == nil { // objects can be keyed by identifiers
+			header = append(header, column{path, path == e.Subject})
+		}
+	}
+	s := survey{item: e.item}
+	for _, r := range rows {
+		var cells []string
+		for _, c := range header {
+			v, _, _ := r.get(c.name)
+			text, _ := v.Text()
+			cells = append(cells, text)
+		}
+		_, _, _ = s.add(row{header: header, cells: cells}, "the subject") // the header has the contract's columns
+	}
+	var report Report
+	s.finish(profile.Layout{}, &report)
+	return report.Profile
+}
+
 // trial builds a Trial.
 type trial struct {
 	Trial
-	e *endpoint
+	e       *endpoint
+	records []record
 }
 
 func (t *trial) addConditions(body document.Value) {
@@ -214,6 +253,7 @@ func (t *trial) addRow(row responseRow, id string) error {
 		fields = append(fields, shown)
 	}
 	t.Rows = append(t.Rows, fields)
+	t.records = append(t.records, found)
 	return rowErr
 }
 

@@ -103,6 +103,12 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 	if r.Skipped > 0 {
 		fmt.Fprintf(w, l.Text("  title, repeated header and total rows skipped: %d\n"), r.Skipped)
 	}
+	if r.NotInForce > 0 {
+		fmt.Fprintf(w, l.Text("  rows that are not in force: %d\n"), r.NotInForce)
+	}
+	if r.Uncompared {
+		fmt.Fprintln(w, l.Text("  only the row count was compared with the accepted load; the node compares the rest"))
+	}
 	notes := [][2]string{{l.Text("error"), l.Text(r.Error)},
 		{l.Text(`"no record" is withheld`), l.Field(r.Incomplete, r.IncompleteKey)},
 		{l.Text("warning"), l.Field(r.Warning, r.WarningKey)}}

@@ -125,6 +125,8 @@ func fieldColumns() []column {
 		{"判定条件", "/predicates", lines, nil},
 		{"取值范围", "/values", lines, nil},
 		{"格式正则表达式", "/pattern", exact, nil},
+		{"计量单位", "/unit", text, nil},
+		{"联合主键", "/keyPart", flag, nil},
 	}
 }
 

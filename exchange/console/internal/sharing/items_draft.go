@@ -128,12 +128,15 @@ func itemChange(r *web.Request, c offer.Change) signing.Statement {
 			data = append(data, "identifiers", column.Title+" · "+r.T("items.role."+role))
 		}
 		if c.Answers.Has("shared" + n) {
-			line := fmt.Sprint(column.Title, " → ", fields[0].Title, " · ", fieldTerms(r, e, fields[0]))
+			line := fmt.Sprint(column.Title, " → ", fields[0].Label(), " · ", fieldTerms(r, e, fields[0]))
 			if c.Answers.Get("name"+n) != "" {
 				line += " · " + string(fields[0].Name)
 			}
 			data, fields = append(data, "column", strings.TrimSpace(line+" "+c.Answers.Get("codes"+n))), fields[1:]
 		}
+	}
+	for _, term := range report.Profile.Contract {
+		data = append(data, "contract", term.In(r.Lang))
 	}
 	assessment := func(a *exchange.Assessment) string {
 		if a == nil {
@@ -166,6 +169,9 @@ func fieldTerms(r *web.Request, item *exchange.CatalogueItem, field exchange.Cat
 	}
 	if item.Rows != nil && item.Rows.Key == field.Name {
 		terms = append(terms, r.T("items.terms.key", item.Rows.Max))
+	}
+	if field.KeyPart {
+		terms = append(terms, r.T("items.terms.key-part"))
 	}
 	for _, p := range item.Params {
 		if p.Field == field.Name {

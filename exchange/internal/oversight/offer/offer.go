@@ -40,6 +40,27 @@ type Report struct {
 	Irregular int // rows and cells, of which Findings has the first of each kind
 	Notes     []lang.Text
 	Findings  []Finding
+	Profile   Profile
+}
+
+// A Profile is a source.Profile for officers.
+type Profile struct {
+	Columns   []ColumnProfile
+	Notes     []lang.Text
+	Contract  []lang.Text
+	Questions []lang.Text // that the contract leaves open
+}
+
+// A ColumnProfile describes a column without its rare values.
+type ColumnProfile struct {
+	Title string
+	Notes []lang.Text
+}
+
+// A Question is answered with yes or no in the field meaning-Number.
+type Question struct {
+	Number int
+	Text   lang.Text
 }
 
 // A Finding is an irregular row or cell.
@@ -76,6 +97,9 @@ type Draft struct {
 	// Answers has the mapping form's values. Those about a column end in a hyphen and its number.
 	Answers url.Values
 	Reports []Report // empty until the answers have passed the check
+	// Of the last check, even if it has left a question open:
+	Profile   Profile
+	Questions []Question
 }
 
 // A Column is what a draft's data shows about a column.
@@ -83,6 +107,7 @@ type Column struct {
 	Number      int // from 1
 	Title       string
 	Identifiers bool
+	Numeric     bool
 	Codes       string // the codes in it, if it looks coded
 }
 

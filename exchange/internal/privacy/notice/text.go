@@ -196,7 +196,7 @@ func (s speaker) shown(holder exchange.Dept, of exchange.Item, views []exchange.
 		}
 		name, predicate := string(v.Field), v.Predicate
 		if at := slices.IndexFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Name == v.Field }); at >= 0 {
-			name = s.named(item.Fields[at].Title, item.Fields[at].TitleEN, name)
+			name = s.named(item.Fields[at].Label(), item.Fields[at].LabelEN(), name)
 		}
 		if !predicateForm.MatchString(predicate) {
 			predicate = "…"

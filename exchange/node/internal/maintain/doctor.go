@@ -89,6 +89,7 @@ const (
 	ReasonSourceData      Reason = "source-data"
 	ReasonSourceStale     Reason = "source-stale"
 	ReasonSourceUnscanned Reason = "source-unscanned"
+	ReasonSourceContract  Reason = "source-contract"
 	ReasonAddress         Reason = "address"
 	ReasonWebhookSilent   Reason = "webhook-silent"
 
@@ -108,6 +109,7 @@ func Reasons() []Reason {
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
+		ReasonSourceContract,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance}
 }

@@ -22,7 +22,29 @@ func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Ite
 	if err != nil {
 		return nil, err
 	}
-	return CheckItems(ctx, c, items, progress)
+	reports, err := CheckItems(ctx, c, items, progress)
+	if slices.ContainsFunc(reports, func(r source.Report) bool { return r.Uncompared }) {
+		loaded, _ := loadedSources(ctx, c) // without a node, the reports say what was not compared
+		addHolds(reports, loaded)
+	}
+	return reports, err
+}
+
+// addHolds takes the comparison with the reference from the node, which has the keys, where it has read as many rows.
+func addHolds(reports, loaded []source.Report) {
+	for i := range reports {
+		r := &reports[i]
+		at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item && l.Rows == r.Rows })
+		if at < 0 || !r.Uncompared {
+			continue
+		}
+		r.Uncompared = false
+		if loaded[at].Held {
+			r.Held = true
+			r.Incomplete = loaded[at].Incomplete
+			r.IncompleteKey = loaded[at].IncompleteKey
+		}
+	}
 }
 
 // CheckItems is CheckSources with a catalogue that need not be on file.
@@ -93,6 +115,8 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 		return FindingWarn, ReasonSourceStale, r.Summary() + "; " + r.Warning
 	case r.Rows > 0 && r.Quarantined == r.Rows:
 		return FindingFail, ReasonSourceData, r.Summary()
+	case len(r.Profile.Questions()) > 0:
+		return FindingWarn, ReasonSourceContract, r.Profile.Question(r.Profile.Questions()[0]).Error()
 	case !r.Reliable() || r.Unidentified > 0:
 		return FindingWarn, ReasonSourceData, r.Summary()
 	}

@@ -41,7 +41,7 @@ type Set struct {
 // New returns a set without sources. Pass the result of Open to Use.
 func New(h *host.Host) *Set {
 	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
-		counts:  source.OpenRowCounts(h.Config.Vault, h.Log),
+		counts:  source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys),
 		indexes: newIndexCache(h)}
 }
 

@@ -102,6 +102,8 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
 	}
 	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), cli.TerminalPrompt(cmd), cmd.ErrOrStderr()
+	r.Features = standing.Features
+	r.Translate = cli.LocaleOf(cmd).Translate
 	if inTrial {
 		r.Trial.Requester, r.Trial.Placeholder = trial.Requester, t.Placeholder()
 	}
@@ -147,6 +149,8 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 			note = cli.Sprintf(cmd, " (nameField: requesters can check a subjectName against it)")
 		} else if rows := r.Entry.Rows; rows != nil && rows.Key == f.Name {
 			note = cli.Sprintf(cmd, " (key of the list; at most %d rows per response)", rows.Max)
+		} else if f.KeyPart {
+			note = cli.Sprintf(cmd, " (part of the key)")
 		} else if f.Values != nil {
 			note = " (" + strings.Join(f.Values, ", ") + ")"
 		}
@@ -156,6 +160,11 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 		cli.Printf(cmd, w, "This item cannot check names: it has no nameField. See xinqiao manual govern/catalogue.\n")
 	}
 	render.SourceReport(cli.LocaleOf(cmd), w, r.Report)
+	render.SourceProfile(cli.LocaleOf(cmd), w, r.Report.Profile)
+	if r.ProposedRows != "" {
+		cli.Printf(cmd, w, "Some rows have the same key. If they are different records, repeat this with "+
+			"--replace --rows %s\n", r.ProposedRows)
+	}
 	for line := range strings.Lines(r.Diff) {
 		cli.Row(w, cli.Visible(strings.TrimRight(line, "\r\n")))
 	}

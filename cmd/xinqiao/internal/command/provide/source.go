@@ -26,7 +26,8 @@ func newSourceCheck() *cobra.Command {
 		Use:   "check --config FILE",
 		Short: "Check every source and report irregular rows",
 		Long: `Read every source as the node would. Report repaired, quarantined, unidentified and duplicate
-identifiers and bad cells, each with its line and remedy. No identifier or value is printed.
+identifiers and bad cells, each with its line and remedy. Show each item's profile, its contract and
+the questions that the contract leaves open. No identifier or rare value is printed.
 
 A database is read in full if its item has a scan query, or if one can be derived from sql.
 Otherwise, and for a service, one test request is made. The node need not be running.
@@ -118,6 +119,7 @@ func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
 		}
 		for _, r := range reports {
 			render.SourceReport(l, w, r)
+			render.SourceProfile(l, w, r.Profile)
 		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/apiform"
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/render"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/normalize"
@@ -120,6 +121,7 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 			cli.Row(w, f.Field, f.Path, raw, value)
 		}
 	}
+	render.SourceProfile(l, w, t.Profile)
 	if t.Masked && t.Pages > 0 {
 		cli.Printf(cmd, w,
 			"\nValues are masked: 9 is a digit, x a letter, * a non-ASCII character. See --show-values.\n")

@@ -50,6 +50,7 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	if err != nil {
 		return err
 	}
+	r.Features = standing.Features
 	r.Config.Sources = d.Sources.Configs()
 	if db := r.Config.Sources[w.Database].Database; db != nil {
 		r.Query, r.URLFile = w.queries[name], db.URLFile
@@ -71,7 +72,13 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 
 func (w *draft) check(ctx context.Context) error {
 	report, err := w.form.Check(ctx, w.Answers)
-	if w.Reports = nil; err == nil {
+	w.Questions = nil
+	for _, q := range w.form.Questions {
+		w.Questions = append(w.Questions, offer.Question{Number: q.Number, Text: translate("", q.Text)})
+	}
+	w.Profile = describeProfile(report.Profile)
+	w.Reports = nil
+	if err == nil {
 		w.Reports = []offer.Report{describe(report, w.Database == "")}
 	}
 	return err

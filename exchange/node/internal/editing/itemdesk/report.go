@@ -39,7 +39,7 @@ func translateError(err error) lang.Text {
 
 // describe translates a report. It leaves out the texts that could have a database's or a service's address.
 func describe(r source.Report, export bool) offer.Report {
-	out := offer.Report{State: "ok", AsOf: r.AsOf, Rows: r.Rows,
+	out := offer.Report{State: "ok", AsOf: r.AsOf, Rows: r.Rows, Profile: describeProfile(r.Profile),
 		Irregular: r.Repaired + r.Quarantined + r.Unidentified + r.Duplicates + r.BadCells + r.TooManyRows + r.Doubtful}
 	switch {
 	case r.Source == "":
@@ -48,7 +48,7 @@ func describe(r source.Report, export bool) offer.Report {
 		out.State = "failed"
 	case r.Held:
 		out.State = "held"
-	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "":
+	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "" || len(r.Profile.Questions()) > 0:
 		out.State = "findings"
 	}
 	for _, note := range []lang.Text{translate(r.Incomplete, r.IncompleteKey), translate(r.Warning, r.WarningKey)} {
@@ -63,6 +63,29 @@ func describe(r source.Report, export bool) offer.Report {
 			out.Findings = append(out.Findings, offer.Finding{Line: f.Line, Kind: string(f.Kind), Column: f.Column,
 				Cause: translate(f.Cause, f.CauseKey), Remedy: translate(f.Remedy, nil)})
 		}
+	}
+	return out
+}
+
+func describeProfile(p *source.Profile) (out offer.Profile) {
+	if p == nil {
+		return out
+	}
+	translateAll := func(messages []*exchange.Message) (texts []lang.Text) {
+		for _, m := range messages {
+			texts = append(texts, translate("", m))
+		}
+		return texts
+	}
+	out.Notes = translateAll(p.Notes())
+	for _, c := range p.Columns {
+		out.Columns = append(out.Columns, offer.ColumnProfile{Title: c.Label, Notes: translateAll(c.Notes())})
+	}
+	for _, t := range p.Contract {
+		out.Contract = append(out.Contract, translate("", p.Describe(t)))
+	}
+	for _, q := range p.Questions() {
+		out.Questions = append(out.Questions, translate("", p.Question(q)))
 	}
 	return out
 }

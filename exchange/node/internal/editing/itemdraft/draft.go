@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/ledger"
 )
 
 // Request describes the item to add. Exactly one of File, Query and Response is set.
@@ -22,6 +23,7 @@ type Request struct {
 	Book       governance.RuleBook
 	Provider   string // the department's unified social credit code
 	Now        time.Time
+	Features   []ledger.Feature // that are enabled
 
 	File, Sheet, Encoding string
 	Query, URLFile        string
@@ -34,6 +36,8 @@ type Request struct {
 	Trial Trial
 	// Prompt asks the user for a missing answer. If it is nil, missing answers are an *InputError.
 	Prompt func(question string) (string, error)
+	// Translate, if set, words the questions about the contract.
+	Translate func(error) string
 	// Progress receives a line before each slow step.
 	Progress io.Writer
 }
@@ -48,6 +52,8 @@ type Result struct {
 	Diff          string                 `json:"diff,omitempty"` // of the files, after Replace
 	// NamesUnchecked is true if the source has names, and the entry has no nameField.
 	NamesUnchecked bool `json:"namesUnchecked,omitempty"`
+	// ProposedRows is an answer to the question rows whose key tells apart the rows that the given one does not.
+	ProposedRows string `json:"proposedRows,omitempty"`
 }
 
 // draft collects what is inferred and answered.
@@ -65,6 +71,7 @@ type draft struct {
 	params    []exchange.Param
 	entry     exchange.CatalogueItem
 	terms     ruleTerms
+	contract  contract
 }
 
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
@@ -97,6 +104,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if d.inTrial() {
 		d.assumeDeclarations()
 	}
+	d.takeContract()
 	d.askRule()
 	d.askEntry()
 	if err := d.interview.err(); err != nil {

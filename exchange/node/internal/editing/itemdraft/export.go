@@ -14,6 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
 	"xinqiao/exchange/table"
 )
@@ -127,6 +128,8 @@ func exportsDirectory(r Request) (at location, dir string) {
 func (x *export) format() string         { return "spreadsheet" }
 func (x *export) location() location     { return x.at }
 func (x *export) files() []fileedit.File { return x.missing }
+
+func (x *export) nameOf(_ *draft, c *column) string { return normalize.Trim(c.name) }
 
 func (x *export) mapping(d *draft) mapping {
 	var columns mapping

@@ -24,11 +24,15 @@ var sensitiveTitle = regexp.MustCompile(`(?P<financial>收入|工资|余额|[账
 var contactTitle = regexp.MustCompile(`(?i)电话|手机|联系方式|邮箱|phone|mobile|e-?mail`)
 
 // A Form drafts an item without a rule from the console's forms. It is not safe for concurrent use.
-type Form struct{ d draft }
+type Form struct {
+	d draft
+	// Questions are those about the contract that the last Check has raised, answered or not.
+	Questions []FormQuestion
+}
 
 // NewForm reads the request's data. scratch is a directory for personal data.
 func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
-	f := &Form{draft{Request: r, scratch: scratch}}
+	f := &Form{d: draft{Request: r, scratch: scratch}}
 	if err := f.d.read(ctx); err != nil {
 		return nil, err
 	}
@@ -51,7 +55,8 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 			continue
 		}
 		set := func(name string, values ...string) { answers[fmt.Sprint(name, "-", i+1)] = values }
-		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers()}
+		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers(),
+			Numeric: c.mostly(c.numbers) && !c.identifies()}
 		switch {
 		case !shown.Identifiers:
 			d.fields = append(d.fields, &field{column: c,
@@ -79,7 +84,10 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 	}
 	if r := d.countRepeats(); 100*r.several > listPercent*r.subjects {
 		key, most := cutColon(d.proposeRows(r))
-		answers["key"], answers["most"] = []string{key}, []string{most}
+		parts := strings.Split(key, "+")
+		answers["key"] = parts[:1]
+		answers["key-parts"] = parts[1:]
+		answers.Set("most", most)
 	}
 	return columns, answers
 }
@@ -103,6 +111,9 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	} else if err := d.mapRows(answers); err != nil {
 		return source.Report{}, err
 	}
+	if err := d.mapContract(answers); err != nil {
+		return source.Report{}, err
+	}
 	d.startEntry()
 	if codes := strings.TrimSpace(answers.Get("issuedCodes")); codes != "" {
 		d.entry.IssuedCodes = splitList(strings.ToUpper(codes))
@@ -117,7 +128,7 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 			return source.Report{}, offer.Refuse(name, "")
 		}
 	}
-	return d.checkSource(ctx)
+	return f.completeContract(ctx, answers)
 }
 
 func (d *draft) mapColumn(i int, answers url.Values) error {
@@ -149,6 +160,9 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	} else {
 		f.Name, f.TitleEN = exchange.Field(fmt.Sprint("column_", i+1)), f.Title
 	}
+	if f.Type == "number" {
+		f.Unit = strings.TrimSpace(answers.Get("measure" + n))
+	}
 	f.Category = answers.Get("category" + n)
 	f.Sensitive, d.fields = f.Category != "", append(d.fields, f)
 	for _, name := range answers["modes"+n] {
@@ -178,11 +192,15 @@ func (d *draft) mapRows(answers url.Values) error {
 		names[strconv.Itoa(slices.Index(d.columns, f.column)+1)] = string(f.Name)
 	}
 	key := names[answers.Get("key")]
+	wholeKey := key
+	for _, part := range answers["key-parts"] {
+		wholeKey += "+" + names[part]
+	}
 	for _, step := range []struct {
 		field, answer string
 		accept        func(string) error
 	}{
-		{"key", key + ":" + cmp.Or(answers.Get("most"), "20"), d.setRows},
+		{"key", wholeKey + ":" + cmp.Or(answers.Get("most"), "20"), d.setRows},
 		{"period", answers.Get("unit") + ":" + names[answers.Get("period")], d.setParams},
 		{"count", "count(" + key + ")<=" + answers.Get("count"), d.allowTotal},
 		{"sum", "sum(" + names[answers.Get("sum")] + ")>=" + answers.Get("least"), d.allowTotal},

@@ -23,6 +23,8 @@ type origin interface {
 	location() location
 	// mapping returns the keys that select the columns.
 	mapping(d *draft) mapping
+	// nameOf returns the name by which the mapping knows a column.
+	nameOf(d *draft, c *column) string
 	// files returns the files to create beside the drafts.
 	files() []fileedit.File
 	// check narrows a loaded source to the drafted item, and reads it.
@@ -51,7 +53,7 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	if coded != nil {
 		item = append(item, pair("codes", coded))
 	}
-	item = item.With("date_order", d.dateOrder)
+	item = append(item.With("date_order", d.dateOrder), pair("contract", d.contract.yaml()))
 	at := d.origin.location()
 	if old := d.oldLocation(); d.Replace && old.source != "" {
 		path := []string{"sources", old.source, old.kind, old.list, string(d.Item)}

@@ -95,6 +95,11 @@ func (q *query) format() string         { return "database" }
 func (q *query) location() location     { return q.at }
 func (q *query) files() []fileedit.File { return nil }
 
+// nameOf gives an unmapped column a name that no field can have.
+func (q *query) nameOf(d *draft, c *column) string {
+	return cmp.Or(string(d.fieldOf(c).Name), "_"+c.name)
+}
+
 // mapping uses the user's query as a subquery, so it need not be parsed. The databases push the condition into a
 // simple subquery and use its indexes.
 func (q *query) mapping(d *draft) mapping {
@@ -106,11 +111,11 @@ func (q *query) mapping(d *draft) mapping {
 	for _, f := range d.fields {
 		add(f.column, string(f.Name))
 	}
-	// selectWith selects further columns, under names that no field can have.
+	// selectWith selects further columns.
 	selectWith := func(wanted func(*column) bool) string {
 		for _, c := range d.columns {
 			if names[c] == "" && c != d.subject && wanted(c) {
-				add(c, "_"+c.name)
+				add(c, q.nameOf(d, c))
 			}
 		}
 		inner := q.sql
@@ -127,10 +132,12 @@ func (q *query) mapping(d *draft) mapping {
 	if q.parameter == ":1" && len(conditions) > 1 { // Oracle takes the parameter once
 		where = ":1 IN (" + strings.Join(conditions, ", ") + ")"
 	}
-	lookup := selectWith(func(c *column) bool { return slices.Contains(d.otherSubjects, c) })
-	scan := selectWith(func(c *column) bool { // it has or may get an identifier
+	lookup := selectWith(func(c *column) bool {
+		return slices.Contains(d.otherSubjects, c) || d.contract.names(q.nameOf(d, c))
+	})
+	scan := selectWith(func(c *column) bool { // for the profile, and the search for identifiers
 		_, err := d.column(c.title())
-		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || c.fieldType() == "text" && !c.binary)
+		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || !c.binary)
 	})
 	return append(mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)},
 		d.settings(func(c *column) string { return names[c] })...)

@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/source"
 	"xinqiao/policy/rule"
 )
 
@@ -47,6 +49,31 @@ func (r Request) oldLocation() location {
 		}
 	}
 	return location{}
+}
+
+// keepOldContract carries over a replaced item's units, and the confirmed terms that still have their column.
+func (d *draft) keepOldContract() {
+	for _, f := range d.fields {
+		if old, _ := d.old.Field(f.Name); f.Type == "number" && f.Title == old.Title {
+			f.Unit = old.Unit
+		}
+	}
+	var options *source.Options
+	switch c := d.Config.Sources[d.oldLocation().source]; {
+	case c.Tables != nil:
+		options = c.Tables.Items[d.Item].Options
+	case c.Database != nil:
+		options = c.Database.Queries[d.Item].Options
+	case c.Service != nil:
+		options = c.Service.Items[d.Item].Options
+	}
+	d.contract = slices.DeleteFunc(cmp.Or(options, &source.Options{}).Contract.Terms(), func(t source.Term) bool {
+		if t.Column == "" {
+			return d.File == "" || t.Setting == source.SetSheets && d.Sheet == ""
+		}
+		return t.Setting == source.SetUnconfirmed ||
+			!slices.ContainsFunc(d.columns, func(c *column) bool { return d.origin.nameOf(d, c) == t.Column })
+	})
 }
 
 // replaceRule puts the drafted rule in the place of the item's only rule, or of the one that was drafted first. The

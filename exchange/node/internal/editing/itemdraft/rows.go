@@ -14,7 +14,8 @@ const (
 	// fingerprintRows is how many rows are searched for subjects with several. The source check covers the rest.
 	fingerprintRows = 200_000
 	// listPercent is the share of subjects with several rows above which a list is proposed. Fewer are duplicates.
-	listPercent = 10
+	listPercent    = 10
+	maxProposedKey = 3 // fields
 )
 
 // repeats is what the data shows about subjects with several rows.
@@ -36,12 +37,15 @@ func (d *draft) countRepeats() (r repeats) {
 	return r
 }
 
-// isKey reports whether a field has a value in every row, and a different one in each of a subject's.
-func (d *draft) isKey(f *field) bool {
-	seen := map[[2]uint64]bool{}
+// isKey reports whether fields have values in every row, and together differ in each of a subject's.
+func (d *draft) isKey(key []*field) bool {
+	seen := map[[1 + maxProposedKey]uint64]bool{}
 	for i, subject := range d.subject.fingerprints {
-		row := [2]uint64{subject, f.column.fingerprints[i]}
-		if subject != 0 && (row[1] == 0 || seen[row]) {
+		row := [1 + maxProposedKey]uint64{subject}
+		for part, f := range key {
+			row[1+part] = f.column.fingerprints[i]
+		}
+		if subject != 0 && (slices.Contains(row[:1+len(key)], 0) || seen[row]) {
 			return false
 		}
 		seen[row] = true
@@ -49,17 +53,47 @@ func (d *draft) isKey(f *field) bool {
 	return true
 }
 
-// proposeRows returns an answer to --rows, or "" if no field tells the rows apart. It prefers a code or a date to a
-// value that happens to differ.
-func (d *draft) proposeRows(r repeats) string {
+// possibleKeys returns the keys to try, the best first: codes and dates, then several of them, and only then an
+// amount that happens to differ.
+func (d *draft) possibleKeys() [][]*field {
+	var labels []*field
+	var singles, pairs, triples, amounts [][]*field
 	for _, types := range [][]string{{"code"}, {"date"}, {"text", "number"}} {
 		for _, f := range d.fields {
-			if slices.Contains(types, f.Type) && d.isKey(f) {
-				return fmt.Sprintf("%s:%d", f.Name, min(max(2*r.most, 20), exchange.MaxRows))
+			switch title := f.column.title(); {
+			case !slices.Contains(types, f.Type):
+			case f.Type == "number" && quantityTitle.MatchString(title) && title != "序号":
+				amounts = append(amounts, []*field{f})
+			default:
+				singles = append(singles, []*field{f})
+				labels = append(labels, f)
 			}
 		}
 	}
-	return ""
+	labels = labels[:min(len(labels), 8)] // each key takes a pass over the rows
+	for i, a := range labels {
+		for j, b := range labels[i+1:] {
+			pairs = append(pairs, []*field{a, b})
+			for _, c := range labels[i+j+2:] {
+				triples = append(triples, []*field{a, b, c})
+			}
+		}
+	}
+	return slices.Concat(singles, pairs, triples, amounts)
+}
+
+// proposeRows returns an answer to --rows, or "" if no fields tell the rows apart.
+func (d *draft) proposeRows(r repeats) string {
+	keys := d.possibleKeys()
+	i := slices.IndexFunc(keys, d.isKey)
+	if i < 0 {
+		return ""
+	}
+	var names []string
+	for _, f := range keys[i] {
+		names = append(names, string(f.Name))
+	}
+	return fmt.Sprintf("%s:%d", strings.Join(names, "+"), min(max(2*r.most, 20), exchange.MaxRows))
 }
 
 // askRows asks whether the item is a list, if the data looks like one, and takes its parameters.
@@ -71,7 +105,8 @@ func (d *draft) askRows() {
 	proposal := d.proposeRows(r)
 	byMonths := slices.ContainsFunc(d.params, func(p exchange.Param) bool { return p.Type == exchange.ParamMonths })
 	looksLikeList := 100*r.several > listPercent*r.subjects && proposal != "" && len(d.params) == 0
-	if !d.given("rows") && !looksLikeList && !byMonths {
+	hasTotals := strings.Contains(strings.Join(d.answers["allow"], ""), "(") && r.several > 0
+	if !d.given("rows") && !looksLikeList && !byMonths && !hasTotals {
 		return
 	}
 	help := d.fieldNames()
@@ -90,16 +125,23 @@ func (d *draft) setRows(answer string) error {
 		return nil
 	}
 	name, limit := cutColon(answer)
-	f, err := d.field(name)
-	if err != nil {
-		return err
+	var key []*field
+	for part := range strings.SplitSeq(name, "+") {
+		f, err := d.field(strings.TrimSpace(part))
+		if err != nil {
+			return err
+		}
+		key = append(key, f)
 	}
 	n, err := strconv.Atoi(limit)
 	if err != nil || n < 1 || n > exchange.MaxRows {
 		return fmt.Errorf("write the most rows of one response, 1 to %d, after the key, as in %s:20",
 			exchange.MaxRows, name)
 	}
-	d.rows = &exchange.RowSpec{Key: f.Name, Max: n}
+	for _, f := range key {
+		f.KeyPart = f != key[0]
+	}
+	d.rows = &exchange.RowSpec{Key: key[0].Name, Max: n}
 	return nil
 }
 

@@ -26,17 +26,23 @@ func (d *draft) files() ([]fileedit.File, error) {
 
 // save validates the drafts and writes them.
 func (d *draft) save(ctx context.Context) (Result, error) {
-	files, err := d.files()
+	_, err := d.files() // before the slow part
 	if err != nil {
 		return Result{}, err
 	}
 	for _, e := range catalogue.Check(d.entry) {
 		err = errors.Join(err, errors.New(e.Msg+": "+e.Hint))
 	}
-	result := Result{Entry: d.entry, Subject: d.subject.title(), NamesUnchecked: d.namesUnchecked()}
+	result := Result{Subject: d.subject.title(), NamesUnchecked: d.namesUnchecked()}
 	if err == nil {
-		result.Report, err = d.checkSource(ctx)
+		result.Report, err = d.completeContract(ctx, d.askOwner)
 	}
+	result.Entry = d.entry
+	if result.Report.Duplicates > 0 && d.rows != nil {
+		result.ProposedRows = d.proposeRows(d.countRepeats())
+	}
+	files, editErr := d.files()
+	err = cmp.Or(err, d.aborted, editErr)
 	id, path := d.ruleName()
 	ruleFile := fileedit.File{Path: path}
 	if err == nil && d.Replace {

@@ -120,6 +120,8 @@ func (s *service) location() location {
 }
 func (s *service) files() []fileedit.File { return nil }
 
+func (s *service) nameOf(_ *draft, c *column) string { return pathOf(c) }
+
 func (s *service) mapping(d *draft) mapping {
 	var fields mapping
 	var optional, ignored []string
@@ -146,8 +148,8 @@ func (s *service) check(ctx context.Context, d *draft, c source.Config) (source.
 	office := source.Office{Items: []exchange.CatalogueItem{d.entry}, Clock: time.Now, Population: d.Config.Population}
 	trial, err := source.Try(ctx, map[string]source.Config{s.name: c}, office,
 		source.TrialRequest{Item: d.Item, Response: s.response})
-	if err == nil && trial.Outcome != source.TrialRecord {
+	if err == nil && trial.Profile == nil {
 		err = errors.New(cmp.Or(trial.Error, `the service's none reads this response as "no record"`))
 	}
-	return source.Report{Source: s.name, Item: d.Item}, err
+	return source.Report{Source: s.name, Item: d.Item, Profile: trial.Profile}, err
 }

@@ -1,0 +1,64 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange"
+	"xinqiao/exchange/source"
+)
+
+// SourceProfile prints a load's profile, the item's contract and the questions that it leaves open. p may be nil.
+func SourceProfile(l *cli.Locale, w io.Writer, p *source.Profile) {
+	if p == nil {
+		return
+	}
+	say := func(m *exchange.Message) string { return cli.Visible(l.Translate(m)) }
+	fmt.Fprintln(w, l.Text("  profile:"))
+	for _, c := range p.Columns {
+		var notes []string
+		for _, note := range c.Notes() {
+			notes = append(notes, say(note))
+		}
+		fmt.Fprintf(w, "    %s\t%s\n", cli.Dash(cli.Visible(c.Label)), strings.Join(notes, "; "))
+	}
+	for _, note := range p.Notes() {
+		fmt.Fprintf(w, "    %s\n", say(note))
+	}
+	if len(p.Contract) > 0 {
+		fmt.Fprintln(w, l.Text("  contract:"))
+	}
+	for _, term := range p.Contract {
+		fmt.Fprintf(w, "    %s\n", say(p.Describe(term)))
+	}
+	switch {
+	case len(p.Questions()) == 0:
+		return
+	case p.Declared:
+		fmt.Fprintln(w, l.Text("  questions for the data's owner:"))
+	default:
+		fmt.Fprintln(w, l.Text("  the item has no contract, so its data is signed as it is. Questions for its owner:"))
+	}
+	for _, q := range p.Questions() {
+		fmt.Fprintf(w, "    %s\n", say(p.Question(q)))
+		fmt.Fprintf(w, l.Text("      yes: %s\n      no:  %s\n"), answerFlag(l, p, q, q.Yes), answerFlag(l, p, q, q.No))
+	}
+	fmt.Fprintln(w, l.Text("  Repeat xinqiao item add with --replace and these flags, or edit the contract: "+
+		"see xinqiao manual integrate/completeness"))
+}
+
+// answerFlag returns the flag of item add that gives an answer, quoted for a shell.
+func answerFlag(l *cli.Locale, p *source.Profile, q source.Proposal, setting source.Setting) string {
+	value := q.Value
+	if q.Column != "" {
+		value = p.Label(q.Column) + ":" + value
+	}
+	flag := "--" + strings.ReplaceAll(string(setting), "_", "-") + " '" +
+		strings.ReplaceAll(cli.Visible(value), "'", `'\''`) + "'"
+	if setting == q.Proposed {
+		return flag + l.Text(" (proposed)")
+	}
+	return flag
+}

@@ -1,0 +1,122 @@
+package source
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/profile"
+)
+
+// A rowStatus says whether a row counts. Of the results of several columns, the greatest applies.
+type rowStatus byte
+
+const (
+	inForce    rowStatus = iota
+	undeclared           // the contract does not say
+	notInForce
+	deletion // not in force, and in a table of changes it may also cancel another row
+)
+
+// A rowFilter is a column that tells which rows are in force.
+type rowFilter struct {
+	column string
+	terms  ColumnContract
+	kind   profile.Status
+}
+
+// statusOf takes a trimmed cell. The most specific declaration wins.
+func (f rowFilter) statusOf(cell string) rowStatus {
+	excluded := notInForce
+	if f.kind == profile.Operation {
+		excluded = deletion
+	}
+	for _, matches := range []func([]Literal, string) bool{lists, listsWordOf} {
+		switch {
+		case matches(f.terms.InForce, cell), matches(f.terms.RealValues, cell):
+			return inForce
+		case matches(f.terms.NotInForce, cell):
+			return excluded
+		case matches(f.terms.Unconfirmed, cell):
+			return undeclared
+		}
+	}
+	switch {
+	case lists(f.terms.NotInForce, profile.Any) && cell != "":
+		return excluded
+	case lists(f.terms.InForce, profile.Any), len(f.terms.InForce) == 0 && f.kind.Cancels(cell) == "":
+		return inForce
+	}
+	return undeclared
+}
+
+func listsWordOf(values []Literal, cell string) bool {
+	return slices.ContainsFunc(values, func(v Literal) bool {
+		word := strings.Trim(string(v), profile.Any)
+		return word != "" && string(v) == profile.Any+word+profile.Any && strings.Contains(cell, word)
+	})
+}
+
+func (c *contract) names(column string) bool {
+	_, named := c.byColumn[profile.Fold(column)]
+	return named
+}
+
+func (c *contract) filterColumns() (names []string) {
+	for _, f := range c.filters {
+		names = append(names, f.column)
+	}
+	return names
+}
+
+// statusOf applies the filters to a row that a lookup has returned.
+func (c *contract) statusOf(cell func(column string) (string, bool)) (status rowStatus, err error) {
+	for _, f := range c.filters {
+		raw, present := cell(f.column)
+		if !present {
+			return undeclared, errNoContractColumn(f.column)
+		}
+		status = max(status, f.statusOf(normalize.Text(raw)))
+	}
+	return status, nil
+}
+
+func errNoContractColumn(name string) error {
+	return fmt.Errorf("%w: there is no column %q, which the contract names", ErrMapping, name)
+}
+
+func (r row) cell(name string) (string, bool) {
+	i := slices.IndexFunc(r.header, func(c column) bool { return strings.EqualFold(c.name, name) })
+	if i < 0 {
+		return "", false
+	}
+	return r.cells[i], true
+}
+
+// recordsInForce returns those of a subject's records that count, or why that is not known.
+func (m *mapping) recordsInForce(records []record) ([]record, error) {
+	records = slices.DeleteFunc(records, func(r record) bool { return r.status == notInForce })
+	if len(records) > 1 && !m.NeedsLists() {
+		if records[0].line > 0 {
+			return nil, fmt.Errorf("line %d: %w", records[0].line, ErrAmbiguous)
+		}
+		return nil, ErrAmbiguous
+	}
+	deleted := map[string]bool{}
+	for _, r := range records {
+		if r.status == deletion {
+			deleted[m.keyOf(m.valuesOf(r))] = true
+		}
+	}
+	records = slices.DeleteFunc(records, func(r record) bool { return r.status == deletion })
+	for _, r := range records {
+		switch {
+		case r.status == undeclared:
+			return nil, fmt.Errorf("%w: %s", ErrIncomplete, undeclaredCause)
+		case len(deleted) > 0 && (deleted[""] || deleted[m.keyOf(m.valuesOf(r))]):
+			return nil, fmt.Errorf("%w: a row is both present and deleted: keep only its last change", ErrIncomplete)
+		}
+	}
+	return records, nil
+}

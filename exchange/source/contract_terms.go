@@ -1,0 +1,108 @@
+package source
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+)
+
+// A Setting is a YAML key of a Contract or a ColumnContract.
+type Setting string
+
+// The settings.
+const (
+	SetInForce       Setting = "in_force"
+	SetNotInForce    Setting = "not_in_force"
+	SetNoValue       Setting = "no_value"
+	SetNoEnd         Setting = "no_end"
+	SetRealValues    Setting = "real_values"
+	SetUnconfirmed   Setting = "unconfirmed"
+	SetGroups        Setting = "groups"
+	SetSheets        Setting = "sheets"
+	SetIgnoredSheets Setting = "ignored_sheets"
+	// These have one value, not a list.
+	SetMonths Setting = "months"
+	SetVaries Setting = "varies"
+	SetMaxAge Setting = "max_age_days"
+)
+
+// A Term is one setting of a contract.
+type Term struct {
+	Column  string   `json:"column,omitempty"`
+	Setting Setting  `json:"setting"`
+	Values  []string `json:"values"`
+}
+
+// Terms lists the settings that have a value. c may be nil.
+func (c *Contract) Terms() (terms []Term) {
+	if c == nil {
+		return nil
+	}
+	list := func(column string, setting Setting, values []Literal) {
+		if len(values) > 0 {
+			terms = append(terms, Term{column, setting, literalTexts(values)})
+		}
+	}
+	scalar := func(column string, setting Setting, value any) {
+		if text := fmt.Sprint(value); text != "0" && text != "false" {
+			terms = append(terms, Term{column, setting, []string{text}})
+		}
+	}
+	list("", SetSheets, c.Sheets)
+	list("", SetIgnoredSheets, c.IgnoredSheets)
+	scalar("", SetMaxAge, c.MaxAgeDays)
+	for _, name := range slices.Sorted(maps.Keys(c.Columns)) {
+		column := c.Columns[name]
+		list(name, SetInForce, column.InForce)
+		list(name, SetNotInForce, column.NotInForce)
+		list(name, SetNoValue, column.NoValue)
+		list(name, SetNoEnd, column.NoEnd)
+		list(name, SetRealValues, column.RealValues)
+		list(name, SetUnconfirmed, column.Unconfirmed)
+		list(name, SetGroups, column.Groups)
+		scalar(name, SetMonths, column.Months)
+		scalar(name, SetVaries, column.Varies)
+	}
+	return terms
+}
+
+func literalTexts(values []Literal) (texts []string) {
+	for _, v := range values {
+		texts = append(texts, string(v))
+	}
+	return texts
+}
+
+// Describe words one of p.Contract.
+func (p *Profile) Describe(t Term) *exchange.Message {
+	column := p.Label(t.Column)
+	values := "“" + strings.Join(t.Values, "”, “") + "”"
+	switch t.Setting {
+	case SetInForce:
+		return exchange.Messagef("A row counts if column %s says %s.", column, values)
+	case SetNotInForce:
+		return exchange.Messagef("A row does not count if column %s says %s.", column, values)
+	case SetNoValue:
+		return exchange.Messagef("In column %s, %s stands for no value.", column, values)
+	case SetNoEnd:
+		return exchange.Messagef("In column %s, %s stands for no end.", column, values)
+	case SetRealValues:
+		return exchange.Messagef("In column %s, %s is an ordinary value.", column, values)
+	case SetUnconfirmed:
+		return exchange.Messagef("In column %s, %s is doubtful until the owner confirms its meaning.", column, values)
+	case SetGroups:
+		return exchange.Messagef("Column %s must have rows for %s.", column, values)
+	case SetMonths:
+		return exchange.Messagef("Column %s must have rows for each of its last %s months.", column, t.Values[0])
+	case SetVaries:
+		return exchange.Messagef("Column %s is not compared between loads.", column)
+	case SetSheets:
+		return exchange.Messagef("These sheets are also read: %s.", values)
+	case SetIgnoredSheets:
+		return exchange.Messagef("These sheets are no part of the register: %s.", values)
+	}
+	return exchange.Messagef("The data may be at most %s days old.", t.Values[0])
+}

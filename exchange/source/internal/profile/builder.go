@@ -1,0 +1,183 @@
+package profile
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange/normalize"
+)
+
+const (
+	subjectSample = 128
+	maxValueBytes = 96 // a longer value is no code
+	maxGroups     = 256
+	// MaxDeclaredGroups bounds the values of a column whose groups the contract names.
+	MaxDeclaredGroups = 10_000
+	// maxAllGroups is shared by the columns, so that a wide table takes no more memory than a narrow one.
+	maxAllGroups = 65_536
+)
+
+// A Builder measures a load in one pass and in bounded memory.
+type Builder struct {
+	profile           Profile
+	counters          []counter
+	last              []string
+	shortest, longest int // the lengths of the last cells above the last row
+}
+
+// counter measures one column.
+type counter struct {
+	*Column
+	frequent  frequent
+	maxGroups int
+	decades   [32]int // from 1e-16
+	key       []byte
+}
+
+// NewBuilder takes columns that have only a name and a Spec.
+func NewBuilder(columns []Column) *Builder {
+	b := &Builder{profile: Profile{Columns: columns}, shortest: math.MaxInt}
+	for i := range columns {
+		c := counter{Column: &columns[i], maxGroups: min(maxGroups, maxAllGroups/len(columns))}
+		if c.Grouped {
+			c.maxGroups = MaxDeclaredGroups
+		}
+		if c.Role != Subject {
+			c.Groups = map[string]*Group{}
+		}
+		c.StandIns = map[string]int{}
+		c.Cancelled = map[string]int{}
+		b.counters = append(b.counters, c)
+	}
+	return b
+}
+
+// Add measures a row of trimmed cells, one per column. subject is the same for all spellings of an identifier, and
+// empty if the row has none.
+func (b *Builder) Add(subject string, cells []string) {
+	p := &b.profile
+	p.Rows++
+	p.Last.Subject = uint32(p.Rows)
+	if subject != "" {
+		p.Last.Subject = hash(subject)
+		p.Subjects.add(p.Last.Subject, subjectSample)
+	}
+	for i := range b.counters {
+		b.counters[i].add(cells[i], p.Last.Subject)
+	}
+	if n := len(b.last); n > 0 {
+		b.shortest = min(b.shortest, len(b.last[n-1]))
+		b.longest = max(b.longest, len(b.last[n-1]))
+	}
+	b.last = append(b.last[:0], cells...)
+}
+
+// Cancelled counts a result of Status.Cancels.
+func (b *Builder) Cancelled(column int, value string) {
+	if counts := b.counters[column].Cancelled; len(counts) < maxGroups {
+		counts[strings.Clone(value)]++
+	}
+}
+
+func (c *counter) add(cell string, subject uint32) {
+	switch {
+	case cell == "":
+		c.Shape.Blank++
+	case c.Role != Subject && len(cell) <= maxValueBytes:
+		c.frequent.add(cell, subject)
+		c.addNumber(cell)
+		c.addGroup(cell, subject)
+		if value := standIn(c.Role, cell); value != "" && len(c.StandIns) < maxGroups {
+			c.StandIns[strings.Clone(value)]++
+		}
+	}
+}
+
+func (c *counter) addGroup(cell string, subject uint32) {
+	if c.Groups == nil {
+		return
+	}
+	c.key = appendGroup(c.key[:0], cell)
+	g := c.Groups[string(c.key)]
+	if g == nil && len(c.Groups) == c.maxGroups {
+		c.Groups = nil
+		return
+	}
+	if g == nil {
+		g = &Group{}
+		c.Groups[string(c.key)] = g
+	}
+	g.Rows++
+	g.Subjects.add(subject, minSubjects)
+}
+
+func (c *counter) addNumber(cell string) {
+	if c.Role == Amount {
+		cell, _ = normalize.Number(cell) // a bad cell is empty, and is reported elsewhere
+	}
+	if c.Role != Amount && (c.Role != Unused || !isPlainNumber(cell)) {
+		return
+	}
+	v, _ := strconv.ParseFloat(cell, 64)
+	if v == 0 {
+		c.Shape.Zero++
+		return
+	}
+	if v < 0 {
+		c.Shape.Negative++
+	}
+	log := math.Log10(math.Abs(v))
+	c.Shape.Numbers++
+	c.Shape.Magnitude += log
+	c.decades[min(max(int(log+16), 0), len(c.decades)-1)]++
+}
+
+// isPlainNumber leaves out numbers as long as a telephone's.
+func isPlainNumber(cell string) bool {
+	whole, fraction, _ := strings.Cut(strings.TrimPrefix(cell, "-"), ".")
+	return len(whole) < 11 && countDigits(whole) == len(whole) && countDigits(fraction) == len(fraction)
+}
+
+// Finish returns the profile. The Builder cannot be used afterwards.
+func (b *Builder) Finish(layout Layout) *Profile {
+	p := b.profile
+	p.Layout = layout
+	for i := range b.counters {
+		b.counters[i].finish(p.Rows)
+		units := p.Columns[i].unitsInCells()
+		p.Units = append(p.Units, units...)
+		p.MixedUnits = p.MixedUnits || len(units) > 1
+	}
+	p.Units = slices.Compact(slices.Sorted(slices.Values(p.Units)))
+	for _, cell := range b.last {
+		p.Last.Cells += hash(cell) // a sum, because the order of the columns may change
+	}
+	if n := len(b.last); n > 0 && p.Rows > minSubjects {
+		cell := b.last[n-1]
+		column := &p.Columns[n-1]
+		p.Last.Short = len(cell) < b.shortest
+		p.Last.Whole = len(cell) >= b.longest || column.Role == Unused || column.Role == Text && column.group(cell).Common()
+	}
+	return &p
+}
+
+func (c *counter) finish(rows int) {
+	s := &c.Shape
+	s.Rows = rows
+	s.Magnitude /= float64(max(s.Numbers, 1))
+	s.Decades = map[int]int{}
+	for i, n := range c.decades {
+		if n > 0 {
+			s.Decades[i-16] = n
+		}
+	}
+	for _, slot := range c.frequent {
+		s.Commonest = max(s.Commonest, slot.Rows)
+		if 2*slot.Rows > rows && slot.Common() {
+			c.Dominant = string(slot.value)
+		}
+	}
+	c.dropPlausibleStandIns()
+}

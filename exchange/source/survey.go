@@ -1,0 +1,152 @@
+package source
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/profile"
+)
+
+// A survey profiles the rows of one load, and says which of them are in force.
+type survey struct {
+	item    *mapping
+	builder *profile.Builder // nil before the first row
+	watched []watchedColumn
+	cells   []string
+	counted int // the rows that are not left out
+}
+
+// watchedColumn is a filter of the contract, or a column that the contract may have overlooked.
+type watchedColumn struct {
+	rowFilter
+	at       int
+	declared bool
+	verdicts map[string]verdict // by cell, because the patterns are too slow for every row
+}
+
+type verdict struct {
+	status    rowStatus
+	cancelled string // see profile.Status.Cancels
+}
+
+func (s *survey) begin(header []column) error {
+	columns := make([]profile.Column, len(header))
+	for i, c := range header {
+		columns[i] = profile.Column{Name: strings.Clone(c.name), Spec: s.item.specOf(c)}
+		if w, ok := s.item.watch(c); ok {
+			w.at = i
+			s.watched = append(s.watched, w)
+		}
+	}
+	s.builder = profile.NewBuilder(columns)
+	s.cells = make([]string, len(header))
+	for name := range s.item.contract.Columns {
+		if !slices.ContainsFunc(header, func(c column) bool { return sameName(c.name, name) }) {
+			return errNoContractColumn(name)
+		}
+	}
+	return nil
+}
+
+func (m *mapping) specOf(c column) profile.Spec {
+	terms := m.contract.byColumn[profile.Fold(c.name)]
+	f, mapped := m.fieldIn(c.name)
+	_, selects := m.param(f.Name)
+	spec := profile.Spec{Title: f.Title, Labels: selects || m.isKey(f), Grouped: terms.grouped(),
+		Varies: terms.Varies || len(terms.NotInForce) > 0, Declared: terms.meanings()}
+	switch {
+	case c.declared:
+		spec.Role = profile.Subject
+		spec.Varies = spec.Varies || slices.Contains(m.notSubjects, c.name)
+	case !mapped:
+	case m.isAmount(m.position(f.Name)):
+		spec.Role = profile.Amount
+	case f.Type == "date":
+		spec.Role = profile.Date
+	default:
+		spec.Role = profile.Text
+	}
+	return spec
+}
+
+func (m *mapping) watch(c column) (w watchedColumn, ok bool) {
+	w.verdicts = map[string]verdict{}
+	for _, f := range m.contract.filters {
+		if sameName(f.column, c.name) {
+			w.rowFilter = f
+			w.declared = true
+			return w, true
+		}
+	}
+	field, shared := m.fieldIn(c.name)
+	w.rowFilter = rowFilter{c.name, m.contract.byColumn[profile.Fold(c.name)], profile.StatusOf(c.name, field.Title)}
+	w.terms.Unconfirmed = nil // those of a column that is no filter are about its cells
+	// The reader of a single record sees a shared status, and judges it. A list's total would hide it.
+	return w, !c.declared && (!shared || m.Rows != nil && w.kind != profile.NoStatus)
+}
+
+// add takes a well-formed row. subject is as for profile.Builder.Add. column is the one that has decided the status.
+func (s *survey) add(r row, subject string) (status rowStatus, column string, err error) {
+	if s.builder == nil {
+		if err := s.begin(r.header); err != nil {
+			return undeclared, "", err
+		}
+	}
+	for i := range s.cells {
+		s.cells[i] = normalize.Text(r.cells[i])
+	}
+	s.builder.Add(subject, s.cells)
+	for i := range s.watched {
+		w := &s.watched[i]
+		v := w.judge(s.cells[w.at])
+		if v.cancelled != "" {
+			s.builder.Cancelled(w.at, v.cancelled)
+		}
+		if v.status > status && s.item.contract.declared {
+			status = v.status
+			column = w.column
+		}
+	}
+	if status < notInForce {
+		s.counted++
+	}
+	return status, column, nil
+}
+
+func (w *watchedColumn) judge(cell string) verdict {
+	if !w.declared && w.kind <= profile.Remark && w.kind.Cancels(cell) == "" {
+		return verdict{}
+	}
+	v, known := w.verdicts[cell]
+	if known {
+		return v
+	}
+	cell = strings.Clone(cell)
+	v.status = w.statusOf(cell)
+	if v.status == undeclared {
+		v.cancelled = w.kind.Cancels(cell)
+	}
+	const maxVerdicts, maxCell = 256, 64
+	if len(w.verdicts) < maxVerdicts && len(cell) <= maxCell {
+		w.verdicts[cell] = v
+	}
+	return v
+}
+
+// finish returns the load's profile, and adds to the report what can be shown of it.
+func (s *survey) finish(layout profile.Layout, r *Report) *measuredLoad {
+	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(layout)
+	p.InForce = s.counted
+	p.Duplicates = r.Duplicates
+	for _, f := range s.item.contract.filters {
+		if len(f.terms.NotInForce) > 0 {
+			p.Filter += fmt.Sprint(f.column, f.terms.NotInForce)
+		}
+	}
+	r.NotInForce = p.Rows - p.InForce
+	r.Profile = s.describe(p)
+	return &measuredLoad{Profile: p}
+}
