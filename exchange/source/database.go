@@ -15,7 +15,6 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/stdlib"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/dialect"
@@ -48,6 +47,8 @@ type Query struct {
 	// StoredRows declares that SQL returns rows as they are stored: no value depends on other rows, as a total does.
 	// Such a row is also served while the table is incomplete.
 	StoredRows bool `yaml:"stored_rows,omitempty"`
+	// RowSecurity is "intended" if the rows that row-level security hides from the node are no part of the item.
+	RowSecurity string `yaml:"row_security,omitempty"`
 
 	Options *Options `yaml:",inline"`
 }
@@ -74,6 +75,11 @@ func (d *Database) about() map[exchange.Item]exchange.SubjectKind {
 func (d *Database) options(item exchange.Item) *Options { return d.Queries[item].Options }
 
 func (d *Database) open(o Office, items []*mapping) (finder, error) {
+	for item, q := range d.Queries {
+		if q.RowSecurity != "" && q.RowSecurity != intended {
+			return nil, fmt.Errorf("%w: %s: row_security can only be %s", ErrMapping, item, intended)
+		}
+	}
 	db, err := d.connect(o.Logins, o.Clock)
 	if err != nil {
 		return nil, err
@@ -139,11 +145,11 @@ func connector(u url.URL) (driver.Connector, error) {
 		}
 		cfg.RuntimeParams["client_encoding"] = "UTF8" // the default is the database's own encoding
 		if options.Has("default_query_exec_mode") {
-			return stdlib.GetConnector(*cfg), nil
+			return dialect.PostgreSQL(*cfg), nil
 		}
 		// Named prepared statements survive neither a pooler in transaction mode nor a changed column type.
 		cfg.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec
-		return describing{stdlib.GetConnector(*cfg)}, nil
+		return describing{dialect.PostgreSQL(*cfg)}, nil
 	case "mariadb", "mysql":
 		return openMariaDB(&u)
 	case "opengauss", "oracle", "sqlserver":
@@ -197,28 +203,6 @@ func (t *tables) isMariaDB() bool {
 	return ok
 }
 
-// transaction is a read-only transaction for one item.
-type transaction struct {
-	*sql.Tx
-	began     time.Time
-	zone      *time.Location // the item's
-	session   *time.Location // in which MariaDB prints TIMESTAMP columns, if that is another
-	describes bool           // see describing
-}
-
-func (t *tables) begin(ctx context.Context, zone *time.Location, level sql.IsolationLevel) (tx transaction, err error) {
-	tx.zone = zone
-	tx.began = t.office.Clock()
-	_, tx.describes = t.db.Driver().(describingDriver)
-	if tx.Tx, err = t.db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true, Isolation: level}); err != nil || !t.isMariaDB() {
-		return tx, err
-	}
-	if tx.session, err = setSessionZone(ctx, tx.Tx, t.office.Clock().In(zone)); err != nil {
-		return tx, errors.Join(err, tx.Rollback())
-	}
-	return tx, nil
-}
-
 // withoutValues keeps what a database says about its tables and its state, and leaves
 // out what it says about a value that does not fit: it would quote it.
 func withoutValues(err error) error {
@@ -226,6 +210,9 @@ func withoutValues(err error) error {
 	if state == "22021" || state == "22P05" { // a fault of the data must not keep the node from starting
 		return exportError{errors.New("a stored text cannot be converted to UTF-8: correct it, " +
 			"or decode its column with convert_from in the query")}
+	}
+	if state == "42501" && strings.Contains(err.Error(), "row-level security") {
+		return rowSecurityError(err.Error())
 	}
 	if strings.HasPrefix(state, "22") {
 		return fmt.Errorf("%w: a value does not fit where the query uses it, SQLSTATE %s", ErrMapping, state)

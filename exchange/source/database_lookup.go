@@ -16,8 +16,12 @@ import (
 // findAll repeats a lookup whose scan is out of date, if a new scan takes only a moment.
 func (t *tables) findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error) {
 	q := t.queries[item.Item]
+	probe := id == nobody(q.item.about)
+	if probe {
+		q.passed.forget()
+	}
 	found, outdated, err := t.lookup(ctx, q, id)
-	if q.scanned.Load() == nil && (id == nobody(q.item.about) || found.certify(q.item.claimOf(found.records)) == nil) {
+	if q.scanned.Load() == nil && (probe || found.certify(q.item.claimOf(found.records)) == nil) {
 		return found, err // neither a probe nor a stored row waits for the first scan
 	}
 	if outdated && t.rescanBriefly(ctx, q) {
@@ -33,7 +37,7 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 	if err != nil {
 		return found, errors.Is(err, diskmap.ErrStorage), err
 	}
-	tx, err := t.begin(ctx, q.item.format.Zone, sql.LevelDefault)
+	tx, err := t.begin(ctx, q.Query, q.item.format.Zone, sql.LevelDefault, &q.passed)
 	if err != nil {
 		return found, false, err
 	}
@@ -56,7 +60,7 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 func (q *query) gatherEvidence(
 	ctx context.Context, tx transaction, known subjectScan, state loadState, records []record,
 ) (found recordSet, outdated bool, err error) {
-	found = recordSet{records: records, asOf: state.asOf, evidence: known.evidence}
+	found = recordSet{records: records, asOf: earlierTime(state.asOf, tx.replayed), evidence: known.evidence}
 	rows := q.compare(known, found.records)
 	accepted := rows.same && known.held == nil
 	found.intact = accepted || q.StoredRows
@@ -110,6 +114,9 @@ func (q *query) findRows(ctx context.Context, tx transaction, spellings []string
 		}
 		if stored > 0 {
 			err = q.eachOf(ctx, tx, spelling, visit)
+		}
+		if err == nil && len(found) > len(earlier) {
+			err = tx.checkWarnings(ctx)
 		}
 		if errors.Is(err, ErrMapping) && len(earlier) > 0 && len(found) == len(earlier) {
 			break // the query takes only the long form, and has found the subject under it

@@ -38,6 +38,7 @@ type query struct {
 	filtered   bool // it may return none of them
 	grouped    bool // it has GROUP BY; this can only withhold an answer
 
+	passed serverChecks
 	scanner
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/dialect"
 	"xinqiao/exchange/source/internal/realtime"
 )
 
@@ -37,7 +38,7 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	s := &scan{spellings: map[string][]string{}, began: t.office.Clock()}
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
-	tx, err := t.begin(ctx, q.item.format.Zone, sql.LevelRepeatableRead)
+	tx, err := t.beginSnapshot(ctx, q.Query, q.item.format.Zone)
 	if err != nil {
 		return nil, err
 	}
@@ -60,6 +61,9 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	if err := s.countSample(ctx, tx, q); err != nil {
 		return nil, err
 	}
+	if err := tx.checkStateAfterScan(ctx, q.State, q.item, s.state); err != nil {
+		return nil, err
+	}
 	if err := s.index.finish(ctx, s.state); err != nil {
 		return nil, err
 	}
@@ -71,7 +75,8 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	}
 	s.tallies = nil
 	r := &s.index.report
-	if r.AsOf = cmp.Or(s.state.asOf, s.began); q.derived && q.limited { // the lookup picks one of them
+	r.AsOf = earlierTime(cmp.Or(s.state.asOf, s.began), tx.replayed)
+	if q.derived && q.limited { // the lookup picks one of them
 		r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Kind == Duplicate })
 		r.Duplicates = 0
 	}
@@ -133,6 +138,11 @@ func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err e
 // Sample runs a query without parameters in a read-only transaction. It returns the names of the columns and at most
 // limit rows as text.
 func (d *Database) Sample(ctx context.Context, query string, limit int) (columns []string, rows [][]string, err error) {
+	return d.SampleScan(ctx, Query{Scan: query}, limit)
+}
+
+// SampleScan is Sample for q.Scan, under q.RowSecurity.
+func (d *Database) SampleScan(ctx context.Context, q Query, limit int) (columns []string, rows [][]string, err error) {
 	zone, err := loadZone(defaultZone)
 	if err != nil {
 		return nil, nil, err
@@ -144,21 +154,13 @@ func (d *Database) Sample(ctx context.Context, query string, limit int) (columns
 	defer db.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the transaction without reading the remaining rows
-	tx := transaction{zone: zone}
-	tx.Tx, err = db.BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	inner, server, err := dialect.Begin(ctx, db, sql.LevelDefault, q.RowSecurity == intended)
 	if err != nil {
 		return nil, nil, err
 	}
-	result, err := tx.selectText(ctx, query)
-	if err != nil {
+	tx := transaction{Tx: inner, zone: zone}
+	if err := tx.checkPolicies(ctx, server, q); err != nil {
 		return nil, nil, err
 	}
-	for len(rows) < limit && result.Next() {
-		cells, err := result.cells()
-		if err != nil {
-			return nil, nil, err
-		}
-		rows = append(rows, cells)
-	}
-	return result.names, rows, withoutValues(result.Err())
+	return tx.selectRows(ctx, q.Scan, limit)
 }

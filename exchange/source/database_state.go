@@ -50,7 +50,7 @@ func (m *mapping) dataTime(raw string, now time.Time) (time.Time, error) {
 // state runs an item's state query, if it has one. It returns ErrHeld unless the load is positively finished.
 func (tx transaction) state(ctx context.Context, query string, item *mapping, now time.Time) (s loadState, err error) {
 	if query == "" {
-		return s, nil
+		return s, tx.unknownLag
 	}
 	result, err := tx.selectText(ctx, query)
 	if err != nil {
@@ -83,7 +83,20 @@ func (tx transaction) state(ctx context.Context, query string, item *mapping, no
 			return s, fmt.Errorf("%w: state query: column %q is not ready, as_of or row_count", ErrMapping, name)
 		}
 	}
+	if s.asOf.IsZero() { // otherwise the replicated data dates itself
+		return s, tx.unknownLag
+	}
 	return s, nil
+}
+
+// checkStateAfterScan returns ErrHeld if a load has run during a scan. Some tables have no snapshots, such as MyISAM's.
+func (tx transaction) checkStateAfterScan(ctx context.Context, query string, item *mapping, before loadState) error {
+	after, err := tx.state(ctx, query, item, tx.began.Add(scanTimeout))
+	live := tx.began.Sub(before.asOf) < clockSkew // such an as_of moves with the clock or with each write
+	if err == nil && !live && !after.asOf.Equal(before.asOf) {
+		return heldf("the table was loaded again during its scan")
+	}
+	return err
 }
 
 // parseTime also reads Unix time in seconds or milliseconds.

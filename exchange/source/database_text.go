@@ -25,7 +25,7 @@ type textRows struct {
 
 // selectText runs a statement. The caller closes the result.
 func (tx transaction) selectText(ctx context.Context, statement string, args ...any) (*textRows, error) {
-	rows, err := tx.QueryContext(ctx, statement, args...)
+	rows, err := tx.query(ctx, statement, args)
 	if err != nil {
 		return nil, withoutValues(err)
 	}
@@ -37,15 +37,49 @@ func (tx transaction) selectText(ctx context.Context, statement string, args ...
 	for _, c := range columns {
 		result.names, result.types = append(result.names, c.Name()), append(result.types, c.DatabaseTypeName())
 	}
-	if wrapped, ok := keepZeroFill(statement, result.names, result.types); ok {
+	if wrapped, ok := keepZeroFill(statement, result.names, result.types); ok && !strings.HasPrefix(statement, "SHOW ") {
 		if err := rows.Close(); err != nil {
 			return nil, withoutValues(err)
 		}
-		if result.Rows, err = tx.QueryContext(ctx, wrapped, args...); err != nil {
+		if result.Rows, err = tx.query(ctx, wrapped, args); err != nil {
 			return nil, withoutValues(err)
 		}
 	}
 	return result, nil
+}
+
+// selectRows returns the names of a statement's columns, and its rows. A result with more than limit rows stays open
+// until the transaction ends.
+func (tx transaction) selectRows(
+	ctx context.Context, statement string, limit int,
+) (names []string, rows [][]string, err error) {
+	result, err := tx.selectText(ctx, statement)
+	if err != nil {
+		return nil, nil, err
+	}
+	for len(rows) < limit && result.Next() {
+		cells, err := result.cells()
+		if err != nil {
+			return nil, nil, err
+		}
+		rows = append(rows, cells)
+	}
+	return result.names, rows, withoutValues(result.Err())
+}
+
+// query prepares a MariaDB lookup once for all spellings. The driver would spend a round trip on that each time.
+func (tx transaction) query(ctx context.Context, statement string, args []any) (*sql.Rows, error) {
+	if !tx.mariadb || len(args) == 0 {
+		return tx.QueryContext(ctx, statement, args...)
+	}
+	if tx.prepared[statement] == nil {
+		prepared, err := tx.PrepareContext(ctx, statement) // closed with the transaction
+		if err != nil {
+			return nil, err
+		}
+		tx.prepared[statement] = prepared
+	}
+	return tx.prepared[statement].QueryContext(ctx, args...)
 }
 
 // cells returns the current row. NULL is "".

@@ -112,12 +112,16 @@ func TestPostgreSQLTypes(t *testing.T) {
 	r := newLiveRegister(t, postgres(t), postgresColumns)
 	checkPostgreSQLTypes(r)
 	r.checkWholeData(t)
+	r.checkRowSecurity(t)
+	r.checkStandby(t)
 	r.checkDatabaseEncoding(t)
 }
 
 func TestOpenGaussDriverTypes(t *testing.T) {
 	t.Parallel()
-	checkPostgreSQLTypes(newLiveRegister(t, openGaussDriver(t), postgresColumns))
+	r := newLiveRegister(t, openGaussDriver(t), postgresColumns)
+	checkPostgreSQLTypes(r)
+	r.checkRowSecurity(t)
 }
 
 func checkPostgreSQLTypes(r liveRegister) {
@@ -166,6 +170,8 @@ func TestMariaDBTypes(t *testing.T) {
 	r.checkTable()
 	r.checkWholeData(t)
 	r.checkOldMariaDBData(t)
+	r.checkTruncation(t)
+	r.checkStoppedReplica(t)
 }
 
 func TestPgBouncerInTransactionMode(t *testing.T) {
@@ -203,6 +209,7 @@ default_pool_size = 2
 		})
 	}
 	callers.Wait()
+	r.checkRowSecurity(t)
 }
 
 func (r liveRegister) checkTable() {

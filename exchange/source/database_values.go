@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"encoding/binary"
+	"hash/crc32"
 	"hash/maphash"
 	"math"
 	"slices"
@@ -58,6 +59,31 @@ type valueCounts struct {
 	Empty  int `json:"empty"`  // the other rows
 	Zero   int `json:"zero"`   // those of them with a zero
 	Varied int `json:"varied"` // rows without the most common of the tracked values
+	// Words is set for a field that has only one or two words, as CASE WHEN EXISTS gives. It leaves out a rare one.
+	Words [2]wordCount `json:"words,omitzero"`
+}
+
+type wordCount struct {
+	Checksum uint32 `json:"checksum"`
+	Rows     int    `json:"rows"`
+}
+
+// switched returns how many rows have gone from one word to another.
+func (c valueCounts) switched(now valueCounts) (rows int) {
+	if now.Words == [2]wordCount{} {
+		return 0
+	}
+	deleted := max(c.Filled+c.Empty-now.Filled-now.Empty, 0)
+	for _, was := range c.Words {
+		lost := was.Rows - deleted
+		for _, is := range now.Words {
+			if is.Checksum == was.Checksum {
+				lost -= is.Rows
+			}
+		}
+		rows = max(rows, lost)
+	}
+	return rows
 }
 
 // emptiedField returns a field that has changed as a total does when its table loses rows, or "".
@@ -66,7 +92,8 @@ func (m *mapping) emptiedField(before, now map[exchange.Field]valueCounts) excha
 		was := before[f.Name]
 		is, measured := now[f.Name]
 		lost := min(was.Filled-is.Filled, is.Empty-was.Empty) // deleted rows are counted elsewhere
-		shrunk := lost > fewRows && float64(lost)*100 > m.maxShrink*float64(was.Filled)
+		changed := max(lost, was.switched(is))
+		shrunk := changed > fewRows && float64(changed)*100 > m.maxShrink*float64(was.Filled)
 		allZero := lost > 0 && is.Filled == 0 && is.Zero > was.Zero
 		allEqual := was.Varied > fewRows && is.Varied == 0 && f.Type != "date" // a reload may stamp every row
 		if measured && (shrunk || (allZero || allEqual) && !m.allowEmpty) {
@@ -115,6 +142,12 @@ func (t *fieldTally) counts() valueCounts {
 		most = max(most, g.rows)
 	}
 	t.Varied = rows - most
+	for i, g := range t.groups[:2] {
+		isWord := g.value != "" && !strings.ContainsAny(g.value, "0123456789") // not a load's date or number
+		if isWord && g.rows > fewRows && t.groups[2].rows == 0 {
+			t.Words[i] = wordCount{crc32.ChecksumIEEE([]byte(g.value)), g.rows}
+		}
+	}
 	return t.valueCounts
 }
 

@@ -72,7 +72,8 @@ func (r liveRegister) checkWholeData(t *testing.T) {
 		"reload":       func(s staged) { s.checkReload(allHomes) },
 		"derived scan": func(s staged) { s.checkReload("") },
 		"changes":      staged.checkChanges, "state": staged.checkState, "totals in SQL": staged.checkTotalsInSQL,
-		"property": staged.checkProperty,
+		"property": staged.checkProperty, "hidden totals": staged.checkHiddenTotals,
+		"single rows": staged.checkSingleRows,
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := r.staged(t)

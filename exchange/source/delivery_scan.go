@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -107,14 +106,13 @@ func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (state
 	began := s.db.office.Clock()
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel() // ends the query without reading the remaining rows
-	tx, err := s.db.begin(ctx, s.item.format.Zone, sql.LevelRepeatableRead)
+	tx, err := s.db.beginSnapshot(ctx, s.query, s.item.format.Zone)
 	if err != nil {
 		return state, err
 	}
 	if state, err = tx.state(ctx, s.query.State, s.item, began); err != nil {
 		return state, err
 	}
-	state.asOf = cmp.Or(state.asOf, began)
 	result, err := tx.selectText(ctx, s.query.Scan)
 	if err != nil {
 		return state, err
@@ -147,5 +145,12 @@ func (s databaseScanner) scan(ctx context.Context, visit func(row) error) (state
 	if err := result.Err(); err != nil {
 		return state, withoutValues(err)
 	}
+	if err := tx.checkWarnings(ctx); err != nil {
+		return state, err
+	}
+	if err := tx.checkStateAfterScan(ctx, s.query.State, s.item, state); err != nil {
+		return state, err
+	}
+	state.asOf = earlierTime(cmp.Or(state.asOf, began), tx.replayed)
 	return state, tx.Rollback()
 }

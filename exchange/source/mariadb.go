@@ -1,10 +1,8 @@
 package source
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"net"
@@ -12,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 )
@@ -28,6 +25,8 @@ func openMariaDB(u *url.URL) (driver.Connector, error) {
 		cfg.Addr = net.JoinHostPort(u.Hostname(), "3306")
 	}
 	cfg.Logger = &mysql.NopLogger{} // errors are returned
+	// The server's own limits may cut a value or a result short.
+	cfg.Params = map[string]string{"group_concat_max_len": "4194304", "sql_select_limit": "18446744073709551615"}
 	var err error
 	if cfg.TLS, err = tlsOfURL(u); err != nil {
 		return nil, err
@@ -75,25 +74,6 @@ func stateOfMariaDB(err error) string {
 		return ""
 	}
 	return string(e.SQLState[:])
-}
-
-// setSessionZone makes MariaDB print TIMESTAMP columns in a known zone. A session whose own zone has the rules of
-// now's keeps it, and the result is nil. Any other gets now's offset, which is returned.
-func setSessionZone(ctx context.Context, tx *sql.Tx, now time.Time) (*time.Location, error) {
-	var name string
-	var current int
-	var winter, summer int64 // of a year in which China had summer time
-	err := tx.QueryRowContext(ctx, "SELECT @@time_zone, TIMESTAMPDIFF(SECOND, UTC_TIMESTAMP(), NOW()), "+
-		"UNIX_TIMESTAMP(19880101), UNIX_TIMESTAMP(19880701)").Scan(&name, &current, &winter, &summer)
-	start := func(m time.Month) int64 { return time.Date(1988, m, 1, 0, 0, 0, 0, now.Location()).Unix() }
-	_, offset := now.Zone()
-	if fixed := now.Format("-07:00"); err == nil && name != fixed {
-		if current == offset && winter == start(time.January) && summer == start(time.July) {
-			return nil, nil
-		}
-		_, err = tx.ExecContext(ctx, "SET time_zone = '"+fixed+"'")
-	}
-	return time.FixedZone("", offset), err
 }
 
 // keepZeroFill wraps a statement so that the server formats its unsigned columns. The driver drops the leading zeros

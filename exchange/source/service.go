@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -153,6 +154,9 @@ type endpoint struct {
 	item    *mapping
 	request requestTemplate
 	conditions
+
+	askedRows   int          // see pageSize
+	longestPage atomic.Int64 // in rows, of all lookups
 }
 
 func (s *Service) open(o Office, items []*mapping) (finder, error) {
@@ -182,6 +186,7 @@ func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	}
 	for _, item := range items {
 		e := &endpoint{Question: s.Items[item.Item], item: item}
+		e.askedRows = e.pageSize()
 		if e.conditions, err = newConditions(s, e.Question); err != nil {
 			return nil, fmt.Errorf("%s: %w", item.Item, err)
 		}

@@ -1,8 +1,10 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -66,6 +68,9 @@ func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]re
 		if err == nil && e.AsOf != "" {
 			err = p.readTime(r, in.now)
 		}
+		if err == nil && done {
+			err = p.confirmEnd(r, in, send)
+		}
 		switch {
 		case err != nil:
 			return nil, p.asOf, err
@@ -110,6 +115,9 @@ func (p *pager) add(r response) (done bool, err error) {
 	if err = p.classify(r); errors.Is(err, ErrNoRecord) && p.hasAttributeRow(r) {
 		err = conditions{found: p.found}.classify(r)
 	}
+	if errors.Is(err, ErrNoRecord) {
+		err = cmp.Or(p.checkSuccess(r), err)
+	}
 	switch {
 	case errors.Is(err, ErrNoRecord) && p.pages == 1:
 		return true, p.checkNone(r)
@@ -125,6 +133,9 @@ func (p *pager) add(r response) (done bool, err error) {
 	}
 	if p.rows = append(p.rows, rows...); p.Paging == nil {
 		return true, nil
+	}
+	if n := int64(len(rows)); n > p.longestPage.Load() {
+		p.longestPage.Store(n)
 	}
 	for _, row := range rows {
 		key := row.value.Content()
@@ -144,6 +155,53 @@ func (p *pager) add(r response) (done bool, err error) {
 		return false, p.unfinished("it is not the last, and the next one cannot be requested")
 	}
 	return false, nil
+}
+
+var pageSizeField = regexp.MustCompile(`(?i)(?:size|limit|rows|per_?page)\W{1,5}(\d+)`)
+
+// pageSize returns the number of rows that the request seems to ask for, or 0.
+func (q Question) pageSize() (size int) {
+	if m := pageSizeField.FindStringSubmatch(fmt.Sprintln(q.Path, q.Body, q.Form, q.Embed)); m != nil {
+		size, _ = strconv.Atoi(m[1])
+	}
+	return size
+}
+
+// confirmEnd asks for the page after the last, if that may be full. Some services give a page's length as the total.
+func (p *pager) confirmEnd(last response, in inputs, send func(inputs) (response, error)) error {
+	if !p.request.pages() || !p.item.NeedsLists() {
+		return nil
+	}
+	n := len(p.rows) - in.offset
+	full := n == p.askedRows || n%5 == 0 // a service may have a round limit of its own
+	unknown := p.askedRows == 0 && n > 1
+	in.cursor = textAt(last.body, p.Paging.Cursor)
+	if n == 0 || !full && (!unknown || int64(n) < p.longestPage.Load()) || p.Paging.Cursor != "" && in.cursor == "" {
+		return nil
+	}
+	in.page++
+	in.offset = len(p.rows)
+	in.pastEnd = true
+	next, err := send(in)
+	if err == nil {
+		err = p.classify(next)
+	}
+	var rows []responseRow
+	if errors.Is(err, ErrNoRecord) {
+		err = p.checkSuccess(next)
+	} else if err == nil {
+		rows, err = p.rowsOf(next)
+	}
+	for _, row := range rows {
+		if _, repeated := p.seen[row.value.Content()]; !repeated {
+			return p.unfinished("it claims to be the last, but the next page has further rows: check paging")
+		}
+	}
+	// Some services refuse a page past the end. That matters only if the total could be a full page's length.
+	if err != nil && full && p.pages == 1 && len(p.Paging.Last) == 0 {
+		return p.unfinished("it is full, and the next page fails: " + err.Error())
+	}
+	return nil
 }
 
 // hasAttributeRow reports whether none has taken an XML record with only attributes for an empty element.

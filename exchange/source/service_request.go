@@ -42,6 +42,7 @@ type inputs struct {
 	params       exchange.Params
 	page, offset int
 	cursor       string
+	pastEnd      bool // the page is only requested to confirm the end
 	now          time.Time
 	requestID    string
 	token        string // of the login

@@ -131,13 +131,13 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 		switch {
 		case r.Response == nil:
 			res, err = w.send(ctx, e, in)
-		case t.Pages == 0:
+		case t.Pages == 0 || in.pastEnd:
 			res, err = parseResponse(http.StatusOK, r.Response, w.encoding)
 			err = w.refusal(e, res, true, err)
 		default:
 			err = errors.New("the saved response is not the last page")
 		}
-		if res.status != 0 && (err == nil || errors.Is(err, ErrAnswer)) {
+		if res.status != 0 && !in.pastEnd && (err == nil || errors.Is(err, ErrAnswer)) {
 			last, t.Pages = res, t.Pages+1
 		}
 		return res, err

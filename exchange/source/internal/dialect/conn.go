@@ -1,5 +1,6 @@
 // Package dialect adapts the drivers for Oracle, SQL Server and openGauss to what a database source expects: a
 // transaction that keeps no change and ends with its context, errors without data, and PostgreSQL's type names.
+// For these and PostgreSQL, it knows how to ask about row-level security and a standby's lag.
 package dialect
 
 import (
@@ -25,7 +26,7 @@ type dialect interface {
 	// connect logs in. It opens all sockets through d.
 	connect(ctx context.Context, d *dialer) (driver.Conn, error)
 	// begin starts a transaction that is as close to read-only as the database allows.
-	begin(ctx context.Context, c driverConn) (driver.Tx, error)
+	begin(ctx context.Context, c driverConn, options driver.TxOptions) (driver.Tx, error)
 	query(ctx context.Context, c driverConn, statement string, args []driver.NamedValue) (driver.Rows, error)
 	// column returns how to read a column of the driver's type.
 	column(driverType string) column
@@ -124,10 +125,10 @@ func (c *conn) call(ctx context.Context, fn func() error) (err error) {
 }
 
 // BeginTx implements driver.ConnBeginTx.
-func (c *conn) BeginTx(ctx context.Context, _ driver.TxOptions) (driver.Tx, error) {
+func (c *conn) BeginTx(ctx context.Context, options driver.TxOptions) (driver.Tx, error) {
 	t := &transaction{conn: c, unwatch: context.AfterFunc(ctx, func() { time.AfterFunc(cancelGrace, c.abort) })}
 	err := c.call(ctx, func() (err error) {
-		t.inner, err = c.dialect.begin(ctx, c.inner)
+		t.inner, err = c.dialect.begin(ctx, c.inner, options)
 		return err
 	})
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	pq "gitee.com/opengauss/openGauss-connector-go-pq"
@@ -25,12 +26,15 @@ func OpenGauss(u *url.URL, config *tls.Config) (driver.Connector, error) {
 		return nil, errors.New("the openGauss URL is invalid") // the driver's error may quote it
 	}
 	parsed.TLSConfig, parsed.Fallbacks, parsed.Logger = config, nil, nil
-	return connector{openGauss{*parsed}}, nil
+	return connector{openGauss{*parsed, new(atomic.Bool)}}, nil
 }
 
 // openGauss hides cancellation from its driver, which writes a cancel request to the wrong socket under TLS.
 // A statement timeout stops the server's work instead.
-type openGauss struct{ config pq.Config }
+type openGauss struct {
+	config      pq.Config
+	rowSecurity *atomic.Bool // the server has the setting row_security
+}
 
 func (g openGauss) connect(ctx context.Context, d *dialer) (driver.Conn, error) {
 	g.config.DialFunc = d.DialContext
@@ -38,17 +42,41 @@ func (g openGauss) connect(ctx context.Context, d *dialer) (driver.Conn, error) 
 	if err != nil {
 		return nil, err
 	}
-	return c.Connect(ctx)
+	conn, err := c.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	has, err := selectsOne(ctx, g, conn.(driverConn), hasRowSecurity)
+	if err == nil {
+		g.rowSecurity.Store(has)
+	}
+	return conn, err
 }
 
-func (openGauss) begin(ctx context.Context, c driverConn) (driver.Tx, error) {
-	deadline, limited := ctx.Deadline()
-	ctx = context.WithoutCancel(ctx)
-	tx, err := c.BeginTx(ctx, driver.TxOptions{ReadOnly: true})
-	if err == nil && limited {
+const openGaussPolicies = `WITH RECURSIVE guarded(id) AS (
+	SELECT oid FROM pg_class WHERE 'enable_rowsecurity=true' = ANY(reloptions) AND NOT pg_has_role(relowner, 'USAGE')
+	UNION SELECT r.ev_class FROM guarded g JOIN pg_depend d ON d.refobjid = g.id JOIN pg_rewrite r ON r.oid = d.objid)
+	SELECT relname FROM pg_class WHERE oid IN (SELECT id FROM guarded)`
+
+func (g openGauss) begin(ctx context.Context, c driverConn, options driver.TxOptions) (driver.Tx, error) {
+	tx, err := c.BeginTx(context.WithoutCancel(ctx), driver.TxOptions{ReadOnly: true, Isolation: options.Isolation})
+	if err != nil {
+		return nil, err
+	}
+	var settings string
+	if deadline, limited := ctx.Deadline(); limited {
 		timeout := max(time.Until(deadline), 0) + cancelGrace/2
-		_, err = c.(driver.ExecerContext).ExecContext(ctx,
-			fmt.Sprintf("SET LOCAL statement_timeout = %d", timeout.Milliseconds()), nil)
+		settings = fmt.Sprintf("SET LOCAL statement_timeout = %d; ", timeout.Milliseconds())
+	}
+	s := sessionOf(ctx)
+	if !g.rowSecurity.Load() {
+		s.PolicyQuery = openGaussPolicies
+	} else if !s.allowPolicies {
+		settings += refusePolicies
+	}
+	standby, err := selectsOne(ctx, g, c, settings+isStandby)
+	if standby {
+		s.LagQuery = replayLag
 	}
 	return tx, err
 }

@@ -77,7 +77,14 @@ func (s *tlsSocket) Write(b []byte) (int, error) {
 	return s.Conn.Write(b)
 }
 
-func (oracle) begin(ctx context.Context, c driverConn) (driver.Tx, error) {
+const oraclePolicies = `WITH guarded AS (
+	SELECT object_owner, object_name FROM all_policies WHERE enable = 'YES' AND sel = 'YES')
+	SELECT object_name FROM guarded UNION SELECT name FROM all_dependencies
+	WHERE (referenced_owner, referenced_name) IN (SELECT object_owner, object_name FROM guarded)`
+
+// begin needs no isolation level: a read-only transaction has one snapshot.
+func (oracle) begin(ctx context.Context, c driverConn, _ driver.TxOptions) (driver.Tx, error) {
+	sessionOf(ctx).PolicyQuery = oraclePolicies
 	tx, err := c.BeginTx(context.WithoutCancel(ctx), driver.TxOptions{}) // only turns autocommit off
 	if err == nil {
 		_, err = c.(driver.ExecerContext).ExecContext(ctx, "SET TRANSACTION READ ONLY", nil)

@@ -3,6 +3,7 @@ package dialect
 import (
 	"context"
 	"crypto/tls"
+	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
@@ -43,9 +44,29 @@ func (s sqlServer) connect(ctx context.Context, d *dialer) (driver.Conn, error) 
 	return c.Connect(ctx)
 }
 
-// begin starts an ordinary transaction, because SQL Server has no read-only ones. It is never committed.
-func (sqlServer) begin(ctx context.Context, c driverConn) (driver.Tx, error) {
-	return c.BeginTx(ctx, driver.TxOptions{})
+// sqlServerPolicies also runs before SQL Server 2016, which has no policies.
+const sqlServerPolicies = `IF OBJECT_ID('sys.security_predicates') IS NULL SELECT '' WHERE 1 = 0 ELSE EXEC('
+	WITH guarded AS (SELECT d.target_object_id AS id FROM sys.security_predicates d JOIN sys.security_policies p
+	ON p.object_id = d.object_id WHERE p.is_enabled = 1 AND d.predicate_type = 0)
+	SELECT OBJECT_NAME(id) FROM guarded UNION SELECT OBJECT_NAME(object_id) FROM sys.sql_dependencies
+	WHERE referenced_major_id IN (SELECT id FROM guarded)')`
+
+// begin starts an ordinary transaction, because SQL Server has no read-only ones. It is never committed. It has a
+// snapshot only if the database allows those: REPEATABLE READ would block the register's writers.
+func (s sqlServer) begin(ctx context.Context, c driverConn, options driver.TxOptions) (driver.Tx, error) {
+	sessionOf(ctx).PolicyQuery = sqlServerPolicies
+	level := sql.LevelReadCommitted // the default would be the previous transaction's
+	if wantsSnapshot(options) {
+		allowed, err := selectsOne(ctx, s, c,
+			"SELECT count(*) FROM sys.databases WHERE name = DB_NAME() AND snapshot_isolation_state = 1")
+		if err != nil {
+			return nil, err
+		}
+		if allowed {
+			level = sql.LevelSnapshot
+		}
+	}
+	return c.BeginTx(ctx, driver.TxOptions{Isolation: driver.IsolationLevel(level)})
 }
 
 func (sqlServer) query(

@@ -27,6 +27,7 @@ type Request struct {
 
 	File, Sheet, Encoding string
 	Query, URLFile        string
+	RowSecurity           string // as in source.Query
 	Response              string // a file with a service's response
 	Replace               bool   // redraft an existing item
 

@@ -24,6 +24,7 @@ type query struct {
 	item         exchange.Item
 	at           location
 	sql, urlFile string
+	rowSecurity  string
 	syntax
 }
 
@@ -44,7 +45,7 @@ func syntaxOf(url string) syntax {
 }
 
 func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
-	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n")}
+	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n"), rowSecurity: r.RowSecurity}
 	if err := q.locate(r); err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +54,8 @@ func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 		return nil, nil, err
 	}
 	q.syntax = syntaxOf(string(exchange.Typed(url)))
-	names, rows, err := (&source.Database{URLFile: q.urlFile}).Sample(ctx, q.sql, sampleRows)
+	scan := source.Query{Scan: q.sql, RowSecurity: q.rowSecurity}
+	names, rows, err := (&source.Database{URLFile: q.urlFile}).SampleScan(ctx, scan, sampleRows)
 	if err != nil {
 		return nil, nil, fmt.Errorf("run --query (one SELECT of all rows, without parameters): %w", err)
 	}
@@ -139,8 +141,11 @@ func (q *query) mapping(d *draft) mapping {
 		_, err := d.column(c.title())
 		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || !c.binary)
 	})
-	return append(mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)},
-		d.settings(func(c *column) string { return names[c] })...)
+	queries := mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)}
+	if q.rowSecurity != "" {
+		queries = append(queries, pair("row_security", q.rowSecurity))
+	}
+	return append(queries, d.settings(func(c *column) string { return names[c] })...)
 }
 
 func (q *query) identifier(name string) string {

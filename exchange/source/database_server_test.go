@@ -1,0 +1,174 @@
+//go:build e2e
+
+package source_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/source"
+)
+
+// checkHiddenTotals empties the table behind a view that keeps one row for each person.
+func (s staged) checkHiddenTotals() {
+	const of = " FROM register.staged h WHERE h.id = p.id)"
+	s.item.Rows = nil
+	s.db.exec("CREATE TABLE register.people AS SELECT id FROM register.staged")
+	for i, c := range []struct {
+		total, want  string
+		owners, left int
+	}{
+		{"(SELECT count(*)" + of, "1", 100, 50},
+		{"(SELECT count(*)" + of, "1", 1, 0},
+		{"(SELECT max(cert)" + of, "A1", 5, 0},
+		{"CASE WHEN EXISTS (SELECT 1" + of + " THEN '有' ELSE '无' END", "有", 2, 0},
+		{"CASE WHEN EXISTS (SELECT 1" + of + " THEN 'owner' ELSE 'tenant' END", "owner", 5, 0},
+		{"CASE WHEN EXISTS (SELECT 1" + of + " THEN 'owner' ELSE 'tenant' END", "owner", 100, 0},
+		{"CASE WHEN EXISTS (SELECT 1" + of + " THEN 'owner' ELSE 'tenant' END", "owner", 90, 40},
+	} {
+		view := fmt.Sprint("register.total", i)
+		s.db.exec("CREATE VIEW " + view + " AS SELECT id AS subject_id, " + c.total + " AS cert, 7 AS area " +
+			"FROM register.people p; GRANT SELECT ON " + view + " TO exchange")
+		restart := func() { s.query("SELECT * FROM "+view+" WHERE subject_id = ?", "", "") }
+		owners := hundredHomes()[100-c.owners:]
+		s.counts = &source.RowCounts{}
+		s.load(owners...)
+		restart()
+		s.want(idA, "cert", c.want)
+		s.load(owners[:c.left]...)
+		s.want(idA, "cert", held)
+		restart()
+		s.want(idA, "cert", held)
+		s.must(s.Accept(s.t.Context(), marriage, 100))
+		s.want(idA, "area", "7")
+	}
+}
+
+func (s staged) checkSingleRows() {
+	s.item.Rows = nil
+	for options, changedWhileHeld := range map[string]string{"": held, "stored_rows: true": "81"} {
+		s.load(hundredHomes()...)
+		s.query(allHomes+" WHERE id = ?", allHomes, options)
+		s.db.exec("UPDATE register.staged SET area = '0' WHERE cert = 'A1'; " +
+			"INSERT INTO register.staged VALUES ('" + idX + "', 'X1', '5', '')")
+		s.want(idX, "area", "5")
+		s.want(idA, "area", "0")
+		s.load(homeRow{numbered(0), "F1", "80"}, homeRow{numbered(1), "F1", "81"})
+		s.want(idA, "area", held)
+		s.want(numbered(0), "area", "80")
+		s.want(numbered(1), "area", changedWhileHeld)
+	}
+}
+
+func (s staged) wantFailure(cause string) {
+	s.t.Helper()
+	if got := s.ask(idA, noHome); s.err == nil || !strings.Contains(s.err.Error(), cause) {
+		s.t.Errorf("got %s (%v), want an error with %q", got, s.err, cause)
+	}
+}
+
+func (r liveRegister) checkRowSecurity(t *testing.T) {
+	s := r.staged(t)
+	s.db.exec(`CREATE TABLE guarded AS SELECT '` + idA + `' AS subject_id, 'A1' AS cert, 1 AS area;
+		INSERT INTO guarded VALUES ('` + idX + `', 'X1', 2); CREATE POLICY part ON guarded USING (area = 2);
+		CREATE ROLE viewer; CREATE VIEW viewed AS SELECT * FROM guarded; ALTER VIEW viewed OWNER TO viewer;
+		GRANT SELECT ON guarded, viewed TO exchange, viewer`)
+	for _, all := range []string{"SELECT * FROM guarded", "SELECT * FROM viewed"} {
+		s.db.exec("ALTER TABLE guarded DISABLE ROW LEVEL SECURITY")
+		s.query(all+" WHERE subject_id = ?", "", "")
+		s.wantTotal(idA, noHome, "false")
+		s.db.exec("ALTER TABLE guarded ENABLE ROW LEVEL SECURITY")
+		s.wantFailure("row_security: intended")
+		if err := s.Probe(t.Context()); err == nil || errors.Is(err, source.ErrMapping) {
+			t.Errorf("the probe must fail, and let the node start: %v", err)
+		}
+		if _, rows, err := (&source.Database{URLFile: s.url}).Sample(t.Context(), all, 9); err == nil {
+			t.Errorf("sampled %v", rows)
+		}
+		s.query(all+" WHERE subject_id = ?", "", "row_security: intended")
+		s.wantTotal(idA, noHome, "true")
+	}
+	const level = "state: SELECT current_setting('transaction_isolation') = 'repeatable read' AS ready"
+	s.query("SELECT * FROM guarded WHERE subject_id = ?", "", "row_security: intended, "+level)
+	if !s.Reports()[0].Scanned {
+		t.Error("the scan has no snapshot")
+	}
+}
+
+func (r liveRegister) checkTruncation(t *testing.T) {
+	s := r.staged(t)
+	s.load(homeRow{idA, "FIRST", "12,000"}, homeRow{idA, "SECOND", "1"})
+	s.db.exec("SET GLOBAL group_concat_max_len = 8")
+	for _, columns := range []string{"CAST(cert AS char(2)) AS cert, area", "cert, CAST(area AS decimal) AS area"} {
+		s.query("SELECT id AS subject_id, "+columns+" FROM register.staged WHERE id = ?", "", "")
+		s.wantFailure("truncated")
+	}
+	s.item.Rows = nil
+	s.item.Fields[0].Type = "text"
+	for total, want := range map[string]string{"group_concat": "FIRST,SECOND", "json_arrayagg": `["FIRST","SECOND"]`} {
+		s.query("SELECT id AS subject_id, "+total+"(cert ORDER BY cert) AS cert, 1 AS area FROM register.staged "+
+			"WHERE id = ? GROUP BY id", "", "")
+		s.want(idA, "cert", want)
+	}
+}
+
+func (r liveRegister) checkStoppedReplica(t *testing.T) {
+	s := r.staged(t)
+	s.load(hundredHomes()...)
+	s.query(allHomes+" WHERE id = ?", "", "")
+	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port) // it is never started
+	if s.Probe(t.Context()) == nil {
+		t.Error("the probe passes")
+	}
+	s.wantFailure("SLAVE MONITOR")
+	s.db.exec("GRANT SLAVE MONITOR ON *.* TO exchange")
+	s.query(allHomes+" WHERE id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.wantTotal(idA, noHome, "false")
+	s.db.exec("RESET SLAVE ALL")
+	s.query(allHomes+" WHERE id = ?", "", "")
+	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port)
+	_ = s.Probe(t.Context())
+	s.wantFailure("not replicating")
+	s.db.exec("RESET SLAVE ALL; REVOKE SLAVE MONITOR ON *.* FROM exchange")
+	s.query(allHomes+" WHERE id = ?", "", "")
+	s.wantTotal(idA, noHome, "false")
+}
+
+func (r liveRegister) checkStandby(t *testing.T) {
+	s := r.staged(t)
+	s.load(hundredHomes()...)
+	p := r.db.product
+	backup := strings.TrimSuffix(p.prepare(r.db.server)[0], "initdb") + "pg_basebackup"
+	p.prepare = func(to *server) []string {
+		return []string{backup, "-RN", "-c", "fast", "-h", r.db.dir, "-p", r.db.port, "-U", "owner",
+			"-D", to.file("data")}
+	}
+	standby := &register{server: newServer(t, p), t: t}
+	standby.owner = standby.start()
+	defer standby.stop(syscall.SIGQUIT)
+	await := func(condition string) {
+		wait.For(t, condition, func() error { return standby.owner.QueryRow("SELECT 1 WHERE " + condition).Scan(new(int)) })
+	}
+	await("pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() AND EXISTS (SELECT FROM pg_stat_wal_receiver)")
+	r.useURL(p.url("exchange", standby.server))
+	s.query(allHomes+" WHERE id = ?", "", "")
+	s.wantTotal(idA, noHome, "false") // it is idle, and has replayed no transaction
+
+	s.db.exec("UPDATE register.staged SET co = 'replayed'")
+	await("EXISTS (SELECT FROM register.staged WHERE co = 'replayed')")
+	standby.exec("SELECT pg_wal_replay_pause()")
+	await("pg_get_wal_replay_pause_state() = 'paused'")
+	bought := time.Now()
+	s.db.exec("INSERT INTO register.staged VALUES ('" + idX + "', 'X1', '5', '')")
+	s.query(allHomes+" WHERE id = ?", "", "")
+	lag := time.Since(bought)
+	s.wantTotal(idX, noHome, "true")
+	if s.asOf.IsZero() || s.asOf.After(s.clock.read().Add(-lag)) {
+		t.Errorf("as of %v, which is after the purchase", s.asOf)
+	}
+}

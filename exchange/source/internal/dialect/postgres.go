@@ -1,0 +1,91 @@
+package dialect
+
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
+)
+
+const (
+	hasRowSecurity = "SELECT count(*) FROM pg_settings WHERE name = 'row_security'"
+	// The setting is local because a pooler gives each transaction another session.
+	refusePolicies = "SET LOCAL row_security = off; "
+	isStandby      = "SELECT pg_is_in_recovery()::int"
+
+	replayLag = "SELECT extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp())"
+	// streamingLag also covers an idle primary. A standby that is connected and has replayed all that it received is
+	// at most wal_receiver_timeout behind. Any role can run it.
+	streamingLag = `SELECT extract(epoch FROM least(clock_timestamp() - pg_last_xact_replay_timestamp(),
+		(SELECT nullif(current_setting('wal_receiver_timeout')::interval, '0') FROM pg_stat_wal_receiver
+		WHERE pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn())))`
+)
+
+// PostgreSQL connects with pgx. Its transactions fill in their Session in the round trip of BEGIN.
+func PostgreSQL(config pgx.ConnConfig) driver.Connector { return postgres{stdlib.GetConnector(config)} }
+
+type postgres struct{ driver.Connector }
+
+// Connect implements driver.Connector.
+func (p postgres) Connect(ctx context.Context) (driver.Conn, error) {
+	inner, err := p.Connector.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c := &postgresConn{Conn: inner.(*stdlib.Conn)}
+	// Old servers, and products that derive from them, lack these.
+	const features = "SELECT (" + hasRowSecurity + ") = 1, count(*) > 0 FROM pg_proc " +
+		"WHERE proname = 'pg_last_wal_replay_lsn'"
+	err = c.Conn.Conn().QueryRow(ctx, features, pgx.QueryExecModeExec).Scan(&c.rowSecurity, &c.walFunctions)
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+type postgresConn struct {
+	*stdlib.Conn
+	rowSecurity, walFunctions bool
+}
+
+// BeginTx implements driver.ConnBeginTx.
+func (c *postgresConn) BeginTx(ctx context.Context, options driver.TxOptions) (driver.Tx, error) {
+	s := sessionOf(ctx)
+	begin := "BEGIN READ ONLY; "
+	if wantsSnapshot(options) {
+		begin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; "
+	}
+	if c.rowSecurity && !s.allowPolicies {
+		begin += refusePolicies
+	}
+	results, err := c.Conn.Conn().PgConn().Exec(ctx, begin+isStandby).ReadAll()
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", driver.ErrBadConn, err) // database/sql tries another connection
+	}
+	if n := len(results); n == 0 || len(results[n-1].Rows) != 1 || string(results[n-1].Rows[0][0]) != "0" {
+		s.LagQuery = replayLag
+		if c.walFunctions {
+			s.LagQuery = streamingLag
+		}
+	}
+	return postgresTx{ctx, c}, nil
+}
+
+type postgresTx struct {
+	ctx  context.Context
+	conn *postgresConn
+}
+
+// Commit rolls back: a source changes nothing.
+func (t postgresTx) Commit() error { return errors.Join(errors.ErrUnsupported, t.Rollback()) }
+
+// Rollback implements driver.Tx.
+func (t postgresTx) Rollback() error {
+	if _, err := t.conn.Conn.Conn().Exec(t.ctx, "ROLLBACK"); err != nil {
+		return errors.Join(err, t.conn.Close())
+	}
+	return nil
+}
