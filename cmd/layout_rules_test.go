@@ -90,7 +90,7 @@ func house() houseRules {
 			"os/exec": {"cmd/xinqiao/...", "crypto/internal/sdf", "crypto/keyring/sdftest", "exchange/demo",
 				"exchange/internal/oversight/offline", "exchange/internal/scenario/..."},
 			"database/sql":                  {"exchange/source", "exchange/source/internal/dialect"},
-			"github.com/jackc/pgx":          {"exchange/source"},
+			"github.com/jackc/pgx":          {"exchange/source", "exchange/source/internal/dialect"},
 			"github.com/go-sql-driver":      {"exchange/source"},
 			"github.com/sijms/go-ora":       {"exchange/source/internal/dialect"},
 			"github.com/microsoft":          {"exchange/source/internal/dialect"},

@@ -95,6 +95,7 @@ func (d *Database) open(o Office, items []*mapping) (finder, error) {
 			return nil, errors.Join(fmt.Errorf("%w: %s: scan: none needs state", ErrMapping, item.Item), t.close())
 		}
 		t.queries[item.Item] = newQuery(q, item, t.isMariaDB())
+		t.queries[item.Item].clock = o.Clock
 	}
 	return t, nil
 }

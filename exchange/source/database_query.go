@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // noScan is the value of Query.Scan that turns the scan off.
@@ -27,8 +28,9 @@ var (
 // query is one item of an open database.
 type query struct {
 	Query
-	item *mapping
-	seed maphash.Seed // of the fingerprints
+	item  *mapping
+	seed  maphash.Seed // of the fingerprints
+	clock func() time.Time
 
 	// What the text of SQL shows:
 	parameters int  // how often the driver needs the identifier

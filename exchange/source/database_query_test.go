@@ -3,6 +3,7 @@ package source
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestDerivedScan(t *testing.T) {
@@ -31,4 +32,15 @@ func FuzzDerivedScan(f *testing.F) {
 			t.Errorf("%q gives %q", lookup, scan)
 		}
 	})
+}
+
+func TestFingerprintIgnoresTimeOfQuery(t *testing.T) {
+	t.Parallel()
+	q := newQuery(Query{}, &mapping{}, false)
+	q.item.format.Zone = time.UTC
+	q.clock = func() time.Time { return time.Date(2026, 1, 2, 9, 0, 0, 0, time.UTC) }
+	of := func(clock string) fingerprint { return q.fingerprint([]string{"2026-01-02 " + clock}) }
+	if of("09:00:00") != of("09:00:01") || of("08:00:00") == of("08:00:01") {
+		t.Error("only the present time may be left out")
+	}
 }

@@ -18,6 +18,7 @@ import (
 func (s staged) checkHiddenTotals() {
 	const of = " FROM register.staged h WHERE h.id = p.id)"
 	s.item.Rows = nil
+	s.load(hundredHomes()...)
 	s.db.exec("CREATE TABLE register.people AS SELECT id FROM register.staged")
 	for i, c := range []struct {
 		total, want  string
@@ -134,7 +135,7 @@ func (r liveRegister) checkStoppedReplica(t *testing.T) {
 	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port)
 	_ = s.Probe(t.Context())
 	s.wantFailure("not replicating")
-	s.db.exec("RESET SLAVE ALL; REVOKE SLAVE MONITOR ON *.* FROM exchange")
+	s.db.exec("RESET SLAVE ALL")
 	s.query(allHomes+" WHERE id = ?", "", "")
 	s.wantTotal(idA, noHome, "false")
 }
@@ -152,7 +153,9 @@ func (r liveRegister) checkStandby(t *testing.T) {
 	standby.owner = standby.start()
 	defer standby.stop(syscall.SIGQUIT)
 	await := func(condition string) {
-		wait.For(t, condition, func() error { return standby.owner.QueryRow("SELECT 1 WHERE " + condition).Scan(new(int)) })
+		wait.For(t, condition, func() error {
+			return standby.owner.QueryRow("SELECT 1 WHERE " + condition).Scan(new(int))
+		})
 	}
 	await("pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() AND EXISTS (SELECT FROM pg_stat_wal_receiver)")
 	r.useURL(p.url("exchange", standby.server))

@@ -37,7 +37,10 @@ func (tx transaction) selectText(ctx context.Context, statement string, args ...
 	for _, c := range columns {
 		result.names, result.types = append(result.names, c.Name()), append(result.types, c.DatabaseTypeName())
 	}
-	if wrapped, ok := keepZeroFill(statement, result.names, result.types); ok && !strings.HasPrefix(statement, "SHOW ") {
+	if strings.HasPrefix(statement, "SHOW ") { // it cannot be a subquery
+		return result, nil
+	}
+	if wrapped, ok := keepZeroFill(statement, result.names, result.types); ok {
 		if err := rows.Close(); err != nil {
 			return nil, withoutValues(err)
 		}

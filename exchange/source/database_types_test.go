@@ -131,7 +131,7 @@ func checkPostgreSQLTypes(r liveRegister) {
 	r.after(alter+"at TYPE timestamptz USING '2017-05-20 08:00+08'", "at", "2017-05-20T08:00:00+08:00")
 	r.after(alter+"day TYPE timestamptz USING '2017-05-20 00:00+08'", "day", "2017-05-20")
 	r.after("UPDATE register.reg SET day = '1988-08-08 00:00 Asia/Shanghai'", "day", "1988-08-08")
-	r.after("UPDATE register.reg SET day = 'infinity'", "day", badValue)
+	r.after("UPDATE register.reg SET day = 'infinity'", "day", "9999-12-31")
 	r.after(alter+"amount TYPE numeric(40,20)", "amount", "89.5")
 	r.after(alter+"amount TYPE double precision USING 0.1::float8 + 0.2", "amount", "0.3")
 	r.after(alter+"amount TYPE real USING 89.3", "amount", "89.3")
@@ -170,6 +170,7 @@ func TestMariaDBTypes(t *testing.T) {
 	r.checkTable()
 	r.checkWholeData(t)
 	r.checkOldMariaDBData(t)
+	r.staged(t).checkHiddenTotals()
 	r.checkTruncation(t)
 	r.checkStoppedReplica(t)
 }

@@ -33,6 +33,9 @@ func (q *query) fingerprint(values []string) fingerprint {
 	hash.SetSeed(q.seed)
 	zeros := 0
 	for i, value := range values {
+		if q.isTimeOfQuery(value) {
+			value = "now"
+		}
 		maphash.WriteComparable(&hash, len(value))
 		hash.WriteString(value)
 		if q.item.isZero(i, value) {
@@ -42,6 +45,15 @@ func (q *query) fingerprint(values []string) fingerprint {
 	b := [9]byte{byte(min(zeros, math.MaxUint8))}
 	binary.BigEndian.PutUint64(b[1:], hash.Sum64())
 	return fingerprint(b[:])
+}
+
+// isTimeOfQuery reports whether a value may be the server's NOW(), which differs in every lookup.
+func (q *query) isTimeOfQuery(value string) bool {
+	if len(value) < len(time.DateTime) || value[len("2006-01-02 15")] != ':' {
+		return false
+	}
+	at, err := time.ParseInLocation(time.DateTime, value[:10]+" "+value[11:19], q.item.format.Zone)
+	return err == nil && q.clock().Sub(at).Abs() < scanTimeout
 }
 
 // isZero reports whether a field has a value that totals commonly give for no rows.

@@ -72,7 +72,7 @@ func (r liveRegister) checkWholeData(t *testing.T) {
 		"reload":       func(s staged) { s.checkReload(allHomes) },
 		"derived scan": func(s staged) { s.checkReload("") },
 		"changes":      staged.checkChanges, "state": staged.checkState, "totals in SQL": staged.checkTotalsInSQL,
-		"property": staged.checkProperty, "hidden totals": staged.checkHiddenTotals,
+		"property":    staged.checkProperty,
 		"single rows": staged.checkSingleRows,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -65,13 +65,18 @@ func (tx *transaction) readReplicaLag(ctx context.Context) error {
 		}
 		return err
 	}
-	// Without the privilege, an account can still see that replication is set up.
-	_, status, err := tx.selectRows(ctx, "SHOW GLOBAL STATUS LIKE 'Slave%'", math.MaxInt)
-	for _, row := range status {
-		if (row[0] == "Slave_heartbeat_period" || row[0] == "Slaves_running") && !isNothing(row[1]) {
-			tx.unknownLag = databaseErrorf("the database is a replica, and the node cannot read its lag: " +
-				"grant SLAVE MONITOR to the node's account, or add as_of to a state query")
-		}
+	return tx.detectReplica(ctx)
+}
+
+// detectReplica needs no privilege. It sees that replication is set up, or has made the last change.
+func (tx *transaction) detectReplica(ctx context.Context) error {
+	var replica bool
+	err := tx.QueryRowContext(ctx, `SELECT 0 /*M! OR @@gtid_slave_pos <> '' AND @@gtid_slave_pos = @@gtid_current_pos
+		OR EXISTS (SELECT 1 FROM information_schema.global_status
+		WHERE variable_name IN ('SLAVE_HEARTBEAT_PERIOD', 'SLAVES_RUNNING') AND variable_value > 0) */`).Scan(&replica)
+	if replica {
+		tx.unknownLag = databaseErrorf("the database is a replica, and the node cannot read its lag: " +
+			"grant SLAVE MONITOR to the node's account, or add as_of to a state query")
 	}
 	return err
 }

@@ -526,6 +526,14 @@ sections:
         default: *none
         en: SELECT of one row about the last load, with any of the columns `ready`, `as_of` and `row_count`.
         zh: 返回一行装载状态的 SELECT 语句，可含 `ready`、`as_of` 和 `row_count` 列。
+      - key: queries.*.stored_rows
+        default: "`false`"
+        en: Declares that no column is a total, so a single row is also served while other rows are missing.
+        zh: 声明各列都不是汇总值，因此其他行缺失时也提供单条记录。
+      - key: queries.*.row_security
+        default: *none
+        en: With `intended`, row-level security may hide rows. Otherwise such a query fails.
+        zh: 设为 `intended` 时允许行级安全策略隐藏部分行，否则这类查询失败。
 
   - title: {en: Service sources, zh: 服务数据源}
     prefixes: ["sources.*.service"]

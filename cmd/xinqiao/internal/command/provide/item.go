@@ -62,7 +62,8 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	flags.StringVar(&r.Encoding, "encoding", "", "utf-8, utf-16 or gb18030 (default: detected)")
 	flags.StringVar(&r.Query, "query", "", "a `SELECT` of all rows, without parameters")
 	flags.StringVar(&r.URLFile, "url-file", "", "the `file` with the database's URL (default: the configured database)")
-	flags.StringVar(&r.RowSecurity, "row-security", "", "`intended`, if rows that row-level security hides do not count")
+	flags.StringVar(&r.RowSecurity, "row-security", "",
+		"`intended`, if rows that row-level security hides do not count")
 	flags.StringVar(&r.Response, "response", "", "a `file` with a configured service's JSON or XML response")
 	flags.BoolVar(&r.Replace, "replace", false, "redraft an existing item, and show every line that changes")
 	for _, q := range r.Questions() {
