@@ -527,7 +527,7 @@ sections:
         en: SELECT of one row about the last load, with any of the columns `ready`, `as_of` and `row_count`.
         zh: 返回一行装载状态的 SELECT 语句，可含 `ready`、`as_of` 和 `row_count` 列。
       - key: queries.*.stored_rows
-        default: "`false`"
+        default: {en: "`false`", zh: "`false`"}
         en: Declares that no column is a total, so a single row is also served while other rows are missing.
         zh: 声明各列都不是汇总值，因此其他行缺失时也提供单条记录。
       - key: queries.*.row_security
