@@ -1,0 +1,196 @@
+package source_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/xuri/excelize/v2"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/source"
+)
+
+const (
+	denyIncomplete = string(exchange.DenyIncomplete)
+	currentRows    = "contract: {columns: {状态: {in_force: [现势], not_in_force: [已注销]}}}"
+)
+
+// withColumn returns a register in which idA has one value in a further column, and ten other people another.
+func withColumn(title, own, others string) string {
+	return "号码,证号,面积," + title + "\n" + idA + ",A1,50," + own + "\n" + otherHomes(10, ","+others)
+}
+
+func (h *homes) wantHold(cause string) {
+	h.t.Helper()
+	h.wantTotal(idNone, noHome, held)
+	if r := h.Reports()[0]; !r.Held || !strings.Contains(r.Incomplete, cause) {
+		h.t.Errorf("held: %t, %q; want %q", r.Held, r.Incomplete, cause)
+	}
+}
+
+func TestRowsInForce(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for own, want := range map[string]string{"现势": "false", " 已注销": "true", "查封": denyIncomplete, "": denyIncomplete} {
+		h.openExport(withColumn("状态", own, "现势"), currentRows)
+		h.wantTotal(idA, noHome, want)
+		h.wantTotal(numbered(1), noHome, "false")
+		h.wantTotal(idNone, noHome, "true")
+	}
+	h.export(withColumn("状态", "现势", "已注销"))
+	h.wantHold("rows in force have fallen from 11 to 1")
+	h.export(homesHeader + otherHomes(11, ""))
+	h.wantTotal(idA, noHome, "error")
+
+	h.item.Rows = nil
+	h.openExport(withColumn("状态", "已注销", "现势")+idA+",A1,70,现势\n", currentRows)
+	h.want(idA, "area", "70")
+}
+
+func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, c := range [][3]string{
+		{"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"}, {"是否有效", "否", "是"},
+		{"注销日期", "2024-05-06", ""}, {"cd_operation", "D", "I"}, {"备注", "张三于去年已注销", "无抵押"}, {"类别", "作废", "住宅"},
+	} {
+		register := withColumn(c[0], c[1], c[2])
+		h.openExport(register, "")
+		h.wantTotal(idA, noHome, "false")
+		questions := h.Reports()[0].Profile.Questions()
+		if len(questions) != 1 || questions[0].Proposed != source.SetNotInForce {
+			t.Fatalf("%q: questions %v", c, questions)
+		}
+		h.openExport(register, "contract: {}")
+		h.wantTotal(idA, noHome, denyIncomplete)
+		h.wantTotal(numbered(1), noHome, "false")
+		for setting, want := range map[source.Setting]string{questions[0].Yes: "false", questions[0].No: "true"} {
+			h.openExport(register, fmt.Sprintf("contract: {columns: {%s: {%s: [%q]}}}", c[0], setting, questions[0].Value))
+			h.wantTotal(idA, noHome, want)
+		}
+		h.openExport(withColumn(c[0], c[2], c[2]), "contract: {}")
+		if r := h.Reports()[0]; !r.Reliable() || len(r.Profile.Questions()) > 0 {
+			t.Errorf("%q: a clean register has %v", c, r.Profile.Questions())
+		}
+	}
+}
+
+func TestDeletionBesideItsRowIsDoubtful(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for cert, want := range map[string]string{"A1": denyIncomplete, "A2": "false"} {
+		h.openExport(withColumn("op", "I", "I")+idA+","+cert+",50,D\n", "contract: {columns: {op: {not_in_force: [D]}}}")
+		h.wantTotal(idA, noHome, want)
+	}
+}
+
+func TestStandIns(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	h.item.Fields[0].Type = "date"
+	register := homesHeader + idA + ",2020-03-01,5\n"
+	for i := range 3 {
+		register += numbered(i) + ",1970/1/1 00:00:00,-1.00\n"
+	}
+	h.openExport(register, "")
+	if q := h.Reports()[0].Profile.Questions(); len(q) != 2 || q[0].Value != "1970-01-01" {
+		t.Errorf("questions: %v", q)
+	}
+	for setting, want := range map[string]string{"no_value": "", "no_end": "9999-12-31", "real_values": "1970-01-01",
+		"unconfirmed": string(exchange.DenyBadValue)} {
+		h.openExport(register, "contract: {columns: {面积: {no_value: [-1]}, 证号: {"+setting+": [1970-01-01]}}}")
+		h.want(numbered(1), "cert", want)
+		h.want(numbered(1), "area", "")
+		h.want(idA, "cert", "2020-03-01")
+	}
+}
+
+func TestBreachCannotBeAccepted(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Fields[1].Unit = "平方米"
+	for _, c := range []struct{ good, bad, contract, cause string }{
+		{withColumn("区", "西区", "东区"), withColumn("区", "东区", "东区"), "columns: {区: {groups: [西区]}}", "西区 has no rows"},
+		{withColumn("月", "202412", "2025年1月"), withColumn("月", "2024-11", "2025-01"), "columns: {月: {months: 2}}", "2024-12"},
+		{"单位：㎡\n" + withColumn("区", "", ""), "单位：亩\n" + withColumn("区", "", ""), "", "states 亩"},
+	} {
+		h.openExport(c.bad, "contract: {"+c.contract+"}")
+		if err := h.Accept(t.Context(), marriage, 11); !exchange.Is(err, exchange.Conflict) {
+			t.Errorf("accepting %s: %v", c.cause, err)
+		}
+		h.wantHold(c.cause)
+		h.export(c.good)
+		h.wantTotal(idNone, noHome, "true")
+	}
+}
+
+func TestMaxAge(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	h.openExport(homesHeader+otherHomes(3, ""), "contract: {max_age_days: 2}")
+	for hours, want := range map[time.Duration]string{47: "80", 49: held} {
+		h.export(homesHeader + otherHomes(int(hours), ""))
+		h.must(os.Chtimes(filepath.Join(h.dir, "r.csv"), time.Time{}, h.clock.read().Add(-hours*time.Hour)))
+		h.want(numbered(1), "area", want)
+	}
+}
+
+func TestCompoundKeyAndCoOwners(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Fields[1].KeyPart = true
+	h.openExport(homesHeader+idA+",A1,1\n"+numbered(0)+"、"+idA+",A1,2\n"+numbered(1)+",B,1\n"+numbered(1)+",B,1\n", "")
+	h.wantTotal(idA, "sum(area)>=3", "true")
+	h.wantTotal(numbered(0), noHome, "false")
+	h.wantTotal(numbered(1), noHome, "error")
+	h.wantTotal(idNone, noHome, "true")
+}
+
+func TestSheetsAndStruckRows(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	register := homesHeader + otherHomes(6, "")
+	one := h.workbook(register, func(f *excelize.File, sheet string) error {
+		style, err := f.NewStyle(&excelize.Style{Font: &excelize.Font{Strike: true}})
+		return errors.Join(err, f.SetCellStyle(sheet, "A2", "C2", style))
+	})
+	two := h.workbook(register, func(f *excelize.File, _ string) error {
+		_, err := f.NewSheet("西区")
+		return errors.Join(err, f.SetSheetRow("西区", "A1", &[]string{"号码", "证号", "面积"}),
+			f.SetSheetRow("西区", "A2", &[]string{idA, "A1", "50"}))
+	})
+	h.openExport(one, "sheet: Sheet1")
+	h.wantTotal(numbered(0), noHome, denyIncomplete)
+	h.export(two)
+	h.wantHold("new sheet 西区")
+	for terms, want := range map[string]string{"": denyIncomplete, "sheets: [西区]": "false", "ignored_sheets: [西区]": "true"} {
+		h.openExport(two, "sheet: Sheet1, contract: {"+terms+"}")
+		h.wantTotal(idA, noHome, want)
+		h.wantTotal(idNone, noHome, "true")
+	}
+}
+
+func TestWrongContractIsRefused(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for terms, want := range map[string]string{
+		"columns: {状态: {in_force: [a], not_in_force: [A]}}": "two meanings",
+		"columns: {面积: {no_end: [a]}}":                      "that of a date",
+		"sheets: [西区]":                                      "named by sheet",
+		"max_age_days: -1":                                  "negative",
+	} {
+		c := h.config("tables: {dir: d, items: {%s: {about: person, file: r.csv, subject: 号码, "+
+			"fields: {cert: 证号, area: 面积}, contract: {%s}}}}", marriage, terms)
+		err := new(source.Department).Attach("r", c, source.Office{Items: []exchange.CatalogueItem{h.item}})
+		if !errors.Is(err, source.ErrMapping) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", terms, err)
+		}
+	}
+}
