@@ -15,10 +15,7 @@ import (
 	"xinqiao/exchange/source"
 )
 
-const (
-	denyIncomplete = string(exchange.DenyIncomplete)
-	currentRows    = "contract: {columns: {状态: {in_force: [现势], not_in_force: [已注销]}}}"
-)
+const currentRows = "contract: {columns: {状态: {in_force: [现势], not_in_force: [已注销]}}}"
 
 // withColumn returns a register in which idA has one value in a further column, and ten other people another.
 func withColumn(title, own, others string) string {
@@ -36,7 +33,7 @@ func (h *homes) wantHold(cause string) {
 func TestRowsInForce(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	for own, want := range map[string]string{"现势": "false", " 已注销": "true", "查封": denyIncomplete, "": denyIncomplete} {
+	for own, want := range map[string]string{"现势": "false", " 已注销": "true", "查封": incomplete, "": incomplete} {
 		h.openExport(withColumn("状态", own, "现势"), currentRows)
 		h.wantTotal(idA, noHome, want)
 		h.wantTotal(numbered(1), noHome, "false")
@@ -67,10 +64,11 @@ func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
 			t.Fatalf("%q: questions %v", c, questions)
 		}
 		h.openExport(register, "contract: {}")
-		h.wantTotal(idA, noHome, denyIncomplete)
+		h.wantTotal(idA, noHome, incomplete)
 		h.wantTotal(numbered(1), noHome, "false")
 		for setting, want := range map[source.Setting]string{questions[0].Yes: "false", questions[0].No: "true"} {
-			h.openExport(register, fmt.Sprintf("contract: {columns: {%s: {%s: [%q]}}}", c[0], setting, questions[0].Value))
+			h.openExport(register,
+				fmt.Sprintf("contract: {columns: {%s: {%s: [%q]}}}", c[0], setting, questions[0].Value))
 			h.wantTotal(idA, noHome, want)
 		}
 		h.openExport(withColumn(c[0], c[2], c[2]), "contract: {}")
@@ -83,8 +81,9 @@ func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
 func TestDeletionBesideItsRowIsDoubtful(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	for cert, want := range map[string]string{"A1": denyIncomplete, "A2": "false"} {
-		h.openExport(withColumn("op", "I", "I")+idA+","+cert+",50,D\n", "contract: {columns: {op: {not_in_force: [D]}}}")
+	for cert, want := range map[string]string{"A1": incomplete, "A2": "false"} {
+		h.openExport(withColumn("op", "I", "I")+idA+","+cert+",50,D\n",
+			"contract: {columns: {op: {not_in_force: [D]}}}")
 		h.wantTotal(idA, noHome, want)
 	}
 }
@@ -117,7 +116,8 @@ func TestBreachCannotBeAccepted(t *testing.T) {
 	h.item.Fields[1].Unit = "平方米"
 	for _, c := range []struct{ good, bad, contract, cause string }{
 		{withColumn("区", "西区", "东区"), withColumn("区", "东区", "东区"), "columns: {区: {groups: [西区]}}", "西区 has no rows"},
-		{withColumn("月", "202412", "2025年1月"), withColumn("月", "2024-11", "2025-01"), "columns: {月: {months: 2}}", "2024-12"},
+		{withColumn("月", "202412", "2025年1月"), withColumn("月", "2024-11", "2025-01"), "columns: {月: {months: 2}}",
+			"2024-12"},
 		{"单位：㎡\n" + withColumn("区", "", ""), "单位：亩\n" + withColumn("区", "", ""), "", "states 亩"},
 	} {
 		h.openExport(c.bad, "contract: {"+c.contract+"}")
@@ -167,10 +167,11 @@ func TestSheetsAndStruckRows(t *testing.T) {
 			f.SetSheetRow("西区", "A2", &[]string{idA, "A1", "50"}))
 	})
 	h.openExport(one, "sheet: Sheet1")
-	h.wantTotal(numbered(0), noHome, denyIncomplete)
+	h.wantTotal(numbered(0), noHome, incomplete)
 	h.export(two)
 	h.wantHold("new sheet 西区")
-	for terms, want := range map[string]string{"": denyIncomplete, "sheets: [西区]": "false", "ignored_sheets: [西区]": "true"} {
+	for terms, want := range map[string]string{"": incomplete, "sheets: [西区]": "false",
+		"ignored_sheets: [西区]": "true"} {
 		h.openExport(two, "sheet: Sheet1, contract: {"+terms+"}")
 		h.wantTotal(idA, noHome, want)
 		h.wantTotal(idNone, noHome, "true")
@@ -193,4 +194,28 @@ func TestWrongContractIsRefused(t *testing.T) {
 			t.Errorf("%s: %v", terms, err)
 		}
 	}
+}
+
+func TestContractOfAService(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.openService("contract: {columns: {/@state: {in_force: [1], not_in_force: [2]}}}", func(id, page string) string {
+		state, has := map[string]string{idA: "2", idX: "1", idOther: "3"}[id]
+		if !has || page != "0" {
+			return `<r><row/></r>`
+		}
+		return fmt.Sprintf(`<r total="1"><row id=%q cert="A1" area="1" state=%q/></r>`, id, state)
+	})
+	for id, want := range map[string]string{idA: "true", idX: "false", idOther: incomplete} {
+		h.wantTotal(id, noHome, want)
+	}
+}
+
+func TestContractOfATable(t *testing.T) {
+	t.Parallel()
+	h := newHolder(t)
+	h.export("区划,号码,姓名,金额,状态\n990102," + idA + ",测一,1,现势\n990102," + idX + ",测二,2,已注销\n" +
+		"990102," + idOther + ",测三,3,查封\n")
+	h.attachList(h.tableExport(currentRows), areaTable())
+	h.wantTable(areaTable(), "990102", fileHeader+"990102,"+idA+",测一,1,\n990102,,,,id name amount\n2 1 0")
 }

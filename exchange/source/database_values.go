@@ -103,6 +103,7 @@ func (m *mapping) emptiedField(before, now map[exchange.Field]valueCounts) excha
 	for _, f := range m.Fields {
 		was := before[f.Name]
 		is, measured := now[f.Name]
+		measured = measured && !m.contract.byColumn[string(f.Name)].Varies
 		lost := min(was.Filled-is.Filled, is.Empty-was.Empty) // deleted rows are counted elsewhere
 		changed := max(lost, was.switched(is))
 		shrunk := changed > fewRows && float64(changed)*100 > m.maxShrink*float64(was.Filled)

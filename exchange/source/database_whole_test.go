@@ -72,6 +72,7 @@ func (r liveRegister) checkWholeData(t *testing.T) {
 		"reload":       func(s staged) { s.checkReload(allHomes) },
 		"derived scan": func(s staged) { s.checkReload("") },
 		"changes":      staged.checkChanges, "state": staged.checkState, "totals in SQL": staged.checkTotalsInSQL,
+		"contract":    staged.checkContract,
 		"property":    staged.checkProperty,
 		"single rows": staged.checkSingleRows,
 	} {
@@ -199,4 +200,19 @@ func (r liveRegister) checkOldMariaDBData(t *testing.T) {
 		s.want(idA, "cert", badValue)
 		s.want(idA, "area", "1988-08-08") // midnight in summer time
 	}
+}
+
+func (s staged) checkContract() {
+	const all = "SELECT id AS subject_id, cert, area, co AS op FROM register.staged"
+	rows := append(hundredHomes(), homeRow{idX + "、" + idOther, "B1", "80"})
+	rows[99][3] = "D"
+	s.load(rows...)
+	s.query(all+" WHERE id = ?", all, `contract: {columns: {op: {in_force: [""], not_in_force: [D]}}}`)
+	s.wantTotal(idA, noHome, "true")
+	s.wantTotal(idX, noHome, "false")
+	s.wantTotal(idOther, noHome, "false")
+	s.db.exec("UPDATE register.staged SET co = 'X' WHERE cert = 'A1'")
+	s.wantTotal(idA, noHome, incomplete)
+	s.db.exec("UPDATE register.staged SET co = 'D' WHERE cert = 'F1'")
+	s.wantTotal(numbered(1), noHome, held)
 }

@@ -81,7 +81,7 @@ func (m *mapping) hold(size loadSize) error {
 	found := m.compare(size, last.profile)
 	peak := max(last.Peak, last.Rows)
 	accepted := last.ByOwner && last.Rows == size.rows
-	emptied := m.emptiedField(last.Values, size.values)
+	emptied := m.emptiedField(last.values, size.values)
 	switch {
 	case errors.Is(found.breach, errMeaning):
 		return found.breach

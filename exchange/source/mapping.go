@@ -34,7 +34,7 @@ type Options struct {
 	MaxUnidentifiedPercent *float64 `yaml:"max_unidentified_percent,omitempty"`
 	// Documents says how the source identifies people who have no citizen number.
 	Documents *Documents `yaml:"documents,omitempty"`
-	// MaxShrinkPercent is the share of its rows that a source may lose between two loads before it is held. The
+	// MaxShrinkPercent is the share of its rows that a source may lose, over any number of loads. The
 	// default is 10.
 	MaxShrinkPercent *float64 `yaml:"max_shrink_percent,omitempty"`
 	// OtherSubjects names further columns, or a service's paths, whose identifiers a row is also about.
@@ -213,10 +213,9 @@ func (m *mapping) checkOwner(stored, id string) error {
 	if stored == id {
 		return nil
 	}
+	requested := func(o normalize.ID) bool { return o.State == normalize.Valid && slices.Contains(m.keys(id), o.Key) }
 	switch parsed := m.parseID(stored); {
-	case parsed.State == normalize.Valid && slices.Contains(m.keys(id), parsed.Key):
-		return nil
-	case slices.ContainsFunc(m.coOwners(stored), func(o normalize.ID) bool { return slices.Contains(m.keys(id), o.Key) }):
+	case requested(parsed), slices.ContainsFunc(m.coOwners(stored), requested):
 		return nil
 	case parsed.CouldBe(m.keys(id)):
 		return ErrQuarantined

@@ -40,11 +40,16 @@ type acceptedRows struct {
 	Peak    int  `json:"peak,omitempty"` // of the largest
 	ByOwner bool `json:"byOwner,omitempty"`
 
-	Values map[exchange.Field]valueCounts `json:"values,omitempty"`
-
 	Sealed  []byte           `json:"profile,omitempty"`
 	profile *profile.Profile // nil if there is none yet, or without keys
-	err     error            // why Sealed cannot be opened
+	values  map[exchange.Field]valueCounts
+	err     error // why Sealed cannot be opened
+}
+
+// sealedReference is the part of a reference that says something about the values.
+type sealedReference struct {
+	Profile *profile.Profile
+	Values  map[exchange.Field]valueCounts `json:",omitempty"`
 }
 
 // OpenRowCounts reads the counts that are stored in dir, and stores their changes. If they are damaged, every item is
@@ -97,10 +102,13 @@ func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 		if reference.Sealed == nil {
 			continue
 		}
+		var opened sealedReference
 		raw, err := keys.OpenLocal(referencePurpose, []byte(item), reference.Sealed)
 		if err == nil {
-			err = json.Unmarshal(raw, &reference.profile)
+			err = json.Unmarshal(raw, &opened)
 		}
+		reference.profile = opened.Profile
+		reference.values = opened.Values
 		reference.err = err
 		c.accepted[item] = reference
 	}
@@ -109,7 +117,7 @@ func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 
 // raise makes a load part of a reference, and stores the result if it differs from the item's.
 func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadSize) (err error) {
-	next := acceptedRows{Rows: size.rows, Peak: max(reference.Peak, reference.Rows, size.rows), Values: size.values,
+	next := acceptedRows{Rows: size.rows, Peak: max(reference.Peak, reference.Rows, size.rows), values: size.values,
 		ByOwner: reference.ByOwner && reference.Rows == size.rows, Sealed: reference.Sealed, profile: reference.profile}
 	if size.load != nil && (reference.profile != nil || reference.Sealed == nil) {
 		next.profile = cmp.Or(reference.profile, &profile.Profile{}).Raise(size.load.Profile)
@@ -118,7 +126,7 @@ func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadS
 		return nil
 	}
 	if c.keys != nil && next.profile != nil {
-		raw, _ := json.Marshal(next.profile) // its numbers are finite
+		raw, _ := json.Marshal(sealedReference{next.profile, next.values}) // its numbers are finite
 		if next.Sealed, err = c.keys.SealLocal(referencePurpose, []byte(item), raw); err != nil {
 			return err
 		}

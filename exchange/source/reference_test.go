@@ -26,6 +26,7 @@ func TestDifferencesAreNamedAndAccepted(t *testing.T) {
 	plain := homesHeader + otherHomes(20, "")
 	for _, c := range []struct{ before, after, cause string }{
 		{districtHomes(100), districtHomes(92), "西区 had 8 rows, and now has none"},
+		{districtHomes(96), districtHomes(92), "a group of 4 rows is gone"},
 		{plain + "第1页/共1页\n", plain + "第1页/共5页\n", "1 of its 5 pages"},
 		{"单位：元\n" + plain, "单位：万元\n" + plain, "was 元, and now is 万元"},
 		{plain, "单位：万元\n" + strings.ReplaceAll(plain, ",80", ",0.008"), "10000 times smaller"},
@@ -69,7 +70,8 @@ func TestReferenceIsSealedAndNeverLowered(t *testing.T) {
 	shown, _ := json.Marshal(h.Reports())
 	raw, err := os.ReadFile(stored)
 	h.must(err)
-	if bytes.Contains(raw, []byte("区")) || !bytes.Contains(shown, []byte(`"西区":8`)) || bytes.Contains(shown, []byte("F1")) {
+	if bytes.Contains(raw, []byte("区")) || !bytes.Contains(shown, []byte(`"西区":8`)) ||
+		bytes.Contains(shown, []byte("F1")) {
 		t.Errorf("stored %s, shown %s", raw, shown)
 	}
 	restart(districtHomes(96))

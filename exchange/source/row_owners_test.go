@@ -31,6 +31,7 @@ func TestRowsThatAreNoRecords(t *testing.T) {
 		{"$A,A1,50,\n$X,B1,50,$A", "", "count(cert)<=1", incomplete},
 		{"$A,A1,50,$A\n$X,B1,50,$A", coOwners, "count(cert)>=2", "true"},
 		{"$X,B1,50,$A、" + idOther, coOwners, noHome, "false"},
+		{"$X,B1,50,$A、" + idOther[:14], coOwners, noHome, quarantined},
 		{"$X,B1,50,$A", "not_subjects: [共有人]", noHome, "true"},
 	} {
 		rows := strings.NewReplacer("$A", idA, "$X", idX).Replace(c.rows)

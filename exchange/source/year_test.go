@@ -44,8 +44,9 @@ func (r *yearRegister) add(n int) {
 		r.people++
 		id := fmt.Sprintf("990102%s0017", time.Date(1950, 1, r.people, 0, 0, 0, 0, time.UTC).Format("20060102"))
 		district := []string{"东区", "南区", "北区", "西区"}[r.IntN(13)/4] // 西区 has 8 %
-		r.rows = append(r.rows, [6]string{id, fmt.Sprint("C", r.people), fmt.Sprintf("%.2f", 5e4*math.Exp(r.NormFloat64())),
-			district, r.kinds[min(r.IntN(len(r.kinds)), r.IntN(len(r.kinds)))], r.today.Format(time.DateOnly)})
+		r.rows = append(r.rows,
+			[6]string{id, fmt.Sprint("C", r.people), fmt.Sprintf("%.2f", 5e4*math.Exp(r.NormFloat64())),
+				district, r.kinds[min(r.IntN(len(r.kinds)), r.IntN(len(r.kinds)))], r.today.Format(time.DateOnly)})
 	}
 }
 
@@ -129,20 +130,24 @@ func (r *yearRegister) faults() map[string]func() string {
 	all := map[string]func() string{
 		"15 % missing":          without(func([6]string) bool { return r.IntN(100) < 15 }),
 		"a small district gone": without(func(row [6]string) bool { return row[colDistrict] == "西区" }),
-		"half a district gone":  without(func(row [6]string) bool { return row[colDistrict] == "东区" && r.IntN(2) == 0 }),
-		"a kind gone":           without(func(row [6]string) bool { return row[colKind] == r.kinds[2] }),
-		"in 万元":                 scale(1e-4, ""),
-		"in 分":                  scale(100, ""),
-		"by the month":          scale(1.0/12, ""),
-		"a district in 万元":      scale(1e-4, "西区"),
-		"a district zeroed":     scale(0, "东区"),
-		"a column blank":        edit(colKind, func([6]string) string { return "" }),
-		"a default amount":      edit(colAmount, func([6]string) string { return "50000" }),
-		"codes renumbered":      edit(colKind, func(row [6]string) string { return fmt.Sprint(slices.Index(r.kinds, row[colKind])) }),
-		"other people":          edit(colID, func(row [6]string) string { return "990203" + row[colID][6:] }),
-		"loaded twice":          func() string { return r.save(slices.Concat(r.rows, r.rows)) },
-		"a page of two":         func() string { return r.save(r.rows[:n*95/100]) + "\nPage 1 of 2\n" },
-		"cut off at 97 %":       func() string { text := r.save(r.rows); return text[:len(text)*97/100] },
+		"half a district gone": without(func(row [6]string) bool {
+			return row[colDistrict] == "东区" &&
+				r.IntN(2) == 0
+		}),
+		"a kind gone":       without(func(row [6]string) bool { return row[colKind] == r.kinds[2] }),
+		"in 万元":             scale(1e-4, ""),
+		"in 分":              scale(100, ""),
+		"by the month":      scale(1.0/12, ""),
+		"a district in 万元":  scale(1e-4, "西区"),
+		"a district zeroed": scale(0, "东区"),
+		"a column blank":    edit(colKind, func([6]string) string { return "" }),
+		"a default amount":  edit(colAmount, func([6]string) string { return "50000" }),
+		"codes renumbered": edit(colKind,
+			func(row [6]string) string { return fmt.Sprint(slices.Index(r.kinds, row[colKind])) }),
+		"other people":    edit(colID, func(row [6]string) string { return "990203" + row[colID][6:] }),
+		"loaded twice":    func() string { return r.save(slices.Concat(r.rows, r.rows)) },
+		"a page of two":   func() string { return r.save(r.rows[:n*95/100]) + "\nPage 1 of 2\n" },
+		"cut off at 97 %": func() string { text := r.save(r.rows); return text[:len(text)*97/100] },
 	}
 	if month := r.rows[n/2][colKey]; month[0] != 'C' {
 		all["a month gone"] = without(func(row [6]string) bool { return row[colKey] == month })

@@ -2,6 +2,7 @@ package profile
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,9 @@ const (
 	maxAllGroups = 65_536
 )
 
+// personalTitle matches columns whose values are never shown, even if a household shares one.
+var personalTitle = regexp.MustCompile(`(?i)姓名|住址|地址|电话|手机|账号|卡号|^[_/]?(?:name|xm)$|address|phone|mail`)
+
 // A Builder measures a load in one pass and in bounded memory.
 type Builder struct {
 	profile           Profile
@@ -32,6 +36,7 @@ type counter struct {
 	*Column
 	frequent  frequent
 	maxGroups int
+	personal  bool
 	decades   [32]int // from 1e-16
 	key       []byte
 }
@@ -44,7 +49,8 @@ func NewBuilder(columns []Column) *Builder {
 		if c.Grouped {
 			c.maxGroups = MaxDeclaredGroups
 		}
-		if c.Role != Subject {
+		c.personal = personalTitle.MatchString(c.Name) || personalTitle.MatchString(c.Title)
+		if c.Role != Subject && (!c.personal || c.Grouped) {
 			c.Groups = map[string]*Group{}
 		}
 		c.StandIns = map[string]int{}
@@ -158,7 +164,8 @@ func (b *Builder) Finish(layout Layout) *Profile {
 		cell := b.last[n-1]
 		column := &p.Columns[n-1]
 		p.Last.Short = len(cell) < b.shortest
-		p.Last.Whole = len(cell) >= b.longest || column.Role == Unused || column.Role == Text && column.group(cell).Common()
+		p.Last.Whole = len(cell) >= b.longest || column.Role == Unused ||
+			column.Role == Text && column.group(cell).Common()
 	}
 	return &p
 }
@@ -175,7 +182,7 @@ func (c *counter) finish(rows int) {
 	}
 	for _, slot := range c.frequent {
 		s.Commonest = max(s.Commonest, slot.Rows)
-		if 2*slot.Rows > rows && slot.Common() {
+		if 2*slot.Rows > rows && slot.Common() && !c.personal {
 			c.Dominant = string(slot.value)
 		}
 	}

@@ -75,7 +75,8 @@ func (c Comparison) Loss() *exchange.Message {
 	case was.Rows < minRows || c.Tolerance == 1:
 		return nil
 	case Shrunk(was.Rows, now.Rows, 0.005) && roundLimit.MatchString(strconv.Itoa(now.Rows)):
-		return c.differs("the rows have fallen from %d to exactly %d, as at an export's limit"+remedy, was.Rows, now.Rows)
+		return c.differs("the rows have fallen from %d to exactly %d, as at an export's limit"+remedy, was.Rows,
+			now.Rows)
 	case rose(was.Duplicates, was.Rows, now.Duplicates, now.Rows, 0.1):
 		return c.differs("%d rows repeat another row's subject and key"+remedy, now.Duplicates)
 	}
@@ -177,7 +178,8 @@ func (c Comparison) changedShape(was, now *Column) *exchange.Message {
 		return nil
 	}
 	for _, value := range slices.Sorted(maps.Keys(now.StandIns)) {
-		if was.StandIns[value] == 0 && !slices.Contains(now.Declared, value) && 20*now.StandIns[value] >= now.Shape.Rows {
+		if was.StandIns[value] == 0 && !slices.Contains(now.Declared, value) &&
+			20*now.StandIns[value] >= now.Shape.Rows {
 			return c.differs("column %s now has %s in %d rows, which may stand for no value"+remedy,
 				now.Label(), value, now.StandIns[value])
 		}

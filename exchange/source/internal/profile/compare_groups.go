@@ -16,13 +16,17 @@ var partitionTitle = regexp.MustCompile(`(?i)[区县市镇乡村]|街道|机构|
 
 func (c *Column) group(name string) *Group { return cmp.Or(c.Groups[name], &Group{}) }
 
+func (c *Column) partitions() bool {
+	return c.Labels || c.Grouped || partitionTitle.MatchString(c.Title+c.Name)
+}
+
 // lostGroup finds a district, a month or another group that has lost all or much of its rows.
 func (c Comparison) lostGroup(was, now *Column) *exchange.Message {
 	if now.Groups == nil || now.Role == Amount {
 		return nil
 	}
 	expired := now.expiredUpTo(was)
-	partition := now.Labels || now.Grouped || partitionTitle.MatchString(now.Title+now.Name)
+	partition := now.partitions()
 	for _, name := range slices.Sorted(maps.Keys(was.Groups)) {
 		before := was.Groups[name]
 		left := now.group(name).Rows
@@ -34,7 +38,11 @@ func (c Comparison) lostGroup(was, now *Column) *exchange.Message {
 		switch {
 		case name <= expired:
 		case left == 0 && (missing || partition && !now.renamed(was, before)):
+			if before.Rare {
+				return c.differs("a group of %d rows is gone (column %s)"+remedy, before.Peak, now.Label())
+			}
 			return c.differs("%s had %d rows, and now has none (column %s)"+remedy, name, before.Peak, now.Label())
+		case before.Rare:
 		case left > 0 && missing && Shrunk(before.Rows, left, 3*max(c.Tolerance, 0.1)),
 			left > 0 && partition && drained && Shrunk(before.Peak, left, c.Tolerance):
 			return c.differs("%s had %d rows, and now has %d (column %s)"+remedy, name, before.Peak, left, now.Label())
@@ -71,9 +79,13 @@ func (c Comparison) changedCodes(was, now *Column) *exchange.Message {
 	}
 	for _, name := range slices.Sorted(maps.Keys(was.Groups)) {
 		before, after := was.Groups[name], now.group(name)
+		if before.Rare {
+			continue
+		}
 		moved := before.Rows - after.Rows - max(rows-c.Load.Rows, 0)
 		if now.Groups != nil && rose(after.Rows, rows, after.Rows+moved, rows, 0.2) {
-			return c.differs("%s had %d rows, and now has %d (column %s)"+remedy, name, before.Rows, after.Rows, now.Label())
+			return c.differs("%s had %d rows, and now has %d (column %s)"+remedy,
+				name, before.Rows, after.Rows, now.Label())
 		}
 		if 5*before.Rows < rows || before.Subjects.shared(after.Subjects) > 0 || now.Labels {
 			continue

@@ -19,7 +19,7 @@ const (
 	FewRows = 3
 	// minRows is the smallest load whose distributions are compared.
 	minRows = 30
-	// minSubjects is how many subjects must share a value before it is shown or stored.
+	// minSubjects is how many subjects must share a value before it is shown.
 	minSubjects = 5
 )
 
@@ -98,7 +98,8 @@ type Shape struct {
 // A Group is the rows that have one value.
 type Group struct {
 	Rows     int
-	Peak     int // in a reference, the most rows so far
+	Peak     int  // in a reference, the most rows so far
+	Rare     bool `json:",omitempty"` // in a reference: it has never been common, so no message names it
 	Subjects sample
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // Raise returns the reference after a load that was not held. The load raises its counts and lowers none, so small
-// losses add up. Raising the zero Profile gives the reference of an accepted load. A reference has no rare value.
+// losses add up. Raising the zero Profile gives the reference of an accepted load.
 func (p *Profile) Raise(load *Profile) *Profile {
 	next := *load
 	if load.Filter == p.Filter {
@@ -35,9 +35,13 @@ func (c *Column) raise(now *Column) Column {
 	if periods := now.periods(); periods != nil {
 		next.Periods = max(c.Periods, len(periods))
 	}
+	partitions := now.partitions()
 	for name, g := range now.Groups {
-		if g.Common() || c.Groups[name] != nil {
-			next.Groups[name] = &Group{Rows: g.Rows, Peak: max(g.Rows, c.group(name).Peak), Subjects: g.Subjects}
+		before, known := c.Groups[name]
+		smallPart := partitions && g.Rows > FewRows && len(g.Subjects) >= FewRows && 50*g.Rows >= now.Shape.Rows
+		if known || g.Common() || smallPart {
+			next.Groups[name] = &Group{Rows: g.Rows, Peak: max(g.Rows, c.group(name).Peak), Subjects: g.Subjects,
+				Rare: !g.Common() && (!known || before.Rare)}
 		}
 	}
 	return next

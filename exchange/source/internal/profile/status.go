@@ -106,7 +106,8 @@ func (c *Column) StatusValues() map[string]int {
 	}
 	for value, g := range c.Groups {
 		word := Fold(value)
-		if g.Common() || shortCode.MatchString(word) || currentWord.MatchString(word) || strings.Trim(word, "-/无") == "" {
+		if g.Common() || shortCode.MatchString(word) || currentWord.MatchString(word) ||
+			strings.Trim(word, "-/无") == "" {
 			values[value] = g.Rows
 		}
 	}

@@ -23,7 +23,8 @@ type FormQuestion struct {
 // mapContract takes the terms that the officer has typed.
 func (d *draft) mapContract(answers url.Values) error {
 	d.contract = nil
-	for _, setting := range []source.Setting{source.SetNotInForce, source.SetNoValue, source.SetNoEnd, source.SetGroups} {
+	for _, setting := range []source.Setting{source.SetNotInForce, source.SetNoValue, source.SetNoEnd,
+		source.SetGroups} {
 		name := flagOf(setting)
 		number, _ := strconv.Atoi(answers.Get(name + "-column")) // 0 for none
 		values := strings.TrimSpace(answers.Get(name))
