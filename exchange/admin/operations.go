@@ -63,6 +63,11 @@ func AcceptSource() Operation[SourceAcceptance, []source.Report] {
 	return withoutTimeout(declare[[]source.Report]("/sources/accept", SocketUser, jsonBody[SourceAcceptance](maxBody)))
 }
 
+// ListLoads lists the ledger's entries about the data of one of the department's items, newest first.
+func ListLoads() Operation[exchange.Item, []exchange.LoadEntry] {
+	return declare[[]exchange.LoadEntry]("/sources/loads", SocketUser, param[exchange.Item]("item"))
+}
+
 // PublishCatalogue publishes the catalogue file.
 func PublishCatalogue() Operation[None, CatalogueChange] {
 	return withoutTimeout(declare[CatalogueChange]("/catalogue", SocketUser, noInput()))

@@ -301,4 +301,6 @@ type FeatureReport struct {
 type SourceAcceptance struct {
 	Item exchange.Item `json:"item"`
 	Rows int           `json:"rows"`
+	// SM3 is the export's hash. It is required to confirm an export that may have been replaced.
+	SM3 string `json:"sm3,omitempty"`
 }

@@ -22,7 +22,9 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 		return dataDenial(exchange.Reason{Code: exchange.DenyDocument}), nil
 	}
 	q := &sourceQuery{incoming: x, decision: &d, permit: permit, item: d.inputs.Item}
-	r, err := readerFor(q).read(lookup.WithName(ctx, x.req.SubjectName))
+	var origin lookup.Origin
+	r, err := readerFor(q).read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &origin))
+	r.load = origin.Load
 	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {
 		x.cfg.Crash("holder-after-fetch")

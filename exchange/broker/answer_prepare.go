@@ -99,6 +99,7 @@ func (x *incoming) addEntry(p *prepared, id ledger.ID, d decision, r result) (er
 	detail.Salt, detail.Rule, detail.Reasons, detail.Request = party.Nonce(), d.Rule, r.reasons, x.msg
 	// An auditor who re-evaluates the decision also needs the versions of the facts that have no slot in the basis.
 	detail.Beside, detail.Emergencies = d.inputs.Beside, d.inputs.Emergencies
+	detail.Load = r.load
 	raw, hash, err := detail.Encode(x.cfg.Engine)
 	if err != nil {
 		return err

@@ -48,8 +48,8 @@ func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, err
 
 // sourceError is what the requester gets for a source that gives no answer now.
 func sourceError(cause error) error {
-	if keys, ok := errors.AsType[*exchange.Error](cause); ok && keys.Code == exchange.CodeKeys {
-		return keys // the record was read, but could not be signed
+	if e := exchange.AsError(cause); e.Code == exchange.CodeKeys || e.Code == exchange.CodeNoQuorum {
+		return e // the record was read, but could not be signed, or its load could not be recorded
 	}
 	msg := "the holder's source could not be read; nothing was released"
 	if errors.Is(cause, lookup.ErrHeld) {

@@ -16,6 +16,7 @@ type result struct {
 	content  content           // if Allowed
 	retain   string            // how long the requester may keep the response, as an ISO 8601 duration
 	dataTime int64             // see response.DataTime
+	load     uint64            // see ledger.Body
 
 	suspended [][16]byte // see responseTerms.Suspended
 

@@ -55,10 +55,11 @@ func allAreas(cfg Config) []*web.Area {
 	c.sharing = sharing.Deps{Reader: reader, Approvals: cfg.Approvals, Sharing: cfg.Sharing, Traffic: cfg.Traffic,
 		Health: cfg.Health, Rules: cfg.Rules, Roster: cfg.Roster, Staff: cfg.Staff, Items: cfg.Items,
 		Recalls: cfg.Recalls, CanSign: cfg.Signatures != nil}
+	loads, _ := cfg.Items.(search.Loads)
 	c.areas = []*web.Area{
 		view.Area(),
 		search.Area(search.Deps{Reader: reader, Population: cfg.Population, Engines: cfg.Engines, Members: cfg.Members,
-			HasFlags: cfg.Flags != nil, HasReviews: cfg.Reviews != nil}),
+			Loads: loads, HasFlags: cfg.Flags != nil, HasReviews: cfg.Reviews != nil}),
 		c.area(),
 		sharing.Area(c.sharing),
 		counter.Area(counter.Deps{Counter: cfg.Counter, Inquiries: cfg.Inquiries, PortalURL: cfg.PortalURL,

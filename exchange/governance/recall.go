@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,6 +53,26 @@ func NewRecall(e gm.Engine, origin string, holder exchange.Dept, f exchange.Reca
 		return Recall{}, err
 	}
 	return ReadRecall(e, content)
+}
+
+// RecallOfLoad returns the form, without a reason, that recalls the responses from the load at a ledger index. history
+// is the item's, newest first.
+func RecallOfLoad(history []exchange.LoadEntry, index uint64, now time.Time) (f exchange.RecallForm, found bool) {
+	i := slices.IndexFunc(history, func(e exchange.LoadEntry) bool { return e.Index == index })
+	if i < 0 || history[i].Load == 0 {
+		return f, false
+	}
+	f = exchange.RecallForm{Item: history[i].Item, Load: history[i].Load, To: now}
+	for _, e := range history {
+		end := e.Time.Add(ledger.ClockBound) // an access has the holder's time, and this is the leader's
+		switch {
+		case e.Load == f.Load:
+			f.From = e.Time
+		case e.Index > index && end.Before(f.To):
+			f.To = end
+		}
+	}
+	return f, true
 }
 
 // ReadRecall decodes a recall and checks its form. Verify checks the signatures.

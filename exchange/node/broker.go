@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
@@ -75,6 +76,8 @@ func (n *Node) openBroker(ctx context.Context) error {
 		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
 		LogsKept: h.Config.Retention.LogsUntil})
+	n.sources.RecordAs(n.broker.Party(), records.NewDB(n.pair.records(), h.ID.Keys))
+	n.pair.active.InDoubt = n.sources.InDoubt
 	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
 		return err
 	}

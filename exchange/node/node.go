@@ -161,6 +161,7 @@ func (n *Node) run(ctx context.Context) error {
 	n.wg.Go(func() {
 		n.restored.run(ctx)
 		if n.publisher.PublishInitial(ctx, initial) {
+			n.sources.ProbeSoon() // records the loads
 			n.systemLog.Run(ctx, func() { n.published.Store(true) })
 		}
 	})

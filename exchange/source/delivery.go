@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/policy"
 )
 
@@ -32,6 +33,7 @@ type tableItem struct {
 	office Office
 	rows   rowScanner
 	report atomic.Pointer[Report] // of the last complete check
+	loaded atomic.Pointer[Load]   // the export that was last read in full
 
 	ctx     context.Context // ends with close
 	cancel  context.CancelFunc
@@ -122,6 +124,9 @@ func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, er
 		defer t.mu.Unlock()
 		t.prepared = slices.DeleteFunc(t.prepared, func(other *preparation) bool { return other == p })
 	}
+	if p.err == nil || errors.Is(p.err, ErrHeld) || errors.Is(p.err, ErrIncomplete) {
+		lookup.OriginOf(ctx).Version = want.version
+	}
 	return p.file, p.err
 }
 
@@ -206,6 +211,10 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 		defer cancel()
 		return t.rows.ping(ctx)
 	}
+	version, err := t.rows.version()
+	if err != nil {
+		return err
+	}
 	c := newRowConverter(t.item, t.rows.columns())
 	state, err := t.rows.scan(ctx, func(r row) error {
 		_, err := c.convert(r, "")
@@ -217,6 +226,7 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 	if err == nil {
 		report := c.finish(state)
 		t.report.Store(&report)
+		err = t.noteLoad(version, report)
 	}
 	return err
 }

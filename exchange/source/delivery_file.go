@@ -83,6 +83,9 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	}
 	report := c.finish(state)
 	found := evidence{read: true}
+	if err := t.noteLoad(s.version, report); err != nil {
+		return err
+	}
 	if report.Held {
 		t.report.Store(&report)
 		found.held = heldf("%s", report.Incomplete)

@@ -44,7 +44,7 @@ func (s exportScanner) columns() []string { return s.export.item.contract.fieldC
 
 func (s exportScanner) version() (string, error) {
 	v, _, err := s.export.readHash()
-	return fmt.Sprintf("%x %d", v.hash, v.hashed.UnixNano()), err
+	return v.String(), err
 }
 
 func (s exportScanner) ping(context.Context) error {

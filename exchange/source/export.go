@@ -1,6 +1,7 @@
 package source
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // export is the file of one item. It is loaded again when its hash file is rewritten.
@@ -78,8 +80,9 @@ func (x *export) read(lookup func(*snapshot) error) error {
 	}
 }
 
-func (x *export) findAll(id string) (found recordSet, err error) {
+func (x *export) findAll(ctx context.Context, id string) (found recordSet, err error) {
 	err = x.read(func(s *snapshot) error {
+		lookup.OriginOf(ctx).Version = s.version.String()
 		rows, doubt, err := s.index.lookup(x.item.keys(id))
 		found = recordSet{asOf: s.modified, evidence: indexEvidence(doubt)}
 		found.intact = true
@@ -103,8 +106,9 @@ func (x *export) record(s *snapshot, id string, at indexed) record {
 	return found
 }
 
-func (x *export) report() Report {
-	s := x.loaded.Load()
+func (x *export) report() Report { return x.reportOf(x.loaded.Load()) }
+
+func (x *export) reportOf(s *snapshot) Report {
 	if s == nil || s.err != nil {
 		return Report{}
 	}

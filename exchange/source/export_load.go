@@ -22,6 +22,8 @@ type version struct {
 	hashed time.Time // modification time of the hash file
 }
 
+func (v version) String() string { return fmt.Sprintf("%x %d", v.hash[:], v.hashed.UnixNano()) }
+
 func (v version) equal(other version) bool {
 	return v.hash == other.hash && v.hashed.Equal(other.hashed)
 }

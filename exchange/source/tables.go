@@ -140,7 +140,7 @@ func (d directory) findAll(ctx context.Context, item exchange.CatalogueItem, id 
 	if err := ctx.Err(); err != nil {
 		return recordSet{}, err
 	}
-	return d.exports[item.Item].findAll(id)
+	return d.exports[item.Item].findAll(ctx, id)
 }
 
 func (d directory) report(item exchange.Item) Report { return d.exports[item].report() }

@@ -92,6 +92,9 @@ func LedgerEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchan
 		for _, v := range r.Views {
 			line("field", strings.TrimSuffix(fmt.Sprintf("%s %s %s", v.Field, v.Mode, v.Predicate), " "))
 		}
+		if r.Load != 0 {
+			line("data load", r.Load)
+		}
 		line("purpose", r.Purpose)
 		line("case", r.Case)
 		line("operator", r.Operator)

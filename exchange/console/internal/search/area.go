@@ -20,6 +20,7 @@ type Deps struct {
 	Population           exchange.Population
 	Engines              []gm.Engine
 	Members              func(ctx context.Context) (map[string]gm.PublicKey, error)
+	Loads                Loads // optional
 	HasFlags, HasReviews bool
 }
 

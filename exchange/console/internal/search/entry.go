@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strconv"
 	"unicode/utf8"
@@ -11,6 +12,7 @@ import (
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/review"
+	"xinqiao/ledger"
 )
 
 // Limits of the reason for a reveal, in characters.
@@ -19,7 +21,15 @@ const (
 	maxReason = 200
 )
 
+// Loads reads the ledger's entries about items' data.
+type Loads interface {
+	Load(index uint64) (exchange.LoadEntry, error)
+}
+
 type entryView struct {
+	Load      exchange.LoadEntry // that the entry is, or was answered from
+	LoadTitle string             // of its item
+
 	Row     view.Row
 	Grounds *audit.Grounds
 	Reasons []reasonView
@@ -90,6 +100,9 @@ func (c *pages) readEntry(r *web.Request) (v entryView, err error) {
 			}
 		}
 	}
+	if err := c.addLoad(r, row, &v); err != nil {
+		return v, err
+	}
 	proof, err := c.Ledger.Proof(ctx, index)
 	if err == nil {
 		v.Proof, err = c.check(r, row, proof)
@@ -100,6 +113,23 @@ func (c *pages) readEntry(r *web.Request) (v entryView, err error) {
 		v.Unchecked = true
 	}
 	return v, nil
+}
+
+func (c *pages) addLoad(r *web.Request, row exchange.LedgerRow, v *entryView) (err error) {
+	index := row.Load
+	if row.Kind == ledger.FactLoad.String() {
+		index = row.Index
+	}
+	if index == 0 || index > row.Index || c.Loads == nil {
+		return nil
+	}
+	v.Load, err = c.Loads.Load(index)
+	if errors.Is(err, ledger.ErrArchived) { // facts stay, so the holder has named something else
+		return nil
+	}
+	names, _ := c.Directory(r) // without it, the code is shown
+	v.LoadTitle = names.Names(r, "item", string(v.Load.Item))
+	return err
 }
 
 // revealReason reads the reason in a field.

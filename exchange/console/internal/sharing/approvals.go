@@ -33,6 +33,7 @@ type approvalsView struct {
 	LackRule []shareView // granted on request, but not permitted by any rule
 	Pager    web.Pager
 	Changes  []approval.Change
+	Uploads  []uploadView
 }
 
 func (c *pages) approvals(r *web.Request) (v approvalsView, err error) {
@@ -63,6 +64,10 @@ func (c *pages) approvals(r *web.Request) (v approvalsView, err error) {
 
 func (c *pages) approvalsPage(r *web.Request) error {
 	v, err := c.approvals(r)
+	if err != nil {
+		return err
+	}
+	v.Uploads, err = c.uploads(r)
 	v.Waiting, v.Pager = web.Paginate(r, v.Waiting)
 	return r.Render("approvals", v, err)
 }

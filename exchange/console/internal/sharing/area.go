@@ -53,6 +53,14 @@ func Area(d Deps) *web.Area {
 		a.Form("/console/items/drafts/{id}/sign", web.Approvers, c.declareItemPage, c.signItem)
 		a.Tasks(web.Approvers, c.itemTasks)
 	}
+	if approver, ok := d.Items.(uploadApprover); ok && d.CanSign {
+		u := uploadPages{c, approver}
+		a.Form("/console/approvals/uploads/{id}", web.Approvers, u.show, u.decide)
+		a.Tasks(web.Approvers, u.tasks)
+	}
+	if d.Items != nil {
+		a.Page(web.Provide, "loads.title", "/console/loads", readers, c.loadsPage)
+	}
 	if d.Approvals != nil && d.CanSign {
 		c.addApprovals(a)
 	}

@@ -144,15 +144,23 @@ func (c *pages) recallItem(r *web.Request, item exchange.Item) error {
 	if r.Form.Get("to") != "" {
 		recall.To = r.Form.Time("to", web.InputTime)
 	}
-	r.Form.Uses("recall", "from", "to", "reason")
+	r.Form.Uses("recall", "load", "from", "to", "reason")
 	switch {
 	case r.Form.Has("second"):
 		r.Form.Uses("second")
 		recall = nil
+	case r.Form.Get("load") != "" && r.Form.Get("from")+r.Form.Get("to") == "":
+		form, err := c.recallOfLoad(r, item)
+		if err != nil {
+			return err
+		}
+		recall = &form
 	case recall.From.Unix() <= 0 || recall.From.After(now):
 		return offer.Invalid("from")
 	case recall.To.After(now) || !recall.From.Before(recall.To):
 		return offer.Invalid("to")
+	case r.Form.Get("load") != "": // beside a period
+		return offer.Invalid("load")
 	}
 	request, err := c.Items.Recall(r.Context(), item, recall)
 	if err != nil {

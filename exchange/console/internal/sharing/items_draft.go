@@ -104,23 +104,25 @@ func (c *pages) signItem(r *web.Request) error {
 	if err != nil {
 		return err
 	}
+	r.SetTarget(uploadTarget(change.Entry.Item, change.Sum))
+	if change.Replaces != "" {
+		u := offer.Upload{File: change.File, Sum: change.Sum, AsOf: change.AsOf, Reports: change.Reports}
+		statement := uploadStatement(r, &change.Entry, u)
+		return r.Sign(statement, func(ctx context.Context, s signing.Signed) (string, error) {
+			return uploadAddress + change.ID, change.Apply(ctx, s)
+		})
+	}
 	apply := func(ctx context.Context, s signing.Signed) (string, error) {
 		return ownItemAddress + string(change.Entry.Item), change.Apply(ctx, s)
 	}
 	return r.Sign(itemChange(r, change), apply)
 }
 
-// itemChange states a change in the officer's language.
+// itemChange states a new item in the officer's language.
 func itemChange(r *web.Request, c offer.Change) signing.Statement {
 	e, report := &c.Entry, c.Reports[0]
 	data := []string{"data", strings.TrimSpace(cmp.Or(c.Database, c.File) + " " + c.Table), "data-sm3", c.Sum,
 		"as-of", web.When(report.AsOf).Local, "rows", strconv.Itoa(report.Rows)}
-	if c.Replaces != "" {
-		for _, report := range c.Reports {
-			data = append(data, "findings", r.T("items.signed.findings", report.Title.In(r.Lang), report.Irregular))
-		}
-		return itemStatement("export-replace", e, data...)
-	}
 	fields := e.Fields // in the order of their columns
 	for _, column := range c.Columns {
 		n := fmt.Sprint("-", column.Number)

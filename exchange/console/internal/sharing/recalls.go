@@ -28,14 +28,14 @@ func (c *pages) recallPage(r *web.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Render("recall", recallView{RecallDetail: d, Title: c.recalledItem(r, d.Recall),
+	return r.Render("recall", recallView{RecallDetail: d, Title: c.itemName(r, d.Recall.Item),
 		Pending:    d.Recall.Holder != r.Self && d.Recall.Recipients[0].Confirmed.IsZero(),
 		MayConfirm: r.Is(web.Approvers)}, nil)
 }
 
-func (c *pages) recalledItem(r *web.Request, recall exchange.Recall) string {
+func (c *pages) itemName(r *web.Request, item exchange.Item) string {
 	names, _ := c.Directory(r) // without it, the code is shown
-	return names.Names(r, "item", string(recall.Item))
+	return names.Names(r, "item", string(item))
 }
 
 func (c *pages) confirmRecall(r *web.Request) error {
@@ -54,7 +54,7 @@ func (c *pages) recallTasks(r *web.Request) (tasks []web.Task, err error) {
 			if other == r.Self {
 				key, other = "recall.task.holder", to.Department
 			}
-			title := r.T(key, r.Name(other), c.recalledItem(r, recall), to.Responses)
+			title := r.T(key, r.Name(other), c.itemName(r, recall.Item), to.Responses)
 			tasks = append(tasks, web.Task{Kind: r.T("recall.kind"), Title: title,
 				Address: recallsAddress + recall.ID, Since: recall.Published})
 		}

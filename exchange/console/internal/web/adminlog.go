@@ -25,7 +25,13 @@ func eventOf(r *Request, kind, officer string) adminlog.Event {
 	return adminlog.Event{Who: string(signing.OperatorOf(officer)), From: from, Kind: kind, Action: r.Pattern}
 }
 
+// SetTarget names what the request's act is about, where its address does not.
+func (r *Request) SetTarget(target string) { r.target = target }
+
 func targetOf(r *Request) string {
+	if r.target != "" {
+		return r.target
+	}
 	operator, _ := audit.CleanText(r.Form.Get("operator"), 64)           // alone, so that a bad one cannot void the ID
 	if r.Form.used != nil && !slices.Contains(r.Form.used, "operator") { // it belongs to another action of the page
 		operator = ""

@@ -27,6 +27,7 @@ type Request struct {
 	trace, route string
 	sent         int             // the response's status
 	act          *adminlog.Event // set if the request is an audited act
+	target       string          // of act
 	upload       upload
 	owner        string // of drafts: the officer, also if their session has timed out
 	page         string // the address of the page that has the form

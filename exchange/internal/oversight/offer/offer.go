@@ -20,7 +20,7 @@ type Overview struct {
 	Items     []Item
 	Databases []string // the sources' names
 	Draft     string   // the ID of the officer's unfinished draft
-	Standby   bool     // the department has a second host, which gets no uploads
+	Standby   bool     // the department has a second host, which gets no uploads until loads are recorded
 }
 
 // An Item is a catalogue entry with the state of its source.
@@ -75,6 +75,34 @@ type Recall struct {
 	exchange.RecallForm
 	Signed exchange.AdminRole
 	Due    time.Time
+}
+
+// An Upload is an export with one of its two signatures.
+type Upload struct {
+	ID       string
+	Item     exchange.Item
+	File     string
+	Sum      string // its SM3 hash
+	AsOf     time.Time
+	Reports  []Report // of each item that is read from the file
+	First    Act
+	Returned *Act
+	Due      time.Time
+	Outdated bool // the data in force or a mapping has changed since the check
+}
+
+// An Act is an administrator's signed decision.
+type Act struct {
+	By     string
+	Role   exchange.AdminRole
+	Time   time.Time
+	Reason string
+}
+
+// WaitsFor reports whether an administrator in the role can give the second signature.
+func (u Upload) WaitsFor(role exchange.AdminRole) bool {
+	approver := role == exchange.OwnerAdmin || role == exchange.SecurityAdmin
+	return approver && role != u.First.Role && u.Returned == nil && !u.Outdated
 }
 
 // An Origin says where a draft's data is: in a database, or else in the officer's upload.
@@ -134,8 +162,8 @@ func (r *Refusal) Refusal() (kind exchange.Kind, field, key string, args []any) 
 		return exchange.Invalid, r.Field, "items.error.field", []any{webui.Key("items." + r.Field)}
 	}
 	fields := map[string]string{"unreadable": "file", "wide": "file", "no-rows": "file", "no-identifiers": "file",
-		"older": "as-of", "database": "database", "date-order": "date-order", "params": "key",
-		"issuedCodes": "issuedCodes", "no-responses": "from"}
+		"older": "as-of", "ruled": "code", "database": "database", "date-order": "date-order",
+		"params": "key", "issuedCodes": "issuedCodes", "no-responses": "from"}
 	return exchange.Invalid, cmp.Or(r.Field, fields[r.Reason]), "items.error." + r.Reason, []any{r.Detail}
 }
 

@@ -63,6 +63,9 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		item := Row{Label: v.labels["row.item"], Value: p.Names.text("item", string(f.Item))}
 		view.Rows = append([]Row{item, v.row("reason", f.Reason),
 			v.row("responses", date(f.From.Unix())+" – "+date(f.To.Unix()))}, view.Rows[1:]...)
+		if f.Load != 0 {
+			view.Rows = slices.Insert(view.Rows, 1, v.row("load", fmt.Sprint(f.Load)))
+		}
 		return view, nil
 	}
 	if m.Version != version+1 {

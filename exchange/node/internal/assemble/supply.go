@@ -40,6 +40,7 @@ func NewSupply(b Base, core Core, src *sources.Set, mayAsk func(system string) b
 			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
 			admin.ReloadSources().Handle(f.Admin, NoInput(b.Publisher.ReloadSources))
 			admin.AcceptSource().Handle(f.Admin, src.Accept)
+			admin.ListLoads().Handle(f.Admin, caughtUp(b, anyCaller(src.Loads.List)))
 			admin.License().Handle(f.Admin, b.Service.License)
 			admin.ImportLicences().Handle(f.Admin, anyCaller(b.Service.LicenseAll))
 			admin.Attach().Handle(f.Admin, anyCaller(b.Service.Attach))

@@ -149,7 +149,9 @@ func (a Reader) Row(ctx context.Context, who string, at uint64) (exchange.Ledger
 	if err != nil {
 		return exchange.LedgerRow{}, err
 	}
-	return row, nil
+	body, _, err := a.body(row)
+	row.Load = body.Load
+	return row, err
 }
 
 // Peek is Row without the audit record. Use it for access checks only, and never show its result.

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
@@ -19,7 +20,8 @@ import (
 )
 
 // The operator delivers exports to both hosts of a department. If a delivery fails, a takeover must not bring back
-// data that the department has already replaced, so the active host notes which exports it has used.
+// data that the department has already replaced, so the active host notes which exports it has used. These notes
+// count only until an item's loads are on the ledger.
 
 // ExportsFile returns the path of those notes, which the standby receives.
 func ExportsFile(c host.Config) string { return filepath.Join(c.Data, "exports.json") }
@@ -27,14 +29,14 @@ func ExportsFile(c host.Config) string { return filepath.Join(c.Data, "exports.j
 // UploadsDir returns the directory in which uploads wait for a signature.
 func UploadsDir(c host.Config) string { return filepath.Join(c.Data, "item-uploads") }
 
-// LastExport returns the time of the item's latest export on either host. A time after now does not count.
-func LastExport(c host.Config, item exchange.Item, now time.Time) time.Time {
-	last := time.Unix(0, readExports(c)[item].Modified)
-	info, err := os.Stat(ExportPaths(c)[item])
-	if err == nil && info.ModTime().After(last) && info.ModTime().Before(now) {
-		return info.ModTime()
+// DataTime returns the time of the item's export in force.
+func (s *Set) DataTime(ctx context.Context, item exchange.Item) (time.Time, error) {
+	version, err := s.disk.Version(ctx, item)
+	if version == 0 || err != nil {
+		return time.Unix(0, readExports(s.host.Config)[item].Modified), err
 	}
-	return last
+	e, err := s.disk.Entry(version - 1)
+	return e.DataTime, err
 }
 
 type usedExport struct {
@@ -50,28 +52,42 @@ func readExports(c host.Config) map[exchange.Item]usedExport {
 	return used
 }
 
-func (u usedExport) check(c host.Config, hash gm.Digest, modified time.Time) error {
-	if u.Host != host.Number(c).Other() || slices.Equal(u.SM3, hash[:]) || modified.UnixNano() > u.Modified {
-		return nil
-	}
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
-		Msg:  "the export is older than the one that the department's other host has used",
-		Hint: "deliver the current export to both hosts"}
+// replaces reports whether the other host has used another export than the one with this hash.
+func (u usedExport) replaces(c host.Config, hash gm.Digest) bool {
+	return u.Host == host.Number(c).Other() && !slices.Equal(u.SM3, hash[:])
 }
 
-// useExport is source.Office.UseExport.
-func (s *Set) useExport(item exchange.Item, hash gm.Digest, modified time.Time) error {
+// useExport returns a source.Office.UseExport.
+func (s *Set) useExport(mappings map[exchange.Item]mapping) func(exchange.Item, gm.Digest, time.Time) error {
+	return func(item exchange.Item, hash gm.Digest, modified time.Time) error {
+		if version, err := s.disk.Version(context.Background(), item); version != 0 || err != nil {
+			return err
+		}
+		x, _ := loads.ReadExport(mappings[item].path)
+		return s.noteExport(item, loads.Export{Hash: hash, Hashed: x.Hashed, Modified: modified})
+	}
+}
+
+func (s *Set) noteExport(item exchange.Item, x loads.Export) error {
 	s.exports.Lock()
 	defer s.exports.Unlock()
 	c := s.host.Config
 	used := readExports(c)
-	if err := used[item].check(c, hash, modified); err != nil || slices.Equal(used[item].SM3, hash[:]) &&
-		used[item].Host == host.Number(c) {
-		return err
+	switch last := used[item]; {
+	case last.replaces(c, x.Hash) && !s.disk.DeliveredWhileActive(item, x):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
+			Msg:  "the export may be older than the one that the department's other host has used",
+			Hint: "deliver the current export to both hosts"}
+	case last.Host == host.Number(c) && slices.Equal(last.SM3, x.Hash[:]):
+		return nil
 	}
-	used[item] = usedExport{host.Number(c), hash[:], modified.UnixNano()}
+	used[item] = usedExport{host.Number(c), x.Hash[:], x.Modified.UnixNano()}
 	raw, _ := json.Marshal(used) // it has only numbers and bytes
-	if err := durable.Replace(ExportsFile(c), 0o600, durable.Bytes(raw), nil); err != nil {
+	err := durable.Replace(ExportsFile(c), 0o600, durable.Bytes(raw), nil)
+	if err == nil && !s.recordsLoads() {
+		err = s.host.ReplicateFiles() // before the first answer
+	}
+	if err != nil {
 		s.host.Log.Warn("failed to note the export in use", "item", item, "err", err)
 	}
 	return nil
@@ -81,14 +97,17 @@ func (s *Set) useExport(item exchange.Item, hash gm.Digest, modified time.Time) 
 // missing or older than the active host's.
 func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []string, err error) {
 	items, err := host.ReadAllItems(c)
-	var current sync.Map
+	disk := newLoadHost(h)
+	for item, path := range ExportPaths(c) {
+		err = errors.Join(err, disk.Observe(ctx, item, path))
+	}
+	var verified sync.Map // an item → its export's hash
 	used := readExports(c)
 	office := source.Office{Items: items, Engine: h.ID.Engine, Clock: h.Clock, Population: c.Population,
 		IndexDir: c.Data, IndexCache: newIndexCache(h), Yield: h.Priority.Yield,
-		UseExport: func(item exchange.Item, hash gm.Digest, modified time.Time) error {
-			err := used[item].check(c, hash, modified)
-			current.Store(item, err == nil)
-			return err
+		UseExport: func(item exchange.Item, hash gm.Digest, _ time.Time) error {
+			verified.Store(item, hash)
+			return nil
 		}}
 	var all source.Department
 	for name, own := range c.Sources {
@@ -97,8 +116,15 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 		}
 	}
 	_ = all.Probe(ctx) // the active host reports faults of the content
-	for item := range ExportPaths(c) {
-		if ok, _ := current.Load(item); ok != true && used[item].Host != 0 {
+	for item, path := range ExportPaths(c) {
+		hash, intact := verified.Load(item)
+		fit := used[item].Host == 0 || intact && !used[item].replaces(c, hash.(gm.Digest))
+		version, unread := disk.Version(ctx, item)
+		if version != 0 {
+			fit, unread = disk.WouldServe(ctx, item, path, intact)
+		}
+		err = errors.Join(err, unread)
+		if !fit {
 			outdated = append(outdated, string(item))
 		}
 	}
@@ -106,6 +132,13 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 		office.IndexCache.Prune(&all)
 	}
 	return outdated, errors.Join(err, all.Close())
+}
+
+// LoadsRevision changes when Prepare may have another result for the same exports.
+func LoadsRevision(h *host.Host) string {
+	ctx, cancel := context.WithTimeout(context.Background(), host.PeerTimeout)
+	defer cancel()
+	return newLoadHost(h).Revision(ctx)
 }
 
 // ExportPaths returns the file of each item that is read from an export.

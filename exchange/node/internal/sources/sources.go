@@ -16,20 +16,25 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
-	"xinqiao/policy"
 )
 
 // Set is the sources in use. When they are replaced, requests in progress finish on the old ones.
 type Set struct {
+	Loads *loads.Recorder // set by RecordAs
+	party *party.Party
+	disk  *loads.Host
+
 	mu     sync.Mutex // protects now, and its count against one that goes up while it is waited for
 	now    *asked
 	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
 
 	configs func() (map[string]source.Config, error)
-	opened  map[string]source.Config // by the last Open, whose callers take turns
+	opened  *asked // by the last Open, whose callers take turns
 	host    *host.Host
 	counts  *source.RowCounts  // in the vault's directory, so that backups have them
 	indexes *source.IndexCache // in the data directory, so that backups do not
@@ -40,13 +45,15 @@ type Set struct {
 
 // New returns a set without sources. Pass the result of Open to Use.
 func New(h *host.Host) *Set {
-	return &Set{host: h, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
+	disk := newLoadHost(h)
+	disk.Activate(ExportPaths(h.Config))
+	return &Set{host: h, disk: disk, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
 		counts:  source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys),
 		indexes: newIndexCache(h)}
 }
 
 // Silent reports whether a source failed the last probe.
-func (s *Set) Silent() bool { return s.silent.Load() }
+func (s *Set) Silent() bool { return s.silent.Load() || len(s.InDoubt()) > 0 }
 
 // Open opens the vault and the department's own systems. A description that does
 // not give what the catalogue lists keeps the node from starting; a system that cannot be
@@ -54,6 +61,10 @@ func (s *Set) Silent() bool { return s.silent.Load() }
 // replacing those interrupts nothing. At start it does not wait.
 func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *source.Department, err error) {
 	configs, err := s.configs()
+	if err != nil {
+		return nil, err
+	}
+	mappings, err := readMappings(s.host.ID.Engine, configs)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +80,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
 		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
-		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield, UseExport: s.useExport}
+		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield, UseExport: s.useExport(mappings)}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
@@ -89,7 +100,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 		return nil, err
 	}
 	s.noteSilence(err)
-	s.opened = configs
+	s.opened = &asked{configs: configs, mappings: mappings}
 	return all, nil
 }
 
@@ -112,6 +123,11 @@ func (s *Set) noteIndexed(item exchange.Item, err error) {
 	} else {
 		s.host.Log.Info("export indexed", "item", item)
 	}
+	s.ProbeSoon()
+}
+
+// ProbeSoon has Watch probe the sources.
+func (s *Set) ProbeSoon() {
 	select {
 	case s.indexed <- struct{}{}:
 	default:
@@ -131,62 +147,19 @@ func (s *Set) noteSilence(err error) {
 type asked struct {
 	*source.Department
 	configs   map[string]source.Config
+	mappings  map[exchange.Item]mapping
 	questions sync.WaitGroup
 }
 
 // take returns them for one question, and what to call when it is answered.
-func (s *Set) take() (*source.Department, func(), error) {
+func (s *Set) take() (*asked, func(), error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.now == nil { // the node stops
 		return nil, nil, source.ErrResting
 	}
 	s.now.questions.Add(1)
-	return s.now.Department, s.now.questions.Done, nil
-}
-
-// Fetch implements broker.Source.
-func (s *Set) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
-	now, done, err := s.take()
-	if err != nil {
-		return material.Material{}, err
-	}
-	defer done()
-	return now.Fetch(ctx, permit, subject)
-}
-
-// FetchDated is Fetch with the time of the data.
-func (s *Set) FetchDated(
-	ctx context.Context, permit policy.Permit, subject exchange.Subject,
-) (material.Material, time.Time, error) {
-	now, done, err := s.take()
-	if err != nil {
-		return material.Material{}, time.Time{}, err
-	}
-	defer done()
-	return now.FetchDated(ctx, permit, subject)
-}
-
-// FetchRows is FetchDated for an item with several rows per subject.
-func (s *Set) FetchRows(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
-	subject exchange.Subject) ([]material.Row, time.Time, error) {
-	now, done, err := s.take()
-	if err != nil {
-		return nil, time.Time{}, err
-	}
-	defer done()
-	return now.FetchRows(ctx, permit, item, subject)
-}
-
-// FetchTable returns the file and the manifest of an item that is a table.
-func (s *Set) FetchTable(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
-	area string) (exchange.Part, exchange.Manifest, error) {
-	now, done, err := s.take()
-	if err != nil {
-		return exchange.Part{}, exchange.Manifest{}, err
-	}
-	defer done()
-	return now.FetchTable(ctx, permit, item, area)
+	return s.now, s.now.questions.Done, nil
 }
 
 // PlaceRow stores one of a subject's several licences.
@@ -220,6 +193,11 @@ func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 	for i := range reports {
 		if !slices.Contains(detailed, reports[i].Item) {
 			reports[i].Findings = nil
+		}
+		if doubt := s.Loads.Doubt(reports[i].Item); doubt != nil && reports[i].Error == "" {
+			reports[i].Error = doubt.Error()
+			reports[i].Incomplete = doubt.Error()
+			reports[i].IncompleteKey = doubt
 		}
 	}
 	return reports
@@ -281,7 +259,7 @@ func (s *Set) Use(next *source.Department) error {
 	s.mu.Lock()
 	before := s.now
 	if s.now = nil; next != nil {
-		s.now = &asked{Department: next, configs: s.opened}
+		s.now = &asked{Department: next, configs: s.opened.configs, mappings: s.opened.mappings}
 	}
 	s.mu.Unlock()
 	if next != nil {
@@ -337,6 +315,7 @@ func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
 		return nil, err
 	}
 	defer done()
+	s.RecordLoads(ctx) // first, because it may install an upload
 	if err := current.Poll(ctx); ctx.Err() == nil {
 		s.noteSilence(err)
 	}
@@ -350,6 +329,9 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 		return nil, err
 	}
 	defer done()
+	if err := s.recordAcceptance(ctx, current, by.Name, a); err != nil {
+		return nil, err
+	}
 	if err := current.Accept(ctx, a.Item, a.Rows); err != nil {
 		return nil, err
 	}
@@ -358,6 +340,20 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 	}
 	s.host.Log.Info("source accepted", "item", a.Item, "rows", a.Rows, "by", by.Name)
 	return slices.DeleteFunc(s.Reports(), func(r source.Report) bool { return r.Item != a.Item }), nil
+}
+
+// recordAcceptance comes before the acceptance takes effect.
+func (s *Set) recordAcceptance(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
+	load, err := current.Load(ctx, a.Item, true)
+	switch {
+	case err != nil:
+		return err
+	case !load.Report.Scanned && !load.Report.Held: // the source refuses it
+		return nil
+	case !s.recordsLoads():
+		return current.describe(a.Item, load).Check(a.Rows, a.SM3)
+	}
+	return s.Loads.Accept(ctx, a.Item, a.Rows, a.SM3, by)
 }
 
 // sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself

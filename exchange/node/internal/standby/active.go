@@ -29,6 +29,9 @@ func (*RoleChange) Error() string { return "this host's role has changed" }
 
 // Active is the side of the host that serves. Without a standby it passes writes through.
 type Active struct {
+	// InDoubt returns the items whose export this host does not serve. Set it before the node is ready.
+	InDoubt func() []string
+
 	host   *host.Host
 	ready  func() bool
 	health func() health.Report
@@ -50,7 +53,8 @@ type Active struct {
 
 // NewActive routes a host's vault and configuration through the result. Records go through Update.
 func NewActive(h *host.Host, start RoleChange, ready func() bool, report func() health.Report) *Active {
-	a := &Active{host: h, roles: start.Roles, ready: ready, health: report, yielded: start.Yielded,
+	a := &Active{InDoubt: func() []string { return nil },
+		host: h, roles: start.Roles, ready: ready, health: report, yielded: start.Yielded,
 		yielding: yieldRule{began: time.Now(), inherited: start.Yielded}}
 	h.ReplicateFiles = func() error {
 		return a.write(func() error { return nil }, func(s *session) error { return s.settle(s.sendConfig()) })

@@ -13,20 +13,21 @@ import (
 // exports keeps a standby's exports indexed, and compares them with the active host's.
 type exports struct {
 	checked  atomic.Pointer[stamps] // of the files that the results below are about
+	loads    atomic.Value           // their sources.LoadsRevision
 	outdated atomic.Int64
 	problem  problem
 }
 
-// busy reports whether the files have changed since the last check.
-func (x *exports) busy() bool {
+// busy reports whether the files or the loads in force have changed since the last check.
+func (x *exports) busy(h *host.Host) bool {
 	checked := x.checked.Load()
-	return checked == nil || checked.changed()
+	return checked == nil || checked.changed() || x.loads.Load() != sources.LoadsRevision(h)
 }
 
 // WatchExports checks the exports whenever they or the configuration change, until ctx ends.
 func (p *Passive) WatchExports(ctx context.Context) {
 	for ; ctx.Err() == nil; host.Sleep(ctx, heartbeatEvery) {
-		if p.begun.Load() && p.exports.busy() {
+		if p.begun.Load() && p.exports.busy(p.host) {
 			p.exports.check(ctx, p.host)
 		}
 	}
@@ -34,6 +35,7 @@ func (p *Passive) WatchExports(ctx context.Context) {
 
 func (x *exports) check(ctx context.Context, h *host.Host) {
 	files := stamps{}
+	defer x.loads.Store(sources.LoadsRevision(h))
 	defer x.checked.Store(&files)
 	files.add(host.ConfigFile(h.Config), sources.ExportsFile(h.Config))
 	c, err := host.Load(host.ConfigFile(h.Config))

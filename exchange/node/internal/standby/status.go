@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -57,6 +58,12 @@ func (a *Active) Status() admin.HostStatus {
 	if session != nil {
 		s.Problem = cmp.Or(s.Problem, session.config.invalid.get())
 	}
+	if s.State == admin.HostActive {
+		if items := a.InDoubt(); len(items) > 0 && a.health().Fault == "" {
+			setProblem(&s, exchange.Errorf("exports that may have been replaced are not served; run xinqiao doctor: %s",
+				strings.Join(items, ", ")))
+		}
+	}
 	return s
 }
 
@@ -99,7 +106,7 @@ func (p *Passive) Answer(ctx context.Context, message []byte) ([]byte, error) {
 		switch {
 		case req.Session == 0:
 			own, err := readPosition(p.host)
-			return response{Indexing: p.exports.busy(), Status: p.Status(), Position: own, Roles: p.host.Roles()}, err
+			return response{Indexing: p.exports.busy(p.host), Status: p.Status(), Position: own, Roles: p.host.Roles()}, err
 		case !p.current.Load():
 			return response{}, errors.New("it is catching up with the ledger")
 		case req.Begin != nil:

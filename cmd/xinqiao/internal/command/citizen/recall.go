@@ -73,6 +73,9 @@ func confirmRecall(cmd *cobra.Command, args []string) error {
 }
 
 func printRecallForm(cmd *cobra.Command, w io.Writer, f exchange.RecallForm) {
+	if f.Load != 0 {
+		cli.Printf(cmd, w, "Only the load in ledger entry %d\n", f.Load)
+	}
 	cli.Printf(cmd, w, "Recall of the responses of %s from %s to %s\nReason: %s\n\n", f.Item, cli.LocalTime(f.From),
 		cli.LocalTime(f.To), cli.Visible(f.Reason))
 }

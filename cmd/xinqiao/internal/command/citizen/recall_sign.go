@@ -14,6 +14,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger/durable"
@@ -22,6 +23,7 @@ import (
 type recallFlags struct {
 	keys                   keystore.Flags
 	item, from, to, reason string
+	load                   uint64
 }
 
 func newRecallSign() *cobra.Command {
@@ -45,17 +47,24 @@ the period are not recalled. Times without a zone are China time.`,
 	flags.StringVar(&f.from, "from", "", "the first day of the period, or its start as 2026-12-01T08:30")
 	flags.StringVar(&f.to, "to", "", "the last day of the period, or its end (default: now)")
 	flags.StringVar(&f.reason, "reason", "", "what was wrong; every member can read it")
+	flags.Uint64Var(&f.load, "load", 0, "instead of a period, a load's entry (xinqiao catalogue show ITEM --loads)")
 	cli.Require(cmd, "config")
-	cmd.MarkFlagsRequiredTogether("item", "from", "reason")
+	cmd.MarkFlagsRequiredTogether("item", "reason")
+	for _, other := range []string{"from", "to", "standing"} {
+		cmd.MarkFlagsMutuallyExclusive("load", other)
+	}
 	return cmd
 }
 
 func (f *recallFlags) signRecall(cmd *cobra.Command, path string) error {
+	if (f.item == "") != (f.from == "" && f.load == 0) {
+		return cli.Usagef(cmd, "--item goes together with --from or --load")
+	}
 	cfg, standing, err := snapshot.LoadWithRules(cmd)
 	if err != nil {
 		return err
 	}
-	r, err := f.readOrCreate(path, standing.Origin, cfg.Department)
+	r, err := f.readOrCreate(cmd, path, standing.Origin, cfg.Department)
 	if err != nil {
 		return cli.UsageError(cmd, err)
 	}
@@ -83,7 +92,8 @@ func (f *recallFlags) signRecall(cmd *cobra.Command, path string) error {
 	return cli.ShowJSON(cmd, map[string]any{"id": r.ID, "signatures": len(r.Bundle.Signatures)})
 }
 
-func (f *recallFlags) readOrCreate(path, origin string, holder exchange.Dept) (none governance.Recall, err error) {
+func (f *recallFlags) readOrCreate(cmd *cobra.Command, path, origin string, holder exchange.Dept) (
+	none governance.Recall, err error) {
 	switch content, err := os.ReadFile(path); {
 	case err == nil && f.item+f.to == "":
 		return governance.ReadRecall(gm.Emmansun(), content)
@@ -91,6 +101,8 @@ func (f *recallFlags) readOrCreate(path, origin string, holder exchange.Dept) (n
 		return none, cli.Errorf("%s exists: countersign it without --item and --to, or name a new file", path)
 	case f.item == "" || !errors.Is(err, fs.ErrNotExist):
 		return none, err
+	case f.load != 0:
+		return f.createForLoad(cmd, origin, holder)
 	}
 	now := time.Now()
 	form := exchange.RecallForm{Item: exchange.Item(f.item), To: now, Reason: f.reason}
@@ -105,5 +117,20 @@ func (f *recallFlags) readOrCreate(path, origin string, holder exchange.Dept) (n
 			form.To = form.To.Add(min(24*time.Hour, now.Sub(form.To)))
 		}
 	}
+	return governance.NewRecall(gm.Emmansun(), origin, holder, form, now)
+}
+
+func (f *recallFlags) createForLoad(cmd *cobra.Command, origin string, holder exchange.Dept) (
+	none governance.Recall, err error) {
+	history, err := cli.Call(cmd, admin.ListLoads(), exchange.Item(f.item))
+	if err != nil {
+		return none, err
+	}
+	now := time.Now()
+	form, found := governance.RecallOfLoad(history, f.load, now)
+	if !found {
+		return none, cli.Errorf("entry %d is not a load of %s", f.load, f.item)
+	}
+	form.Reason = f.reason
 	return governance.NewRecall(gm.Emmansun(), origin, holder, form, now)
 }

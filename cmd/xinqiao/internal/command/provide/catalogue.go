@@ -156,12 +156,16 @@ func findItem(cmd *cobra.Command, item, holder string) ([]governance.CatalogueEn
 }
 
 func newCatalogueShow() *cobra.Command {
-	return cli.New(&cobra.Command{
+	var loads bool
+	cmd := cli.New(&cobra.Command{
 		Use:     "show ITEM --config FILE",
 		Short:   "Show an item as published by each holder",
 		Example: "  xinqiao catalogue show civil/marriage-record --config node.yaml",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if loads {
+				return showLoads(cmd, exchange.Item(args[0]))
+			}
 			list, err := findItem(cmd, args[0], "")
 			if err != nil {
 				return err
@@ -173,6 +177,9 @@ func newCatalogueShow() *cobra.Command {
 			})
 		},
 	}, snapshot.Flags)
+	cmd.Flags().BoolVar(&loads, "loads", false, "list the ledger's entries about this department's data of the item")
+	cmd.MarkFlagsMutuallyExclusive("loads", "standing")
+	return cmd
 }
 
 func newCatalogueSchema() *cobra.Command {

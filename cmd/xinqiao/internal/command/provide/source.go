@@ -87,6 +87,7 @@ A new export needs no reload: the node loads it when its .sm3 file is written.`,
 
 func newSourceAccept() *cobra.Command {
 	var rows int
+	var hash string
 	cmd := cli.New(&cobra.Command{
 		Use:   "accept ITEM --rows N --config FILE",
 		Short: "Accept a source that has really shrunk",
@@ -95,7 +96,7 @@ rows were removed on purpose, accept the present load. xinqiao doctor shows its 
 		Example: "  xinqiao source accept housing/homes --rows 8200 --config node.yaml",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			load := admin.SourceAcceptance{Item: exchange.Item(args[0]), Rows: rows}
+			load := admin.SourceAcceptance{Item: exchange.Item(args[0]), Rows: rows, SM3: hash}
 			reports, err := cli.Call(cmd, admin.AcceptSource(), load)
 			if err != nil {
 				return err
@@ -104,6 +105,8 @@ rows were removed on purpose, accept the present load. xinqiao doctor shows its 
 		},
 	}, cli.NodeFlags)
 	cmd.Flags().IntVar(&rows, "rows", 0, "the number of rows in the load that you have examined")
+	cmd.Flags().StringVar(&hash, "sm3", "",
+		"the export's hash; confirms one that is in doubt after a takeover or restore")
 	cli.Require(cmd, "rows")
 	return cmd
 }

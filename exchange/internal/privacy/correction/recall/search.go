@@ -153,7 +153,12 @@ func (s *Service) describe(r *recall, row exchange.LedgerRow) (x exchange.Recall
 	if q, unread := party.ReadUnverified(body.Request); gap == "" && unread == nil && !body.Watch {
 		x.Exchange = q.ID.String()
 	}
-	return x, true, err
+	return x, r.coversLoad(body, gap), err
+}
+
+// coversLoad reports whether an access may have been answered from the recalled load.
+func (r *recall) coversLoad(body ledger.Body, gap party.Gap) bool {
+	return r.Load == 0 || gap != "" || body.Load == r.Load
 }
 
 // covers reports whether an access may have read its source in the period: that is after its decision began, and
@@ -169,7 +174,14 @@ func (s *Service) Recalled(ctx context.Context, a exchange.Answer) (bool, error)
 		if r.holder != a.Holder || r.Item != a.Item {
 			continue
 		}
-		if leaf, entry, err := s.party.EntryAt(a.Receipt.Index); err != nil || r.covers(leaf, entry) {
+		leaf, entry, err := s.party.EntryAt(a.Receipt.Index)
+		if err != nil {
+			return false, err
+		}
+		if !r.covers(leaf, entry) {
+			continue
+		}
+		if body, gap, err := s.party.BodyOf(entry); err != nil || r.coversLoad(body, gap) {
 			return err == nil, err
 		}
 	}

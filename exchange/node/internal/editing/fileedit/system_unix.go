@@ -5,6 +5,7 @@ package fileedit
 import (
 	"fmt"
 	"os"
+	"os/user"
 	"syscall"
 )
 
@@ -20,3 +21,16 @@ func copyOwner(path, model string) error {
 }
 
 func openLock(dir string) (*os.File, error) { return os.Open(dir) }
+
+// Owner returns the name of the account that owns a file, or "".
+func Owner(path string) string {
+	info, err := os.Stat(path)
+	if err != nil {
+		return ""
+	}
+	id := fmt.Sprint(info.Sys().(*syscall.Stat_t).Uid)
+	if account, err := user.LookupId(id); err == nil {
+		return account.Username
+	}
+	return "uid " + id
+}

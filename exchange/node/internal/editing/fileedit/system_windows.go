@@ -9,3 +9,6 @@ func copyOwner(_, _ string) error { return nil }
 func openLock(dir string) (*os.File, error) {
 	return os.OpenFile(dir+`\.edit.lock`, os.O_CREATE|os.O_RDWR, 0o600)
 }
+
+// Owner returns "": the account that owns a file is read only on Unix.
+func Owner(string) string { return "" }

@@ -13,11 +13,13 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/table"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 )
 
 func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
@@ -110,6 +112,14 @@ func (d *Desk) checkCode(ctx context.Context, code exchange.Item) error {
 	if code != "" && (!code.Valid() || code.Class() == exchange.DepositClass || slices.ContainsFunc(listed, taken)) {
 		return offer.Invalid("code")
 	}
+	if err != nil || code == "" {
+		return err
+	}
+	// One signature adds an item, because nothing is answered until two have signed its rule.
+	rules, err := d.Publisher.RulesOf(ctx, d.Party.Self)
+	if slices.ContainsFunc(rules, func(r policy.Rule) bool { return r.Item == code }) {
+		return offer.Refuse("ruled", string(code))
+	}
 	return err
 }
 
@@ -129,17 +139,19 @@ func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url
 			d.Host.Log.Warn("failed to add an item to the node's files", "err", err)
 			return offer.Refuse("edited", "")
 		}
-		c = d.change(w, entry, func(ctx context.Context) error { return d.add(ctx, w, &c, files) })
+		c = d.change(w, entry, func(ctx context.Context, s signing.Signed) error {
+			return d.add(ctx, w, &c, files, s.Signer)
+		})
 		return d.checkFiles(ctx, entry)
 	})
 	return c, err
 }
 
 // add writes and publishes an item. If only publishing fails, the same change can be signed again.
-func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []fileedit.File) (err error) {
+func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []fileedit.File, by string) (err error) {
 	if w.final == nil {
 		if err = d.checkFiles(ctx, c.Entry); err == nil {
-			err = d.write(files)
+			err = d.writeItem(ctx, w, c.Entry.Item, files, by)
 		}
 	} else if w.final != c || slices.ContainsFunc(files, fileedit.File.Overtaken) {
 		err = offer.Refuse("edited", "")
@@ -153,4 +165,16 @@ func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []filee
 		return offer.Refuse("unpublished", "")
 	}
 	return d.Host.ReplicateFiles() // with the note of the export, from which the standby sees that it lacks it
+}
+
+// writeItem writes a new item's files, and keeps its upload for the standby and the backup.
+func (d *Desk) writeItem(ctx context.Context, w *draft, item exchange.Item, files []fileedit.File, by string) error {
+	if w.Database != "" {
+		return d.write(files)
+	}
+	x := exportOf(w.Sum, w.AsOf)
+	if err := d.Sources.Loads.Uploads.Put(x.Hash, w.path); err != nil {
+		return err
+	}
+	return d.Sources.Loads.Approve(ctx, []exchange.Item{item}, x, []string{by}, func() error { return d.write(files) })
 }

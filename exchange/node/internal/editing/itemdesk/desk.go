@@ -1,8 +1,8 @@
 // Package itemdesk carries out what administrators decide in the console about their department's items: it shares a
 // new one, replaces an export, accepts a shrunken source and collects a recall's signatures.
 //
-// A draft lives in memory, and its upload in the data directory. Neither survives a restart. The node's files change
-// only in the functions that take a signature.
+// A draft lives in memory, and its upload in the data directory. Neither survives a restart, but an export with its
+// first signature does. The node's files change only in the functions that take a signature.
 package itemdesk
 
 import (
@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
+	"xinqiao/ledger"
 )
 
 // Config is what a Desk needs. Every field is required.
@@ -41,8 +42,9 @@ type Desk struct {
 	Config
 	statements records.Table[signing.Signed]
 	halfSigned records.Table[map[exchange.Item]halfSigned]
-	drafts     sync.Map   // an officer's ID → their *draft
-	applying   sync.Mutex // held while a signed change is carried out
+	uploads    records.Table[[]byte] // see waitingUploads
+	drafts     sync.Map              // an officer's ID → their *draft
+	applying   sync.Mutex            // held while a signed change is carried out
 }
 
 // New returns a Desk, and deletes the uploads that an earlier process has left.
@@ -51,6 +53,7 @@ func New(c Config) (*Desk, error) {
 	d.statements = records.NewTable[signing.Signed](c.Records, "statement", records.Indefinite, records.Kept)
 	d.halfSigned = records.NewTable[map[exchange.Item]halfSigned](c.Records, "statement", records.Indefinite,
 		records.Kept)
+	d.uploads = records.NewTable[[]byte](c.Records, "statement", records.Indefinite, records.Kept)
 	return d, os.RemoveAll(sources.UploadsDir(c.Host.Config))
 }
 
@@ -82,7 +85,8 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	if w, ok := d.drafts.Load(officer); ok && w.(*draft).begun.Load() {
 		o.Draft = w.(*draft).ID
 	}
-	_, o.Standby = d.Host.OtherHost()
+	_, paired := d.Host.OtherHost()
+	o.Standby = paired && !d.Host.Ledger.Enabled(ledger.FeatureLoads)
 	return o, err
 }
 
@@ -94,6 +98,14 @@ func (d *Desk) Accept(ctx context.Context, item exchange.Item, rows int, s signi
 	}
 	return err
 }
+
+// Loads returns an item's loads or, without an item, the last of each.
+func (d *Desk) Loads(ctx context.Context, item exchange.Item) ([]exchange.LoadEntry, error) {
+	return d.Sources.Loads.List(ctx, item)
+}
+
+// Load returns any department's load at a ledger index.
+func (d *Desk) Load(index uint64) (exchange.LoadEntry, error) { return d.Sources.Loads.Entry(index) }
 
 // keep stores a statement before it is carried out, so that no change lacks one.
 func (d *Desk) keep(item exchange.Item, s signing.Signed) error {

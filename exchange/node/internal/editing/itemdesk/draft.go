@@ -148,7 +148,8 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 }
 
 // change returns the draft as it is now, with the function that a signature releases.
-func (d *Desk) change(w *draft, entry exchange.CatalogueItem, apply func(context.Context) error) offer.Change {
+func (d *Desk) change(w *draft, entry exchange.CatalogueItem,
+	apply func(context.Context, signing.Signed) error) offer.Change {
 	return offer.Change{Draft: w.Draft, Entry: entry, Apply: func(ctx context.Context, s signing.Signed) error {
 		return d.with(w.officer, w.ID, func(*draft) (err error) {
 			d.applying.Lock()
@@ -156,7 +157,7 @@ func (d *Desk) change(w *draft, entry exchange.CatalogueItem, apply func(context
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyTimeout)
 			defer cancel()
 			if err = d.keep(entry.Item, s); err == nil {
-				err = apply(ctx)
+				err = apply(ctx, s)
 			}
 			if err == nil {
 				d.Host.Log.Info("item changed in the console", "item", entry.Item, "administrator", s.Signer)
@@ -168,7 +169,10 @@ func (d *Desk) change(w *draft, entry exchange.CatalogueItem, apply func(context
 }
 
 func (d *Desk) write(files []fileedit.File) error {
-	err := fileedit.WriteAll(files, host.ConfigFile(d.Host.Config))
+	return explainWrite(fileedit.WriteAll(files, host.ConfigFile(d.Host.Config)))
+}
+
+func explainWrite(err error) error {
 	if at, ok := errors.AsType[*fs.PathError](err); ok && (os.IsPermission(at) || at.Err == syscall.EROFS) {
 		return offer.Refuse("read-only", filepath.Dir(at.Path))
 	} else if errors.Is(err, fileedit.ErrChanged) {
@@ -185,12 +189,15 @@ func (d *Desk) discard(w *draft) {
 	}
 }
 
-// Expire discards abandoned drafts.
-func (d *Desk) Expire(context.Context) error {
+// Expire discards abandoned drafts, and the uploads that are no longer needed.
+func (d *Desk) Expire(ctx context.Context) error {
 	for _, found := range d.drafts.Range {
 		if w := found.(*draft); d.Host.Clock().Sub(w.created) > draftLifetime {
 			d.discard(w)
 		}
 	}
+	d.applying.Lock()
+	defer d.applying.Unlock()
+	d.pruneUploads(ctx)
 	return nil
 }

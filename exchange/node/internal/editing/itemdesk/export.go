@@ -7,14 +7,13 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/sources"
@@ -32,17 +31,21 @@ func (d *Desk) checkExport(ctx context.Context, w *draft) error {
 	if err != nil || path == "" || i < 0 {
 		return errors.Join(err, offer.Refuse("changed", ""))
 	}
-	// The hosts tell exports apart by their times, so a corrected one of the same minute has to be later too.
-	if last := sources.LastExport(cfg, w.Replaces, d.Host.Clock()); w.AsOf.Before(last.Truncate(time.Minute)) {
-		return offer.Refuse("older", last.In(exchange.Zone()).Format(time.DateTime))
-	} else if !w.AsOf.After(last) {
-		w.AsOf = last.Add(time.Millisecond)
+	d.Sources.RecordLoads(ctx)
+	last, err := d.Sources.DataTime(ctx, w.Replaces)
+	if err != nil {
+		return err
 	}
-	hash := fileedit.File{Path: path + ".sm3", Content: []byte(w.Sum + "\n")}
-	hash.Old, _ = os.ReadFile(hash.Path) // it is missing after a restore or a takeover
+	if w.AsOf.Before(last.Truncate(time.Minute)) && last.Before(d.Host.Clock()) {
+		return offer.Refuse("older", last.In(exchange.Zone()).Format(time.DateTime))
+	}
+	base, err := d.baseOf(ctx, w.Replaces)
+	if err != nil {
+		return err
+	}
 	if err := w.rename(filepath.Base(path)); err != nil {
 		return err
-	} else if err := os.WriteFile(w.path+".sm3", hash.Content, 0o600); err != nil {
+	} else if err := os.WriteFile(w.path+".sm3", []byte(w.Sum), 0o600); err != nil {
 		return err
 	}
 	for _, item := range own.Items {
@@ -52,16 +55,8 @@ func (d *Desk) checkExport(ctx context.Context, w *draft) error {
 			}
 		}
 	}
-	w.final = new(d.change(w, *own.Items[i].CatalogueItem, func(ctx context.Context) error {
-		if !reflect.DeepEqual(cfg.Sources, d.Sources.Configs()) {
-			return offer.Refuse("changed", "")
-		}
-		data := fileedit.File{Path: path, From: w.path, Sum: w.Sum, Modified: w.AsOf, Overwrite: true}
-		if err := d.write([]fileedit.File{data, hash}); err != nil {
-			return err
-		}
-		_, err := d.Sources.Probe(ctx)
-		return errors.Join(err, d.Host.ReplicateFiles())
+	w.final = new(d.change(w, *own.Items[i].CatalogueItem, func(ctx context.Context, s signing.Signed) error {
+		return d.submitUpload(ctx, w, base, s)
 	}))
 	return err
 }

@@ -40,7 +40,7 @@ func translateError(err error) lang.Text {
 // describe translates a report. It leaves out the texts that could have a database's or a service's address.
 func describe(r source.Report, export bool) offer.Report {
 	out := offer.Report{State: "ok", AsOf: r.AsOf, Rows: r.Rows, Profile: describeProfile(r.Profile),
-		Irregular: r.Repaired + r.Quarantined + r.Unidentified + r.Duplicates + r.BadCells + r.TooManyRows + r.Doubtful}
+		Irregular: r.Irregular()}
 	switch {
 	case r.Source == "":
 		out.State = "vault"

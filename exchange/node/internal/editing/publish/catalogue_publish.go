@@ -66,6 +66,7 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	if err := p.publishItems(ctx, items); err != nil {
 		return admin.CatalogueChange{}, fmt.Errorf("the catalogue is only partly published; publish it again: %w", err)
 	}
+	p.sources.RecordLoads(ctx)
 	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
 	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
 }
@@ -307,6 +308,7 @@ func (p *Publisher) ReloadSources(ctx context.Context) ([]source.Report, error) 
 	if err := p.sources.Use(next); err != nil {
 		p.host.Log.Warn("failed to close the previous sources", "err", err)
 	}
+	p.sources.RecordLoads(ctx)
 	p.host.Log.Info("sources reloaded")
 	return p.sources.Reports(), nil
 }

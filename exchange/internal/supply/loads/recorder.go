@@ -1,0 +1,300 @@
+package loads
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
+)
+
+// Data identifies what a source answers from.
+type Data struct {
+	Version  string // of an export; empty for a database or service
+	Contract gm.Digest
+}
+
+// Loaded describes the data that a source has now.
+type Loaded struct {
+	Data
+	Export
+	Rows, Irregular int
+	Held            bool
+	Owner           string // the account that wrote the hash file
+}
+
+// Sources is the department's sources in use.
+type Sources interface {
+	// Loaded reads a new export first, if there is one.
+	Loaded(context.Context, exchange.Item) (Loaded, error)
+	// Path returns the path of an item's export, or "".
+	Path(exchange.Item) string
+	// Install writes a stored upload to that path.
+	Install(exchange.Item, Export) error
+}
+
+// A Recorder records the loads of the active host. It is safe for concurrent use. Every exported field is required.
+type Recorder struct {
+	*Host
+	Sources   Sources
+	Approvals records.Table[Approval]
+	Sync      func(context.Context) error                    // waits until the replica has caught up with the leader
+	Append    func(context.Context, ledger.FactChange) error // returns once this replica has verified it
+	Log       *slog.Logger
+
+	items      sync.Map   // an item → its *state
+	allocating sync.Mutex // held from choosing a key until its fact is committed
+}
+
+type state struct {
+	turn       chan struct{} // full while the item's fact is compared or changed
+	serving    atomic.Pointer[serving]
+	doubt      atomic.Pointer[doubt]
+	reinstated atomic.Bool
+}
+
+// serving is data that is known to be that of an entry.
+type serving struct {
+	data  Data
+	entry entry
+}
+
+// doubt is an export that may have been replaced.
+type doubt struct {
+	data  Data
+	cause *exchange.Message
+}
+
+func (r *Recorder) state(item exchange.Item) *state {
+	s, ok := r.items.Load(item)
+	if !ok {
+		s, _ = r.items.LoadOrStore(item, &state{turn: make(chan struct{}, 1)})
+	}
+	return s.(*state)
+}
+
+func (r *Recorder) inTurn(ctx context.Context, item exchange.Item, do func(*state) error) error {
+	s := r.state(item)
+	select {
+	case s.turn <- struct{}{}:
+		defer func() { <-s.turn }()
+		return do(s)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// InForce returns the ledger index and the data time under which answers from d are given. Without ok, none may be.
+func (r *Recorder) InForce(ctx context.Context, item exchange.Item, d Data) (load uint64, asOf time.Time, ok bool) {
+	s := r.state(item).serving.Load()
+	if s == nil || s.data != d {
+		return 0, asOf, false
+	}
+	// An append that has timed out may have been committed since.
+	f, err := r.fact(ctx, s.entry.key)
+	return s.entry.load(), s.entry.dataTime(), err == nil && f.Ref().Version == s.entry.version
+}
+
+// Doubt returns why an item's export is not served, or nil.
+func (r *Recorder) Doubt(item exchange.Item) *exchange.Message {
+	return cmp.Or(r.state(item).doubt.Load(), &doubt{}).cause
+}
+
+// Record puts an item's present data in force, unless it is already. It fails for an export that is in doubt.
+func (r *Recorder) Record(ctx context.Context, item exchange.Item) error {
+	return r.inTurn(ctx, item, func(s *state) error {
+		now, err := r.Sources.Loaded(ctx, item)
+		if err != nil {
+			return err
+		}
+		if d := s.doubt.Load(); d != nil && d.data == now.Data {
+			return d.cause
+		}
+		return r.record(ctx, item, now, nil)
+	})
+}
+
+// record is Record in the item's turn. confirmedBy names who vouches for an export that is in doubt.
+func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded, confirmedBy []string) error {
+	if _, _, ok := r.InForce(ctx, item, now.Data); ok {
+		return nil
+	}
+	last, err := r.latest(ctx, item)
+	if err != nil {
+		return err
+	}
+	upload, err := r.approval(item, last)
+	if err != nil {
+		return err
+	}
+	delivered, err := r.delivered(item, last, now)
+	if err != nil {
+		return err
+	}
+	isExport := now.Version != ""
+	switch {
+	case isExport && upload.Hash == now.Hash && upload.DataTime == now.dataTime():
+		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadUploaded, upload.By...))
+	case delivered && (now.Hash != last.Hash || now.dataTime() != last.DataTime):
+		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadDelivered, now.Owner))
+	case isExport && now.Hash != last.Hash && confirmedBy != nil:
+		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadConfirmed, confirmedBy...))
+	case isExport && now.Hash != last.Hash:
+		return r.refuse(last, now)
+	case now.Contract != last.Contract:
+		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadContract))
+	}
+	r.serve(last, now)
+	return nil
+}
+
+// latest returns the entry in force, also on a host that has just started.
+func (r *Recorder) latest(ctx context.Context, item exchange.Item) (entry, error) {
+	if err := r.Sync(ctx); err != nil {
+		return entry{}, err
+	}
+	return r.inForce(ctx, item)
+}
+
+func (r *Recorder) delivered(item exchange.Item, last entry, now Loaded) (bool, error) {
+	switch s := r.state(item).serving.Load(); {
+	case now.Version == "":
+		return false, nil
+	case !last.isExport():
+		return true, nil
+	case s != nil: // this process has seen the hash file change, whatever its stamp
+		return s.data.Version != now.Version || now.Hash != last.Hash, nil
+	}
+	return r.isDelivery(last, now.Export)
+}
+
+func newLoad(item exchange.Item, now Loaded, kind exchange.LoadKind, by ...string) entry {
+	by = slices.DeleteFunc(slices.Clone(by), func(name string) bool { return name == "" })
+	return entry{content: content{Item: item, DataTime: now.dataTime()},
+		detail: detail{Kind: kind, Hash: now.Hash, Contract: now.Contract, Rows: now.Rows, Irregular: now.Irregular,
+			Held: now.Held, By: by, Uploaded: kind == exchange.LoadUploaded}}
+}
+
+// sameLoad returns an entry about the export of last, or about a source that has none.
+func sameLoad(item exchange.Item, last entry, now Loaded, kind exchange.LoadKind, by ...string) entry {
+	next := newLoad(item, now, kind, by...)
+	next.DataTime = 0
+	if now.Version != "" {
+		next.DataTime = last.DataTime
+		next.Brought = last.load()
+		next.Uploaded = last.Uploaded
+	}
+	return next
+}
+
+func (r *Recorder) commit(ctx context.Context, last entry, now Loaded, next entry) (err error) {
+	place := ledger.Ref{Key: last.key, Version: last.version}
+	if last.version == 0 {
+		r.allocating.Lock()
+		defer r.allocating.Unlock()
+		if place, err = r.freeKey(ctx, next.Item); err != nil {
+			return err
+		}
+	}
+	next.key = place.Key
+	next.replaces = place.Version
+	change, err := r.change(next)
+	if err != nil {
+		return err
+	}
+	if err := r.Append(ctx, change); err != nil {
+		return err
+	}
+	r.factKeys.Store(next.Item, next.key)
+	if next, err = r.inForce(ctx, next.Item); err != nil {
+		return err
+	}
+	r.Log.Info("load recorded", "item", next.Item, "kind", next.Kind, "entry", next.version-1)
+	r.serve(next, now)
+	return nil
+}
+
+// freeKey returns the next key or, when all are taken, that of an item which is no longer served.
+func (r *Recorder) freeKey(ctx context.Context, item exchange.Item) (ledger.Ref, error) {
+	all, err := r.facts(ctx)
+	if i := slices.IndexFunc(all, func(f *ledger.Fact) bool { return itemOf(f) == item }); i >= 0 {
+		return all[i].Ref(), err // an append that timed out has just been committed
+	}
+	if len(all) < ledger.MaxLoadFacts {
+		return ledger.Ref{Key: ledger.CatalogueKey(r.Self, len(all))}, err
+	}
+	all = slices.DeleteFunc(all, func(f *ledger.Fact) bool { return r.Sources.Path(itemOf(f)) != "" })
+	if len(all) == 0 {
+		return ledger.Ref{}, fmt.Errorf("a department can have at most %d exports", ledger.MaxLoadFacts)
+	}
+	return slices.MinFunc(all, func(a, b *ledger.Fact) int { return cmp.Compare(a.Version, b.Version) }).Ref(), err
+}
+
+func (r *Recorder) serve(e entry, now Loaded) {
+	if e.isExport() {
+		if err := r.noteSighting(e, now.Export, true); err != nil { // after a restart, the owner may have to confirm
+			r.Log.Warn("failed to note the export in use", "item", e.Item, "err", err)
+		}
+	}
+	s := r.state(e.Item)
+	s.serving.Store(&serving{now.Data, e})
+	s.doubt.Store(nil)
+}
+
+func (r *Recorder) refuse(last entry, now Loaded) error {
+	cause := exchange.Messagef("this export is not the one in force (entry %d), and may be older: "+
+		"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
+		last.load(), last.Item, now.Rows, hex.EncodeToString(now.Hash[:]))
+	r.state(last.Item).doubt.Store(&doubt{now.Data, cause})
+	r.Log.Warn("an export is not served", "item", last.Item, "cause", cause.Error())
+	return cause
+}
+
+// Accept records that somebody accepts an item's data, which must have that many rows. hash is optional, except for
+// an export that is in doubt.
+func (r *Recorder) Accept(ctx context.Context, item exchange.Item, rows int, hash, by string) error {
+	return r.inTurn(ctx, item, func(s *state) error {
+		now, err := r.Sources.Loaded(ctx, item)
+		if err != nil {
+			return err
+		}
+		if err := now.Check(rows, hash); err != nil {
+			return err
+		}
+		var confirmedBy []string
+		if hash != "" {
+			confirmedBy = []string{by}
+		}
+		if err := r.record(ctx, item, now, confirmedBy); err != nil {
+			return err
+		}
+		last := s.serving.Load().entry
+		now.Held = false
+		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadAccepted, by))
+	})
+}
+
+// Check fails unless the data is what its owner has examined. hash is optional.
+func (l Loaded) Check(rows int, hash string) error {
+	refusal := &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource,
+		Hint: "run xinqiao source check, and make sure that the load has finished"}
+	switch {
+	case rows != l.Rows:
+		refusal.Msg = fmt.Sprintf("the node has counted %d rows, not %d", l.Rows, rows)
+	case hash != "" && !strings.EqualFold(hash, hex.EncodeToString(l.Hash[:])):
+		refusal.Msg = "the node has loaded no export with this hash"
+	default:
+		return nil
+	}
+	return refusal
+}

@@ -1,0 +1,24 @@
+package lookup
+
+import "context"
+
+// Origin is filled in while a request reads a source.
+type Origin struct {
+	Version string // of the export that was read
+	Load    uint64 // see ledger.Body
+}
+
+type originKey struct{}
+
+// WithOrigin has the source fill in o.
+func WithOrigin(ctx context.Context, o *Origin) context.Context {
+	return context.WithValue(ctx, originKey{}, o)
+}
+
+// OriginOf returns the Origin to fill in. It is never nil.
+func OriginOf(ctx context.Context) *Origin {
+	if o, ok := ctx.Value(originKey{}).(*Origin); ok {
+		return o
+	}
+	return &Origin{}
+}

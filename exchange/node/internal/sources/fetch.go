@@ -1,0 +1,107 @@
+package sources
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/loads"
+	"xinqiao/exchange/internal/supply/lookup"
+	"xinqiao/exchange/material"
+	"xinqiao/exchange/source"
+	"xinqiao/policy"
+)
+
+// Fetch implements broker.Source.
+func (s *Set) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
+	m, _, err := s.FetchDated(ctx, permit, subject)
+	return m, err
+}
+
+// FetchDated is Fetch with the time of the data.
+func (s *Set) FetchDated(ctx context.Context, permit policy.Permit, subject exchange.Subject) (
+	m material.Material, asOf time.Time, err error) {
+	err = s.read(ctx, permit.Item(), &asOf, func(ctx context.Context, d *asked) (err error) {
+		m, asOf, err = d.FetchDated(ctx, permit, subject)
+		return err
+	})
+	return m, asOf, err
+}
+
+// FetchRows is FetchDated for an item with several rows per subject.
+func (s *Set) FetchRows(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
+	subject exchange.Subject) (rows []material.Row, asOf time.Time, err error) {
+	err = s.read(ctx, item.Item, &asOf, func(ctx context.Context, d *asked) (err error) {
+		rows, asOf, err = d.FetchRows(ctx, permit, item, subject)
+		return err
+	})
+	return rows, asOf, err
+}
+
+// FetchTable returns the file and the manifest of an item that is a table.
+func (s *Set) FetchTable(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
+	area string) (file exchange.Part, m exchange.Manifest, err error) {
+	err = s.read(ctx, item.Item, &m.AsOf, func(ctx context.Context, d *asked) (err error) {
+		file, m, err = d.FetchTable(ctx, permit, item, area)
+		return err
+	})
+	return file, m, err
+}
+
+type fetcher func(context.Context, *asked) error
+
+var errOvertaken = errors.New("the data was replaced while it was read")
+
+// read returns the result of fetch once the data that it has read is in force on the ledger. It sets asOf to an
+// export's recorded time, because a copy on another host has a time of its own.
+func (s *Set) read(ctx context.Context, item exchange.Item, asOf *time.Time, fetch fetcher) error {
+	for range 3 {
+		if err := s.readOnce(ctx, item, asOf, fetch); err != errOvertaken {
+			return err
+		}
+	}
+	return source.ErrResting
+}
+
+func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time, fetch fetcher) error {
+	now, done, err := s.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	mapping, configured := now.mappings[item]
+	if !configured || !s.recordsLoads() {
+		return fetch(ctx, now)
+	}
+	if err := s.Loads.Reinstate(ctx, item); err != nil {
+		return unrecorded(err)
+	}
+	var origin lookup.Origin
+	result := fetch(lookup.WithOrigin(ctx, &origin), now)
+	if mapping.path != "" && origin.Version == "" { // the export was not read
+		return result
+	}
+	data := loads.Data{Version: origin.Version, Contract: mapping.contract}
+	load, dataTime, ok := s.Loads.InForce(ctx, item, data)
+	if !ok {
+		if err := s.Loads.Record(ctx, item); err != nil {
+			return unrecorded(err)
+		}
+		if load, dataTime, ok = s.Loads.InForce(ctx, item, data); !ok {
+			return errOvertaken
+		}
+	}
+	lookup.OriginOf(ctx).Load = load
+	*asOf = cmp.Or(dataTime, *asOf)
+	return result
+}
+
+// unrecorded hides the kind of an error, which the broker could take for "no record" or a denial.
+func unrecorded(err error) error {
+	if exchange.Is(err, exchange.Unavailable) {
+		return err
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Msg: err.Error()}
+}

@@ -1,0 +1,183 @@
+package sources
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/supply/loads"
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/source"
+	"xinqiao/ledger"
+)
+
+// recordWithin bounds the wait for one load's entry.
+const recordWithin = 15 * time.Second
+
+func newLoadHost(h *host.Host) *loads.Host {
+	history := &loads.History{Self: h.Config.Department, Ledger: h.Ledger, Keys: h.ID.Keys, Engine: h.ID.Engine}
+	return &loads.Host{History: history, Uploads: loads.NewUploads(h.Config.Vault, h.ID.Keys, h.ChangeVault),
+		Dir: filepath.Join(h.Config.Data, "loads-seen"), FileClock: time.Now}
+}
+
+// RecordAs has the set record its loads. Call it before the first request or probe.
+func (s *Set) RecordAs(p *party.Party, db *records.DB) {
+	s.party = p
+	s.Loads = &loads.Recorder{Host: s.disk, Sources: loadSources{s}, Sync: p.Sync, Append: s.appendLoad, Log: p.Log,
+		Approvals: records.NewTable[loads.Approval](db, "statement", records.Indefinite, records.Kept)}
+}
+
+func (s *Set) recordsLoads() bool { return s.host.Ledger.Enabled(ledger.FeatureLoads) }
+
+func (s *Set) appendLoad(ctx context.Context, c ledger.FactChange) error {
+	const op = "sources.Record"
+	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	defer cancel()
+	entry, err := s.party.FactEntry(c)
+	if err != nil {
+		return err
+	}
+	if err := s.party.Append(ctx, op, entry); err != nil {
+		return err
+	}
+	_, _, _, err = s.host.Ledger.Await(ctx, entry.Author, entry.ID)
+	return party.LedgerError(op, err)
+}
+
+// RecordLoads records the data of the published items. What it cannot record is not served, and a request tries again.
+func (s *Set) RecordLoads(ctx context.Context) {
+	mappings := s.mappings()
+	if len(mappings) == 0 || !s.recordsLoads() {
+		return
+	}
+	listed, _ := s.party.Listed(ctx) // fails only if the ledger has halted
+	for _, l := range listed {
+		if _, configured := mappings[l.Item]; !configured || l.Holder != s.party.Self {
+			continue
+		}
+		err := s.Loads.Reinstate(ctx, l.Item)
+		if err == nil {
+			err = s.Loads.Record(ctx, l.Item)
+		}
+		if err == nil {
+			continue
+		}
+		s.host.Log.Debug("a load is not recorded", "item", l.Item, "err", err)
+		if ctx.Err() != nil || party.IsTransient(err) && exchange.AsError(err).Code != exchange.CodeSource {
+			return // each further item would wait for the ledger too
+		}
+	}
+}
+
+// InDoubt returns the items whose export is not served because it may have been replaced.
+func (s *Set) InDoubt() (items []string) {
+	for item := range s.mappings() {
+		if s.Loads.Doubt(item) != nil {
+			items = append(items, string(item))
+		}
+	}
+	slices.Sort(items)
+	return items
+}
+
+// mapping is how an item is configured.
+type mapping struct {
+	contract gm.Digest // of all its settings
+	path     string    // of its export
+}
+
+func (s *Set) mappings() map[exchange.Item]mapping {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return cmp.Or(s.now, &asked{}).mappings
+}
+
+// Contract returns the hash of an item's settings in use.
+func (s *Set) Contract(item exchange.Item) gm.Digest { return s.mappings()[item].contract }
+
+func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchange.Item]mapping, err error) {
+	all = map[exchange.Item]mapping{}
+	paths := ExportPaths(host.Config{Sources: configs})
+	add := func(item exchange.Item, settings any) {
+		// The names are those of the configuration, and a release's new optional setting changes nothing.
+		text, failed := yaml.MarshalWithOptions(settings, yaml.JSON())
+		err = errors.Join(err, failed)
+		all[item] = mapping{e.Sum(text), paths[item]}
+	}
+	for _, c := range configs {
+		for item, table := range cmp.Or(c.Tables, &source.Tables{}).Items {
+			add(item, table)
+		}
+		for item, query := range cmp.Or(c.Database, &source.Database{}).Queries {
+			add(item, query)
+		}
+		for item, question := range cmp.Or(c.Service, &source.Service{}).Items {
+			add(item, question)
+		}
+	}
+	return all, err
+}
+
+func (a *asked) describe(item exchange.Item, l source.Load) loads.Loaded {
+	m := a.mappings[item]
+	out := loads.Loaded{Data: loads.Data{Version: l.Version, Contract: m.contract},
+		Export: loads.Export{Hash: l.Hash, Hashed: l.Hashed, Modified: l.Report.AsOf},
+		Rows:   l.Report.Rows, Irregular: l.Report.Irregular(), Held: l.Report.Held}
+	if m.path != "" {
+		out.Owner = fileedit.Owner(m.path + ".sm3")
+	}
+	return out
+}
+
+// loadSources implements loads.Sources.
+type loadSources struct{ set *Set }
+
+func (s loadSources) Loaded(ctx context.Context, item exchange.Item) (loads.Loaded, error) {
+	now, done, err := s.set.take()
+	if err != nil {
+		return loads.Loaded{}, err
+	}
+	defer done()
+	l, err := now.Load(ctx, item, false)
+	return now.describe(item, l), err
+}
+
+func (s loadSources) Path(item exchange.Item) string { return s.set.mappings()[item].path }
+
+func (s loadSources) Install(item exchange.Item, x loads.Export) (err error) {
+	h := s.set.host
+	defer func() {
+		if err != nil {
+			h.Log.Warn("failed to install an uploaded export", "item", item, "err", err)
+		}
+	}()
+	if err := os.MkdirAll(UploadsDir(h.Config), 0o700); err != nil {
+		return err
+	}
+	plain, err := os.CreateTemp(UploadsDir(h.Config), "install-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(plain.Name())
+	if err := errors.Join(s.set.disk.Uploads.Copy(plain, x.Hash), plain.Close()); err != nil {
+		return err
+	}
+	path := s.Path(item)
+	sum := hex.EncodeToString(x.Hash[:])
+	return fileedit.WriteAll([]fileedit.File{
+		{Path: path, From: plain.Name(), Sum: sum, Modified: x.Modified, Overwrite: true},
+		{Path: path + ".sm3", Content: []byte(sum + "\n"), Overwrite: true},
+	}, host.ConfigFile(h.Config))
+}
