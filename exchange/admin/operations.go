@@ -65,7 +65,7 @@ func AcceptSource() Operation[SourceAcceptance, []source.Report] {
 
 // ListLoads lists the ledger's entries about the data of one of the department's items, newest first.
 func ListLoads() Operation[exchange.Item, []exchange.LoadEntry] {
-	return declare[[]exchange.LoadEntry]("/sources/loads", SocketUser, param[exchange.Item]("item"))
+	return declare[[]exchange.LoadEntry]("/sources/loads", SocketUser, jsonBody[exchange.Item](maxBody))
 }
 
 // PublishCatalogue publishes the catalogue file.

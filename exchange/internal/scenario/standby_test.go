@@ -139,10 +139,10 @@ func TestStandbyWithExports(t *testing.T) {
 	second.await(t, admin.HostActive, "would not start")
 	second.stop()
 	c.Skew.Add(int64(time.Hour)) // so the takeover first needs a clock entry, as after a quiet night
-	first.await(t, admin.HostActive, "cannot reach")
+	first.await(t, admin.HostActive, "may have been replaced")
 	awaitAct(t, c, "重新加载调用系统")
 	report := must(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
-	if !strings.Contains(report.Error, "older than the one that the department's other host has used") {
+	if !strings.Contains(report.Error, "is not the one in force") {
 		t.Errorf("the takeover brought an older export back: %+v", report)
 	}
 	deliverExport(t, first.config, 3)

@@ -66,6 +66,7 @@ func mistakes() []mistake {
 			typed{"code-1": "civil/forms"}},
 		{"items_draft", workbench.mappingForm, "#next", "name-2", typed{"role-1": "subject", "name-2": "?"}},
 		{"items_declare", workbench.declarationForm, "#publish", "title", typed{"title": ""}},
+		{"approvals_upload", workbench.uploadForm, "#return", "reason", typed{"reason": number}},
 		{"items_view", at(demo.Minzheng, owner, "/console/items/view/"+marriages), "#recall", "from",
 			typed{"from": ""}},
 
@@ -319,6 +320,19 @@ func (w workbench) declarationForm() {
 	w.mappingForm()
 	w.shareColumns("2")
 	w.b.click("#next")
+}
+
+func (w workbench) uploadForm() {
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	w.declarationForm()
+	w.declareItem("待更换名册")
+	w.publishItem()
+	w.b.click("#replace")
+	w.uploadExport(writeTemp(w.t, "a.csv", []byte("身份证号,Status\n"+demo.Elder().ID+",迁出\n")))
+	w.b.click("#next")
+	w.s.sign(w.b)
+	address := eval[string](w.b, "location.pathname")
+	w.login(w.b, demo.Minzheng, exchange.SecurityAdmin).open(address)
 }
 
 func (w workbench) entryForm() {

@@ -106,6 +106,7 @@ func (w workbench) items() {
 	b.inspectBoth("items-replace")
 	b.click("#next")
 	w.s.sign(b, "更换数据文件")
+	hash := w.countersignUpload()
 	b.open("/console/")
 	b.click(`a[href="/console/items/view/` + string(item) + `"]`)
 	b.inspectBoth("items-held")
@@ -115,6 +116,49 @@ func (w workbench) items() {
 	b.open("/console/items")
 	b.lacks("没有数据源")
 	b.inspectBoth("items")
+	w.auditLoads(item, hash)
+}
+
+// countersignUpload gives the open upload its second signature, and returns its hash.
+func (w workbench) countersignUpload() string {
+	b := w.b
+	b.wants("待第二人签名")
+	if b.has("#sign") {
+		w.t.Error("the first signer is offered the second signature too")
+	}
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.open("/console/approvals")
+	b.inspect("approvals-uploads")
+	b.click("#uploads a")
+	b.wants("临时救助名册", "暂扣")
+	b.inspectBoth("approvals-upload")
+	hash := b.shownText("main code")
+	b.click("#sign")
+	w.s.sign(b, hash, "将被暂扣")
+	return hash
+}
+
+func (w workbench) auditLoads(item exchange.Item, hash string) {
+	b := w.b
+	b.open("/console/loads?item=" + string(item))
+	b.click(`#loads a[href$="#load"]`)
+	b.fill("#reason", "导出不全")
+	b.click("#recall")
+	b.wants("无需召回") // nothing was answered from it
+	b.inspect("items-recall-load")
+	w.dropDraft()
+
+	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/adminlog")
+	b.wants(string(item) + " " + hash[:4])
+	b.open("/console/loads")
+	b.inspectBoth("loads")
+	b.click("#loads a")
+	b.wants("在控制台上传", "暂扣", "确认数据完整", hash)
+	b.lacks("交付到节点目录")
+	b.inspectBoth("loads-item")
+	b.click("#loads a")
+	b.wants("临时救助名册", "该目录项的全部加载")
+	b.inspectBoth("entry-load")
 }
 
 func (w workbench) recallItem() {

@@ -88,6 +88,7 @@ func newModel() model {
 		},
 		roles: map[item][]string{}, tokens: map[string][]string{}, unrepaired: map[string]bool{},
 		wrongNames: map[person]int{}, accesses: map[access]bool{}, confirmed: map[uint64]bool{},
+		exports:  map[item]string{},
 		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)",
 	}
 	for _, it := range items() {
@@ -179,23 +180,6 @@ func (s *simulation) writeRules(dept string) {
 	}
 }
 
-// writeExport delivers a file. Both hosts of a pair read the same one, and no rollback affects it.
-func (s *simulation) writeExport(it item, text string) {
-	path := filepath.Join(s.outside, it.fileName()+".csv")
-	writeFile(path, []byte(text))
-	writeFile(path+".sm3", []byte(hashOf(text)))
-}
-
-func (s *simulation) writeRegister(it item) {
-	text := "citizen_no,name,value\n"
-	for _, p := range people() {
-		for _, v := range s.valuesOf(record{it, p}, "valid") {
-			text += fmt.Sprintf("%s,%s,%s\n", p.id, p.name, v.text)
-		}
-	}
-	s.writeExport(it, text)
-}
-
 func (s *simulation) writeConfig(dept string) {
 	var c node.Config // node.Load would make its paths absolute
 	check(yaml.Unmarshal(must(os.ReadFile(s.site(dept).Config)), &c))
@@ -214,7 +198,7 @@ func (s *simulation) writeConfig(dept string) {
 				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
 		}
 	} else {
-		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: s.outside, Items: exports(dept)}}}
+		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: "exports", Items: exports(dept)}}}
 	}
 	draft := filepath.Join(s.Dir, "node.yaml") // a standby may copy the file at any moment
 	writeFile(draft, must(yaml.Marshal(c)))
@@ -238,6 +222,9 @@ func exports(dept string) map[exchange.Item]source.Table {
 }
 
 func (s *simulation) writeFiles() {
+	for _, dept := range voters() {
+		s.mountExports(dept)
+	}
 	for name := range s.operators {
 		keys := must(keyring.CreateFrom(filepath.Join(s.outside, name+".xq"), []byte("a test's passphrase"),
 			gm.Emmansun(), keyring.First{At: s.Now(), Cost: keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}}))

@@ -127,6 +127,9 @@ func (s *simulation) ask(st step, b *basis) {
 		s.observeNone("a refusal", fmt.Sprint(a, err))
 	case released:
 		s.checkTrue(r, fmt.Sprint(a))
+		if r.item.kind == registerItem {
+			s.checkLoad(r.item, a)
+		}
 		s.responses = append(s.responses, response{a.ID, st.clerk, b, a.Receipt.Index, s.epoch})
 	case b.doubtful:
 	case err != nil:

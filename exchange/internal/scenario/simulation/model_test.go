@@ -129,6 +129,7 @@ type model struct {
 	roles      map[item][]string   // that the item's rule admits
 	tokens     map[string][]string // of each department's partner system; only the last is valid
 	unrepaired map[string]bool     // departments that have lost data, and whose administrator has not acted yet
+	exports    map[item]string     // the text in force
 	wrongNames map[person]int
 	needTitle  string // of the first need, in the matter that is in force
 

@@ -98,9 +98,13 @@ func (s *simulation) restore(st step) {
 
 // replaceDisk replaces a lost disk from the last backup.
 func (s *simulation) replaceDisk(dept string) {
+	s.stop(dept)
+	s.restoreStopped(dept)
+}
+
+func (s *simulation) restoreStopped(dept string) {
 	cfg := s.config(dept)
 	saved := s.backups[dept]
-	s.stop(dept)
 	for _, dir := range []string{cfg.Data, cfg.Vault, cfg.Rules} {
 		check(os.RemoveAll(dir))
 	}

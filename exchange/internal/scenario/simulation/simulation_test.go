@@ -54,7 +54,8 @@ type simulation struct {
 	rand         *rand.Rand   // of the current step
 	dependencies []dependency // of the current step
 	violations   []violation
-	proposals    int // made so far by returnChange
+	proposals    int            // made so far by returnChange
+	turns        map[string]int // see turn
 
 	idle, excused, seen, prohibited int
 }
@@ -87,7 +88,7 @@ func must[T any](v T, err error) T {
 
 // simulate runs steps on a new cluster. It continues after a violation, and keeps the first of each kind.
 func simulate(t *testing.T, steps []step) *simulation {
-	s := &simulation{model: newModel()}
+	s := &simulation{model: newModel(), turns: map[string]int{}}
 	t.Run("cluster", func(t *testing.T) {
 		s.town = newTown(t)
 		s.setUp(voters()[*seedFlag%3])

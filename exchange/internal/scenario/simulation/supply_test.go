@@ -172,6 +172,7 @@ func (s *simulation) deliverTable(st step) {
 	must(s.system(requester).File(s.ctx, a.ID, exchange.TableField, 0, &archive))
 	table := original(archive.String())
 	s.checkTrue(b.record, table)
+	s.checkLoad(st.item, a)
 	if a.Manifest.Rows != 1 {
 		s.violate(truthful, "the signed row count is wrong", *a.Manifest)
 	}

@@ -109,6 +109,8 @@ func (w *town) addStandby(dept string) {
 	w.Clients[site.Dept] = client.New(site.URL, roots, site.Token)
 	w.paired = dept
 	w.standby = string(site.Dept)
+	w.mountExports(w.standby)
+	check(os.CopyFS(w.exportsDir(w.standby), os.DirFS(w.exportsDir(dept))))
 	w.start(w.standby)
 	w.awaitReady()
 }
