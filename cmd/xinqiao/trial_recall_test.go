@@ -91,4 +91,14 @@ func (sh terminal) holdAndRecall() {
 	if list := sh.expect("xinqiao recall list"+holder, id); strings.Contains(list, "not yet") {
 		sh.t.Errorf("the holder sees no confirmation:\n%s", list)
 	}
+
+	sh.expect("xinqiao trial ask my/couples "+wife, "2015-10-01")
+	loads := "xinqiao catalogue show my/couples --loads --lang en" + holder
+	sh.expect(loads, "data accepted")
+	load := strings.Fields(sh.expect(loads + "| grep held"))[0]
+	sh.expect("!xinqiao recall sign l.xq --item my/couples --reason 缺行 --load 1"+signedBy("holder", "owner"),
+		"not a load")
+	sh.expect("xinqiao recall sign l.xq --item my/couples --reason 缺行 --load " + load + signedBy("holder", "owner") +
+		"xinqiao recall sign l.xq" + signedBy("holder", "security"))
+	sh.expect("xinqiao recall publish l.xq"+holder, "requester 1 not yet")
 }

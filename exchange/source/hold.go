@@ -140,7 +140,7 @@ func (m *mapping) admit(size loadSize) error {
 }
 
 // accept makes the latest load the reference, if it has that many rows and keeps the contract.
-func (m *mapping) accept(rows int, tooOld error) error {
+func (m *mapping) accept(rows int, tooOld error, record func() error) error {
 	size := m.latest.Load()
 	if size == nil || size.rows != rows {
 		size = &loadSize{rows: rows, stated: rows}
@@ -148,6 +148,9 @@ func (m *mapping) accept(rows int, tooOld error) error {
 	if breach := cmp.Or(m.compare(*size, nil).breach, tooOld); breach != nil {
 		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource, Msg: breach.Error(),
 			Hint: "a load that breaks the contract cannot be accepted"}
+	}
+	if err := record(); err != nil {
+		return err
 	}
 	if err := m.counts.raise(m.Item, acceptedRows{Rows: rows, ByOwner: true}, *size); err != nil {
 		return fmt.Errorf("store the reference: %w", err)
@@ -159,10 +162,14 @@ func (m *mapping) accept(rows int, tooOld error) error {
 // Accept ends the hold on an item whose data has really changed. rows must be the number that it has now, so that the
 // owner accepts only the load that they have examined.
 func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) error {
+	return d.AcceptAfter(ctx, item, rows, func() error { return nil })
+}
+
+// AcceptAfter is Accept, and calls record once the load is found acceptable. If that fails, the hold stays.
+func (d *Department) AcceptAfter(ctx context.Context, item exchange.Item, rows int, record func() error) error {
 	l := d.of(item)
 	if l == nil {
-		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
-			Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
+		return errUnknownItem
 	}
 	if err := l.probe(ctx, item, true); err != nil {
 		return err
@@ -174,7 +181,7 @@ func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) e
 			Hint: "run xinqiao source check, and make sure that the load has finished"}
 	}
 	m := l.items[item]
-	if err := m.accept(rows, m.checkAge(r.AsOf, l.office.Clock())); err != nil {
+	if err := m.accept(rows, m.checkAge(r.AsOf, l.office.Clock()), record); err != nil {
 		return err
 	}
 	return l.probe(ctx, item, true)

@@ -9,6 +9,9 @@ import (
 	"xinqiao/exchange"
 )
 
+var errUnknownItem error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
+	Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
+
 // A Load is the data from which an item is answered. A database or service has only the Report.
 type Load struct {
 	Report  Report
@@ -21,17 +24,11 @@ func (v version) describe(r Report) Load {
 	return Load{Report: r, Version: v.String(), Hash: v.hash, Hashed: v.hashed}
 }
 
-// Load describes an item's data, after reading a new export as a request would. With wait it first does what Probe does.
-func (d *Department) Load(ctx context.Context, item exchange.Item, wait bool) (load Load, err error) {
+// Load describes an item's data, after reading a new export as a request would.
+func (d *Department) Load(ctx context.Context, item exchange.Item) (load Load, err error) {
 	l := d.of(item)
 	if l == nil {
-		return load, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
-			Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
-	}
-	if wait {
-		if err := l.probe(ctx, item, true); err != nil {
-			return load, err
-		}
+		return load, errUnknownItem
 	}
 	dir, isExport := l.system.(directory)
 	if !isExport {
@@ -46,6 +43,15 @@ func (d *Department) Load(ctx context.Context, item exchange.Item, wait bool) (l
 		return nil
 	})
 	return load, err
+}
+
+// CheckAge returns ErrHeld if data of that time is older than the item's contract allows.
+func (d *Department) CheckAge(item exchange.Item, asOf time.Time) error {
+	l := d.of(item)
+	if l == nil {
+		return errUnknownItem
+	}
+	return l.items[item].checkAge(asOf, l.office.Clock())
 }
 
 func (t *tableItem) load(ctx context.Context) (Load, error) {

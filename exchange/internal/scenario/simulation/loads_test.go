@@ -150,7 +150,7 @@ func (s *simulation) askOnce(st step) {
 
 // damagedExport returns a register that must be held. It may first deliver others that lead up to it.
 func (s *simulation) damagedExport(it item, n int) string {
-	switch n % 1 {
+	switch n % 4 {
 	case 1: // small losses that add up
 		for lost := 6; lost < 24; lost += 6 {
 			s.deliver(it, s.registerText(it, bystanders-lost))
@@ -171,6 +171,9 @@ func (s *simulation) deliverBadExport(st step) {
 	s.deliverChange(st.record())
 	defer s.deliverChange(st.record())
 	text := withoutRows(s.damagedExport(st.item, n), st.person.id)
+	if page := s.checkUpload(st.item, text); !strings.Contains(page.text(), "While it is held") {
+		s.violate(truthful, "as an upload, its signers would see no hold", page)
+	}
 	s.deliver(st.item, text)
 	s.askOnce(st)
 	if last := s.checkLastEntry(st.item, exchange.LoadDelivered); !last.Held {
@@ -191,11 +194,17 @@ func (s *simulation) deliverBadExport(st step) {
 	s.askNow(st)
 }
 
-// submitUpload gives an export the owner's signature, and returns the address at which the second signer finds it.
-func (s *simulation) submitUpload(it item, text string) string {
+// checkUpload has the owner upload an export, and returns the draft's page.
+func (s *simulation) checkUpload(it item, text string) page {
 	owner := s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
 	asOf := url.Values{"as-of": {s.Now().In(exchange.Zone()).Format("2006-01-02T15:04")}}
-	draft := owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
+	return owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
+}
+
+// submitUpload gives an export the owner's signature, and returns the address at which the second signer finds it.
+func (s *simulation) submitUpload(it item, text string) string {
+	draft := s.checkUpload(it, text)
+	owner := s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
 	waiting, done := owner.collect(owner.post(draft.path+"/sign", nil))
 	if !done {
 		check(waiting)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -75,6 +74,11 @@ type doubt struct {
 	cause *exchange.Message
 }
 
+func (s *state) doubts(data Data) bool {
+	d := s.doubt.Load()
+	return d != nil && d.data == data
+}
+
 func (r *Recorder) state(item exchange.Item) *state {
 	s, ok := r.items.Load(item)
 	if !ok {
@@ -117,15 +121,15 @@ func (r *Recorder) Record(ctx context.Context, item exchange.Item) error {
 		if err != nil {
 			return err
 		}
-		if d := s.doubt.Load(); d != nil && d.data == now.Data {
-			return d.cause
+		if s.doubts(now.Data) {
+			return r.Doubt(item)
 		}
-		return r.record(ctx, item, now, nil)
+		return r.record(ctx, item, now)
 	})
 }
 
-// record is Record in the item's turn. confirmedBy names who vouches for an export that is in doubt.
-func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded, confirmedBy []string) error {
+// record is Record in the item's turn.
+func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) error {
 	if _, _, ok := r.InForce(ctx, item, now.Data); ok {
 		return nil
 	}
@@ -141,16 +145,17 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded, c
 	if err != nil {
 		return err
 	}
+	const remedy = ": deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s"
 	isExport := now.Version != ""
 	switch {
 	case isExport && upload.Hash == now.Hash && upload.DataTime == now.dataTime():
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadUploaded, upload.By...))
 	case delivered && (now.Hash != last.Hash || now.dataTime() != last.DataTime):
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadDelivered, now.Owner))
-	case isExport && now.Hash != last.Hash && confirmedBy != nil:
-		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadConfirmed, confirmedBy...))
 	case isExport && now.Hash != last.Hash:
-		return r.refuse(last, now)
+		return r.refuse(last, now, "this export is not the one in force (entry %d), and may be older"+remedy)
+	case isExport && last.Held && !now.Held && now.Contract == last.Contract: // a restore has lost the reference
+		return r.refuse(last, now, "this export was held (entry %d), and nobody has accepted it"+remedy)
 	case now.Contract != last.Contract:
 		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadContract))
 	}
@@ -251,50 +256,9 @@ func (r *Recorder) serve(e entry, now Loaded) {
 	s.doubt.Store(nil)
 }
 
-func (r *Recorder) refuse(last entry, now Loaded) error {
-	cause := exchange.Messagef("this export is not the one in force (entry %d), and may be older: "+
-		"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
-		last.load(), last.Item, now.Rows, hex.EncodeToString(now.Hash[:]))
+func (r *Recorder) refuse(last entry, now Loaded, format string) error {
+	cause := exchange.Messagef(format, last.load(), last.Item, now.Rows, hex.EncodeToString(now.Hash[:]))
 	r.state(last.Item).doubt.Store(&doubt{now.Data, cause})
 	r.Log.Warn("an export is not served", "item", last.Item, "cause", cause.Error())
 	return cause
-}
-
-// Accept records that somebody accepts an item's data, which must have that many rows. hash is optional, except for
-// an export that is in doubt.
-func (r *Recorder) Accept(ctx context.Context, item exchange.Item, rows int, hash, by string) error {
-	return r.inTurn(ctx, item, func(s *state) error {
-		now, err := r.Sources.Loaded(ctx, item)
-		if err != nil {
-			return err
-		}
-		if err := now.Check(rows, hash); err != nil {
-			return err
-		}
-		var confirmedBy []string
-		if hash != "" {
-			confirmedBy = []string{by}
-		}
-		if err := r.record(ctx, item, now, confirmedBy); err != nil {
-			return err
-		}
-		last := s.serving.Load().entry
-		now.Held = false
-		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadAccepted, by))
-	})
-}
-
-// Check fails unless the data is what its owner has examined. hash is optional.
-func (l Loaded) Check(rows int, hash string) error {
-	refusal := &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource,
-		Hint: "run xinqiao source check, and make sure that the load has finished"}
-	switch {
-	case rows != l.Rows:
-		refusal.Msg = fmt.Sprintf("the node has counted %d rows, not %d", l.Rows, rows)
-	case hash != "" && !strings.EqualFold(hash, hex.EncodeToString(l.Hash[:])):
-		refusal.Msg = "the node has loaded no export with this hash"
-	default:
-		return nil
-	}
-	return refusal
 }

@@ -94,8 +94,11 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 		}
 	}
 	lookup.OriginOf(ctx).Load = load
-	*asOf = cmp.Or(dataTime, *asOf)
-	return result
+	if dataTime.IsZero() {
+		return result
+	}
+	*asOf = dataTime
+	return cmp.Or(now.CheckAge(item, dataTime), result)
 }
 
 // unrecorded hides the kind of an error, which the broker could take for "no record" or a denial.

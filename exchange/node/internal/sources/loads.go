@@ -150,7 +150,7 @@ func (s loadSources) Loaded(ctx context.Context, item exchange.Item) (loads.Load
 		return loads.Loaded{}, err
 	}
 	defer done()
-	l, err := now.Load(ctx, item, false)
+	l, err := now.Load(ctx, item)
 	return now.describe(item, l), err
 }
 

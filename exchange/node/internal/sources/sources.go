@@ -322,17 +322,14 @@ func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
 	return s.Reports(), nil
 }
 
-// Accept ends the hold on an item, and returns its report.
+// Accept ends the hold on an item or the doubt about its export, and returns its report.
 func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcceptance) ([]source.Report, error) {
 	current, done, err := s.take()
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	if err := s.recordAcceptance(ctx, current, by.Name, a); err != nil {
-		return nil, err
-	}
-	if err := current.Accept(ctx, a.Item, a.Rows); err != nil {
+	if err := s.accept(ctx, current, by.Name, a); err != nil {
 		return nil, err
 	}
 	if err := s.host.ReplicateFiles(); err != nil {
@@ -342,18 +339,20 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 	return slices.DeleteFunc(s.Reports(), func(r source.Report) bool { return r.Item != a.Item }), nil
 }
 
-// recordAcceptance comes before the acceptance takes effect.
-func (s *Set) recordAcceptance(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
-	load, err := current.Load(ctx, a.Item, true)
-	switch {
-	case err != nil:
-		return err
-	case !load.Report.Scanned && !load.Report.Held: // the source refuses it
-		return nil
-	case !s.recordsLoads():
-		return current.describe(a.Item, load).Check(a.Rows, a.SM3)
+func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
+	if a.SM3 != "" && s.recordsLoads() {
+		// A confirmation ends no hold: the owner has not been shown one yet.
+		if confirmed, err := s.Loads.Confirm(ctx, a.Item, a.Rows, a.SM3, by); confirmed || err != nil {
+			return err
+		}
 	}
-	return s.Loads.Accept(ctx, a.Item, a.Rows, a.SM3, by)
+	return current.AcceptAfter(ctx, a.Item, a.Rows, func() error {
+		if s.recordsLoads() {
+			return s.Loads.Accept(ctx, a.Item, a.Rows, by)
+		}
+		now, err := loadSources{s}.Loaded(ctx, a.Item)
+		return cmp.Or(err, now.Check(a.Rows, a.SM3))
+	})
 }
 
 // sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself

@@ -15,7 +15,6 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
-	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 )
@@ -65,8 +64,17 @@ func (d *Desk) checkItem(ctx context.Context, w *draft, item exchange.CatalogueI
 	c source.Config) error {
 	cfg, t := d.Host.Config, c.Tables.Items[item.Item]
 	c.Tables = &source.Tables{Dir: w.dir, Items: map[exchange.Item]source.Table{item.Item: t}}
-	cfg.Sources = map[string]source.Config{name: c}
-	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{item}, nil)
+	// With the keys, the upload is compared with the item's reference, so that the signers see any hold.
+	office := source.Office{Items: []exchange.CatalogueItem{item}, Engine: d.Party.Engine, Clock: d.Host.Clock,
+		Population: cfg.Population, IndexDir: cfg.Data,
+		RowCounts: source.ReadRowCounts(cfg.Vault).WithKeys(d.Host.ID.Keys)}
+	var trial source.Department
+	if err := trial.Attach(name, c, office); err != nil {
+		return err
+	}
+	_ = trial.Probe(ctx) // the report has its error
+	reports := trial.Reports()
+	err := trial.Close()
 	if reports[0].Error != "" { // only text, so the table is read again for an error that can be translated
 		columns := append(slices.Sorted(maps.Values(t.Fields)), t.Subject)
 		return cmp.Or(itemdraft.CheckTable(w.path, t, columns), errors.New(reports[0].Error))
