@@ -169,7 +169,7 @@ func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) e
 func (d *Department) AcceptAfter(ctx context.Context, item exchange.Item, rows int, record func() error) error {
 	l := d.of(item)
 	if l == nil {
-		return errUnknownItem
+		return unknownItem()
 	}
 	if err := l.probe(ctx, item, true); err != nil {
 		return err

@@ -9,8 +9,10 @@ import (
 	"xinqiao/exchange"
 )
 
-var errUnknownItem error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
-	Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
+func unknownItem() error {
+	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
+		Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
+}
 
 // A Load is the data from which an item is answered. A database or service has only the Report.
 type Load struct {
@@ -28,7 +30,7 @@ func (v version) describe(r Report) Load {
 func (d *Department) Load(ctx context.Context, item exchange.Item) (load Load, err error) {
 	l := d.of(item)
 	if l == nil {
-		return load, errUnknownItem
+		return load, unknownItem()
 	}
 	dir, isExport := l.system.(directory)
 	if !isExport {
@@ -49,7 +51,7 @@ func (d *Department) Load(ctx context.Context, item exchange.Item) (load Load, e
 func (d *Department) CheckAge(item exchange.Item, asOf time.Time) error {
 	l := d.of(item)
 	if l == nil {
-		return errUnknownItem
+		return unknownItem()
 	}
 	return l.items[item].checkAge(asOf, l.office.Clock())
 }

@@ -129,7 +129,9 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 	switch {
 	case it == items()[0]:
 		c.NameField = "name"
-		names = append(names, c.NameField)
+		names = append(names, c.NameField, "income")
+	case it.kind == registerItem:
+		names = append(names, "income")
 	case it.kind == licenceItem:
 		names = append(names, exchange.ECertField)
 	case it.kind == depositItem:
@@ -147,7 +149,7 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 	}
 	types := map[exchange.Field]string{"value": "text", "name": "text", "citizen_no": "text", "remark": "text",
 		"scan": exchange.PartType, "division": "code", exchange.ECertField: "code", exchange.DepositProvenance: "code",
-		exchange.DepositedOn: "date"}
+		exchange.DepositedOn: "date", "income": "number"}
 	for _, f := range names {
 		c.Fields = append(c.Fields, exchange.CatalogueField{Name: f, Title: string(f), TitleEN: string(f),
 			Type: types[f], Modes: []exchange.Mode{exchange.Value}})

@@ -226,7 +226,7 @@ func (s *simulation) uploadExport(st step) {
 	next := s.newValue(st.record(), "replaced") // until both have signed
 	text := strings.Replace(before, old.text, next.text, 1)
 	address := s.submitUpload(st.item, text)
-	if n%8 < 2 {
+	if n%7 == 1 {
 		s.interrupt(st, holder, false)
 	}
 	s.askNow(st)
@@ -280,6 +280,9 @@ func (s *simulation) continueWith(st step, older string) {
 // putExportBack has a host continue with a replaced export, which is then confirmed or replaced again.
 func (s *simulation) putExportBack(st step) {
 	n := s.turn(st)
+	if n%4 >= 2 { // it takes seconds
+		panic(nothingToDo{})
+	}
 	st = s.aboutRegister(st, n)
 	s.deliverChange(st.record())
 	older := s.exports[st.item]

@@ -145,7 +145,6 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 	if err != nil {
 		return err
 	}
-	const remedy = ": deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s"
 	isExport := now.Version != ""
 	switch {
 	case isExport && upload.Hash == now.Hash && upload.DataTime == now.dataTime():
@@ -153,9 +152,9 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 	case delivered && (now.Hash != last.Hash || now.dataTime() != last.DataTime):
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadDelivered, now.Owner))
 	case isExport && now.Hash != last.Hash:
-		return r.refuse(last, now, "this export is not the one in force (entry %d), and may be older"+remedy)
+		return r.refuse(last, now)
 	case isExport && last.Held && !now.Held && now.Contract == last.Contract: // a restore has lost the reference
-		return r.refuse(last, now, "this export was held (entry %d), and nobody has accepted it"+remedy)
+		return r.refuse(last, now)
 	case now.Contract != last.Contract:
 		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadContract))
 	}
@@ -256,8 +255,16 @@ func (r *Recorder) serve(e entry, now Loaded) {
 	s.doubt.Store(nil)
 }
 
-func (r *Recorder) refuse(last entry, now Loaded, format string) error {
-	cause := exchange.Messagef(format, last.load(), last.Item, now.Rows, hex.EncodeToString(now.Hash[:]))
+func (r *Recorder) refuse(last entry, now Loaded) error {
+	hash := hex.EncodeToString(now.Hash[:])
+	cause := exchange.Messagef("this export is not the one in force (entry %d), and may be older: "+
+		"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
+		last.load(), last.Item, now.Rows, hash)
+	if now.Hash == last.Hash {
+		cause = exchange.Messagef("this export was held (entry %d), and nobody has accepted it: "+
+			"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
+			last.load(), last.Item, now.Rows, hash)
+	}
 	r.state(last.Item).doubt.Store(&doubt{now.Data, cause})
 	r.Log.Warn("an export is not served", "item", last.Item, "cause", cause.Error())
 	return cause

@@ -25,7 +25,7 @@ func showLoads(cmd *cobra.Command, item exchange.Item) error {
 		exchange.LoadUploaded: l.Text("export uploaded"), exchange.LoadConfirmed: l.Text("export confirmed"),
 		exchange.LoadAccepted: l.Text("data accepted"), exchange.LoadContract: l.Text("new contract")}
 	return cli.Show(cmd, map[string]any{"loads": list}, func(w io.Writer) {
-		cli.Header(cmd, w, "ENTRY\tRECORDED\tEVENT\tDATA AS OF\tROWS\tFINDINGS\tBY\tSM3")
+		cli.Header(cmd, w, "ENTRY\tRECORDED\tEVENT\tDATA AS OF\tROWS\tFINDINGS\tBY\tHASH (SM3)")
 		for _, e := range list {
 			event := cli.Dash(events[e.Kind])
 			if e.Held {
