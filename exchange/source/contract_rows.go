@@ -43,8 +43,10 @@ func (f rowFilter) statusOf(cell string) rowStatus {
 		}
 	}
 	switch {
-	case lists(f.terms.NotInForce, profile.Any) && cell != "":
+	case lists(f.terms.NotInForce, profile.Any) && profile.Filled(cell):
 		return excluded
+	case f.kind == profile.DeletedOn && lists(f.terms.InForce, "") && !profile.Filled(cell):
+		return inForce
 	case lists(f.terms.InForce, profile.Any), len(f.terms.InForce) == 0 && f.kind.Cancels(cell) == "":
 		return inForce
 	}

@@ -54,7 +54,9 @@ func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
 	h := newHomes(t)
 	for _, c := range [][3]string{
 		{"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"}, {"是否有效", "否", "是"},
-		{"注销日期", "2024-05-06", ""}, {"cd_operation", "D", "I"}, {"备注", "张三于去年已注销", "无抵押"}, {"类别", "作废", "住宅"},
+		{"注销日期", "2024-05-06", ""},
+		{"deleted_at", "2024-05-06", "1970-01-01 00:00:00"}, {"cd_operation", "D", "I"},
+		{"备注", "张三于去年已注销", "无抵押"}, {"类别", "作废", "住宅"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		h.openExport(register, "")
@@ -70,6 +72,9 @@ func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
 			h.openExport(register,
 				fmt.Sprintf("contract: {columns: {%s: {%s: [%q]}}}", c[0], setting, questions[0].Value))
 			h.wantTotal(idA, noHome, want)
+			if setting == source.SetNotInForce {
+				h.wantTotal(numbered(1), noHome, "false")
+			}
 		}
 		h.openExport(withColumn(c[0], c[2], c[2]), "contract: {}")
 		if r := h.Reports()[0]; !r.Reliable() || len(r.Profile.Questions()) > 0 {

@@ -93,6 +93,7 @@ func BenchmarkLargeRegister(b *testing.B) {
 			if r := h.Reports()[0]; r.Rows != *registerRows || r.Duplicates+r.BadCells > 0 {
 				b.Fatal(r.Summary())
 			}
+			h.must(h.Accept(b.Context(), marriage, *registerRows)) // everybody's status has changed
 			for n := 0; n < *registerRows; n += 1000 * (1 + *registerRows/100_000) {
 				h.want(numbered(n), "v", status)
 			}
@@ -112,5 +113,18 @@ func BenchmarkLoadWideRegister(b *testing.B) {
 	for b.Loop() {
 		h.attachGenerated()
 		h.must(errors.Join(h.Probe(b.Context()), h.Close()))
+	}
+}
+
+// BenchmarkExportLookup fetches and signs one record.
+func BenchmarkExportLookup(b *testing.B) {
+	h := newHolder(b)
+	h.generate(*registerRows, "已婚")
+	h.attachGenerated()
+	h.must(h.Probe(b.Context()))
+	permit := permitField(b, "zhujian", "minzheng", marriage, "v")
+	for b.Loop() {
+		_, err := h.Fetch(b.Context(), permit, exchange.Subject{Kind: exchange.Person, ID: numbered(7)})
+		h.must(err)
 	}
 }

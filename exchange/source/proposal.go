@@ -77,6 +77,9 @@ func (w *watchedColumn) propose(c *profile.Column) (all []Proposal) {
 		return all
 	}
 	values := c.StatusValues()
+	if w.kind == profile.DeletedOn {
+		values = map[string]int{"": c.Shape.Blank} // which covers its stand-ins
+	}
 	if w.kind == profile.Operation && !listed && values["I"] > 0 {
 		all = append(all, Proposal{Column: c.Name, Value: "U", Proposed: SetInForce}) // updates come sooner or later
 		delete(values, "U")

@@ -42,7 +42,7 @@ var (
 	currentWord = regexp.MustCompile(`^(?:现势|现状|当前|有效|正常|在册|在用|存续|在营|启用|已?生效|已登记|已登簿|已缴费?|` +
 		`active|valid|current|normal|ok)$`)
 	noWord    = regexp.MustCompile(`^(?:0|n|no|f|false|否)$`)
-	emptyWord = regexp.MustCompile(`^(?:[-/]*|0|无|未.*)$`)
+	emptyWord = regexp.MustCompile(`^(?:[-/—]*|0|无|n/a|未.*|(?:000[01]|1899|19[07]0|[29]999)[-/].*)$`)
 	shortCode = regexp.MustCompile(`^(?:-?\d{1,3}|[a-z]|是|否|yes|no|true|false|insert|update|delete|新增|修改|更新)$`)
 )
 
@@ -74,7 +74,7 @@ func (s Status) Cancels(cell string) string {
 		return endedPhraseIn(cell)
 	}
 	word := Fold(cell)
-	set := !emptyWord.MatchString(word) && !noWord.MatchString(word) && !currentWord.MatchString(word)
+	set := Filled(cell) && !noWord.MatchString(word) && !currentWord.MatchString(word)
 	switch {
 	case endedWord.MatchString(word),
 		s == ValidFlag && noWord.MatchString(word),
@@ -86,6 +86,9 @@ func (s Status) Cancels(cell string) string {
 	}
 	return endedPhraseIn(cell)
 }
+
+// Filled reports whether a cell has more than a blank or a usual stand-in for one.
+func Filled(cell string) bool { return !emptyWord.MatchString(Fold(cell)) }
 
 func endedPhraseIn(cell string) string {
 	if !strings.Contains(cell, "已") && !strings.Contains(cell, "作废") && cell != "注销" {

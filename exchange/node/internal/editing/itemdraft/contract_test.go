@@ -3,6 +3,7 @@ package itemdraft
 import (
 	"errors"
 	"maps"
+	"os"
 	"strings"
 	"testing"
 
@@ -45,6 +46,7 @@ func TestContractIsAskedForAndKept(t *testing.T) {
 		r.Prompt = nil
 	}
 	add(1, 0)
+	check(t, os.WriteFile(r.Config.Rules+"/restrictions.yaml", []byte("restrictions: own-01\ndept: minzheng\n"), 0o600))
 	r.Prompt = func(question string) (string, error) {
 		if !strings.Contains(question, "Does a row count if column 状态 says 作废?") {
 			return "", errors.New(question)
