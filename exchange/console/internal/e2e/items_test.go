@@ -67,11 +67,12 @@ func (w workbench) publishItem(shown ...string) exchange.Item {
 }
 
 func (w workbench) items() {
-	b, rows := w.b, [][]string{{"身份证号", "姓名", "性别", "月收入", "登记日期"}}
+	b, rows := w.b, [][]string{{"身份证号", "姓名", "性别", "月收入", "登记日期", "状态"}}
 	for _, person := range strangers(w.t, 12) {
-		rows = append(rows, []string{person.ID, "测试员", "1", "1234.50", "03/04/2017"})
+		rows = append(rows, []string{person.ID, "测试员", "1", "1234.50", "03/04/2017", "有效"})
 	}
 	rows[9][3], rows[11][0] = "一千多", "９"+rows[11][0][1:]
+	rows[12][5] = "已注销"
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/items/new")
 	b.inspectBoth("items-new")
@@ -86,6 +87,11 @@ func (w workbench) items() {
 	b.click("#next")
 	b.wants("“登记日期”列的日期分不清日和月")
 	b.fill("#date-order", "dmy")
+	b.fill("#measure-4", "元")
+	b.click("#next")
+	b.wants("请回答这个问题", "“状态”列写有“已注销”的行计入吗", "工作表“去年”", "有效 (11)")
+	b.inspect("items-questions")
+	eval[bool](b, `[...document.querySelectorAll('[name^="meaning-"][value="no"]')].every(e => e.checked = true)`)
 	b.click("#check")
 	b.wants("第 10 行", "该当事人的这一项无法查询", "无需处理")
 	b.lacks(rows[1][0], "测试员", "一千多")
@@ -98,7 +104,8 @@ func (w workbench) items() {
 	b.click("#publish")
 	b.wants("“风险评估编号”未填写", "已收到报告")
 	b.fill("#grade", "general")
-	item := w.publishItem("临时救助名册", "1=男", "敏感：金融账户", "日/月/年", "名册.xlsx 今年")
+	item := w.publishItem("临时救助名册", "1=男", "敏感：金融账户", "日/月/年", "名册.xlsx 今年",
+		"月收入（元）", "“状态”列为“已注销”的行不计入")
 
 	b.click("#replace")
 	w.uploadExport(w.workbook(rows[:4], "今年"))
