@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -144,6 +145,15 @@ func (h *Host) Observe(ctx context.Context, item exchange.Item, path string) err
 	}
 	x, _ := ReadExport(path)
 	return h.noteSighting(e, x, false)
+}
+
+// MissingUpload returns the upload in force if a standby has no file at the path. It overwrites none before it is
+// active, because the two hosts may share the directory.
+func (h *Host) MissingUpload(ctx context.Context, item exchange.Item, path string) (x Export, missing bool) {
+	e, _ := h.inForce(ctx, item) // WouldServe reports the error
+	_, err := os.Stat(path)
+	missing = errors.Is(err, os.ErrNotExist) && e.Uploaded && h.Uploads.Has(e.Hash)
+	return Export{Hash: e.Hash, Modified: e.dataTime()}, missing
 }
 
 // WouldServe reports whether a standby could serve an item after a takeover. intact says that the file at the path

@@ -100,6 +100,9 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 	disk := newLoadHost(h)
 	for item, path := range ExportPaths(c) {
 		err = errors.Join(err, disk.Observe(ctx, item, path))
+		if x, missing := disk.MissingUpload(ctx, item, path); missing {
+			err = errors.Join(err, install(h, disk.Uploads, path, x))
+		}
 	}
 	var verified sync.Map // an item → its export's hash
 	used := readExports(c)

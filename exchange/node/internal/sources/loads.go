@@ -156,11 +156,15 @@ func (s loadSources) Loaded(ctx context.Context, item exchange.Item) (loads.Load
 
 func (s loadSources) Path(item exchange.Item) string { return s.set.mappings()[item].path }
 
-func (s loadSources) Install(item exchange.Item, x loads.Export) (err error) {
-	h := s.set.host
+func (s loadSources) Install(item exchange.Item, x loads.Export) error {
+	return install(s.set.host, s.set.disk.Uploads, s.Path(item), x)
+}
+
+// install writes a stored upload and its hash file.
+func install(h *host.Host, uploads *loads.Uploads, path string, x loads.Export) (err error) {
 	defer func() {
 		if err != nil {
-			h.Log.Warn("failed to install an uploaded export", "item", item, "err", err)
+			h.Log.Warn("failed to install an uploaded export", "path", path, "err", err)
 		}
 	}()
 	if err := os.MkdirAll(UploadsDir(h.Config), 0o700); err != nil {
@@ -171,10 +175,9 @@ func (s loadSources) Install(item exchange.Item, x loads.Export) (err error) {
 		return err
 	}
 	defer os.Remove(plain.Name())
-	if err := errors.Join(s.set.disk.Uploads.Copy(plain, x.Hash), plain.Close()); err != nil {
+	if err := errors.Join(uploads.Copy(plain, x.Hash), plain.Close()); err != nil {
 		return err
 	}
-	path := s.Path(item)
 	sum := hex.EncodeToString(x.Hash[:])
 	return fileedit.WriteAll([]fileedit.File{
 		{Path: path, From: plain.Name(), Sum: sum, Modified: x.Modified, Overwrite: true},
