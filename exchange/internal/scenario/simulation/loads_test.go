@@ -171,9 +171,11 @@ func (s *simulation) deliverBadExport(st step) {
 	s.deliverChange(st.record())
 	defer s.deliverChange(st.record())
 	text := withoutRows(s.damagedExport(st.item, n), st.person.id)
-	if page := s.checkUpload(st.item, text); !strings.Contains(page.text(), "While it is held") {
-		s.violate(truthful, "as an upload, its signers would see no hold", page)
+	owner, draft := s.checkUpload(st.item, text)
+	if !strings.Contains(draft.text(), "While it is held") {
+		s.violate(truthful, "as an upload, its signers would see no hold", draft)
 	}
+	owner.post(draft.path, url.Values{"discard": {""}}).ok()
 	s.deliver(st.item, text)
 	s.askOnce(st)
 	if last := s.checkLastEntry(st.item, exchange.LoadDelivered); !last.Held {
@@ -195,16 +197,15 @@ func (s *simulation) deliverBadExport(st step) {
 }
 
 // checkUpload has the owner upload an export, and returns the draft's page.
-func (s *simulation) checkUpload(it item, text string) page {
+func (s *simulation) checkUpload(it item, text string) (*browser, page) {
 	owner := s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
 	asOf := url.Values{"as-of": {s.Now().In(exchange.Zone()).Format("2006-01-02T15:04")}}
-	return owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
+	return owner, owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
 }
 
 // submitUpload gives an export the owner's signature, and returns the address at which the second signer finds it.
 func (s *simulation) submitUpload(it item, text string) string {
-	draft := s.checkUpload(it, text)
-	owner := s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
+	owner, draft := s.checkUpload(it, text)
 	waiting, done := owner.collect(owner.post(draft.path+"/sign", nil))
 	if !done {
 		check(waiting)
