@@ -63,11 +63,26 @@ func (w workbench) itemRefusals() {
 	b.choose("#file", csv(good))
 	b.click("#upload")
 	b.wants("早于现有数据")
+	w.refuseWithdrawnCode(csv(good))
 	b.open(declarations)
 	b.wants("草稿已不存在")
 	if left := must(os.ReadDir(filepath.Join(cfg.Data, "item-uploads"))); len(left) > 0 {
 		w.t.Errorf("uploads are left: %v", left)
 	}
+}
+
+// refuseWithdrawnCode tries to supply, with one signature, the data of a withdrawn item whose rule is still in force.
+func (w workbench) refuseWithdrawnCode(file string) {
+	code := string(demo.MarriageRecord)
+	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	defer publish()
+	defer w.editFile(w.Config(w.t, demo.Minzheng).Catalogue, code, code+"-renamed")()
+	publish()
+	w.b.open("/console/items/new")
+	w.b.fill("#code-1", code)
+	w.uploadExport(file)
+	w.b.wants("一个人不能为它提供数据")
+	w.dropDraft()
 }
 
 // postgres starts a server, runs SQL in it, and returns its address and a reader of its log.

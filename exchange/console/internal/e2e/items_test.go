@@ -164,7 +164,7 @@ func (w workbench) auditLoads(item exchange.Item, hash string) {
 	b.lacks("交付到节点目录")
 	b.inspectBoth("loads-item")
 	b.click("#loads a")
-	b.wants("临时救助名册", "该目录项的全部加载")
+	b.wants("临时救助名册", "该目录项的全部装载")
 	b.inspectBoth("entry-load")
 }
 

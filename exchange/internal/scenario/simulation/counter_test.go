@@ -52,6 +52,10 @@ func (s *simulation) chooseScan(st step, c *caseFile) string {
 }
 
 func (s *simulation) counterCase(st step) {
+	deeds := filter(s.values, func(v *value) bool { return v.item == caseItems()[2] && v.state == "valid" })
+	if len(deeds) > 0 && st.slip == "" && s.turn(st)%2 == 0 { // so that some cases have a file
+		st.person = deeds[len(deeds)-1].person
+	}
 	c, name := s.newCase(st)
 	c.atCounter = true
 	c.scan = s.chooseScan(st, c)

@@ -51,7 +51,8 @@ func checkDriven(t *testing.T, w *town) {
 		called = append(called, m[2]+" "+m[1])
 	}
 	for route, driven := range listedRoutes(t) {
-		pattern := regexp.MustCompile("^" + wildcard.ReplaceAllString(strings.TrimSuffix(route, "{$}"), "[^/]+") + "$")
+		path := strings.NewReplacer("{$}", "", "{item...}", "{class}/{name}").Replace(route)
+		pattern := regexp.MustCompile("^" + wildcard.ReplaceAllString(path, "[^/]+") + "$")
 		if driven && !slices.ContainsFunc(called, pattern.MatchString) {
 			t.Errorf("no step has called %s", route)
 		}

@@ -106,7 +106,8 @@ func (p *Passive) Answer(ctx context.Context, message []byte) ([]byte, error) {
 		switch {
 		case req.Session == 0:
 			own, err := readPosition(p.host)
-			return response{Indexing: p.exports.busy(p.host), Status: p.Status(), Position: own, Roles: p.host.Roles()}, err
+			return response{Indexing: p.exports.busy(p.host), Status: p.Status(), Position: own,
+				Roles: p.host.Roles()}, err
 		case !p.current.Load():
 			return response{}, errors.New("it is catching up with the ledger")
 		case req.Begin != nil:
