@@ -48,7 +48,7 @@ const (
 	FactWitnesses       FactType = 24 // key "authority"; set by the authority: the members that cosign checkpoints
 	FactRecall          FactType = 25 // key an id; the provider's, to the authority, or a grantee's confirmation
 	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
-	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: an item's data in force
+	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: the data in force
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that

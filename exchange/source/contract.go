@@ -29,7 +29,7 @@ type Contract struct {
 // A ColumnContract says what the values of one column mean.
 type ColumnContract struct {
 	// InForce and NotInForce say which rows count. If InForce is set, any other value makes its row doubtful.
-	// "*" stands for all other values, and "*WORD*" for those that contain a word.
+	// "*" stands for all values, and "*WORD*" for those that contain a word.
 	InForce    []Literal `yaml:"in_force,omitempty"`
 	NotInForce []Literal `yaml:"not_in_force,omitempty"`
 	// NoValue stands for an empty cell, and NoEnd for 9999-12-31.
@@ -101,14 +101,16 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	}
 	c.byColumn[profile.Fold(name)] = terms
 	field, mapped := m.fieldIn(name)
-	filters := len(terms.InForce)+len(terms.NotInForce) > 0 ||
-		len(terms.Unconfirmed) > 0 && field.Type != "date" && field.Type != "number"
-	if filters {
-		c.filters = append(c.filters, rowFilter{name, terms, profile.StatusOf(name, field.Title)})
+	kind := profile.StatusOf(name, field.Title)
+	aboutCells := mapped && (field.Type == "date" || field.Type == "number" || kind == profile.NoStatus) &&
+		!m.isKey(field)
+	if len(terms.InForce)+len(terms.NotInForce) > 0 || len(terms.Unconfirmed) > 0 && !aboutCells {
+		c.filters = append(c.filters, rowFilter{name, terms, kind})
 		terms.Unconfirmed = nil
 	}
 	for i, column := range c.fieldColumns {
-		if sameName(column, name) && len(terms.NoValue)+len(terms.NoEnd)+len(terms.Unconfirmed) > 0 {
+		if sameName(column, name) &&
+			len(terms.NoValue)+len(terms.NoEnd)+len(terms.RealValues)+len(terms.Unconfirmed) > 0 {
 			c.standIns[m.Fields[i].Name] = terms
 		}
 	}
@@ -122,6 +124,9 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	switch {
 	case len(terms.NoValue) > 0 && !mapped, len(terms.NoEnd) > 0 && field.Type != "date":
 		return errors.New("no_value needs the column of a field, and no_end that of a date")
+	case lists(terms.NotInForce, profile.Any) && kind != profile.DeletedFlag &&
+		slices.ContainsFunc(literalTexts(terms.InForce), profile.Filled):
+		return errors.New(`list the values under not_in_force: with "*", a new or misspelt one would drop its rows`)
 	case terms.Months < 0 || terms.Months > maxMonths || len(terms.Groups) > profile.MaxDeclaredGroups:
 		return fmt.Errorf("give at most %d months and %d groups", maxMonths, profile.MaxDeclaredGroups)
 	case terms.grouped() && source.Service != nil:
@@ -161,7 +166,12 @@ func lists(values []Literal, cell string) bool {
 // resolveStandIn returns what a cell stands for under the contract. A date or a number matches in any spelling.
 func (m *mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
 	terms, has := m.contract.standIns[f.Name]
-	if !has {
+	suspect := m.contract.declared && profile.Implausible(m.roleOf(f), normalize.Trim(raw))
+	if suspect {
+		_, coded := m.codes[f.Name][Literal(normalize.Trim(raw))]
+		suspect = !coded && !slices.Contains(f.Values, raw)
+	}
+	if !has && !suspect {
 		return raw, nil
 	}
 	cell := m.comparable(f, raw)
@@ -171,7 +181,8 @@ func (m *mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string,
 		return "", nil
 	case slices.ContainsFunc(terms.NoEnd, matches):
 		return "9999-12-31", nil
-	case slices.ContainsFunc(terms.Unconfirmed, matches) && !slices.ContainsFunc(terms.RealValues, matches):
+	case slices.ContainsFunc(terms.RealValues, matches):
+	case suspect, slices.ContainsFunc(terms.Unconfirmed, matches):
 		return "", &normalize.Error{Cause: `the value may stand for "no value"`,
 			Remedy: "list it under no_value or real_values in the contract"}
 	}
@@ -198,6 +209,9 @@ func (m *mapping) breach(load *profile.Profile) error {
 			return meaningHold(exchange.Messagef("the unit of %s is %s, and the data states %s: "+
 				"export it in the catalogue's unit", f.Title, f.Unit, stated))
 		}
+	}
+	if load.Rows > fewRows && load.InForce == 0 && !m.allowEmpty {
+		return heldf("no row is in force: correct the data or the contract, or set allow_empty")
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.contract.Columns)) {
 		terms := m.contract.Columns[name]

@@ -47,7 +47,8 @@ func (f rowFilter) statusOf(cell string) rowStatus {
 		return excluded
 	case f.kind == profile.DeletedOn && lists(f.terms.InForce, "") && !profile.Filled(cell):
 		return inForce
-	case lists(f.terms.InForce, profile.Any), len(f.terms.InForce) == 0 && f.kind.Cancels(cell) == "":
+	case lists(f.terms.InForce, profile.Any) && len(f.terms.NotInForce) == 0,
+		(lists(f.terms.InForce, profile.Any) || len(f.terms.InForce) == 0) && f.kind.Cancels(cell) == "":
 		return inForce
 	}
 	return undeclared
@@ -56,7 +57,8 @@ func (f rowFilter) statusOf(cell string) rowStatus {
 func listsWordOf(values []Literal, cell string) bool {
 	return slices.ContainsFunc(values, func(v Literal) bool {
 		word := strings.Trim(string(v), profile.Any)
-		return word != "" && string(v) == profile.Any+word+profile.Any && strings.Contains(cell, word)
+		return word != "" && string(v) == profile.Any+word+profile.Any && strings.Contains(cell, word) &&
+			strings.Contains(profile.AboutRow(cell), word)
 	})
 }
 

@@ -56,7 +56,7 @@ func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
 		{"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"}, {"是否有效", "否", "是"},
 		{"注销日期", "2024-05-06", ""},
 		{"deleted_at", "2024-05-06", "1970-01-01 00:00:00"}, {"cd_operation", "D", "I"},
-		{"备注", "张三于去年已注销", "无抵押"}, {"类别", "作废", "住宅"},
+		{"备注", "张三于去年已注销", "抵押已注销"}, {"类别", "作废", "住宅"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		h.openExport(register, "")
@@ -187,10 +187,11 @@ func TestWrongContractIsRefused(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	for terms, want := range map[string]string{
-		"columns: {状态: {in_force: [a], not_in_force: [A]}}": "two meanings",
-		"columns: {面积: {no_end: [a]}}":                      "that of a date",
-		"sheets: [西区]":                                      "named by sheet",
-		"max_age_days: -1":                                  "negative",
+		"columns: {状态: {in_force: [a], not_in_force: [A]}}":   "two meanings",
+		"columns: {面积: {no_end: [a]}}":                        "that of a date",
+		`columns: {状态: {in_force: [a], not_in_force: ["*"]}}`: "misspelt",
+		"sheets: [西区]":     "named by sheet",
+		"max_age_days: -1": "negative",
 	} {
 		c := h.config("tables: {dir: d, items: {%s: {about: person, file: r.csv, subject: 号码, "+
 			"fields: {cert: 证号, area: 面积}, contract: {%s}}}}", marriage, terms)
@@ -223,4 +224,16 @@ func TestContractOfATable(t *testing.T) {
 		"990102," + idOther + ",测三,3,查封\n")
 	h.attachList(h.tableExport(currentRows), areaTable())
 	h.wantTable(areaTable(), "990102", fileHeader+"990102,"+idA+",测一,1,\n990102,,,,id name amount\n2 1 0")
+}
+
+func TestContractDoubtsWhatItHasNotForeseen(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for rows, want := range map[string]string{
+		"@,A1（作废）,5": incomplete, "以下为已注销记录\n@,A1,5": incomplete, "@,A1,-9999": string(exchange.DenyBadValue),
+		"@,A1,99999999": string(exchange.DenyBadValue), "单位：万元\n@,A1,5": held, "@,A1（补发）,-5": "true",
+	} {
+		h.openExport("单位：元\n"+homesHeader+otherHomes(120, "")+strings.Replace(rows, "@", idA, 1), "contract: {}")
+		h.wantTotal(idA, "sum(area)<=60", want)
+	}
 }

@@ -93,10 +93,11 @@ func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) err
 		return nil
 	}
 	for _, sheet := range e.state.layout.OtherSheets {
-		rows, err := e.openRows(e.file, sheet, e.subjects)
+		reader, err := table.Stream(e.file, e.file.size, table.Options{Sheet: sheet, MarkBadCells: true})
 		if err != nil {
 			return undeclaredSheet(sheet)
 		}
+		rows := exportRows{Reader: reader}
 		if err := errors.Join(rows.each(func(r row) error { return visit(sheet, r) }), rows.Close()); err != nil {
 			return err
 		}

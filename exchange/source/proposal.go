@@ -40,9 +40,11 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 		return exchange.Messagef("Does a row count if column %s is blank? (rows: %d)", column, q.Rows)
 	case q.Value == profile.Any:
 		return exchange.Messagef("Does a row count if column %s is filled in? (rows: %d)", column, q.Rows)
+	case strings.HasPrefix(q.Value, profile.Any):
+		return exchange.Messagef("Does a row count if the text in column %s contains %s? (rows: %d)",
+			column, strings.Trim(q.Value, profile.Any), q.Rows)
 	}
-	return exchange.Messagef("Does a row count if column %s says %s? (rows: %d)",
-		column, strings.Trim(q.Value, profile.Any), q.Rows)
+	return exchange.Messagef("Does a row count if column %s says %s? (rows: %d)", column, q.Value, q.Rows)
 }
 
 func (s *survey) propose(p *profile.Profile) (all []Proposal) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -27,6 +28,10 @@ func TestDifferencesAreNamedAndAccepted(t *testing.T) {
 	for _, c := range []struct{ before, after, cause string }{
 		{districtHomes(100), districtHomes(92), "西区 had 8 rows, and now has none"},
 		{districtHomes(96), districtHomes(92), "a group of 4 rows is gone"},
+		{plain + "(20 行受影响)\n", plain + "记录总数：900\n", "states 900 rows"},
+		{plain + "合计：20户\n", plain + "合计：300户\n", "only a part"},
+		{districtHomes(150), districtHomes(148) + "ORA-01555: snapshot too old\n", "only a part"},
+		{districtHomes(92), regexp.MustCompile(`,15\d,`).ReplaceAllString(districtHomes(92), ",,"), "now has 10"},
 		{plain + "第1页/共1页\n", plain + "第1页/共5页\n", "1 of its 5 pages"},
 		{"单位：元\n" + plain, "单位：万元\n" + plain, "was 元, and now is 万元"},
 		{plain, "单位：万元\n" + strings.ReplaceAll(plain, ",80", ",0.008"), "10000 times smaller"},
@@ -87,4 +92,22 @@ func TestReferenceIsSealedAndNeverLowered(t *testing.T) {
 	h.must(os.WriteFile(stored, bytes.Replace(raw, []byte(`"profile":"`), []byte(`"profile":"AAAA`), 1), 0o600))
 	restart(districtHomes(100))
 	h.wantHold("cannot read")
+}
+
+func TestMisalignedColumnsAreHeld(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	register := func(header string, shift, raise int) string {
+		for i := range 80 {
+			header += fmt.Sprintf("\n%s,F%d,%d,%d", numbered((i+shift)%80), i, 100+i+raise, 200+i)
+		}
+		return header
+	}
+	h.openExport(register("号码,证号,面积,公摊", 0, 0), "")
+	h.export(register("号码,证号,面积,公摊", 1, 0))
+	h.wantHold("belong to other subjects")
+	h.export(register("号码,证号,公摊,面积", 0, 0))
+	h.wantHold("are now in column 公摊")
+	h.export(register("号码,证号,面积,公摊", 0, 1))
+	h.wantTotal(idNone, noHome, "true")
 }

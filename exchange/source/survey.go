@@ -3,9 +3,11 @@ package source
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/profile"
 )
@@ -16,7 +18,8 @@ type survey struct {
 	builder *profile.Builder // nil before the first row
 	watched []watchedColumn
 	cells   []string
-	counted int // the rows that are not left out
+	section bool // a heading has announced cancelled rows
+	counted int  // the rows that are not left out
 }
 
 // watchedColumn is a filter of the contract, or a column that the contract may have overlooked.
@@ -57,19 +60,24 @@ func (m *mapping) specOf(c column) profile.Spec {
 	_, selects := m.param(f.Name)
 	spec := profile.Spec{Title: f.Title, Labels: selects || m.isKey(f), Grouped: terms.grouped(),
 		Varies: terms.Varies || len(terms.NotInForce) > 0, Declared: terms.meanings()}
-	switch {
-	case c.declared:
+	spec.Declared = slices.Concat(spec.Declared, f.Values, literalTexts(slices.Collect(maps.Keys(m.codes[f.Name]))))
+	if c.declared {
 		spec.Role = profile.Subject
 		spec.Varies = spec.Varies || slices.Contains(m.notSubjects, c.name)
-	case !mapped:
-	case m.isAmount(m.position(f.Name)):
-		spec.Role = profile.Amount
-	case f.Type == "date":
-		spec.Role = profile.Date
-	default:
-		spec.Role = profile.Text
+	} else if mapped {
+		spec.Role = m.roleOf(f)
 	}
 	return spec
+}
+
+func (m *mapping) roleOf(f exchange.CatalogueField) profile.Role {
+	switch {
+	case f.Type == "date":
+		return profile.Date
+	case f.Type == "number" && m.isAmount(m.position(f.Name)):
+		return profile.Amount
+	}
+	return profile.Text
 }
 
 func (m *mapping) watch(c column) (w watchedColumn, ok bool) {
@@ -85,7 +93,7 @@ func (m *mapping) watch(c column) (w watchedColumn, ok bool) {
 	w.rowFilter = rowFilter{c.name, m.contract.byColumn[profile.Fold(c.name)], profile.StatusOf(c.name, field.Title)}
 	w.terms.Unconfirmed = nil // those of a column that is no filter are about its cells
 	// The reader of a single record sees a shared status, and judges it. A list's total would hide it.
-	return w, !c.declared && (!shared || m.Rows != nil && w.kind != profile.NoStatus)
+	return w, !c.declared && (!shared || m.isKey(field) || m.Rows != nil && w.kind != profile.NoStatus)
 }
 
 // add takes a well-formed row. subject is as for profile.Builder.Add. column is the one that has decided the status.
@@ -99,6 +107,12 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 		s.cells[i] = normalize.Text(r.cells[i])
 	}
 	s.builder.Add(subject, s.cells)
+	if subject == "" {
+		s.noteHeading(s.cells)
+	}
+	if s.section && s.item.contract.declared && s.item.contract.filters == nil {
+		status = undeclared
+	}
 	for i := range s.watched {
 		w := &s.watched[i]
 		v := w.judge(s.cells[w.at])
@@ -114,6 +128,11 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 		s.counted++
 	}
 	return status, column, nil
+}
+
+// noteHeading takes a row without a subject.
+func (s *survey) noteHeading(cells []string) {
+	s.section = s.section || profile.AnnouncesCancelled(cells)
 }
 
 func (w *watchedColumn) judge(cell string) verdict {

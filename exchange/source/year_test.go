@@ -139,9 +139,16 @@ func (r *yearRegister) faults() map[string]func() string {
 		"in 分":              scale(100, ""),
 		"by the month":      scale(1.0/12, ""),
 		"a district in 万元":  scale(1e-4, "西区"),
-		"a district zeroed": scale(0, "东区"),
-		"a column blank":    edit(colKind, func([6]string) string { return "" }),
-		"a default amount":  edit(colAmount, func([6]string) string { return "50000" }),
+		"a district zeroed": scale(0, "西区"),
+		"amounts shuffled": func() string {
+			rows := slices.Clone(r.rows)
+			for i, from := range r.Perm(n) {
+				rows[i][colAmount] = r.rows[from][colAmount]
+			}
+			return r.save(rows)
+		},
+		"a column blank":   edit(colKind, func([6]string) string { return "" }),
+		"a default amount": edit(colAmount, func([6]string) string { return "50000" }),
 		"codes renumbered": edit(colKind,
 			func(row [6]string) string { return fmt.Sprint(slices.Index(r.kinds, row[colKind])) }),
 		"other people":    edit(colID, func(row [6]string) string { return "990203" + row[colID][6:] }),
@@ -160,8 +167,11 @@ func TestYearOfLoads(t *testing.T) {
 	t.Parallel()
 	var planted, missed int
 	for name, day := range map[string]func(*yearRegister){
-		"growth":    func(r *yearRegister) { r.work(3, 1) },
-		"deletions": func(r *yearRegister) { r.work(min(r.IntN(16), 2), 2) },
+		"growth": func(r *yearRegister) { r.work(3, 1) },
+		"deletions": func(r *yearRegister) { // a sixth fewer rows after a year
+			r.work(0, 2)
+			r.add(max(300-r.today.YearDay()/7-len(r.rows)-r.IntN(3), 0))
+		},
 		"24 months": (*yearRegister).roll,
 		"a new code": func(r *yearRegister) {
 			if r.today.YearDay() == 100 {

@@ -19,8 +19,8 @@ var (
 	shortIdentifier = regexp.MustCompile(`^[='"‘’]*([0-9a-z]{2}\d[0-9a-z]{5}-?[\dx]|ma[0-9a-z]{6}-?[\dx]|` +
 		`[0-9a-z]*\d{9}[0-9a-z]*|[0-9a-z]{2}\d{6}[0-9a-z]+)['"‘’]*$`)
 
-	rowCount = regexp.MustCompile(`(?:共|[共合总]计):? *(\d[\d,]*)[条行]|(?:记录总?数|总[条行]数|^rows):? *(\d[\d,]*)|` +
-		`^\(?(\d+)(?:rows?|records?)`)
+	rowCount = regexp.MustCompile(`(?:共|[共合总]计|已选择):? *(\d[\d,]*)[条行]|(?:记录总?数|总[条行]数|^rows):? *(\d[\d,]*)|` +
+		`^\(?(\d+)(?:rows?|records?|行受影响|行记录)`)
 	phoneLabel = regexp.MustCompile(`(电话|手机号?|联系方式|tel|phone):$`)
 )
 

@@ -16,9 +16,9 @@ const (
 
 // The patterns apply to folded text.
 var (
-	totalsLabel = regexp.MustCompile(`^[(\[【]?((本页)?(合计|总计|小计|共计|累计|汇总|总数|总人数|记录数)|` +
+	totalsLabel = regexp.MustCompile(`^[(\[【]?((本页)?(合计|总计|小计|共计|累计|汇总|总数|总人数|记录总?数|总[条行]数|总记录数)|` +
 		`(grand|sub)?totals?|sum|rows|((合计|总计|共计|共|第)?\d+(条|行|人|户|家|项|页)(记录|数据)?[,/]?)+|` +
-		`\d+(rows?|records?)(selected|affected|inset)?|以下空白)([:(].*|[)\]】.。]*)$`)
+		`\d+(rows?|records?)(selected|affected|inset)?|\d+行受影响|已选择\d+行|以下空白)([:(].*|[)\]】.。]*)$`)
 	noteLabel = regexp.MustCompile(`^(注|备注|(填表|填报)?说明|(数据)?来源|日期|电话|页[码次]|(金额|面积|计量|货币)?单位|` +
 		`\p{Han}{0,10}(` + formRole + `|` + formSeal + `|意见)(\(\p{Han}+\))?|notes?|source|units?|date|signature|` +
 		`(exported|generated|printed|prepared|checked|reviewed|approved|signed)(on|at|by)?):`)

@@ -18,7 +18,7 @@ type Layout struct {
 	OtherSheets []string
 	// Unterminated is set for a text file whose last data row has no line ending.
 	Unterminated bool
-	// Truncated is set if a title or footer says that rows are left out.
+	// Truncated is set if a title or footer says that rows are left out, or a line is a program's error.
 	Truncated bool
 }
 
@@ -32,6 +32,11 @@ var (
 		`\b(?:first|top|limited to) \d[\d, ]*(?:rows|records|results)|\b(?:results?|output) (?:\w+ )?truncated`)
 	rangeShown = regexp.MustCompile(`(?:showing|displaying|rows|records) \d[\d,]*(?: ?(?:-|–|to) ?[\d,]+)? of ` +
 		`(\d[\d,]*)|\d ?条? ?[-~到至] ?第? ?\d+ ?[条项行]?(?:记录|结果)?[ ,/]*总?共 ?(\d[\d,]*) ?[条项行]`)
+	// statedThings counts things of which each has at least one row.
+	statedThings = regexp.MustCompile(`(?:共|[共合总]计)[: ]*(\d[\d,]*) ?[户家]`)
+	// toolError is what an export's program has written in place of the remaining rows.
+	toolError = regexp.MustCompile(`^(?:ORA-\d{5}|SP2-\d{4}|ERROR(?::| \d| at line)|Msg \d+|消息 \d+|Traceback |` +
+		`(?:java|System)\.[\w.]+Exception|(?:导出|查询)(?:失败|超时|中断))`)
 	continues = regexp.MustCompile(`(?:^|[^\pL])(?:未完(?:待续)?|待续|[接转续]下页|to be continued)` + wordEnd)
 )
 
@@ -58,6 +63,9 @@ func (r *Reader) Layout() Layout {
 func (n *layoutNotes) addData(rec *record) {
 	n.rows++
 	n.incomplete = false
+	if len(rec.Cells) > 0 && (rec.Err != nil || isBlank(rec.Cells[1:])) && toolError.MatchString(rec.Cells[0]) {
+		n.Truncated = true
+	}
 	n.Unterminated = rec.unterminated
 }
 
@@ -75,7 +83,7 @@ func (n *layoutNotes) addText(cells []string) {
 		n.pages[page] = true
 	}
 	n.StatedPages = max(n.StatedPages, findNumber(pageTotal, text))
-	n.total = max(n.total, findNumber(rangeShown, text))
+	n.total = max(n.total, findNumber(rangeShown, text), findNumber(statedThings, text))
 	n.incomplete = n.incomplete || continues.MatchString(text)
 	n.Truncated = n.Truncated || partShown.MatchString(text) || n.incomplete && n.rows == 0
 }
@@ -126,5 +134,17 @@ func (h *header) continuedBy(rows []Row) bool {
 		return false
 	}
 	other, _ := detectHeader(rows[:first]) // without a header the score is 0
-	return other.score < 2
+	return other.score < 2 || other.paraphrases(columns)
+}
+
+// paraphrases reports whether a header has most of the columns under longer or shorter names, as 建筑面积 for 面积.
+func (h *header) paraphrases(columns []string) bool {
+	found := 0
+	for _, key := range filledKeys(h.names) {
+		if slices.ContainsFunc(columns,
+			func(c string) bool { return strings.Contains(key, c) || strings.Contains(c, key) }) {
+			found++
+		}
+	}
+	return found > 1 && 4*found >= 3*len(columns)
 }

@@ -846,10 +846,66 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: An export's row with a blank identifier or a ditto mark belongs to the subject above.
         zh: 导出文件中号码为空或为“同上”的行属于上一行的当事人。
+      - key: contract
+        default: *none
+        en: What the data means; see [data contracts](../integrate/completeness.md#data-contracts).
+        zh: 数据的含义，见[数据契约](../integrate/completeness.zh-CN.md#数据契约)。
+      - key: contract.sheets
+        default: *none
+        en: Further sheets that are read, and must be present.
+        zh: 一并读取且必须存在的其他工作表。
+      - key: contract.ignored_sheets
+        default: *none
+        en: Sheets that are no part of the register.
+        zh: 不属于本数据的工作表。
+      - key: contract.max_age_days
+        default: *none
+        en: Older data is not served.
+        zh: 超过该天数的数据不再提供。
+      - key: contract.columns
+        default: *none
+        en: By the column's name, or a service's path.
+        zh: 以列名（服务为路径）为键。
+      - key: contract.columns.*.in_force
+        default: *none
+        en: Values with which a row counts. Others make it doubtful.
+        zh: 计入的行的取值，其他取值存疑。
+      - key: contract.columns.*.not_in_force
+        default: *none
+        en: Values with which a row does not count.
+        zh: 不计入的行的取值。
+      - key: contract.columns.*.no_value
+        default: *none
+        en: Stand-ins for an empty cell.
+        zh: 表示无值的取值。
+      - key: contract.columns.*.no_end
+        default: *none
+        en: Stand-ins for a date without end.
+        zh: 表示长期的取值。
+      - key: contract.columns.*.real_values
+        default: *none
+        en: Values that only look like a stand-in or a cancellation.
+        zh: 只是看似无值或注销的取值。
+      - key: contract.columns.*.unconfirmed
+        default: *none
+        en: Values that are doubtful until the owner decides.
+        zh: 负责人确认之前存疑的取值。
+      - key: contract.columns.*.groups
+        default: *none
+        en: Values that must have rows in every load.
+        zh: 每次装载都必须有的分组。
+      - key: contract.columns.*.months
+        default: *none
+        en: Consecutive months, up to the latest, that must have rows.
+        zh: 截至最新月份必须连续有数据的月数。
+      - key: contract.columns.*.varies
+        default: {en: "`false`", zh: "`false`"}
+        en: Do not compare the column between loads.
+        zh: 该列不参与各次装载之间的比对。
       - key: max_shrink_percent
         default: {en: "`10`", zh: "`10`"}
-        en: Share of its rows that a source may lose between two loads before it is held.
-        zh: 两次装载之间允许减少的行数百分比，超过则暂扣。
+        en: Share of its rows that a source may lose over any number of loads before it is held.
+        zh: 累计允许减少的行数百分比，超过则暂扣。
       - key: allow_empty
         default: {en: "`false`", zh: "`false`"}
         en: Let a source without rows return "no record".

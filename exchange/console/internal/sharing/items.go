@@ -113,14 +113,15 @@ func (c *pages) setKeywords(r *web.Request, item exchange.Item) error {
 	})
 }
 
-// acceptItem asks for a signature of the number of rows that the officer saw.
+// acceptItem asks for a signature of the number of rows and the difference that the officer saw.
 func (c *pages) acceptItem(r *web.Request, item offer.Item) error {
 	rows, err := strconv.Atoi(r.Form.Get("accept"))
 	if err != nil {
 		return web.Malformed("no number of rows")
 	}
-	r.Form.Uses("accept")
-	s := itemStatement("source-accept", item.CatalogueItem, "rows", strconv.Itoa(rows))
+	r.Form.Uses("accept", "difference")
+	difference := cmp.Or(r.Form.Get("difference"), item.Report.Hold.In(r.Lang))
+	s := itemStatement("source-accept", item.CatalogueItem, "rows", strconv.Itoa(rows), "difference", difference)
 	return r.Sign(s, func(ctx context.Context, s signing.Signed) (string, error) {
 		return ownItemAddress + string(item.Item), c.Items.Accept(ctx, item.Item, rows, s)
 	})

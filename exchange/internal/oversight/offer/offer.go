@@ -39,6 +39,7 @@ type Report struct {
 	Rows      int
 	Irregular int // rows and cells, of which Findings has the first of each kind
 	Notes     []lang.Text
+	Hold      lang.Text // the note that says why it is held
 	Findings  []Finding
 	Profile   Profile
 }

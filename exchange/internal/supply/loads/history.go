@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -132,6 +133,18 @@ func (h *History) Version(ctx context.Context, item exchange.Item) (version uint
 		}
 	}
 	return version, err
+}
+
+// Recorded reports whether an item may have a fact. Unlike Version, it never waits for the department's facts to be
+// verified, which a starting node does only after it has opened its sources.
+func (h *History) Recorded(item exchange.Item) (bool, error) {
+	noWait, cancel := context.WithCancel(context.Background())
+	cancel()
+	version, err := h.Version(noWait, item)
+	if errors.Is(err, context.Canceled) {
+		return true, nil
+	}
+	return version != 0, err
 }
 
 func (h *History) inForce(ctx context.Context, item exchange.Item) (entry, error) {

@@ -331,3 +331,43 @@ func FuzzStoredUpload(f *testing.F) {
 		}
 	})
 }
+
+func (m *machine) Adopt(context.Context, exchange.Item, Loaded) error {
+	m.held = false
+	return nil
+}
+
+func TestRestoredHostFollowsTheLedgersHolds(t *testing.T) {
+	d := newDepartment(t)
+	first := d.serving("accepted")
+	m := d.newMachine()
+	m.held = true
+	m.deliver("accepted")
+	m.activate()
+	m.serves("accepted")
+	if m.held {
+		t.Error("a load that had passed is held again")
+	}
+
+	first.held = true
+	first.deliver("partial")
+	first.serves("partial")
+	m = d.newMachine()
+	m.activate()
+	m.deliver("still partial")
+	m.serves("")
+}
+
+// unverified is a ledger whose facts nobody verifies yet.
+type unverified struct{ Ledger }
+
+func (unverified) Read(ctx context.Context, _ func(*ledger.View) error) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestStartDoesNotWaitForVerification(t *testing.T) {
+	if recorded, err := (&History{Ledger: unverified{}}).Recorded(item); !recorded || err != nil {
+		t.Errorf("%t, %v", recorded, err)
+	}
+}

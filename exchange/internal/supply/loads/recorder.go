@@ -36,6 +36,8 @@ type Loaded struct {
 type Sources interface {
 	// Loaded reads a new export first, if there is one.
 	Loaded(context.Context, exchange.Item) (Loaded, error)
+	// Adopt makes an export the reference of its item, without a ledger entry.
+	Adopt(context.Context, exchange.Item, Loaded) error
 	// Path returns the path of an item's export, or "".
 	Path(exchange.Item) string
 	// Install writes a stored upload to that path.
@@ -146,9 +148,16 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 		return err
 	}
 	isExport := now.Version != ""
+	// A host that has not seen the last entry was restored, and has the reference of its backup.
+	restored := isExport && last.isExport() && r.state(item).serving.Load() == nil && r.sighting(last).Version == 0
+	if restored && now.Held && !last.Held && now.Hash == last.Hash && now.Contract == last.Contract {
+		now.Held = r.Sources.Adopt(ctx, item, now) != nil // after a failure, the report still names the hold
+	}
 	switch {
 	case isExport && upload.Hash == now.Hash && upload.DataTime == now.dataTime():
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadUploaded, upload.By...))
+	case restored && last.Held && !now.Held: // it may lack the same rows
+		return r.refuse(last, now)
 	case delivered && (now.Hash != last.Hash || now.dataTime() != last.DataTime):
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadDelivered, now.Owner))
 	case isExport && now.Hash != last.Hash:
@@ -260,9 +269,9 @@ func (r *Recorder) refuse(last entry, now Loaded) error {
 	cause := exchange.Messagef("this export is not the one in force (entry %d), and may be older: "+
 		"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
 		last.load(), last.Item, now.Rows, hash)
-	if now.Hash == last.Hash {
-		cause = exchange.Messagef("this export was held (entry %d), and nobody has accepted it: "+
-			"deliver the current export, or run xinqiao source accept %s --rows %d --sm3 %s",
+	if last.Held {
+		cause = exchange.Messagef("the last export was held (entry %d), and this host cannot tell whether that is "+
+			"repaired: have the owner check this one, then run xinqiao source accept %s --rows %d --sm3 %s",
 			last.load(), last.Item, now.Rows, hash)
 	}
 	r.state(last.Item).doubt.Store(&doubt{now.Data, cause})

@@ -90,17 +90,34 @@ func (d *doctor) sources(ctx context.Context) {
 	}
 	for _, r := range loaded {
 		state, why, value := judgeSource(r)
-		d.add("source "+r.Source, state, why, fmt.Sprintf("%s: %s", r.Item, value))
+		f := Finding{Check: "source " + r.Source, State: state, Reason: why,
+			Value: fmt.Sprintf("%s: %s", r.Item, value)}
+		if key := causeKey(r, why, value); key != nil {
+			f.ValueKey = exchange.Messagef("%s: %v", r.Item, key)
+		}
+		d.found = append(d.found, f)
 	}
 }
 
 // notLoaded warns of configured items that the running node does not have.
 func (d *doctor) notLoaded(configured, loaded []source.Report) {
 	for _, c := range configured {
-		if !slices.ContainsFunc(loaded, func(r source.Report) bool { return r.Source == c.Source && r.Item == c.Item }) {
+		if !slices.ContainsFunc(loaded,
+			func(r source.Report) bool { return r.Source == c.Source && r.Item == c.Item }) {
 			d.add("source "+c.Source, FindingWarn, ReasonSourceStale, string(c.Item))
 		}
 	}
+}
+
+// causeKey returns a result of judgeSource in translatable form, or nil.
+func causeKey(r source.Report, why Reason, value string) *exchange.Message {
+	if why == ReasonSourceContract {
+		return r.Profile.Question(r.Profile.Questions()[0])
+	}
+	if value == r.Incomplete {
+		return r.IncompleteKey
+	}
+	return nil
 }
 
 func judgeSource(r source.Report) (state string, why Reason, value string) {

@@ -60,7 +60,7 @@ func (u usedExport) replaces(c host.Config, hash gm.Digest) bool {
 // useExport returns a source.Office.UseExport.
 func (s *Set) useExport(mappings map[exchange.Item]mapping) func(exchange.Item, gm.Digest, time.Time) error {
 	return func(item exchange.Item, hash gm.Digest, modified time.Time) error {
-		if version, err := s.disk.Version(context.Background(), item); version != 0 || err != nil {
+		if recorded, err := s.disk.Recorded(item); recorded || err != nil {
 			return err
 		}
 		x, _ := loads.ReadExport(mappings[item].path)

@@ -92,6 +92,19 @@ func (s *Set) InDoubt() (items []string) {
 	return items
 }
 
+// Reread returns an item's report after loading a new export, if there is one.
+func (s *Set) Reread(ctx context.Context, item exchange.Item) (source.Report, error) {
+	if _, err := (loadSources{s}).Loaded(ctx, item); err != nil {
+		return source.Report{}, err
+	}
+	for _, r := range s.Reports() {
+		if r.Item == item {
+			return r, nil
+		}
+	}
+	return source.Report{}, source.ErrResting
+}
+
 // mapping is how an item is configured.
 type mapping struct {
 	contract gm.Digest // of all its settings
@@ -152,6 +165,18 @@ func (s loadSources) Loaded(ctx context.Context, item exchange.Item) (loads.Load
 	defer done()
 	l, err := now.Load(ctx, item)
 	return now.describe(item, l), err
+}
+
+func (s loadSources) Adopt(ctx context.Context, item exchange.Item, l loads.Loaded) error {
+	now, done, err := s.set.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	return now.AcceptAfter(ctx, item, l.Rows, func() error {
+		present, err := s.Loaded(ctx, item)
+		return cmp.Or(err, present.Check(l.Rows, hex.EncodeToString(l.Hash[:])))
+	})
 }
 
 func (s loadSources) Path(item exchange.Item) string { return s.set.mappings()[item].path }

@@ -53,6 +53,9 @@ func NewBuilder(columns []Column) *Builder {
 		if c.Role != Subject && (!c.personal || c.Grouped) {
 			c.Groups = map[string]*Group{}
 		}
+		if (c.Role != Unused || i < alignedColumns) && !positionTitle.MatchString(c.Label()) {
+			c.Alignment = &alignment{}
+		}
 		c.StandIns = map[string]int{}
 		c.Cancelled = map[string]int{}
 		b.counters = append(b.counters, c)
@@ -93,6 +96,9 @@ func (c *counter) add(cell string, subject uint32) {
 		c.Shape.Blank++
 	case c.Role != Subject && len(cell) <= maxValueBytes:
 		c.frequent.add(cell, subject)
+		if c.Alignment != nil {
+			c.Alignment.add(cell, subject)
+		}
 		c.addNumber(cell)
 		c.addGroup(cell, subject)
 		if value := standIn(c.Role, cell); value != "" && len(c.StandIns) < maxGroups {
@@ -123,7 +129,7 @@ func (c *counter) addNumber(cell string) {
 	if c.Role == Amount {
 		cell, _ = normalize.Number(cell) // a bad cell is empty, and is reported elsewhere
 	}
-	if c.Role != Amount && (c.Role != Unused || !isPlainNumber(cell)) {
+	if c.Role != Amount && (c.Role == Date || !isPlainNumber(cell)) {
 		return
 	}
 	v, _ := strconv.ParseFloat(cell, 64)
@@ -152,9 +158,7 @@ func (b *Builder) Finish(layout Layout) *Profile {
 	p.Layout = layout
 	for i := range b.counters {
 		b.counters[i].finish(p.Rows)
-		units := p.Columns[i].unitsInCells()
-		p.Units = append(p.Units, units...)
-		p.MixedUnits = p.MixedUnits || len(units) > 1
+		p.Units = append(p.Units, p.Columns[i].unitsInCells()...)
 	}
 	p.Units = slices.Compact(slices.Sorted(slices.Values(p.Units)))
 	for _, cell := range b.last {

@@ -22,6 +22,7 @@ type Comparison struct {
 	Load      *Profile
 	Reference *Profile // the zero Profile for a first load
 	Tolerance float64  // the share of its rows that a source may lose
+	Contract  bool     // the item has one; otherwise its first load keeps the meaning that it had
 	// For the remedy:
 	Item exchange.Item
 	Rows int
@@ -50,8 +51,6 @@ func (c Comparison) Partial() *exchange.Message {
 		return c.differs("the file says that it shows only a part of the rows" + remedy)
 	case now.AtRowLimit && !was.AtRowLimit:
 		return c.differs("the file ends exactly at a spreadsheet's row limit" + remedy)
-	case now.Rows > FewRows && now.InForce == 0 && (was.Rows == 0 || was.InForce > 0):
-		return c.differs("no row is in force under the contract" + remedy)
 	}
 	return nil
 }
@@ -97,14 +96,10 @@ func (c Comparison) cutOff() bool {
 
 // lostSubjects finds a loss that other rows make up for, as when another register's file is delivered.
 func (c Comparison) lostSubjects() *exchange.Message {
-	now, was := c.Load.Subjects, c.Reference.Subjects
-	if len(now) == subjectSample { // it says nothing about greater hashes
-		known, _ := slices.BinarySearch(was, now[subjectSample-1])
-		was = was[:known]
-	}
 	const samplingError = 0.1
-	if kept := was.shared(now); len(was) >= minRows && Shrunk(len(was), kept, c.Tolerance+samplingError) {
-		return c.differs("%d of %d sampled subjects are gone"+remedy, len(was)-kept, len(was))
+	kept, of := c.Reference.Subjects.keptIn(c.Load.Subjects, subjectSample)
+	if of >= minRows && Shrunk(of, kept, c.Tolerance+samplingError) {
+		return c.differs("%d of %d sampled subjects are gone"+remedy, of-kept, of)
 	}
 	return nil
 }
@@ -112,7 +107,7 @@ func (c Comparison) lostSubjects() *exchange.Message {
 // Meaning returns a sign that the values no longer mean what they did. No row can then be trusted.
 func (c Comparison) Meaning() *exchange.Message {
 	return cmp.Or(c.newUnit(), c.eachColumn(c.changedMagnitude), c.eachColumn(c.changedShape),
-		c.eachColumn(c.changedCodes))
+		c.eachColumn(c.changedCodes), c.misaligned())
 }
 
 // newUnit returns a newly stated unit that replaces or contradicts another.
@@ -121,7 +116,7 @@ func (c Comparison) newUnit() *exchange.Message {
 		if slices.Contains(c.Reference.Units, unit) || c.Load.amounts() == 0 {
 			continue
 		}
-		if other := rival(unit, c.Load.Units); other != "" && (c.Reference.Rows > 0 || c.Load.MixedUnits) {
+		if other := rival(unit, c.Load.Units); other != "" && (c.Reference.Rows > 0 || c.Contract) {
 			return c.differs("the data states both %s and %s as its unit"+remedy, other, unit)
 		}
 		if other := rival(unit, c.Reference.Units); other != "" {
@@ -150,7 +145,7 @@ func (c Comparison) changedMagnitude(was, now *Column) *exchange.Message {
 	if !slices.Equal(c.Load.Units, c.Reference.Units) {
 		needed = 1 // a unit has appeared or gone, which is evidence of its own
 	}
-	if now.Role != Amount || min(was.Shape.Numbers, now.Shape.Numbers) < needed {
+	if !now.quantity() || min(was.Shape.Numbers, now.Shape.Numbers) < needed {
 		return nil
 	}
 	const jump = 5 // below a factor of ten, and above any adjustment of rates
@@ -186,9 +181,10 @@ func (c Comparison) changedShape(was, now *Column) *exchange.Message {
 	}
 	switch a, b := was.Shape, now.Shape; {
 	case min(a.Rows, b.Rows) < minRows:
-	case rose(a.Blank, a.Rows, b.Blank, b.Rows, 0.15):
+	case rose(a.Blank, a.Rows, b.Blank, b.Rows, 0.15), c.doubled(was.LastBlank, b.Blank):
 		return c.differs("column %s had %d blank cells, and now has %d"+remedy, now.Label(), a.Blank, b.Blank)
-	case rose(a.Zero+a.Negative, a.Rows, b.Zero+b.Negative, b.Rows, 0.15):
+	case rose(a.Zero+a.Negative, a.Rows, b.Zero+b.Negative, b.Rows, 0.15) && now.quantity(),
+		c.doubled(was.LastZero, b.Zero) && now.quantity():
 		return c.differs("column %s had %d cells without a positive number, and now has %d"+remedy,
 			now.Label(), a.Zero+a.Negative, b.Zero+b.Negative)
 	case rose(a.Commonest, a.Rows, b.Commonest, b.Rows, 0.5) && (now.Role != Text || now.periods() == nil) &&
@@ -196,6 +192,12 @@ func (c Comparison) changedShape(was, now *Column) *exchange.Message {
 		return c.differs("column %s now has the same value in %d of %d rows"+remedy, now.Label(), b.Commonest, b.Rows)
 	}
 	return nil
+}
+
+// doubled reports whether a count has jumped since the last load, by more than new rows explain.
+func (c Comparison) doubled(was, now int) bool {
+	rise := now - was - max(c.Load.Rows-c.Reference.Rows, 0)
+	return rise >= max(was, minSubjects) && 100*rise >= 3*c.Load.Rows
 }
 
 // rose reports whether a share has risen by at least step, and by three standard errors.

@@ -32,7 +32,6 @@ type Profile struct {
 	Columns    []Column
 	Subjects   sample
 	Last       lastRow
-	MixedUnits bool // the rows state different units
 	Layout
 }
 
@@ -75,9 +74,12 @@ type Spec struct {
 
 // A Column is the profile of one column.
 type Column struct {
-	Name  string
-	Spec  `json:"-"`
-	Shape Shape
+	Name      string
+	Spec      `json:"-"`
+	Shape     Shape
+	Alignment *alignment `json:",omitempty"`
+	// LastBlank and LastZero are, in a reference, the counts of the last load.
+	LastBlank, LastZero int `json:",omitempty"`
 	// Groups has the rows by value, and those of a date by month. It is nil if there are too many.
 	Groups    map[string]*Group `json:",omitempty"`
 	Periods   int               `json:",omitempty"` // in a reference, the most groups so far if they are periods
@@ -108,6 +110,13 @@ func (g *Group) Common() bool { return len(g.Subjects) >= minSubjects }
 
 // Label returns the name by which the owner knows the column. A drafted query prefixes unmapped columns with "_".
 func (c *Column) Label() string { return cmp.Or(c.Title, strings.TrimPrefix(c.Name, "_")) }
+
+// quantity reports whether the column is an amount, or a field that was taken for a code and has too many numbers.
+func (c *Column) quantity() bool {
+	const maxCodes = 20
+	numeric := 10*(c.Shape.Numbers+c.Shape.Zero) > 9*(c.Shape.Rows-c.Shape.Blank)
+	return c.Role == Amount || c.Role == Text && numeric && !c.Labels && (c.Groups == nil || len(c.Groups) > maxCodes)
+}
 
 // Coded reports whether a few common values fill most of the column.
 func (c *Column) Coded() bool {

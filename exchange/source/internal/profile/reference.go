@@ -23,7 +23,8 @@ func (p *Profile) Raise(load *Profile) *Profile {
 }
 
 func (c *Column) raise(now *Column) Column {
-	next := Column{Name: now.Name, Shape: c.Shape, StandIns: map[string]int{}, Groups: map[string]*Group{}}
+	next := Column{Name: now.Name, Shape: c.Shape, StandIns: map[string]int{}, Groups: map[string]*Group{},
+		Alignment: now.Alignment, LastBlank: now.Shape.Blank, LastZero: now.Shape.Zero}
 	if c.Shape.Rows < minRows || now.Role == Amount && c.Shape.Numbers < minRows || now.Role == Unused || now.Varies {
 		next.Shape = now.Shape // the accepted one was not compared
 	}

@@ -25,14 +25,25 @@ func (s sample) shared(other sample) (n int) {
 	return n
 }
 
+// keptIn counts the hashes that a later sample of that size still has, and those of which it can tell.
+func (s sample) keptIn(later sample, size int) (kept, of int) {
+	if len(later) == size { // it says nothing about greater hashes
+		known, _ := slices.BinarySearch(s, later[size-1])
+		s = s[:known]
+	}
+	return s.shared(later), len(s)
+}
+
 // hash is FNV-1a with a final mix. References store its results, so it must not change.
 func hash(s string) uint32 {
 	h := uint64(14695981039346656037)
 	for i := range len(s) {
 		h = (h ^ uint64(s[i])) * 1099511628211
 	}
-	return uint32((h ^ h>>29) * 0x9e3779b97f4a7c15 >> 32)
+	return mix(h)
 }
+
+func mix(h uint64) uint32 { return uint32((h ^ h>>29) * 0x9e3779b97f4a7c15 >> 32) }
 
 // frequent finds the values of more than a fifth of the rows in constant space (Misra-Gries).
 type frequent [4]struct {

@@ -18,6 +18,8 @@ var (
 // standIn returns a cell's canonical value if systems often store it for "no value".
 func standIn(role Role, cell string) string {
 	switch {
+	case role == Text && isProgramsNull(cell):
+		return cell
 	case role == Amount && (cell[0] == '-' || strings.HasPrefix(cell, "99")):
 		number, _ := normalize.Number(cell)
 		return defaultNumber.FindString(number)
@@ -31,12 +33,29 @@ func standIn(role Role, cell string) string {
 	return ""
 }
 
+func isProgramsNull(cell string) bool {
+	switch cell {
+	case "nan", "NaN", "NaT", "<NA>", "None", "nil", "<nil>", "undefined", "<NULL>", "Null":
+		return true
+	}
+	return false
+}
+
+// Implausible reports whether a trimmed cell is a stand-in that is hardly ever real, even in a single row.
+func Implausible(role Role, cell string) bool {
+	if cell == "" || role == Date {
+		return false
+	}
+	value := standIn(role, cell)
+	return value != "" && (value[0] != '9' || countDigits(value) > 6)
+}
+
 // dropPlausibleStandIns keeps those that are too frequent to be real. A far date is how an open end is written.
 func (c *Column) dropPlausibleStandIns() {
 	maps.DeleteFunc(c.StandIns, func(value string, rows int) bool {
 		if c.Role == Date && value > "2000" {
 			return !eventTitle.MatchString(c.Title + c.Name)
 		}
-		return rows < 3 || 100*rows < c.Shape.Rows
+		return !Implausible(c.Role, value) && (rows < 3 || 100*rows < c.Shape.Rows)
 	})
 }

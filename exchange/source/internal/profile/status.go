@@ -2,6 +2,7 @@ package profile
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -38,8 +39,10 @@ var (
 	endedWord = regexp.MustCompile(`^(?:已?(?:注销|作废|删除|撤销|吊销|灭失|失效|过期|终止|废止|停用|转移|转让|转出|迁出|退费|` +
 		`冲正|红冲|取消|拆除|售出|出售)|无效|历史|非现势|cancell?ed|deleted|void(?:ed)?|revoked|expired|inactive|invalid|` +
 		`historic(?:al)?|terminated)$`)
-	endedPhrase = regexp.MustCompile(`已(?:注销|删除|撤销|灭失|失效|转让|出售)|作废|^注销$`)
-	currentWord = regexp.MustCompile(`^(?:现势|现状|当前|有效|正常|在册|在用|存续|在营|启用|已?生效|已登记|已登簿|已缴费?|` +
+	endedPhrase  = regexp.MustCompile(`已(?:注销|删除|撤销|灭失|失效|转让|出售|过户|拆迁|拆除)|作废|^注销$`)
+	endedOther   = regexp.MustCompile(`(?:抵押|质押|查封|预告|异议|[原旧]证书?)权?(?:登记)?已?(?:注销|撤销|失效|作废)|未作废`)
+	endedHeading = regexp.MustCompile(`(?:以下|下列).{0,6}(?:注销|作废|失效|历史|删除)|^已?(?:注销|作废|历史)(?:记录|名单|数据)`)
+	currentWord  = regexp.MustCompile(`^(?:现势|现状|当前|有效|正常|在册|在用|存续|在营|启用|已?生效|已登记|已登簿|已缴费?|` +
 		`active|valid|current|normal|ok)$`)
 	noWord    = regexp.MustCompile(`^(?:0|n|no|f|false|否)$`)
 	emptyWord = regexp.MustCompile(`^(?:[-/—]*|0|无|n/a|未.*|(?:000[01]|1899|19[07]0|[29]999)[-/].*)$`)
@@ -66,8 +69,11 @@ func (s Status) Cancels(cell string) string {
 	switch s {
 	case NoStatus:
 		switch strings.TrimPrefix(cell, "已") {
-		case "注销", "作废", "删除", "撤销", "失效", "无效":
+		case "注销", "作废", "删除", "撤销", "失效", "无效", "注销登记":
 			return cell
+		}
+		if strings.HasSuffix(cell, "）") || strings.HasSuffix(cell, ")") { // a note after a number or a name
+			return endedPhraseIn(cell)
 		}
 		return ""
 	case Remark:
@@ -87,6 +93,15 @@ func (s Status) Cancels(cell string) string {
 	return endedPhraseIn(cell)
 }
 
+// AboutRow returns a remark without what it says about something else, such as a cancelled mortgage.
+func AboutRow(remark string) string { return endedOther.ReplaceAllString(remark, " ") }
+
+// AnnouncesCancelled reports whether a row is a heading such as 以下为已注销记录.
+func AnnouncesCancelled(cells []string) bool {
+	return len(cells) > 0 && !slices.ContainsFunc(cells[1:], func(cell string) bool { return cell != "" }) &&
+		endedHeading.MatchString(cells[0])
+}
+
 // Filled reports whether a cell has more than a blank or a usual stand-in for one.
 func Filled(cell string) bool { return !emptyWord.MatchString(Fold(cell)) }
 
@@ -94,7 +109,7 @@ func endedPhraseIn(cell string) string {
 	if !strings.Contains(cell, "已") && !strings.Contains(cell, "作废") && cell != "注销" {
 		return "" // the pattern is too slow for every remark
 	}
-	phrase := endedPhrase.FindString(cell)
+	phrase := endedPhrase.FindString(AboutRow(cell))
 	if phrase == "" || phrase == cell {
 		return phrase
 	}

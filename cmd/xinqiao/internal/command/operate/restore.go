@@ -197,6 +197,7 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	if len(r.MissingExports) > 0 {
 		cli.Notef(cmd, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingExports, "\n  "))
+		cli.Notef(cmd, "the node puts back a console upload that the backup has; upload a later one again\n")
 	}
 }
 

@@ -90,11 +90,24 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	return o, err
 }
 
-// Accept ends the hold on an item that still has that many rows.
+// Accept ends the hold on an item that still has that many rows, and the difference in the signed statement.
 func (d *Desk) Accept(ctx context.Context, item exchange.Item, rows int, s signing.Signed) error {
-	err := d.keep(item, s)
-	if err == nil {
-		_, err = d.Sources.Accept(ctx, admin.Principal{Name: s.Signer}, admin.SourceAcceptance{Item: item, Rows: rows})
+	report, err := d.Sources.Reread(ctx, item)
+	if err != nil {
+		return err
+	}
+	hold := describe(report, d.Sources.Configs()[report.Source].Tables != nil).Hold
+	for _, f := range s.Decoded().Fields {
+		if f.Name == "difference" && f.Value != hold.ZH && f.Value != hold.EN {
+			return offer.Refuse("other-load", "")
+		}
+	}
+	if err := d.keep(item, s); err != nil {
+		return err
+	}
+	_, err = d.Sources.Accept(ctx, admin.Principal{Name: s.Signer}, admin.SourceAcceptance{Item: item, Rows: rows})
+	if exchange.Is(err, exchange.Conflict) {
+		return offer.Refuse("breach", "")
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func TestAbandonedDraftsExpire(t *testing.T) {
 		w := &draft{officer: "owner", dir: t.TempDir(), created: time.Now().Add(-age)}
 		w.begun.Store(true)
 		d.drafts.Store(w.officer, w)
-		_ = d.Expire(t.Context())
+		d.expireDrafts()
 		_, missing := os.Stat(w.dir)
 		if _, err := d.Draft(t.Context(), w.officer, "", nil); (err == nil) != kept || (missing == nil) != kept {
 			t.Errorf("after %v: %v, %v", age, err, missing)

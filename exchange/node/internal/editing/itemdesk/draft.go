@@ -189,13 +189,17 @@ func (d *Desk) discard(w *draft) {
 	}
 }
 
-// Expire discards abandoned drafts, and the uploads that are no longer needed.
-func (d *Desk) Expire(ctx context.Context) error {
+func (d *Desk) expireDrafts() {
 	for _, found := range d.drafts.Range {
 		if w := found.(*draft); d.Host.Clock().Sub(w.created) > draftLifetime {
 			d.discard(w)
 		}
 	}
+}
+
+// Expire discards abandoned drafts, and the uploads that are no longer needed.
+func (d *Desk) Expire(ctx context.Context) error {
+	d.expireDrafts()
 	d.applying.Lock()
 	defer d.applying.Unlock()
 	d.pruneUploads(ctx)

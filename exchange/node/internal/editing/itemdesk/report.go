@@ -57,6 +57,9 @@ func describe(r source.Report, export bool) offer.Report {
 				lang.Text{ZH: strings.Split(note.ZH, "：")[0], EN: strings.Split(note.EN, ": ")[0]})
 		}
 	}
+	if r.Held && len(out.Notes) > 0 {
+		out.Hold = out.Notes[0]
+	}
 	shown := map[source.FindingKind]int{}
 	for _, f := range r.Findings {
 		if shown[f.Kind]++; shown[f.Kind] <= findingsShown {

@@ -192,7 +192,9 @@ func (d *draft) askOwner(p source.Proposal, question *exchange.Message) (setting
 	if d.Translate != nil {
 		text = d.Translate(question)
 	}
-	d.resolve("contract", text+"\n      one of: yes, no, later", "", func(answer string) error {
+	d.resolve("contract", text+"\n      yes (是), no (否), later (稍后)", "", func(answer string) error {
+		answer = strings.ToLower(answer)
+		answer = cmp.Or(map[string]string{"y": "yes", "是": "yes", "n": "no", "否": "no", "稍后": "later"}[answer], answer)
 		setting = map[string]source.Setting{"yes": p.Yes, "no": p.No}[answer]
 		return checkChoices([]string{"yes", "no", "later"}, answer)
 	})

@@ -56,7 +56,8 @@ func check(t *testing.T, errs ...error) {
 // newRequest sets up a node's directory and returns a complete request for it.
 func newRequest(t *testing.T, register string) Request {
 	dir := t.TempDir()
-	r := Request{Item: "civil/marriage", ConfigPath: filepath.Join(dir, "node.yaml"), File: filepath.Join(dir, "in.csv"),
+	r := Request{Item: "civil/marriage", ConfigPath: filepath.Join(dir, "node.yaml"),
+		File:     filepath.Join(dir, "in.csv"),
 		Provider: "11990100MB1A000221", Now: time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC), Progress: io.Discard}
 	check(t, os.WriteFile(r.ConfigPath, []byte(testConfig), 0o600), os.WriteFile(r.File, []byte(register), 0o600),
 		os.WriteFile(filepath.Join(dir, "catalogue.json"), []byte("[\n// none [yet]\n]\n// end ]"), 0o600))
@@ -169,9 +170,16 @@ func TestAddChangesNothingOnError(t *testing.T) {
 		}
 	}
 	for want, change := range map[string]func(*Request){
-		"secrecy mark":    func(r *Request) { r.Answers["title"] = []string{"秘密★"} },
-		"EOF":             func(r *Request) { r.Answers, r.Prompt = nil, func(string) (string, error) { return "", io.EOF } },
-		"--url-file":      func(r *Request) { r.File, r.Query = "", "SELECT 1" },
+		"secrecy mark": func(r *Request) { r.Answers["title"] = []string{"秘密★"} },
+		"EOF": func(r *Request) {
+			r.Answers, r.Prompt = nil,
+				func(string) (string, error) { return "", io.EOF }
+		},
+		"--url-file": func(r *Request) { r.File, r.Query = "", "SELECT 1" },
+		"remove the limit": func(r *Request) {
+			r.File = ""
+			r.Query = "SELECT * FROM homes LIMIT 100;"
+		},
 		"no column has":   existing("in.csv"),
 		"other content":   existing("exports/in.csv"),
 		"does not match":  existing("exports/in.csv.sm3"),

@@ -56,7 +56,7 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		}
 		set := func(name string, values ...string) { answers[fmt.Sprint(name, "-", i+1)] = values }
 		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers(),
-			Numeric: c.mostly(c.numbers) && !c.identifies()}
+			Numeric: c.fieldType() == "number"}
 		switch {
 		case !shown.Identifiers:
 			d.fields = append(d.fields, &field{column: c,
@@ -194,6 +194,9 @@ func (d *draft) mapRows(answers url.Values) error {
 	key := names[answers.Get("key")]
 	wholeKey := key
 	for _, part := range answers["key-parts"] {
+		if names[part] == "" {
+			return offer.Invalid("key-parts")
+		}
 		wholeKey += "+" + names[part]
 	}
 	for _, step := range []struct {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,10 @@ import (
 
 // subjectAlias is the name that a source's query must give to the subject's column.
 const subjectAlias = "subject_id"
+
+// firstRows matches a limit that is left over from trying a query out.
+var firstRows = regexp.MustCompile(`(?i)^select\s+top[\s(]+\d+\)?\s+[^p\s]|` +
+	`\b(?:limit\s+[\d, ]+(?:offset\s+\d+)?|rows?\s+only|rownum\s*<=?\s*\d+)$`)
 
 // query is an item's data in a database.
 type query struct {
@@ -46,6 +51,10 @@ func syntaxOf(url string) syntax {
 
 func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n"), rowSecurity: r.RowSecurity}
+	if firstRows.MatchString(q.sql) {
+		return nil, nil,
+			&InputError{[]string{`--query: remove the limit on its rows: the others would get "no record"`}}
+	}
 	if err := q.locate(r); err != nil {
 		return nil, nil, err
 	}
