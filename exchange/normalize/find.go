@@ -13,12 +13,12 @@ func FindIDs(kind exchange.SubjectKind, text string, p exchange.Population) (fou
 	if len(text) < shortOrg {
 		return nil
 	}
-	if strings.Contains(text, "+17") {
+	if strings.IndexByte(text, '+') >= 0 && strings.Contains(text, "+17") {
 		if id := ParseID(kind, text, p); id.Rounded() {
 			return []ID{id}
 		}
 	}
-	if kind != exchange.Organisation && possibleDigits(text) < shortCitizen-1 {
+	if kind != exchange.Organisation && (len(text) < shortCitizen-1 || possibleDigits(text) < shortCitizen-1) {
 		return nil
 	}
 	// word holds an identifier's characters, across single spaces and hyphens. Its last part starts at part.

@@ -21,7 +21,18 @@ func Text(s string) string {
 }
 
 // Trim removes leading and trailing white space and invisible characters.
-func Trim(s string) string { return strings.TrimFunc(s, blank) }
+func Trim(s string) string {
+	if n := len(s); n > 0 && (graphicASCII(s[0]) || startsHan(s[0])) &&
+		(graphicASCII(s[n-1]) || n > 2 && startsHan(s[n-3]) && !utf8.RuneStart(s[n-2]) && !utf8.RuneStart(s[n-1])) {
+		return s // as nearly every cell of a load
+	}
+	return strings.TrimFunc(s, blank)
+}
+
+func graphicASCII(b byte) bool { return b > ' ' && b <= '~' }
+
+// startsHan reports whether b is the first byte of a character from U+4000 to U+9FFF.
+func startsHan(b byte) bool { return b >= 0xe4 && b <= 0xe9 }
 
 // Case returns the canonical spelling of a case number: half-width letters, digits and parentheses, and 〔〕 for
 // every kind of square bracket. A blank one stays as it is, and so stays invalid.

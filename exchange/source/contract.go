@@ -163,17 +163,19 @@ func lists(values []Literal, cell string) bool {
 	})
 }
 
+// mayHaveStandIn spares most cells resolveStandIn.
+func (c *contract) mayHaveStandIn(field exchange.Field, raw string) bool {
+	_, listed := c.standIns[field]
+	cell := normalize.Trim(raw)
+	return listed || c.declared &&
+		(profile.Implausible(profile.Text, cell) || profile.Implausible(profile.Amount, cell))
+}
+
 // resolveStandIn returns what a cell stands for under the contract. A date or a number matches in any spelling.
 func (m *mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
-	terms, has := m.contract.standIns[f.Name]
-	suspect := m.contract.declared && profile.Implausible(m.roleOf(f), normalize.Trim(raw))
-	if suspect {
-		_, coded := m.codes[f.Name][Literal(normalize.Trim(raw))]
-		suspect = !coded && !slices.Contains(f.Values, raw)
-	}
-	if !has && !suspect {
-		return raw, nil
-	}
+	terms := m.contract.standIns[f.Name]
+	_, coded := m.codes[f.Name][Literal(normalize.Trim(raw))]
+	suspect := profile.Implausible(m.roleOf(f), normalize.Trim(raw)) && !coded && !slices.Contains(f.Values, raw)
 	cell := m.comparable(f, raw)
 	matches := func(v Literal) bool { return m.comparable(f, string(v)) == cell }
 	switch {

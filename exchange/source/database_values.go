@@ -62,7 +62,7 @@ func (m *mapping) isZero(field int, value string) bool {
 	case "0", "false", "无", "否":
 		return true
 	}
-	return strings.Trim(value, "0.") == "" && m.isAmount(field)
+	return strings.TrimLeft(value, "0.") == "" && m.isAmount(field)
 }
 
 // valueCounts says how much one field of a scan tells its subjects apart.

@@ -53,7 +53,7 @@ func isPlaceholder(cell string) bool {
 
 // isTotalLabel recognises a subtotal by a cell other than the key, where words such as "total" can be values.
 func isTotalLabel(cell string) bool {
-	return strings.Contains(cell, "计") &&
+	return strings.IndexByte(cell, "计"[2]) >= 0 && strings.Contains(cell, "计") && // the first test is the fastest
 		slices.Contains([]string{"小计", "合计", "总计"}, strings.TrimSuffix(label(cell), ":"))
 }
 

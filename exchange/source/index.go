@@ -42,9 +42,10 @@ type index struct {
 
 	// Only until endBuild:
 	builder              *diskmap.Builder
-	keepValues           bool           // false if rows are looked up elsewhere
-	owners, above        []normalize.ID // of the current row and the last with a subject, by subject column
-	coOwners             []coOwner      // of the last row with a subject
+	keepValues           bool                     // false if rows are looked up elsewhere
+	owners, above        []normalize.ID           // of the current row and the last with a subject, by subject column
+	coOwners             []coOwner                // of the last row with a subject
+	grouped              struct{ id, key string } // the last result of group
 	survey               survey
 	nonRecords           int
 	encoded              []byte
@@ -110,6 +111,7 @@ func (x *index) endBuild() {
 	_ = x.builder.Close() // its files are temporary
 	x.builder, x.encoded, x.zeroEnded, x.zeroEndedFindings = nil, nil, suspects{}, earliest{}
 	x.survey = survey{}
+	x.grouped.id = "" // a substring keeps the surrounding text alive
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
 
@@ -140,7 +142,7 @@ func (x *index) add(r row) error {
 		x.checkID(id, i, r)
 	}
 	if kind == totalRow || kind == noneRow {
-		return x.store(r, fillerRow)
+		return x.store(r, fillerRow, "")
 	}
 	return x.addRecord(r, kind)
 }
@@ -185,22 +187,23 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	if x.owners[0].State == normalize.Valid {
 		subject = x.group(x.owners[0].Key)
 	}
+	listKey := x.item.keyOf(r.values)
 	status, column, err := x.survey.add(r, subject)
 	switch {
 	case err != nil, status == notInForce:
 		return err
 	case status == deletion:
-		return x.store(r, deletedRow)
+		return x.store(r, deletedRow, listKey)
 	case r.struck:
 		err = x.note(struck, r.line, x.subjects[0], x.allOwners()...)
 	case status == undeclared:
 		err = x.note(unknownStatus, r.line, column, x.allOwners()...)
 	case kind == recordRow:
-		err = x.store(r, ownRow)
+		err = x.store(r, ownRow, listKey)
 	default:
-		err = x.store(r, fillerRow)
+		err = x.store(r, fillerRow, "")
 	}
-	x.checkCells(r, kind)
+	x.checkCells(r, kind, listKey != "")
 	return cmp.Or(err, x.searchOtherCells(r))
 }
 
@@ -279,7 +282,7 @@ func (x *index) checkValid(id normalize.ID, cell, column string, line int) {
 	}
 }
 
-func (x *index) checkCells(r row, kind rowKind) {
+func (x *index) checkCells(r row, kind rowKind, keyChecked bool) {
 	if !slices.ContainsFunc(x.owners, func(id normalize.ID) bool { return id.State == normalize.Valid }) {
 		return
 	}
@@ -287,8 +290,11 @@ func (x *index) checkCells(r row, kind rowKind) {
 		x.report.add(newFinding(BadCell, r.line, x.columns[x.item.key], unclearCause, unclearRemedy))
 		return
 	}
-	for i, f := range x.item.Fields {
-		if _, bad := x.item.convert(f, r.values[i]); bad != nil {
+	for i := range x.item.Fields {
+		if keyChecked && slices.Contains(x.item.keyFields, i) {
+			continue
+		}
+		if _, bad := x.item.convert(x.item.Fields[i], r.values[i]); bad != nil {
 			x.report.add(Finding{BadCell, r.line, x.columns[i], bad.Cause, bad.Remedy, bad.CauseKey})
 		}
 	}

@@ -91,7 +91,7 @@ func (x *index) searchOtherCells(r row) (err error) {
 		if i < len(r.header) {
 			c = r.header[i]
 		}
-		if c.declared {
+		if c.declared || len(r.cells[i]) < len("合计") {
 			continue
 		}
 		if x.item.Rows != nil && isTotalLabel(r.cells[i]) {

@@ -14,16 +14,16 @@ import (
 
 // group returns the one key under which all spellings of an identifier meet.
 func (x *index) group(id string) string {
-	keys := normalize.AppendKeys(make([]string, 0, 2), exchange.Subject{Kind: x.item.about, ID: id})
-	return keys[len(keys)-1]
+	if id != x.grouped.id {
+		keys := normalize.AppendKeys(make([]string, 0, 2), exchange.Subject{Kind: x.item.about, ID: id})
+		x.grouped.id = id
+		x.grouped.key = keys[len(keys)-1]
+	}
+	return x.grouped.key
 }
 
 // store adds the current row once for each of its subjects.
-func (x *index) store(r row, kind entryKind) error {
-	var listKey string
-	if kind != fillerRow && x.item.NeedsLists() {
-		listKey = x.item.keyOf(r.values)
-	}
+func (x *index) store(r row, kind entryKind, listKey string) error {
 	if !x.keepValues {
 		r.values = []string{r.fingerprint}
 	}
@@ -73,17 +73,13 @@ func (e entry) finding() Finding {
 // keyOf returns what must differ between a subject's rows: the list's key, within each year that a parameter
 // selects. It is empty if a cell is bad.
 func (m *mapping) keyOf(values []string) string {
-	var parts []string
-	for i, f := range m.Fields {
-		p, selects := m.param(f.Name)
-		if !m.isKey(f) && (!selects || p.Type != exchange.ParamYear) {
-			continue
-		}
-		value, bad := m.convert(f, values[i])
+	parts := make([]string, 0, 4)
+	for _, i := range m.keyFields {
+		value, bad := m.convert(m.Fields[i], values[i])
 		if bad != nil {
 			return ""
 		}
-		if !m.isKey(f) {
+		if i != m.key && !m.Fields[i].KeyPart {
 			value = value[:len("2006")]
 		}
 		parts = append(parts, value)

@@ -84,6 +84,7 @@ type mapping struct {
 	continuationRows           bool
 	key                        int // position of a list's key among the fields, or -1
 
+	keyFields []int // positions of the fields that keyOf reads
 	contract  contract
 	latest    atomic.Pointer[loadSize] // the last load, held or not
 	counts    *RowCounts
@@ -120,7 +121,10 @@ func newMapping(
 	case !(m.maxShrink >= 0 && m.maxShrink <= 100):
 		return nil, errors.New("max_shrink_percent must be between 0 and 100")
 	}
-	for _, f := range item.Fields {
+	for i, f := range item.Fields {
+		if p, _ := m.param(f.Name); m.isKey(f) || p.Type == exchange.ParamYear {
+			m.keyFields = append(m.keyFields, i)
+		}
 		if f.Pattern == "" {
 			continue
 		}
@@ -234,9 +238,11 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	if bad := normalize.MarkerError(raw); bad != nil {
 		return "", bad
 	}
-	raw, unconfirmed := m.resolveStandIn(f, raw)
-	if unconfirmed != nil {
-		return "", unconfirmed
+	if m.contract.mayHaveStandIn(f.Name, raw) {
+		var unconfirmed *normalize.Error
+		if raw, unconfirmed = m.resolveStandIn(f, raw); unconfirmed != nil {
+			return "", unconfirmed
+		}
 	}
 	raw, ok := m.decode(f, raw)
 	if !ok {

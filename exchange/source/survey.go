@@ -115,6 +115,9 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 	}
 	for i := range s.watched {
 		w := &s.watched[i]
+		if !w.declared && w.kind <= profile.Remark && w.kind.Cancels(s.cells[w.at]) == "" {
+			continue
+		}
 		v := w.judge(s.cells[w.at])
 		if v.cancelled != "" {
 			s.builder.Cancelled(w.at, v.cancelled)
@@ -136,9 +139,6 @@ func (s *survey) noteHeading(cells []string) {
 }
 
 func (w *watchedColumn) judge(cell string) verdict {
-	if !w.declared && w.kind <= profile.Remark && w.kind.Cancels(cell) == "" {
-		return verdict{}
-	}
 	v, known := w.verdicts[cell]
 	if known {
 		return v

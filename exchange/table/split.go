@@ -78,6 +78,9 @@ func (s *splitter) cellEnd(text string, literalCR bool) int {
 	first := s.delimiter[0]
 	for i := range len(text) {
 		c := text[i]
+		if c != first && c > '\r' {
+			continue
+		}
 		if c == first && (len(s.delimiter) == 1 || strings.HasPrefix(text[i:], s.delimiter)) {
 			return i
 		}
@@ -94,6 +97,9 @@ func (s *splitter) cellEnd(text string, literalCR bool) int {
 
 // cell consumes one cell up to its delimiter or line ending. Quotes inside an unquoted cell are text.
 func (s *splitter) cell() (cell string, wellFormed bool, err error) {
+	if s.rest != "" && s.rest[0] > '"' && s.rest[0] != '=' && s.rest[0] != bom[0] { // no quote can follow
+		return s.unquoted(s.rest), true, nil
+	}
 	body, quoted := strings.CutPrefix(strings.TrimPrefix(strings.TrimPrefix(strings.TrimLeft(s.rest, " "), bom), "="), `"`)
 	if !quoted {
 		return s.unquoted(s.rest), true, nil

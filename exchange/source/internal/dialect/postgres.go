@@ -40,15 +40,31 @@ func (p postgres) Connect(ctx context.Context) (driver.Conn, error) {
 	const features = "SELECT (" + hasRowSecurity + ") = 1, count(*) > 0 FROM pg_proc " +
 		"WHERE proname = 'pg_last_wal_replay_lsn'"
 	err = c.Conn.Conn().QueryRow(ctx, features, pgx.QueryExecModeExec).Scan(&c.rowSecurity, &c.walFunctions)
+	if err == nil && c.walFunctions && c.rowSecurity {
+		err = c.settle(ctx)
+	}
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
 
+// settle spares the transactions their checks if the session is this connection's own, on a primary: that cannot
+// become a standby without a restart. A pooler announces another process ID than the server's.
+func (c *postgresConn) settle(ctx context.Context) error {
+	conn := c.Conn.Conn()
+	own := fmt.Sprintf("SELECT pg_backend_pid() = %d AND NOT pg_is_in_recovery()", conn.PgConn().PID())
+	if err := conn.QueryRow(ctx, own, pgx.QueryExecModeExec).Scan(&c.settled); err != nil || !c.settled {
+		return err
+	}
+	_, err := conn.Exec(ctx, "SET row_security = off")
+	return err
+}
+
 type postgresConn struct {
 	*stdlib.Conn
 	rowSecurity, walFunctions bool
+	settled                   bool // see settle
 }
 
 // BeginTx implements driver.ConnBeginTx.
@@ -58,12 +74,21 @@ func (c *postgresConn) BeginTx(ctx context.Context, options driver.TxOptions) (d
 	if wantsSnapshot(options) {
 		begin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; "
 	}
-	if c.rowSecurity && !s.allowPolicies {
-		begin += refusePolicies
+	switch {
+	case c.settled && s.allowPolicies:
+		begin += "SET LOCAL row_security = on"
+	case c.settled:
+	case c.rowSecurity && !s.allowPolicies:
+		begin += refusePolicies + isStandby
+	default:
+		begin += isStandby
 	}
-	results, err := c.Conn.Conn().PgConn().Exec(ctx, begin+isStandby).ReadAll()
+	results, err := c.Conn.Conn().PgConn().Exec(ctx, begin).ReadAll()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", driver.ErrBadConn, err) // database/sql tries another connection
+	}
+	if c.settled {
+		return postgresTx{ctx, c}, nil
 	}
 	if n := len(results); n == 0 || len(results[n-1].Rows) != 1 || string(results[n-1].Rows[0][0]) != "0" {
 		s.LagQuery = replayLag

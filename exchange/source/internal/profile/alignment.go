@@ -9,7 +9,7 @@ import (
 const (
 	pairSample = 24
 	// alignedColumns is how many leading columns have an alignment although the item does not use them.
-	alignedColumns = 16
+	alignedColumns = 6
 )
 
 // positionTitle matches columns that are renumbered when a row is deleted.

@@ -14,6 +14,10 @@ const (
 	subjectSample = 128
 	maxValueBytes = 96 // a longer value is no code
 	maxGroups     = 256
+	// shownRows bounds the rows for an unused column's dominant value and magnitude, which are shown but not compared.
+	shownRows = 100_000
+	// After those rows, a minor column is measured for one subject in sampleRate.
+	sampleRate = 8
 	// MaxDeclaredGroups bounds the values of a column whose groups the contract names.
 	MaxDeclaredGroups = 10_000
 	// maxAllGroups is shared by the columns, so that a wide table takes no more memory than a narrow one.
@@ -37,8 +41,14 @@ type counter struct {
 	frequent  frequent
 	maxGroups int
 	personal  bool
-	decades   [32]int // from 1e-16
-	key       []byte
+	minor     bool         // only groups with 1 % of all rows are compared
+	decades   [32]int      // from 1e-16
+	first     []namedGroup // searching a few is faster than Groups
+}
+
+type namedGroup struct {
+	name string
+	*Group
 }
 
 // NewBuilder takes columns that have only a name and a Spec.
@@ -56,6 +66,8 @@ func NewBuilder(columns []Column) *Builder {
 		if (c.Role != Unused || i < alignedColumns) && !positionTitle.MatchString(c.Label()) {
 			c.Alignment = &alignment{}
 		}
+		c.minor = c.Role == Unused && c.Alignment == nil && !c.partitions() && StatusOf(c.Name) <= Remark &&
+			!unitTitle.MatchString(Fold(c.Name))
 		c.StandIns = map[string]int{}
 		c.Cancelled = map[string]int{}
 		b.counters = append(b.counters, c)
@@ -91,38 +103,58 @@ func (b *Builder) Cancelled(column int, value string) {
 }
 
 func (c *counter) add(cell string, subject uint32) {
+	c.Shape.Rows++
 	switch {
 	case cell == "":
 		c.Shape.Blank++
-	case c.Role != Subject && len(cell) <= maxValueBytes:
-		c.frequent.add(cell, subject)
+	case c.Role == Subject || len(cell) > maxValueBytes:
+	case c.minor && c.Shape.Rows > shownRows:
+		if subject%sampleRate == 0 {
+			c.addGroup(cell, subject, sampleRate)
+		}
+	default:
+		if c.Role != Unused || c.Shape.Rows <= shownRows {
+			c.frequent.add(cell, subject)
+			c.addNumber(cell)
+		}
 		if c.Alignment != nil {
 			c.Alignment.add(cell, subject)
 		}
-		c.addNumber(cell)
-		c.addGroup(cell, subject)
+		c.addGroup(cell, subject, 1)
 		if value := standIn(c.Role, cell); value != "" && len(c.StandIns) < maxGroups {
 			c.StandIns[strings.Clone(value)]++
 		}
 	}
 }
 
-func (c *counter) addGroup(cell string, subject uint32) {
+func (c *counter) addGroup(cell string, subject uint32, rows int) {
 	if c.Groups == nil {
 		return
 	}
-	c.key = appendGroup(c.key[:0], cell)
-	g := c.Groups[string(c.key)]
-	if g == nil && len(c.Groups) == c.maxGroups {
-		c.Groups = nil
-		return
-	}
-	if g == nil {
-		g = &Group{}
-		c.Groups[string(c.key)] = g
-	}
-	g.Rows++
+	g := c.find(groupName(cell))
+	g.Rows += rows
 	g.Subjects.add(subject, minSubjects)
+}
+
+// find returns or adds a group. It gives up the column's groups when there are too many.
+func (c *counter) find(name string) *Group {
+	for _, g := range c.first {
+		if g.name[len(g.name)-1] == name[len(name)-1] && g.name == name {
+			return g.Group
+		}
+	}
+	if g := c.Groups[name]; g != nil {
+		return g
+	}
+	added := namedGroup{strings.Clone(name), &Group{}}
+	c.Groups[added.name] = added.Group
+	if len(c.first) < 8 {
+		c.first = append(c.first, added)
+	}
+	if len(c.Groups) > c.maxGroups {
+		c.Groups = nil
+	}
+	return added.Group
 }
 
 func (c *counter) addNumber(cell string) {
@@ -157,7 +189,7 @@ func (b *Builder) Finish(layout Layout) *Profile {
 	p := b.profile
 	p.Layout = layout
 	for i := range b.counters {
-		b.counters[i].finish(p.Rows)
+		b.counters[i].finish()
 		p.Units = append(p.Units, p.Columns[i].unitsInCells()...)
 	}
 	p.Units = slices.Compact(slices.Sorted(slices.Values(p.Units)))
@@ -174,9 +206,9 @@ func (b *Builder) Finish(layout Layout) *Profile {
 	return &p
 }
 
-func (c *counter) finish(rows int) {
+func (c *counter) finish() {
 	s := &c.Shape
-	s.Rows = rows
+	rows := c.measuredRows()
 	s.Magnitude /= float64(max(s.Numbers, 1))
 	s.Decades = map[int]int{}
 	for i, n := range c.decades {
@@ -191,4 +223,11 @@ func (c *counter) finish(rows int) {
 		}
 	}
 	c.dropPlausibleStandIns()
+}
+
+func (c *Column) measuredRows() int {
+	if c.Role == Unused {
+		return min(c.Shape.Rows, shownRows)
+	}
+	return c.Shape.Rows
 }

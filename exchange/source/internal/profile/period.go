@@ -18,11 +18,16 @@ func countDigits(s string) (n int) {
 	return n
 }
 
-// appendGroup appends the group of a cell: YYYY-MM for a month or a date in its usual spellings, or else the cell.
-func appendGroup(b []byte, cell string) []byte {
+// groupName returns the group of a cell: YYYY-MM for a month or a date in its usual spellings, or else the cell.
+func groupName(cell string) string {
+	if !strings.HasPrefix(cell, "19") && !strings.HasPrefix(cell, "20") {
+		return cell
+	}
+	if len(cell) >= len(time.DateOnly) && cell[4] == '-' && cell[7] == '-' {
+		return cell[:7]
+	}
 	var month string
 	switch digits := countDigits(cell); {
-	case !strings.HasPrefix(cell, "19") && !strings.HasPrefix(cell, "20"):
 	case digits == len("200601"), digits == len("20060102"):
 		month = cell[4:6]
 	case digits == len("2006"):
@@ -33,9 +38,9 @@ func appendGroup(b []byte, cell string) []byte {
 		month = "0" + month
 	}
 	if len(month) != 2 || month < "01" || month > "12" {
-		return append(b, cell...)
+		return cell
 	}
-	return append(append(append(b, cell[:4]...), '-'), month...)
+	return cell[:4] + "-" + month
 }
 
 // periods returns the groups in order if most of them are periods.
@@ -66,7 +71,7 @@ func (c *Column) MissingGroup(names []string, months int) (name string, missing 
 		names = append(slices.Clip(names), latest.AddDate(0, -i, 0).Format("2006-01"))
 	}
 	for _, name := range names {
-		if !present[Fold(string(appendGroup(nil, name)))] {
+		if !present[Fold(groupName(name))] {
 			return name, true
 		}
 	}

@@ -131,7 +131,8 @@ func (c *Column) Coded() bool {
 
 // Typical returns the geometric mean of a column of numbers to one digit, or 0.
 func (p *Profile) Typical(c *Column) float64 {
-	if s := c.Shape; min(s.Numbers, len(p.Subjects)) < minSubjects || 2*(s.Numbers+s.Zero) < s.Rows-s.Blank {
+	if s := c.Shape; min(s.Numbers, len(p.Subjects)) < minSubjects ||
+		2*(s.Numbers+s.Zero) < min(c.measuredRows(), s.Rows-s.Blank) {
 		return 0
 	}
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(math.Pow(10, c.Shape.Magnitude), 'e', 0, 64), 64)

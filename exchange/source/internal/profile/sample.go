@@ -7,9 +7,12 @@ import "slices"
 type sample []uint32
 
 func (s *sample) add(h uint32, size int) {
-	if len(*s) == size && h >= (*s)[size-1] {
-		return
+	if len(*s) < size || h < (*s)[size-1] {
+		s.insert(h, size)
 	}
+}
+
+func (s *sample) insert(h uint32, size int) {
 	if i, found := slices.BinarySearch(*s, h); !found {
 		*s = slices.Insert(*s, i, h)
 		*s = (*s)[:min(len(*s), size)]
@@ -74,5 +77,6 @@ func (f *frequent) add(value string, subject uint32) {
 	slot := &f[free]
 	slot.value = append(slot.value[:0], value...)
 	slot.votes = 1
-	slot.Group = Group{Rows: 1, Subjects: append(slot.Subjects[:0], subject)}
+	slot.Rows = 1
+	slot.Subjects = append(slot.Subjects[:0], subject)
 }

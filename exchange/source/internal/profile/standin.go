@@ -20,7 +20,7 @@ func standIn(role Role, cell string) string {
 	switch {
 	case role == Text && isProgramsNull(cell):
 		return cell
-	case role == Amount && (cell[0] == '-' || strings.HasPrefix(cell, "99")):
+	case role == Amount && (cell[0] == '-' || strings.HasPrefix(cell, "999") || strings.HasPrefix(cell, "99,9")):
 		number, _ := normalize.Number(cell)
 		return defaultNumber.FindString(number)
 	case role == Date && len(cell) >= len("20060102"):
