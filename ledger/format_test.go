@@ -99,6 +99,8 @@ func TestFormat(t *testing.T) {
 	golden.Value(t, "body-whole", whole)
 	whole.Deferred = 1811808000000
 	golden.Value(t, "body-deferred", whole)
+	whole.Load = 41
+	golden.Value(t, "body-load", whole)
 	pending := certs
 	pending.Pending = true
 	golden.Value(t, "certs-pending", pending)
