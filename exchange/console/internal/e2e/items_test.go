@@ -121,6 +121,7 @@ func (w workbench) items() {
 	b.click("#accept")
 	w.s.sign(b, "上一次装载的差异")
 	b.wants("数据又有变化")
+	b.open("/console/items/view/" + string(item))
 	b.click("#accept")
 	w.s.sign(b, "确认数据完整", "数据源从 12 行缩减到 3 行")
 	b.wants("未发现影响查询的问题")
