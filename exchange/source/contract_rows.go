@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -18,6 +19,8 @@ const (
 	notInForce
 	deletion // not in force, and in a table of changes it may also cancel another row
 )
+
+const presentAndDeleted = "a row is both present and deleted: keep only its last change"
 
 // A rowFilter is a column that tells which rows are in force.
 type rowFilter struct {
@@ -119,8 +122,30 @@ func (m *mapping) recordsInForce(records []record) ([]record, error) {
 		case r.status == undeclared:
 			return nil, fmt.Errorf("%w: %s", ErrIncomplete, undeclaredCause)
 		case len(deleted) > 0 && (deleted[""] || deleted[m.keyOf(m.valuesOf(r))]):
-			return nil, fmt.Errorf("%w: a row is both present and deleted: keep only its last change", ErrIncomplete)
+			return nil, fmt.Errorf("%w: %s", ErrIncomplete, presentAndDeleted)
 		}
 	}
 	return records, nil
+}
+
+// changeLog finds a row that a delivered table of changes has as both present and deleted. Such a table has no key.
+type changeLog struct {
+	seed     maphash.Seed
+	seen     map[uint64]rowStatus // by the hash of the fields
+	conflict bool
+}
+
+func (l *changeLog) add(c *contract, values []string, status rowStatus) {
+	if !slices.ContainsFunc(c.filters, func(f rowFilter) bool { return f.kind == profile.Operation }) {
+		return
+	}
+	if l.seen == nil {
+		l.seed = maphash.MakeSeed()
+		l.seen = map[uint64]rowStatus{}
+	}
+	hash := maphash.String(l.seed, strings.Join(values, "\x00"))
+	if before, repeated := l.seen[hash]; repeated && (before == deletion) != (status == deletion) {
+		l.conflict = true
+	}
+	l.seen[hash] = status
 }

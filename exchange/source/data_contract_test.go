@@ -224,6 +224,10 @@ func TestContractOfATable(t *testing.T) {
 		"990102," + idOther + ",测三,3,查封\n")
 	h.attachList(h.tableExport(currentRows), areaTable())
 	h.wantTable(areaTable(), "990102", fileHeader+"990102,"+idA+",测一,1,\n990102,,,,id name amount\n2 1 0")
+
+	h.export("区划,号码,姓名,金额,op\n990102," + idA + ",测一,1,I\n990102," + idA + ",测一,1,D\n")
+	h.attachList(h.tableExport("contract: {columns: {op: {not_in_force: [D]}}}"), areaTable())
+	h.wantTable(areaTable(), "990102", incomplete)
 }
 
 func TestContractDoubtsWhatItHasNotForeseen(t *testing.T) {

@@ -149,7 +149,8 @@ func (t *fieldTally) add(subject, value string, zero bool) {
 }
 
 func (t *fieldTally) counts() valueCounts {
-	rows, most := t.groups[trackedValues].rows, 0
+	rows := t.groups[trackedValues].rows
+	most := 0
 	for _, g := range t.groups[:trackedValues] {
 		rows += g.rows
 		most = max(most, g.rows)

@@ -19,6 +19,7 @@ type rowConverter struct {
 	values  []string
 	invalid []bool
 
+	changes                changeLog
 	survey                 survey
 	report                 Report
 	sawRounded, sawZeroEnd bool // see finish
@@ -72,6 +73,7 @@ func (c *rowConverter) statusOf(r row) (rowStatus, error) {
 		person = normalize.Text(r.values[c.person])
 	}
 	status, column, err := c.survey.add(r, person)
+	c.changes.add(&c.item.contract, r.values, status)
 	if status == undeclared {
 		c.report.add(unknownStatus.finding(r.line, column))
 	} else if status == inForce && r.struck {
@@ -118,6 +120,8 @@ func (c *rowConverter) finish(state loadState) Report {
 	case float64(r.Unidentified)*100 > c.item.maxUnidentified*float64(r.Rows):
 		r.Incomplete = fmt.Sprintf("%d of %d rows are malformed or have no usable division code, more than %g%%: "+
 			"correct them, or raise max_unidentified_percent", r.Unidentified, r.Rows, c.item.maxUnidentified)
+	case c.changes.conflict:
+		r.Incomplete = presentAndDeleted
 	case c.sawRounded && c.sawZeroEnd: // some rounded numbers pass the check, and would name the wrong person
 		r.Incomplete = fmt.Sprintf("a spreadsheet has rounded the identifiers: export column %s as text",
 			c.columns[c.person])

@@ -61,7 +61,8 @@ func OpenRowCounts(dir string, log *slog.Logger) *RowCounts {
 		err = json.Unmarshal(raw, &c.accepted)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		c.accepted, c.err = nil, err
+		c.accepted = nil
+		c.err = err
 	}
 	return c
 }
@@ -69,7 +70,8 @@ func OpenRowCounts(dir string, log *slog.Logger) *RowCounts {
 // ReadRowCounts is OpenRowCounts for a check, which stores nothing.
 func ReadRowCounts(dir string) *RowCounts {
 	c := OpenRowCounts(dir, nil)
-	if c.path = ""; errors.Is(c.err, fs.ErrPermission) { // the data's owner need not have the node's account
+	c.path = ""
+	if errors.Is(c.err, fs.ErrPermission) { // the data's owner need not have the node's account
 		c.err = nil
 	}
 	return c
@@ -88,7 +90,8 @@ func (c *RowCounts) set(item exchange.Item, next acceptedRows) error {
 	if c.accepted == nil {
 		c.accepted = map[exchange.Item]acceptedRows{}
 	}
-	if c.accepted[item] = next; c.path == "" {
+	c.accepted[item] = next
+	if c.path == "" {
 		return nil
 	}
 	raw, _ := json.Marshal(c.accepted) // it has only numbers, booleans and bytes

@@ -84,7 +84,8 @@ func (g *grid) fillMerged(rec *record) error {
 
 // recordEnd returns the last row that all filled cells of the current row span.
 func (g *grid) recordEnd() int {
-	bottoms, end := map[int]int{}, math.MaxInt
+	bottoms := map[int]int{}
+	end := math.MaxInt
 	for _, m := range g.active {
 		bottoms[m.column] = m.bottom
 	}

@@ -90,9 +90,9 @@ func newSourceAccept() *cobra.Command {
 	var hash string
 	cmd := cli.New(&cobra.Command{
 		Use:   "accept ITEM --rows N --config FILE",
-		Short: "Accept a source that has really shrunk",
-		Long: `A source that is empty or has shrunk sharply gives no "no record", list, count or sum. If the
-rows were removed on purpose, accept the present load. xinqiao doctor shows its number of rows.`,
+		Short: "Accept a source that has really changed",
+		Long: `A source that has lost rows or changed its meaning gives no "no record", list, count or sum. If
+the change is real, accept the present load. xinqiao doctor shows its number of rows.`,
 		Example: "  xinqiao source accept housing/homes --rows 8200 --config node.yaml",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
