@@ -39,6 +39,7 @@ func TestRowsInForce(t *testing.T) {
 		h.wantTotal(numbered(1), noHome, "false")
 		h.wantTotal(idNone, noHome, "true")
 	}
+	h.openExport(withColumn("状态", "现势", "现势"), currentRows)
 	h.export(withColumn("状态", "现势", "已注销"))
 	h.wantHold("rows in force have fallen from 11 to 1")
 	h.export(homesHeader + otherHomes(11, ""))
