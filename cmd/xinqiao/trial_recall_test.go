@@ -55,6 +55,7 @@ func (sh terminal) holdAndRecall() {
 	for _, check := range []string{"source check", "doctor --lang en"} {
 		sh.expect("!xinqiao "+check+holder, "shrunk from 6 rows to 1")
 	}
+	sh.expect("!xinqiao doctor --lang zh"+holder, "从 6 行缩减到 1 行")
 	sh.expect("xinqiao source accept my/couples --rows 1"+holder, ": ok")
 
 	sh.expect("mkdir xinqiao-trial/requester/rules/matters")
