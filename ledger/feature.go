@@ -71,6 +71,16 @@ const (
 	FeatureContracts Feature = "contracts"
 	// FeatureLoads records each item's data in force, and names it in the detail of an access.
 	FeatureLoads Feature = "loads"
+	// FeatureParts lets a baseline or a signed bundle stand in several entries, and an item have more purposes.
+	FeatureParts Feature = "parts"
+	// FeatureRuleIsolation keeps a department's other rules in force when one of them no longer fits the baseline.
+	FeatureRuleIsolation Feature = "rule-isolation"
+	// FeatureLiveLimits replaces the limits that count over a ledger's lifetime with limits on live facts and rates.
+	FeatureLiveLimits Feature = "live-limits"
+	// FeatureCaseExtensions lets a case continue under a new signature when its consent ends.
+	FeatureCaseExtensions Feature = "case-extensions"
+	// FeatureSuccessions lets the sharing authority move items and matters to another department.
+	FeatureSuccessions Feature = "successions"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -117,6 +127,11 @@ func gates() []gate {
 		{feature: FeatureKeywords},
 		{feature: FeatureContracts},
 		{feature: FeatureLoads, facts: []FactType{FactLoad}},
+		{feature: FeatureParts},
+		{feature: FeatureRuleIsolation},
+		{feature: FeatureLiveLimits},
+		{feature: FeatureCaseExtensions},
+		{feature: FeatureSuccessions},
 	}
 }
 
@@ -147,6 +162,10 @@ func (l *Ledger) Enabled(f Feature) bool {
 	fact := l.state.facts.get(FactFeature, string(f))
 	return fact != nil && fact.Version <= l.verified
 }
+
+// enabled reports whether f's entry has been applied. What Apply does may depend on it: all replicas see it at the
+// same index.
+func (s *State) enabled(f Feature) bool { return s.facts.get(FactFeature, string(f)) != nil }
 
 // checkGates refuses entries that require a disabled feature. Both the author and the leader call it before an
 // entry is proposed: once it is in the log, an older node halts at it, whatever the state machine decides.

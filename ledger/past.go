@@ -44,6 +44,7 @@ func (a *Access) Grounds(b Body) ([]Named, error) {
 			return nil, fmt.Errorf("%w: the facts beside the basis are not one of each type, in order", ErrFormat)
 		case n.Type == FactMember && n.Key != string(a.Holder) && n.Key != string(a.Requester):
 		case n.Type == FactRoster && n.Key == string(a.Requester):
+		case n.Type == FactFeature:
 		case n.Type == FactConfirmation && n.Key == a.Basis.At(SlotAuthority).Key:
 		case (n.Type == FactCatalogue || n.Type == FactEarlierStatus) && owner == a.Holder:
 		default:
@@ -56,7 +57,8 @@ func (a *Access) Grounds(b Body) ([]Named, error) {
 
 // before reports whether n stands in front of next in Body.Beside.
 func (n Named) before(next Named) bool {
-	return n.Type < next.Type || n.Type == FactRoster && next.Type == FactRoster && n.Version < next.Version
+	several := n.Type == FactRoster || n.Type == FactFeature
+	return n.Type < next.Type || several && n.Type == next.Type && n.Version < next.Version
 }
 
 // Urgent reports whether r is an emergency of the requester's, or a review of one.
