@@ -26,7 +26,7 @@ var domains = map[string]string{
 func layers() []layer {
 	const (
 		types   = " exchange exchange/lang"
-		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/verify" // the ledger without disk or network
+		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/verify" // the ledger without disk or network
 		formats = " exchange/cases exchange/governance exchange/grounds exchange/material exchange/normalize" +
 			" exchange/rejudge exchange/schema exchange/table"
 		logic  = types + proofs + formats + " crypto/... policy/..."
@@ -39,10 +39,10 @@ func layers() []layer {
 		{"crypto/...", ""},
 		{types + " deploy exchange/loopback", ""},
 		{"policy", types + " policy/calendar policy/profile"},
-		{"policy/...", types + " crypto/canon crypto/gm ledger/merkle"},
+		{"policy/...", types + " crypto/canon crypto/gm ledger/merkle ledger/parts"},
 		{proofs, "exchange crypto/canon crypto/cert crypto/gm"},
 		{"ledger/...", "exchange crypto/..."},
-		{formats, logic + " exchange/internal/core/strictyaml"},
+		{formats, logic + " exchange/internal/core/memo exchange/internal/core/strictyaml"},
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",
 			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday"},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable"},

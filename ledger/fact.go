@@ -49,6 +49,7 @@ const (
 	FactRecall          FactType = 25 // key an id; the provider's, to the authority, or a grantee's confirmation
 	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
 	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: the data in force
+	FactPart            FactType = 28 // key PartKey; set once by anybody: a part of a baseline or a bundle
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -62,6 +63,7 @@ var factNames = map[FactType]string{
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
+	FactPart: "part",
 }
 
 // String returns the type's name.
@@ -110,7 +112,7 @@ func (a Action) String() string {
 	return fmt.Sprintf("action(%d)", uint8(a))
 }
 
-// MaxStruck bounds how many digests are ever struck out of a department's rosters.
+// MaxStruck bounds the digests of one strike and, without FeatureLiveLimits, of all strikes of a department.
 const MaxStruck = maxContent / gm.HashSize
 
 // Limits of keys and of content, in bytes. Content stays in every node's memory for as
@@ -224,7 +226,10 @@ type FactChange struct {
 	Continues bool `cbor:"13,keyasint,omitempty"`
 }
 
-var keyForm = regexp.MustCompile(`^[a-z0-9-]{2,40}$`)
+var (
+	keyForm     = regexp.MustCompile(`^[a-z0-9-]{2,40}$`)
+	partKeyForm = regexp.MustCompile(`^[0-9a-f]{64}$`)
+)
 
 func (c *FactChange) check() error {
 	bad := func(what string) error { return fmt.Errorf("%w: fact: %s", ErrFormat, what) }
@@ -232,6 +237,8 @@ func (c *FactChange) check() error {
 	switch {
 	case !known:
 		return bad("unknown type")
+	case c.Type == FactPart:
+		return c.checkPart()
 	case c.Action != Set && c.Action != Withdraw && (c.Action != Strike || c.Type != FactRoster):
 		return bad("unknown action")
 	case c.Continues && (c.Type != FactStatus || c.Action != Set):
@@ -328,6 +335,8 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return author != c.Grantee
 	case FactConfirmation:
 		return author == c.Provider
+	case FactPart:
+		return true
 	}
 	return false
 }
@@ -352,7 +361,7 @@ type Fact struct {
 	Entry      ID            `cbor:"14,keyasint"` // of the change
 	Author     exchange.Dept `cbor:"15,keyasint"`
 	Serial     uint64        `cbor:"16,keyasint,omitempty"` // of the last content that was set
-	Struck     []Struck      `cbor:"17,keyasint,omitempty"` // of a roster, whatever was set since
+	Struck     []Struck      `cbor:"17,keyasint,omitempty"` // of a roster, whatever was set since; see View.StruckAt
 	Made       int64         `cbor:"18,keyasint,omitempty"` // 1 + the day on which an authority record or case was first set that has changed since
 }
 

@@ -127,7 +127,7 @@ func gates() []gate {
 		{feature: FeatureKeywords},
 		{feature: FeatureContracts},
 		{feature: FeatureLoads, facts: []FactType{FactLoad}},
-		{feature: FeatureParts},
+		{feature: FeatureParts, facts: []FactType{FactPart}, changes: (*FactChange).hasRoot},
 		{feature: FeatureRuleIsolation},
 		{feature: FeatureLiveLimits},
 		{feature: FeatureCaseExtensions},

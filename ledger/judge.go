@@ -88,7 +88,9 @@ func (s *State) judgeFact(author exchange.Dept, c *FactChange) (Result, Slot) {
 		return Rejected, SlotRights
 	case c.Action == Set && !s.roomFor(author, c, old):
 		return Rejected, SlotQuota
-	case c.Action == Strike && len(old.Struck)+len(c.Content)/gm.HashSize > MaxStruck:
+	case !s.complete(c):
+		return Rejected, SlotOrder
+	case c.Action == Strike && !s.strikesOnDisk(c) && len(old.Struck)+len(c.Content)/gm.HashSize > MaxStruck:
 		return Rejected, SlotQuota
 	case c.Action == Set && old == nil && c.Replaces != 0, c.Action != Withdraw && old != nil && c.Replaces != old.Version:
 		return Stale, SlotOrder

@@ -188,6 +188,9 @@ func records(leaves []newLeaf) []Record {
 			said[name{f.Type, f.Key}] = true
 			out = append(out, recordOfFact(f))
 		}
+		for _, f := range n.struck {
+			out = append(out, recordOfFact(f))
+		}
 		if f := n.frame; f != nil && !said[name{0, string(f.Dept)}] {
 			said[name{0, string(f.Dept)}] = true
 			out = append(out, recordOfAuthor(f.Dept, authorState{f.Seq, f.hash}))
@@ -202,6 +205,9 @@ func (s *State) forget(leaves []newLeaf) {
 	for _, n := range leaves {
 		delete(s.ids, authorID{n.entry.Author, n.entry.ID})
 		s.evict(n.fact)
+		for _, f := range n.struck {
+			s.evict(f)
+		}
 		if a := n.entry.Access; a != nil {
 			if key := (tagKey{n.entry.Author, a.Epoch, a.HolderTag}); s.back[key] == n.index+1 {
 				delete(s.back, key)

@@ -100,6 +100,7 @@ type newLeaf struct {
 	frame     *acceptedFrame // that it begins, or nil
 	fact      *Fact          // the version that it made, or nil
 	created   bool           // fact had no version before
+	struck    []*Fact        // see takeStrikes
 }
 
 // acceptedFrame is a frame that brought leaves, with the certificate that was
@@ -310,6 +311,10 @@ func (s *State) takeFact(n *newLeaf) *Fact {
 	}
 	if old != nil {
 		next.strikes(old, slices.Clip(old.Struck), c) // a View may have old
+		if s.strikesOnDisk(c) {
+			next.Struck = old.Struck
+			s.takeStrikes(n)
+		}
 		if c.Type.perDay() {
 			next.Made = 1 + old.day()
 		}

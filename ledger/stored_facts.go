@@ -1,15 +1,16 @@
 package ledger
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"sync"
 )
 
-// personal reports whether there is a fact of the type for each consent or case. A node reads those from disk, and
-// keeps all other facts in memory.
+// personal reports whether facts of the type accumulate: with each consent, case, part or suspension. A node reads
+// those from disk, and keeps all other facts in memory.
 func (t FactType) personal() bool {
-	return t == FactAuthority || t == FactCase || t == FactConfirmation
+	return t == FactAuthority || t == FactCase || t == FactConfirmation || t == FactPart || t == factStruck
 }
 
 // recordReader is the part of Storage that holds the state.
@@ -25,20 +26,27 @@ type prefixReader interface {
 
 // eachStoredFact calls fn for the facts of a type that are on disk.
 func eachStoredFact(disk recordReader, t FactType, fn func(*Fact)) error {
-	decode := func(key, value []byte) error {
-		if len(key) == 0 || FactType(key[0]) != t {
-			return nil
-		}
+	return eachStoredRecord(disk, t, "", func(key, value []byte) error {
 		f, err := decodeFact(key, value)
 		if err == nil {
 			fn(f)
 		}
 		return err
-	}
+	})
+}
+
+// eachStoredRecord calls fn for the records of the facts of a type whose keys begin with keyPrefix.
+func eachStoredRecord(disk recordReader, t FactType, keyPrefix string, fn func(key, value []byte) error) error {
+	prefix := append([]byte{byte(t)}, keyPrefix...)
 	if seeker, ok := disk.(prefixReader); ok {
-		return seeker.RecordsWithPrefix(TableFact, []byte{byte(t)}, decode)
+		return seeker.RecordsWithPrefix(TableFact, prefix, fn)
 	}
-	return disk.Records(TableFact, decode)
+	return disk.Records(TableFact, func(key, value []byte) error {
+		if !bytes.HasPrefix(key, prefix) {
+			return nil
+		}
+		return fn(key, value)
+	})
 }
 
 // cachedFacts is the size of each of a factCache's two generations. A fact takes about 350 bytes.
@@ -67,6 +75,9 @@ func (c *factCache) get(k factKey) *Fact {
 }
 
 func (c *factCache) put(f *Fact) {
+	if f.Type == FactPart { // it may be large, and its readers keep what they have parsed
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.recent == nil || len(c.recent) >= cachedFacts {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -49,7 +50,7 @@ func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
 		}
 		facts.put(f)
 	}
-	return &View{state: &State{engine: l.cfg.Engine, facts: facts}, now: at, past: true}, halted
+	return &View{state: &State{engine: l.cfg.Engine, facts: facts}, now: at, past: true, origin: l}, halted
 }
 
 // urgent returns the emergencies and reviews that a decision had seen.
@@ -81,7 +82,7 @@ func (l *Ledger) Proving(a *Access, b Body) ([]uint64, error) {
 		if f != nil && f.Version == n.Version && !f.Active && n.Type.pair() {
 			list = append(list, f.Since-1)
 		}
-		if f != nil && slices.ContainsFunc(f.Struck, func(s Struck) bool { return s.Version == n.Version }) {
+		if f != nil && n.Type == FactRoster && n.Version <= f.Version {
 			rosters = append(rosters, n.Version-1)
 		}
 	}
@@ -98,6 +99,9 @@ func (l *Ledger) Proving(a *Access, b Body) ([]uint64, error) {
 		for !led[at] {
 			led[at] = true
 			leaf, e, _, err := l.read(at)
+			if errors.Is(err, ErrArchived) { // facts stay, so a denial has named something else
+				break
+			}
 			if err != nil {
 				return list, err
 			}

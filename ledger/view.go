@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/ledger/parts"
 )
 
 // members lists the active members in order of name. The authority is not one.
@@ -31,6 +32,9 @@ type View struct {
 	now   time.Time
 	high  uint64 // newest version read
 	past  bool   // it has only what a decision rested on
+
+	origin *Ledger       // of a view that was copied from a ledger
+	parts  *parts.Source // see WithParts; a pointer, so that views stay comparable
 }
 
 // Fact returns a fact, or nil. The Fact must not be changed and may be kept.

@@ -79,6 +79,10 @@ func Unmarshal(b []byte, v any) error {
 	if err := modes.decoding.Unmarshal(b, v); err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
+	return checkCanonical(b, v)
+}
+
+func checkCanonical(b []byte, v any) error {
 	again := comparison{rest: b}
 	if err := modes.encoding.NewEncoder(&again).Encode(v); err != nil {
 		return err
@@ -87,6 +91,16 @@ func Unmarshal(b []byte, v any) error {
 		return ErrNotCanonical
 	}
 	return nil
+}
+
+// UnmarshalFirst is Unmarshal for the first value of a sequence (RFC 8742), and returns the rest. MaxSize does not
+// apply: the caller bounds b.
+func UnmarshalFirst(b []byte, v any) (rest []byte, err error) {
+	rest, err = modes.decoding.UnmarshalFirst(b, v)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
+	}
+	return rest, checkCanonical(b[:len(b)-len(rest)], v)
 }
 
 // comparison is a writer that compares what it is given with what is expected,

@@ -6,7 +6,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/source"
-	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
@@ -20,7 +19,7 @@ func Standing() Operation[StandingQuery, governance.Standing] {
 
 // SubmitOrder submits an order that the sharing authority has signed.
 func SubmitOrder() Operation[[]byte, []Ordered] {
-	return declare[[]Ordered]("/orders", SocketUser, rawBody(ledger.MaxFrame))
+	return declare[[]Ordered]("/orders", SocketUser, rawBody(governance.MaxOrder))
 }
 
 // ListFeatures lists the enabled ledger features, and queries every member for its version.
@@ -90,7 +89,7 @@ func PublishMatters() Operation[None, []Published] {
 
 // ReviewMatters compares matter definitions, given as texts by file name, with the ledger.
 func ReviewMatters() Operation[map[string][]byte, []matter.Finding] {
-	return declare[[]matter.Finding]("/matters/review", SocketUser, jsonBody[map[string][]byte](4*rule.MaxBundle))
+	return declare[[]matter.Finding]("/matters/review", SocketUser, jsonBody[map[string][]byte](2*rule.MaxWhole))
 }
 
 // ListMatters lists all departments' matter definitions in force.
@@ -115,7 +114,7 @@ func ReviewEmergency() Operation[governance.ReviewAct, authority.Emergency] {
 
 // Replay evaluates a page of past decisions under draft rules.
 func Replay() Operation[ReplayRequest, Replayed] {
-	return declare[Replayed]("/replays", SocketUser, jsonBody[ReplayRequest](4*rule.MaxBundle))
+	return declare[Replayed]("/replays", SocketUser, jsonBody[ReplayRequest](2*rule.MaxWhole))
 }
 
 // ListCorrections lists correction requests.

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/policy/rule"
 )
 
 // EnableFeatures returns the changes that enable the named features, or all features if none is named.
@@ -38,6 +39,9 @@ func (s Standing) CheckStandby() error {
 // They would deny every request.
 func (s Standing) checkBaselineFeatures(baseline []byte) error {
 	disabled := func(f ledger.Feature) bool { return !slices.Contains(s.Features, f) }
+	if files, _ := rule.DecodeBundle(baseline); disabled(ledger.FeatureParts) && !rule.FitsOneEntry(files) {
+		return errNeedsParts("baseline", files)
+	}
 	if !disabled(ledger.FeatureMatters) && !disabled(ledger.FeatureCitizens) {
 		return nil
 	}

@@ -160,8 +160,13 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 	g := Genesis{Format: genesisFormat, Origin: f.Origin, Root: pemOf(f.Root), AuthoritySign: pemOf(f.Sign), AuthorityEnc: pemOf(f.Enc)}
 	changes := []ledger.FactChange{
 		{Type: ledger.FactCert, Key: string(exchange.Authority), Action: ledger.Set, Content: canon.MustMarshal(ledger.Certs{Sign: f.Sign, Enc: f.Enc})},
-		{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Content: f.Baseline},
 	}
+	baseline, parts := splitBaseline(e,
+		ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Content: f.Baseline})
+	for _, part := range parts {
+		changes = append(changes, ledger.SetPart(e, part))
+	}
+	changes = append(changes, baseline)
 	for _, m := range f.Members {
 		changes = append(changes,
 			ledger.FactChange{Type: ledger.FactMember, Key: string(m.Dept), Action: ledger.Set, Serial: 1, Content: canon.MustMarshal(m.Member)},

@@ -192,7 +192,7 @@ func (s Standing) NewBaseline(text []byte) (ledger.FactChange, error) {
 }
 
 // Order signs the authority's next frame: all of changes or, when another frame of
-// the authority comes first, none.
+// the authority comes first, none. The parts of a large baseline follow the frame: see SplitOrder.
 func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes ...ledger.FactChange) ([]byte, error) {
 	last, err := digest(s.Last)
 	if err != nil {
@@ -202,19 +202,28 @@ func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 	if err != nil {
 		return nil, err
 	}
-	var entries [][]byte
-	for i := range changes {
+	var entries, attached [][]byte
+	for _, change := range changes {
+		if slices.Contains(s.Features, ledger.FeatureParts) {
+			var own [][]byte
+			change, own = splitBaseline(e, change)
+			attached = append(attached, own...)
+		}
 		id, err := ledger.NewID()
 		if err != nil {
 			return nil, err
 		}
-		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority, Origin: now.UnixMilli(), Fact: &changes[i]}.Encode()
+		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority, Origin: now.UnixMilli(), Fact: &change}.Encode()
 		if err != nil {
 			return nil, err
 		}
 		entries = append(entries, b)
 	}
-	return ledger.NewFrame(e, key, s.Origin, exchange.Authority, cert, s.Seq+1, last, entries)
+	frame, err := ledger.NewFrame(e, key, s.Origin, exchange.Authority, cert, s.Seq+1, last, entries)
+	if err != nil || len(attached) == 0 {
+		return frame, err
+	}
+	return append(frame, canon.MustMarshal(attached)...), nil
 }
 
 func digest(text string) (gm.Digest, error) {
@@ -230,9 +239,13 @@ var ErrOrder = errors.New("not a change signed by the sharing authority")
 
 // OrderEntries returns an order's entries, or ErrOrder. It does not verify the signature.
 func OrderEntries(order []byte) ([]ledger.Entry, error) {
+	frame, _, err := SplitOrder(order)
+	if err != nil {
+		return nil, err
+	}
 	var f ledger.Frame
 	var body ledger.FrameBody
-	if err := errors.Join(canon.Unmarshal(order, &f), canon.Unmarshal(f.Body, &body)); err != nil {
+	if err := errors.Join(canon.Unmarshal(frame, &f), canon.Unmarshal(f.Body, &body)); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrOrder, err)
 	}
 	var entries []ledger.Entry

@@ -1,62 +1,18 @@
 package governance
 
 import (
+	"cmp"
 	"crypto/rand"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/rule"
 )
-
-// ticketsFile is where the names and salts lie that are behind a roster's digests, beside
-// what the administrators have signed of it. They stay with the department.
-func ticketsFile(dir string) string { return filepath.Join(dir, "roster.tickets") }
-
-// ReadTickets reads all roster tickets in a rules directory, whether or not they are on the signed roster.
-func ReadTickets(dir string) (list []authority.Ticket, err error) {
-	b, err := os.ReadFile(ticketsFile(dir))
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		return nil, nil
-	case err == nil:
-		err = canon.Unmarshal(b, &list)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrTickets, err)
-	}
-	return list, nil
-}
-
-// ErrTickets: without them nobody can show that they are on the roster.
-var ErrTickets = errors.New("roster.tickets does not match the signed roster")
-
-// SignedTickets returns the tickets of those who are on the roster that lies signed in dir,
-// none when there is no such roster.
-func SignedTickets(e gm.Engine, dir string) ([]authority.Ticket, error) {
-	signed, m, err := ReadSigned(dir, rule.KindRoster)
-	if err != nil || m.Version == 0 {
-		return nil, err
-	}
-	r, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
-	if err != nil {
-		return nil, err
-	}
-	list, err := ReadTickets(dir)
-	list = slices.DeleteFunc(list, func(t authority.Ticket) bool { return !r.Holds(e, t) })
-	if err == nil && len(list) != len(r.Digests) {
-		err = fmt.Errorf("%w: it has %d of %d", ErrTickets, len(list), len(r.Digests))
-	}
-	return list, err
-}
 
 // RosterSigning is a roster that an administrator is about to sign.
 type RosterSigning struct {
@@ -97,8 +53,8 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 	for _, path := range []string{halfFile(dir, rule.KindRoster), signedFile(dir, rule.KindRoster)} {
 		bundle, _, _ := unlessReturned(path) // d.roster reports the error
 		signed := slices.Clone(reinstate)
-		for _, t := range ticketsOn(e, bundle, staff.known) {
-			if !staff.struck(t) && t.Reinstates(e, staff.Suspended) {
+		for _, t := range ticketsOn(e, bundle, staff.onceSuspended()) {
+			if !staff.struck(t) && staff.reinstates(e, t) {
 				signed = append(signed, t.Operator)
 			}
 		}
@@ -152,8 +108,10 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 	if m.Version > d.standing.Rules.Bundles[rule.KindRoster].Serial {
 		kept = append(kept, staff.known...) // the standing may be too old to know who is suspended
 	}
+	have := setOf(r.tickets)
 	for _, t := range kept {
-		if !slices.Contains(r.tickets, t) {
+		if !have[t] {
+			have[t] = true
 			r.tickets = append(r.tickets, t)
 		}
 	}
@@ -168,7 +126,7 @@ func (r *RosterSigning) Sign(by rule.Signer) error {
 	if err := r.Signing.Sign(by); err != nil {
 		return err
 	}
-	return os.WriteFile(ticketsFile(r.dir), canon.MustMarshal(r.tickets), 0o600)
+	return writeTickets(r.dir, r.tickets)
 }
 
 // Listed is somebody on a roster: of which unit, in which roles, and with which key they sign
@@ -193,11 +151,28 @@ type RosterChange struct {
 // is reinstated counts as added.
 func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) bool,
 	reinstate []exchange.Operator) (c RosterChange) {
-	before, after := listed(was, suspended), listed(now, suspended)
+	touched := setOf(reinstate)
+	old, next := setOf(was), setOf(now)
+	for _, t := range slices.Concat(was, now) {
+		touched[t.Operator] = touched[t.Operator] || old[t] != next[t]
+	}
+	for _, changed := range touched {
+		if !changed {
+			c.Stay++
+		}
+	}
+	among := func(tickets []authority.Ticket) []Listed {
+		return listed(slices.DeleteFunc(slices.Clone(tickets),
+			func(t authority.Ticket) bool { return !touched[t.Operator] }), suspended)
+	}
+	before, after := among(was), among(now)
+	find := func(list []Listed, id exchange.Operator) (int, bool) {
+		return slices.BinarySearchFunc(list, id, func(l Listed, id exchange.Operator) int { return cmp.Compare(l.ID, id) })
+	}
 	for _, a := range after {
-		i := slices.IndexFunc(before, func(b Listed) bool { return b.ID == a.ID })
+		i, known := find(before, a.ID)
 		switch {
-		case i < 0 || slices.Contains(reinstate, a.ID):
+		case !known || slices.Contains(reinstate, a.ID):
 			a.Suspended = slices.Contains(reinstate, a.ID)
 			c.Added = append(c.Added, a)
 		case slices.Equal(before[i].Roles, a.Roles) && before[i].Key == a.Key && before[i].Unit == a.Unit:
@@ -207,11 +182,19 @@ func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) 
 		}
 	}
 	for _, b := range before {
-		if !slices.ContainsFunc(after, func(a Listed) bool { return a.ID == b.ID }) {
+		if _, stays := find(after, b.ID); !stays {
 			c.Removed = append(c.Removed, b)
 		}
 	}
 	return c
+}
+
+func setOf[T comparable](list []T) map[T]bool {
+	set := make(map[T]bool, len(list))
+	for _, v := range list {
+		set[v] = true
+	}
+	return set
 }
 
 func listed(tickets []authority.Ticket, suspended func(authority.Ticket) bool) (list []Listed) {

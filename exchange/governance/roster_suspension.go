@@ -21,6 +21,7 @@ type Staff struct {
 
 	known  []authority.Ticket
 	struck func(authority.Ticket) bool
+	index  *ticketIndex // of Suspended
 	// unidentified is true if the roster has a struck digest whose ticket is not known, as after a restore.
 	unidentified bool
 }
@@ -39,44 +40,64 @@ func ReadStaff(e gm.Engine, dir string, s Standing) (staff Staff, err error) {
 		published, m, err = rule.DecodeSigned(held.Content)
 	}
 	struck := held.Suspended()
-	staff.struck = func(t authority.Ticket) bool { return struck[t.Digest(e)] }
+	staff.struck = func(t authority.Ticket) bool { return len(struck) > 0 && struck[t.Digest(e)] }
 	if m.Version == held.Serial {
 		staff.Serving = slices.DeleteFunc(ticketsOn(e, published, staff.known), staff.struck)
-		staff.unidentified = slices.ContainsFunc(missingTickets(e, published, staff.known),
+		staff.unidentified = len(struck) > 0 && slices.ContainsFunc(missingTickets(e, published, staff.known),
 			func(digest gm.Digest) bool { return struck[digest] })
 	}
 	for _, t := range staff.known {
-		if staff.struck(t) && !slices.ContainsFunc(staff.Serving, t.SamePerson) {
+		if staff.struck(t) {
 			staff.Suspended = append(staff.Suspended, t)
 		}
 	}
+	if len(staff.Suspended) > 0 {
+		serving := newTicketIndex(staff.Serving)
+		staff.Suspended = slices.DeleteFunc(staff.Suspended,
+			func(t authority.Ticket) bool { return len(serving.of(t.Operator, t.Key)) > 0 })
+	}
+	staff.index = newTicketIndex(staff.Suspended)
 	return staff, err
 }
 
-// ticketsOn returns the tickets that are on a bundle's roster. A malformed roster has none.
-func ticketsOn(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket) []authority.Ticket {
-	r, _ := authority.DecodeRoster(bundle.Files[rule.RosterFile])
-	on := map[gm.Digest]bool{}
-	for _, digest := range r.Digests {
-		on[digest] = true
+// suspensions returns the tickets under which the person with an ID or a key was suspended.
+func (s Staff) suspensions(id exchange.Operator, key authority.Key) []authority.Ticket {
+	if s.index == nil { // not from ReadStaff
+		return newTicketIndex(s.Suspended).of(id, key)
 	}
-	return slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool { return !on[t.Digest(e)] })
+	return s.index.of(id, key)
+}
+
+func (s Staff) suspensionsOf(p authority.Operator) []authority.Ticket {
+	var key authority.Key
+	if !p.Key.IsZero() {
+		key = authority.Key(p.Key.Bytes())
+	}
+	return s.suspensions(p.ID, key)
+}
+
+// onceSuspended returns all known tickets of the suspended people.
+func (s Staff) onceSuspended() (tickets []authority.Ticket) {
+	for _, t := range s.known {
+		if len(s.suspensions(t.Operator, t.Key)) > 0 {
+			tickets = append(tickets, t)
+		}
+	}
+	return tickets
+}
+
+// reinstates reports whether a ticket was made to reinstate a suspended person.
+func (s Staff) reinstates(e gm.Engine, t authority.Ticket) bool {
+	return t.Reinstates(e, s.suspensions(t.Operator, t.Key))
 }
 
 // Bars reports whether a ticket is that of a suspended person, and was not made to reinstate them.
 func (s Staff) Bars(e gm.Engine, t authority.Ticket) bool {
-	return slices.ContainsFunc(s.Suspended, t.SamePerson) && !t.Reinstates(e, s.Suspended)
+	return len(s.suspensions(t.Operator, t.Key)) > 0 && !s.reinstates(e, t)
 }
 
 // IsSuspended reports whether the person's ID or key is that of somebody who is suspended.
-func (s Staff) IsSuspended(p authority.Operator) bool { return s.suspension(p) >= 0 }
-
-// suspension returns the index of a ticket under which the person was suspended, or -1.
-func (s Staff) suspension(p authority.Operator) int {
-	return slices.IndexFunc(s.Suspended, func(t authority.Ticket) bool {
-		return t.Operator == p.ID || !p.Key.IsZero() && t.Key == authority.Key(p.Key.Bytes())
-	})
-}
+func (s Staff) IsSuspended(p authority.Operator) bool { return len(s.suspensionsOf(p)) > 0 }
 
 // admit returns who goes on the next roster, and the tickets that they may keep. A suspended person who is not
 // reinstated keeps the struck tickets that they have in last, whatever their role, unit and key are now.
@@ -86,24 +107,26 @@ func (s *Staff) admit(e gm.Engine, people []authority.Operator, reinstate []exch
 		func(t authority.Ticket) bool { return s.struck(t) || s.Bars(e, t) })
 	frozen := map[exchange.Operator]bool{}
 	for _, p := range people {
-		if i := s.suspension(p); i >= 0 && !slices.Contains(reinstate, p.ID) {
+		if suspended := s.suspensionsOf(p); len(suspended) > 0 && !slices.Contains(reinstate, p.ID) {
 			frozen[p.ID] = true
 			continue
-		} else if i >= 0 {
-			t := s.Suspended[i].Successor(e, p)
+		} else if len(suspended) > 0 {
+			t := suspended[0].Successor(e, p)
 			for ; s.struck(t); t = t.Successor(e, p) { // reinstated before, and suspended again
 				s.Suspended = append(s.Suspended, t)
+				s.index.add(t)
 			}
 			tickets = append(tickets, t)
 		}
 		admitted = append(admitted, p)
 	}
+	var kept []authority.Ticket
 	for _, t := range last {
 		if frozen[t.Operator] && s.struck(t) {
 			key, _ := gm.ParsePublicKey(t.Key[:]) // zero if there is none
 			admitted = append(admitted, authority.Operator{ID: t.Operator, Role: t.Role, Unit: t.Unit, Key: key})
-			tickets = slices.Insert(tickets, 0, t)
+			kept = append(kept, t)
 		}
 	}
-	return admitted, tickets
+	return admitted, append(kept, tickets...)
 }

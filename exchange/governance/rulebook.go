@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -93,14 +94,14 @@ func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 // RuleStanding is what the rules of the department whose node gives the standing go by,
 // and what the ledger has of them.
 type RuleStanding struct {
-	Baseline []byte                   `json:"baseline"` // content of its fact
+	Baseline []byte                   `json:"baseline"` // see BaselineContent
 	Bundles  map[rule.Kind]HeldBundle `json:"bundles,omitempty"`
 }
 
 // HeldBundle is a signed bundle as the ledger has it.
 type HeldBundle struct {
 	Serial  uint64 `json:"serial"`            // of the last that was ever there
-	Content []byte `json:"content,omitempty"` // none unless it is in force, and signed by who has to
+	Content []byte `json:"content,omitempty"` // with all files; none unless it is in force, and signed by who has to
 	// Struck are the digests of those who were suspended, of the roster.
 	Struck [][]byte `json:"struck,omitempty"`
 }
@@ -124,6 +125,7 @@ func FoundingStanding(path string) (Standing, error) {
 		return Standing{}, err
 	}
 	s := Standing{Format: StandingFormat, Origin: g.Origin, Rules: &RuleStanding{}}
+	var tree parts.Tree // of the baseline
 	for _, raw := range g.Frames {
 		var f ledger.Frame
 		if err := canon.Unmarshal(raw, &f); err != nil {
@@ -138,8 +140,15 @@ func FoundingStanding(path string) (Standing, error) {
 				continue
 			}
 			switch e.Fact.Type {
+			case ledger.FactPart:
+				tree.Parts = append(tree.Parts, e.Fact.Content)
 			case ledger.FactBaseline:
-				s.Rules.Baseline = e.Fact.Content
+				f := &ledger.Fact{Content: e.Fact.Content, Commitment: e.Fact.Commitment}
+				if s.Rules.Baseline, err = BaselineContent(tree.Source(gm.Emmansun()), f); err != nil {
+					return s, fmt.Errorf("genesis: %w", err)
+				}
+			case ledger.FactFeature:
+				s.Features = append(s.Features, ledger.Feature(e.Fact.Key))
 			case ledger.FactMember:
 				m, err := ledger.DecodeMember(e.Fact.Content)
 				if err != nil {

@@ -145,7 +145,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		next.last = &last
 	}
 	next.Manifest = m
-	if next.next, err = rule.NewSigned(d.engine, m, files); err != nil {
+	if next.next, err = d.standing.newBundle(d.engine, m, files); err != nil {
 		return nil, err
 	}
 	half, begun, err := unlessReturned(halfFile(d.dir, kind))
@@ -155,7 +155,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	// Of what the first has signed the second takes over the validity alone. All else
 	// has to come out of these texts again, whatever that manifest says.
 	m.NotBefore, m.NotAfter = begun.NotBefore, begun.NotAfter
-	again, err := rule.NewSigned(d.engine, m, files)
+	again, err := d.standing.newBundle(d.engine, m, files)
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,10 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/catalogue"
@@ -27,12 +29,18 @@ type Reader struct {
 	log    *slog.Logger
 
 	mu         sync.Mutex // protects the caches
-	bundles    cache[rule.Bundle]
+	heads      cache[head]
+	bundles    cache[rule.Bundle] // that compile as a whole
+	isolated   cache[rule.Bundle] // the others
 	rosters    cache[authority.Roster]
 	catalogues cache[[]Listed]
 	standings  cache[material.Standings]
 	earlier    map[exchange.Dept]*earlierStatus
 	holds      map[exchange.Dept]*Holdings
+
+	rules       memo.Table[gm.Digest, policy.Rule] // by the digest of their text
+	selections  memo.Table[rulesKey, rule.Bundle]
+	rosterParts memo.Table[gm.Digest, parts.Part]
 
 	signed signedConsents
 }
@@ -136,134 +144,12 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	*r.Basis.At(ledger.SlotRequesterMember), *r.Basis.At(ledger.SlotRequesterCert) = requester.Member.Ref(), requester.Cert.Ref()
 	r.Facts.Watch = q.Watch
 	rd.readGrant(v, q, &r)
-	rd.readCaseAndOperator(v, q, &r)
-	err = errors.Join(rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
+	err = errors.Join(rd.readCaseAndOperator(v, q, &r), rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
 		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r))
 	if q.Subject.Kind == exchange.Area && q.Subject.ID != requester.Area() {
 		r.Facts.Authority.SubjectMatches = false // no duty covers another area than the requester's own
 	}
 	return r, err
-}
-
-// readRules reads the three layers: the authority's baseline, the holder's
-// rules and the requester's own restrictions.
-func (rd *Reader) readRules(v *ledger.View, q Request, r *Reading) error {
-	rules := v.Fact(ledger.FactRules, string(q.Holder))
-	own := v.Fact(ledger.FactRestrictions, string(q.Requester))
-	*r.Basis.At(ledger.SlotBaseline) = v.Fact(ledger.FactBaseline, string(exchange.Authority)).Ref()
-	*r.Basis.At(ledger.SlotHolderRules), *r.Basis.At(ledger.SlotRequesterRules) = rules.Ref(), own.Ref()
-	words, err := rd.Words(v)
-	if err != nil {
-		return err
-	}
-	r.Facts.Baseline, r.Facts.Age = words.Baseline, policy.AgeOf(words.Law, q.Subject, v.Now())
-	held, holderErr := rd.Bundle(v, rules, words)
-	restricted, requesterErr := rd.Bundle(v, own, words)
-	r.Facts.Rules, r.Facts.Restrictions = held.Of(q.Item), restricted.Restrictions
-	return errors.Join(holderErr, requesterErr)
-}
-
-// Bundle reads a department's rules or restrictions. One that is not in force says
-// nothing; one that its administrators have not signed, by the membership in force, is an
-// error, and everything that rests on it is denied.
-func (rd *Reader) Bundle(v *ledger.View, f *ledger.Fact, words Words) (rule.Bundle, error) {
-	if !f.In(v.Now()) {
-		return rule.Bundle{}, nil
-	}
-	member := v.Fact(ledger.FactMember, f.Key)
-	return parse(&rd.mu, &rd.bundles, f, [2]uint64{member.Ref().Version, words.version}, func(content []byte) (rule.Bundle, error) {
-		terms, err := BundleTerms(rd.origin, f, member, v.Now())
-		if err != nil {
-			return rule.Bundle{}, err
-		}
-		return rule.Open(rd.engine, content, terms, words.Vocabulary)
-	})
-}
-
-// roster reads whom the requester lets ask, less those of the people who were struck off, whose
-// strikes it names. Where the administrators have signed none that is in force, ok is false
-// and it has nobody.
-func (rd *Reader) roster(v *ledger.View, dept exchange.Dept, reading *Reading, people ...authority.Ticket) (r authority.Roster, ok bool) {
-	f := v.Fact(ledger.FactRoster, string(dept))
-	struck := map[gm.Digest]bool{}
-	if f != nil && len(f.Struck) > 0 {
-		for _, p := range people {
-			digest := p.Digest(rd.engine)
-			if i := slices.IndexFunc(f.Struck, func(s ledger.Struck) bool { return s.Digest == digest }); i >= 0 {
-				struck[digest] = true
-				reading.name(ledger.Named{Type: f.Type, Key: f.Key, Version: f.Struck[i].Version})
-			}
-		}
-	}
-	if !f.In(v.Now()) {
-		return r, false
-	}
-	member := v.Fact(ledger.FactMember, f.Key)
-	r, err := parse(&rd.mu, &rd.rosters, f, [2]uint64{member.Ref().Version}, func(content []byte) (authority.Roster, error) {
-		terms, err := BundleTerms(rd.origin, f, member, v.Now())
-		if err != nil {
-			return authority.Roster{}, err
-		}
-		files, err := rule.OpenFiles(rd.engine, content, terms)
-		if err != nil {
-			return authority.Roster{}, err
-		}
-		return authority.DecodeRoster(files[rule.RosterFile])
-	})
-	if len(struck) > 0 {
-		r = r.Without(struck)
-	}
-	return r, err == nil
-}
-
-// Serves reports whether somebody is on a department's roster and not struck off it, as a decision
-// would find, and whether any roster is in force.
-func (rd *Reader) Serves(v *ledger.View, dept exchange.Dept, t authority.Ticket) (serves, rostered bool) {
-	r, ok := rd.roster(v, dept, &Reading{}, t)
-	return ok && r.Holds(rd.engine, t), ok
-}
-
-// BundleTerms is what the ledger says about the signed bundle in a fact: rules,
-// restrictions or roster of the member, nil when there is none.
-func BundleTerms(origin string, f, member *ledger.Fact, now time.Time) (rule.Terms, error) {
-	kind := map[ledger.FactType]rule.Kind{ledger.FactRules: rule.KindRules,
-		ledger.FactRestrictions: rule.KindRestrictions,
-		ledger.FactRoster:       rule.KindRoster, ledger.FactMatters: rule.KindMatters}[f.Type]
-	t := rule.Terms{Origin: origin, Publisher: exchange.Dept(f.Key), Kind: kind, Version: f.Serial, NotBefore: f.NotBefore, NotAfter: f.NotAfter,
-		Published: f.Time, Now: now}
-	if member == nil {
-		return t, nil
-	}
-	m, err := ledger.DecodeMember(member.Content)
-	t.Administrators = m.Administrators
-	return t, err
-}
-
-// Words are what published text is read by: the code lists of the authority's baseline,
-// which is nil when there is none. No member and no catalogue has a part in them, so none
-// can have a rule refused; what a rule opens is held to the holder's catalogue with each
-// decision.
-type Words struct {
-	rule.Vocabulary
-	Baseline *policy.Baseline
-	version  uint64 // of the baseline
-}
-
-// Words returns the words of the view.
-func (rd *Reader) Words(v *ledger.View) (Words, error) {
-	f := v.Fact(ledger.FactBaseline, string(exchange.Authority))
-	w := Words{Vocabulary: rule.Vocabulary{Published: true}, version: f.Ref().Version}
-	base, err := parse(&rd.mu, &rd.bundles, f, [2]uint64{}, func(content []byte) (rule.Bundle, error) {
-		files, err := rule.DecodeBundle(content)
-		if err != nil {
-			return rule.Bundle{}, err
-		}
-		return rule.ParseBundle(files, w.Vocabulary)
-	})
-	if w.Baseline = base.Baseline; w.Baseline != nil {
-		w.Vocabulary = w.WithBaseline(*w.Baseline)
-	}
-	return w, err
 }
 
 // readGrant finds the share grant for the item's class. There may be several, each the
@@ -341,7 +227,7 @@ func Standing(v *ledger.View, f *ledger.Fact) authority.Standing {
 	return s
 }
 
-func (rd *Reader) readCaseAndOperator(v *ledger.View, q Request, r *Reading) {
+func (rd *Reader) readCaseAndOperator(v *ledger.View, q Request, r *Reading) error {
 	if f := v.Fact(ledger.FactCase, q.Case.Key); q.Case.Key != "" && f != nil {
 		r.Facts.CaseOpen = f.In(v.Now()) && f.Provider == q.Holder && f.Grantee == q.Requester &&
 			f.Commitment == CaseCommitment(rd.engine, q.Case.Salt, q.Case.Case, q.Holder)
@@ -352,19 +238,23 @@ func (rd *Reader) readCaseAndOperator(v *ledger.View, q Request, r *Reading) {
 	for _, p := range q.People() {
 		people = append(people, p.Ticket())
 	}
-	roster, ok := rd.roster(v, q.Requester, r, people...)
-	r.Facts.Rostered = ok
+	roster, err := rd.roster(v, q.Requester, r, people...)
+	if err != nil && !errors.Is(err, errNoRoster) {
+		return err
+	}
+	r.Facts.Rostered = err == nil
 	if roster.Holds(rd.engine, q.Operator.Ticket()) {
 		r.Facts.Role, r.Facts.Unit = q.Operator.Role, q.Operator.Unit
 	}
 	if q.Supervisor == nil {
-		return
+		return nil
 	}
 	operator, approves := q.Operator.Ticket(), q.Supervisor.Ticket()
 	over := approves.Unit == "" || approves.Unit == operator.Unit // one of the unit's own, or above all units
 	if over && !operator.SamePerson(approves) && roster.Holds(rd.engine, approves) {
 		r.Facts.Supervisor = q.Supervisor.Role
 	}
+	return nil
 }
 
 func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
@@ -372,7 +262,13 @@ func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
 	holds := rd.Holdings(v, q.Holder)
 	r.beside(holds.part(q.Item))
 	*r.Basis.At(ledger.SlotReview) = holds.review.Ref()
-	if item, known := holds.Item(q.Item); known {
+	item, known := holds.Item(q.Item)
+	if catalogue.HasManyPurposes(item) { // older nodes find such an item incomplete
+		feature := v.Fact(ledger.FactFeature, string(ledger.FeatureParts))
+		r.beside(feature)
+		known = feature != nil
+	}
+	if known {
 		r.Facts.ItemKnown, r.Gate = catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views), gateOf(item, q.Views)
 		r.NameField, r.Fields, r.Item = item.NameField, item.Fields, item
 		if item.CheckParams(q.Params) != nil {

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
@@ -149,6 +150,9 @@ func certsOf(p verify.Past, dept exchange.Dept) (ledger.Certs, error) {
 func (j *judge) at(p verify.Past, at time.Time) (verify.Gap, error) {
 	a := p.Entry.Access
 	f, err := j.facts(p, at)
+	if errors.Is(err, parts.ErrMissing) {
+		return verify.GapFacts, nil
+	}
 	if errors.Is(err, grounds.ErrBasis) {
 		return "", refuse(verify.ReasonBasis, err)
 	}
@@ -184,7 +188,8 @@ func (j *judge) facts(p verify.Past, at time.Time) (f policy.Facts, err error) {
 	}
 	j.mu.Unlock()
 	for _, r := range readers {
-		if f, err = r.Past(ledger.ViewOf(gm.Emmansun(), at, p.Facts), p.Entry.Access, p.Body); err != nil {
+		view := ledger.ViewOf(gm.Emmansun(), at, p.Facts).WithParts(p.Parts)
+		if f, err = r.Past(view, p.Entry.Access, p.Body); err != nil {
 			return f, err
 		}
 	}

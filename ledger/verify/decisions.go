@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 )
 
 // Judge makes a decision once more. It returns a *Failure when the rules of then do not
@@ -26,6 +27,8 @@ type Past struct {
 	Body   ledger.Body
 	Facts  []ledger.Recorded
 	Before []ledger.Recorded // the entries of the file in front of it
+	// Parts has the parts of the documents among Facts. If it is nil, they are among Facts themselves.
+	Parts parts.Source
 	// Signed reports whether a department has signed body in the domain at a time, under the
 	// certificate (DER), which is held to the trust file.
 	Signed func(dept exchange.Dept, der []byte, at time.Time, domain string, body []byte, sig gm.Signature) error
@@ -170,8 +173,13 @@ func grounds(a *ledger.Access, b ledger.Body, at uint64, leaves []ledger.Recorde
 			needed[r.Index], urgent[r.Index] = true, true
 		}
 	}
+	for _, r := range leaves { // which parts a decision reads is for the judge, and their digests prove them
+		if c := r.Entry.Fact; c != nil && c.Type == ledger.FactPart && r.Leaf.Result == ledger.Committed && r.Index < at {
+			needed[r.Index] = true
+		}
+	}
 	// More of them convict whoever has counted: that is for the judge.
-	if len(needed) == 0 || uint64(len(urgent)) < b.Emergencies.Count {
+	if len(named) == 0 && len(urgent) == 0 || uint64(len(urgent)) < b.Emergencies.Count {
 		return nil, errMissing
 	}
 	return slices.Sorted(maps.Keys(needed)), nil

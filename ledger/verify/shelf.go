@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
+	"xinqiao/ledger/parts"
 )
 
 // fileRangeFacts has the facts in front of a range.
@@ -134,6 +135,19 @@ func (s *shelf) version(n ledger.Named) []int {
 	return s.within(s.named[factName{n.Type, n.Key}], max(n.Version, 1)-1, n.Version)
 }
 
+// part is Past.Parts.
+func (s *shelf) part(digest gm.Digest) (parts.Part, error) {
+	places := s.named[factName{ledger.FactPart, ledger.PartKey(digest)}]
+	if len(places) == 0 {
+		return parts.Part{}, parts.ErrMissing
+	}
+	r, err := s.read(places[0])
+	if err != nil {
+		return parts.Part{}, err
+	}
+	return parts.Decode(r.Entry.Fact.Content)
+}
+
 // grounds returns what a decision may have rested on.
 func (s *shelf) grounds(d decided, body ledger.Body) (list []ledger.Recorded, err error) {
 	named, err := d.entry.Access.Grounds(body)
@@ -222,6 +236,7 @@ func (s *shelf) judge(d decided) (v verdict) {
 		return verdict{err: err}
 	}
 	p.Signed = s.signedBy
+	p.Parts = s.part
 	leaves, err := s.grounds(d, p.Body)
 	if errors.Is(err, ledger.ErrFormat) {
 		return verdict{gap: GapFacts}

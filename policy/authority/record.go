@@ -18,7 +18,7 @@ const Domain = "xinqiao/authority/v1"
 // Schema names the form of a record.
 const Schema = "xinqiao.authority/1"
 
-// MaxSize bounds an encoded record, grant or roster, in bytes.
+// MaxSize bounds an encoded record or grant, and a roster that stands in one ledger entry, in bytes.
 const MaxSize = 64 << 10
 
 // MinSalt is the least length of the salt of a commitment, in bytes. A shorter

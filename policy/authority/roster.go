@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
@@ -14,6 +15,9 @@ const (
 	rosterDomain        = "xinqiao/roster/v1"
 	reinstatementDomain = "xinqiao/reinstatement/v1"
 )
+
+// MaxRoster bounds a roster's entries: one for each role of each operator.
+const MaxRoster = 50_000
 
 // Roster is what the ledger holds of a department's operators and their roles:
 // sorted salted digests, which name nobody. It does tell how many there are.
@@ -48,22 +52,20 @@ type Key [gm.PublicKeySize]byte
 // many have changed, and a request on its way with that ticket stays good.
 func NewRoster(e gm.Engine, rand io.Reader, entries []Operator, before ...Ticket) (Roster, []Ticket, error) {
 	r := Roster{Suite: gm.Suite}
-	for i, entry := range entries {
-		for _, other := range entries[:i] {
-			if other.ID == entry.ID && (other.Role == entry.Role || other.Key != entry.Key || other.Unit != entry.Unit) {
-				return r, nil, fmt.Errorf("%w: operator %s appears twice in one role, with two keys or in two units",
-					ErrRoster, entry.ID)
-			}
-			if other.ID != entry.ID && !entry.Key.IsZero() && other.Key == entry.Key {
-				return r, nil, fmt.Errorf("%w: operators %s and %s have one key: each person has their own", ErrRoster, other.ID, entry.ID)
-			}
-		}
+	if err := checkEntries(entries); err != nil {
+		return r, nil, err
+	}
+	kept := make(map[Ticket]Ticket, len(before)) // by the ticket without its salt
+	for _, t := range slices.Backward(before) {
+		unsalted := t
+		unsalted.Salt = [32]byte{}
+		kept[unsalted] = t
 	}
 	tickets := make([]Ticket, 0, len(entries))
 	for _, entry := range entries {
 		t := Ticket{Operator: entry.ID, Role: entry.Role, Key: entry.key(), Unit: entry.Unit}
-		if i := slices.IndexFunc(before, func(b Ticket) bool { return b.Of(entry) }); i >= 0 {
-			t = before[i]
+		if old, ok := kept[t]; ok {
+			t = old
 		} else if _, err := io.ReadFull(rand, t.Salt[:]); err != nil {
 			return r, nil, fmt.Errorf("draw the salt of a roster ticket: %w", err)
 		}
@@ -77,13 +79,53 @@ func NewRoster(e gm.Engine, rand io.Reader, entries []Operator, before ...Ticket
 	return r, tickets, r.form()
 }
 
+// checkEntries refuses too many entries, and those that contradict each other.
+func checkEntries(entries []Operator) error {
+	if len(entries) > MaxRoster {
+		return fmt.Errorf("%w: %d entries, one for each operator and role, are over the limit of %d",
+			ErrRoster, len(entries), MaxRoster)
+	}
+	byID := make(map[exchange.Operator][]int, len(entries))
+	byKey := map[gm.PublicKey]exchange.Operator{}
+	for i, entry := range entries {
+		for _, j := range byID[entry.ID] {
+			if other := entries[j]; other.Role == entry.Role || other.Key != entry.Key || other.Unit != entry.Unit {
+				return fmt.Errorf("%w: operator %s appears twice in one role, with two keys or in two units",
+					ErrRoster, entry.ID)
+			}
+		}
+		byID[entry.ID] = append(byID[entry.ID], i)
+		if other, used := byKey[entry.Key]; used && other != entry.ID {
+			return fmt.Errorf("%w: operators %s and %s have one key: each person has their own", ErrRoster, other, entry.ID)
+		}
+		if !entry.Key.IsZero() {
+			byKey[entry.Key] = entry.ID
+		}
+	}
+	return nil
+}
+
+// Select returns the tickets that the roster holds, in their order. It takes far less time than Holds for each.
+func (r Roster) Select(e gm.Engine, tickets []Ticket) (held []Ticket) {
+	if r.form() != nil {
+		return nil
+	}
+	for _, t := range tickets {
+		if r.has(e, t) {
+			held = append(held, t)
+		}
+	}
+	return held
+}
+
 // Holds reports whether the roster has the ticket's operator in its role.
 func (r Roster) Holds(e gm.Engine, t Ticket) bool {
-	if !t.valid() || r.form() != nil {
-		return false
-	}
+	return r.form() == nil && r.has(e, t)
+}
+
+func (r Roster) has(e gm.Engine, t Ticket) bool {
 	_, found := slices.BinarySearchFunc(r.Digests, t.Digest(e), compare)
-	return found
+	return found && t.valid()
 }
 
 // Without returns the roster less the digests that were struck.
@@ -97,14 +139,14 @@ func (r Roster) Encode() ([]byte, error) {
 	if err := r.form(); err != nil {
 		return nil, err
 	}
-	return encode(r, ErrRoster)
+	return canon.Marshal(r)
 }
 
 // DecodeRoster reads what Encode wrote and refuses everything else.
 func DecodeRoster(b []byte) (Roster, error) {
 	var r Roster
-	if err := decode(b, &r, ErrRoster); err != nil {
-		return Roster{}, err
+	if err := canon.Unmarshal(b, &r); err != nil {
+		return Roster{}, fmt.Errorf("%w: decode: %w", ErrRoster, err)
 	}
 	if err := r.form(); err != nil {
 		return Roster{}, err
@@ -115,6 +157,9 @@ func DecodeRoster(b []byte) (Roster, error) {
 func (r *Roster) form() error {
 	if r.Suite != gm.Suite {
 		return fmt.Errorf("%w: unknown suite", ErrRoster)
+	}
+	if len(r.Digests) > MaxRoster {
+		return fmt.Errorf("%w: %d entries are over the limit of %d", ErrRoster, len(r.Digests), MaxRoster)
 	}
 	for i := 1; i < len(r.Digests); i++ {
 		if compare(r.Digests[i-1], r.Digests[i]) >= 0 {

@@ -20,6 +20,14 @@ const (
 	maxFound = 100 // errors that are told one by one
 )
 
+// MaxPurposes bounds the purposes of one item. More than maxList of them need ledger.FeatureParts.
+const MaxPurposes = 1000
+
+// HasManyPurposes reports whether an item has more purposes than releases up to 0.3.0 accept.
+func HasManyPurposes(c exchange.CatalogueItem) bool {
+	return c.Conditions != nil && len(c.Conditions.Purposes) > maxList
+}
+
 var hashForm = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // promulgated says by whose documents each kind of legal basis is made known. Of nothing
@@ -64,8 +72,10 @@ func (c *item) among(pointer, have string, known ...string) {
 		"use one of: "+strings.Join(known, ", "))
 }
 
-func (c *item) list(pointer string, n int) {
-	c.unless(n > 0 && n <= maxList, pointer, "the list is empty, or too long", fmt.Sprintf("list 1 to %d", maxList))
+func (c *item) list(pointer string, n int) { c.listWithin(pointer, n, maxList) }
+
+func (c *item) listWithin(pointer string, n, limit int) {
+	c.unless(n > 0 && n <= limit, pointer, "the list is empty, or too long", fmt.Sprintf("list 1 to %d", limit))
 }
 
 // first is as much of a list as is looked at.
@@ -221,8 +231,9 @@ func (c *item) sharing() {
 		for i, s := range first(c.Conditions.Scope) {
 			c.text(fmt.Sprintf("/conditions/scope/%d", i), s)
 		}
-		c.list("/conditions/purposes", len(c.Conditions.Purposes))
-		for i, p := range first(c.Conditions.Purposes) {
+		purposes := c.Conditions.Purposes
+		c.listWithin("/conditions/purposes", len(purposes), MaxPurposes)
+		for i, p := range purposes[:min(len(purposes), MaxPurposes)] {
 			c.unless(p.Valid(), fmt.Sprintf("/conditions/purposes/%d", i), fmt.Sprintf("%.64q is not a purpose code",
 				p), "use the codes of the authority's baseline")
 		}

@@ -35,10 +35,16 @@ type File struct {
 
 // ParseBundle reads all files of one department, and returns them in order of matter.
 func ParseBundle(lead exchange.Dept, version uint32, texts map[string][]byte) ([]File, error) {
+	return ParseBundleWith(lead, version, texts, Parse)
+}
+
+// ParseBundleWith is ParseBundle with a replacement for Parse, such as one that keeps its results.
+func ParseBundleWith(lead exchange.Dept, version uint32, texts map[string][]byte,
+	parse func(name string, src []byte) (File, error)) ([]File, error) {
 	var files []File
 	var problems []error
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
-		f, err := Parse(name, texts[name])
+		f, err := parse(name, texts[name])
 		twin := slices.IndexFunc(files, func(other File) bool { return other.Matter == f.Matter })
 		switch {
 		case err != nil:

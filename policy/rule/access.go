@@ -42,9 +42,15 @@ type Access struct {
 // which they differ.
 func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, error) {
 	var out []Access
+	byItem := map[exchange.Item][]policy.Rule{} // no other rule takes part in a decision
+	for _, r := range rules {
+		byItem[r.Item] = append(byItem[r.Item], r)
+	}
 	for _, r := range rules {
 		for _, to := range r.To {
 			none := &policy.Restrictions{Dept: to.Dept}
+			rules := byItem[r.Item]
+			b := narrowed(b, r, to)
 			second, err := CompileCedar(Layers{Rules: rules, Baseline: &b, Restrictions: none})
 			if err != nil {
 				return nil, err
@@ -66,6 +72,23 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 	}
 	slices.SortFunc(out, compareAccess)
 	return slices.Compact(out), nil
+}
+
+// narrowed returns the baseline without the matters and purposes that a recipient's accesses under a rule cannot name.
+// It decides those accesses alike, and takes far less time to compile.
+func narrowed(b policy.Baseline, r policy.Rule, to policy.Recipient) policy.Baseline {
+	b.Matters = termsAmong(b.Matters, to.Matters)
+	b.Purposes = termsAmong(b.Purposes, r.Purposes)
+	return b
+}
+
+func termsAmong[T ~string](terms []policy.Term, codes []T) (among []policy.Term) {
+	for _, t := range terms {
+		if slices.Contains(codes, T(t.Code)) {
+			among = append(among, t)
+		}
+	}
+	return among
 }
 
 // candidates are the combinations that a rule names for a department; the baseline

@@ -19,10 +19,8 @@ const (
 	RestrictionsFile = "restrictions.yaml"
 )
 
-// MaxBundle bounds an encoded bundle, in bytes; it must fit in a ledger entry.
+// MaxBundle bounds an encoded bundle that stands in one ledger entry, in bytes.
 const MaxBundle = 90 << 10
-
-const maxFiles = 256
 
 // ErrBundle reports a bundle that is not acceptable as a whole.
 var ErrBundle = errors.New("unacceptable bundle")
@@ -91,7 +89,7 @@ func ParseBundle(files map[string][]byte, v Vocabulary) (Bundle, error) {
 	if err := errors.Join(problems...); err != nil {
 		return Bundle{}, err
 	}
-	slices.SortFunc(b.Rules, func(x, y policy.Rule) int { return cmp.Or(cmp.Compare(x.Item, y.Item), cmp.Compare(x.ID, y.ID)) })
+	slices.SortFunc(b.Rules, compareRules)
 	return b, nil
 }
 
@@ -131,8 +129,11 @@ func clash(a, b policy.Rule) error {
 }
 
 func checkFiles(files map[string][]byte) error {
-	if len(files) == 0 || len(files) > maxFiles {
-		return fmt.Errorf("%w: want 1 to %d files, have %d", ErrBundle, maxFiles, len(files))
+	if len(files) == 0 || len(files) > MaxFiles {
+		return fmt.Errorf("%w: want 1 to %d files, have %d", ErrBundle, MaxFiles, len(files))
+	}
+	if size := TextSize(files); size > MaxText {
+		return fmt.Errorf("%w: the files have %d bytes together, over the limit of %d", ErrBundle, size, MaxText)
 	}
 	for name := range files {
 		if !fileForm.MatchString(name) {
@@ -155,20 +156,25 @@ func EncodeBundle(files map[string][]byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: encode: %w", ErrBundle, err)
 	}
-	if len(b) > MaxBundle {
-		return nil, fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, len(b), MaxBundle)
+	if err := checkEncoded(len(b), files); err != nil {
+		return nil, err
 	}
 	return b, nil
 }
 
 // DecodeBundle reads what EncodeBundle wrote and refuses everything else.
 func DecodeBundle(b []byte) (map[string][]byte, error) {
-	if len(b) > MaxBundle {
-		return nil, fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, len(b), MaxBundle)
-	}
 	var files map[string][]byte
 	if err := canon.Unmarshal(b, &files); err != nil {
 		return nil, fmt.Errorf("%w: decode: %w", ErrBundle, err)
 	}
-	return files, checkFiles(files)
+	return files, cmp.Or(checkEncoded(len(b), files), checkFiles(files))
+}
+
+// checkEncoded bounds what EncodeBundle writes. A baseline that is too large for one entry is split when it is signed.
+func checkEncoded(size int, files map[string][]byte) error {
+	if _, baseline := files[BaselineFile]; size > MaxBundle && !baseline {
+		return fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, size, MaxBundle)
+	}
+	return nil
 }

@@ -16,7 +16,7 @@ import (
 // ParseBaseline reads the authority's baseline and checks its examples. Of the
 // vocabulary it uses departments and items; the code lists are its own.
 func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, error) {
-	root, err := parse(name, src)
+	root, err := parseWithin(name, src, MaxBaseline)
 	if err != nil {
 		return policy.Baseline{}, err
 	}
@@ -109,17 +109,17 @@ func year(n node) calendar.Year {
 
 func terms(n node, valid func(string) bool) []policy.Term {
 	var out []policy.Term
+	seen := map[string]bool{}
 	for _, e := range n.list() {
 		o := e.object("code!", "zh!", "en!")
 		t := policy.Term{Code: o["code"].text(), ZH: o["zh"].text(), EN: o["en"].text()}
 		if t.Code != "" && !valid(t.Code) {
 			o["code"].fail("code %q is malformed", t.Code)
 		}
-		for _, other := range out {
-			if other.Code == t.Code {
-				o["code"].fail("code %q appears twice", t.Code)
-			}
+		if seen[t.Code] {
+			o["code"].fail("code %q appears twice", t.Code)
 		}
+		seen[t.Code] = true
 		out = append(out, t)
 	}
 	return out

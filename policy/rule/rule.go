@@ -42,7 +42,7 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 }
 
 // ReadRule reads what a rule says, for a reader who has neither the baseline nor the catalogue. It accepts any code
-// and ignores the examples, so the result is for display only.
+// and ignores the examples, so it does not replace ParseRule before a signature.
 func ReadRule(name string, src []byte) (policy.Rule, error) {
 	return readAlone(name, src, readRule)
 }

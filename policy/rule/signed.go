@@ -4,7 +4,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -51,7 +50,8 @@ type Manifest struct {
 	NotBefore int64                `cbor:"7,keyasint"` // Unix seconds
 	NotAfter  int64                `cbor:"8,keyasint"`
 	Form      uint32               `cbor:"9,keyasint"`
-	Files     map[string]gm.Digest `cbor:"10,keyasint"` // SM3 of each
+	Files     map[string]gm.Digest `cbor:"10,keyasint"`          // SM3 of each; none of a bundle in parts
+	Root      gm.Digest            `cbor:"11,keyasint,omitzero"` // of a bundle in parts
 }
 
 // Signed is a bundle with its manifest and whoever has signed it so far: what stands on
@@ -87,6 +87,7 @@ func NewSigned(e gm.Engine, m Manifest, files map[string][]byte) (Signed, error)
 		return Signed{}, err
 	}
 	m.Suite, m.Form, m.Files = gm.Suite, Form, map[string]gm.Digest{}
+	m.Root = gm.Digest{}
 	for name, text := range files {
 		m.Files[name] = e.Sum(text)
 	}
@@ -140,22 +141,33 @@ func (s *Signed) Sign(by Signer) error {
 // Encode returns the canonical bytes.
 func (s Signed) Encode() ([]byte, error) {
 	b, err := canon.Marshal(s)
-	if err == nil && len(b) > MaxBundle {
-		err = fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, len(b), MaxBundle)
+	if err != nil {
+		return nil, err
 	}
-	return b, err
+	var m Manifest
+	_ = canon.Unmarshal(s.Manifest, &m) // a malformed one gets the lower limit
+	return b, m.checkSize(len(b))
 }
 
 // DecodeSigned reads what Encode wrote, with its manifest, whoever has signed it: see
 // Signed.Check.
 func DecodeSigned(b []byte) (s Signed, m Manifest, err error) {
-	if len(b) > MaxBundle {
-		return s, m, fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, len(b), MaxBundle)
-	}
 	if err := errors.Join(canon.Unmarshal(b, &s), canon.Unmarshal(s.Manifest, &m)); err != nil {
 		return s, m, fmt.Errorf("%w: decode: %w", ErrBundle, err)
 	}
-	return s, m, nil
+	return s, m, m.checkSize(len(b))
+}
+
+// checkSize bounds the encoding of the manifest's bundle.
+func (m Manifest) checkSize(size int) error {
+	limit := MaxBundle
+	if m.InParts() {
+		limit = MaxWhole
+	}
+	if size > limit {
+		return fmt.Errorf("%w: %d bytes are over the limit of %d", ErrBundle, size, limit)
+	}
+	return nil
 }
 
 // Terms are what the ledger says, against which a signed bundle is held.
@@ -179,10 +191,14 @@ const PublishWithin = 7 * 24 * time.Hour
 // Check refuses a bundle unless it is what the terms say, whole and unchanged, and an
 // owner and a security administrator of the department have signed it.
 func (s Signed) Check(e gm.Engine, t Terms) error {
+	return s.checkPublished(e, t, func(m Manifest) bool { return m.Covers(e, s.Files) })
+}
+
+func (s Signed) checkPublished(e gm.Engine, t Terms, covered func(Manifest) bool) error {
 	if t.Published.Sub(time.Unix(t.NotBefore, 0)) > PublishWithin {
 		return fmt.Errorf("%w: %w", ErrBundle, ErrLate)
 	}
-	return s.check(e, t, func(a, b exchange.AdminRole) bool {
+	return s.check(e, t, covered, func(a, b exchange.AdminRole) bool {
 		return a == exchange.OwnerAdmin && b == exchange.SecurityAdmin || a == exchange.SecurityAdmin && b == exchange.OwnerAdmin
 	})
 }
@@ -192,10 +208,11 @@ func (s Signed) Check(e gm.Engine, t Terms) error {
 // would end it all. Those who sign no rules cannot make themselves the ones who do.
 func (s Signed) CheckApplication(e gm.Engine, t Terms) error {
 	signs := func(r exchange.AdminRole) bool { return r == exchange.OwnerAdmin || r == exchange.SecurityAdmin }
-	return s.check(e, t, func(a, b exchange.AdminRole) bool { return a != b && (signs(a) || signs(b)) })
+	covered := func(m Manifest) bool { return m.Covers(e, s.Files) }
+	return s.check(e, t, covered, func(a, b exchange.AdminRole) bool { return a != b && (signs(a) || signs(b)) })
 }
 
-func (s Signed) check(e gm.Engine, t Terms, may func(a, b exchange.AdminRole) bool) error {
+func (s Signed) check(e gm.Engine, t Terms, covered func(Manifest) bool, may func(a, b exchange.AdminRole) bool) error {
 	refuse := func(why error) error { return fmt.Errorf("%w: %w", ErrBundle, why) }
 	var m Manifest
 	if err := canon.Unmarshal(s.Manifest, &m); err != nil {
@@ -212,10 +229,10 @@ func (s Signed) check(e gm.Engine, t Terms, may func(a, b exchange.AdminRole) bo
 		return refuse(ErrVersion)
 	case t.Now.Unix() < m.NotBefore || t.Now.Unix() >= m.NotAfter:
 		return refuse(ErrExpired)
-	case !maps.EqualFunc(m.Files, s.Files, func(want gm.Digest, text []byte) bool { return e.Sum(text) == want }):
+	case !covered(m):
 		return refuse(ErrFiles)
 	}
-	if err := m.Kind.check(s.Files); err != nil {
+	if err := m.checkUndivided(s.Files); err != nil {
 		return err
 	}
 	if err := exchange.CheckAdministrators(t.Administrators, t.Published); err != nil {
@@ -236,6 +253,17 @@ func (s Signed) check(e gm.Engine, t Terms, may func(a, b exchange.AdminRole) bo
 		return refuse(ErrSigners)
 	}
 	return nil
+}
+
+// checkUndivided applies the limits that every release has for a bundle in one entry.
+func (m Manifest) checkUndivided(files map[string][]byte) error {
+	if m.InParts() {
+		return nil
+	}
+	if !FitsOneEntry(files) {
+		return fmt.Errorf("%w: a bundle of this size stands in parts", ErrBundle)
+	}
+	return m.Kind.check(files)
 }
 
 // ReadAdminKey reads what AdminKey wrote.
@@ -266,11 +294,19 @@ func OpenFiles(e gm.Engine, content []byte, t Terms) (map[string][]byte, error) 
 // against the terms. Nothing of it holds unless all of it does.
 func Open(e gm.Engine, content []byte, t Terms, v Vocabulary) (Bundle, error) {
 	files, err := OpenFiles(e, content, t)
-	if err != nil || len(files) == 0 {
+	if err != nil {
 		return Bundle{}, err
 	}
+	return ParsePublished(t.Publisher, files, v)
+}
+
+// ParsePublished is ParseBundle for a department's signed files, of which there may be none.
+func ParsePublished(publisher exchange.Dept, files map[string][]byte, v Vocabulary) (Bundle, error) {
+	if len(files) == 0 {
+		return Bundle{}, nil
+	}
 	b, err := ParseBundle(files, v)
-	if err == nil && b.Owner() != t.Publisher {
+	if err == nil && b.Owner() != publisher {
 		err = fmt.Errorf("%w: it speaks for %s", ErrForeign, b.Owner())
 	}
 	if err != nil {

@@ -111,10 +111,17 @@ func codes(terms []policy.Term) []string {
 	return out
 }
 
+// maxChoices is the longest list of codes that a message repeats.
+const maxChoices = 30
+
 // word reads one code that must be in the list.
 func word[T ~string](n node, what string, known []string) T {
 	s := n.text()
-	if s != "" && !slices.Contains(known, s) {
+	switch {
+	case s == "" || slices.Contains(known, s):
+	case len(known) > maxChoices:
+		n.fail("unknown %s %q: it is not among the %d that are listed", what, s, len(known))
+	default:
 		n.fail("unknown %s %q: want one of %q", what, s, known)
 	}
 	return T(s)

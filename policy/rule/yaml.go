@@ -16,9 +16,6 @@ import (
 	"xinqiao/policy"
 )
 
-// maxFile bounds one file, in bytes.
-const maxFile = 32 << 10
-
 // maxLine bounds one line, in bytes: in a longer one collections can be nested so deeply
 // ("- - - …") that the parser takes a second for a file.
 const maxLine = 1000
@@ -84,7 +81,9 @@ func (n node) fail(format string, args ...any) {
 
 // parse reads one YAML document. The parser is foreign code that meets bytes
 // from other departments, so a panic in it is a malformed file.
-func parse(name string, src []byte) (root node, err error) {
+func parse(name string, src []byte) (node, error) { return parseWithin(name, src, MaxFile) }
+
+func parseWithin(name string, src []byte, limit int) (root node, err error) {
 	d := &doc{file: name}
 	defer func() {
 		if p := recover(); p != nil {
@@ -92,8 +91,8 @@ func parse(name string, src []byte) (root node, err error) {
 		}
 	}()
 	src = exchange.Typed(src) // a mark in front hides nothing
-	if len(src) > maxFile {
-		return node{doc: d}, &Error{File: name, Msg: fmt.Sprintf("%d bytes are over the limit of %d", len(src), maxFile)}
+	if len(src) > limit {
+		return node{doc: d}, tooLarge(name, len(src), limit)
 	}
 	// Valid UTF-8 that only resembles GBK is accepted: all versions must agree on which signed bundles parse.
 	if bad := exchange.CheckUTF8(src); bad != nil && (bad.UTF16 || !utf8.Valid(src)) {

@@ -46,7 +46,8 @@ func Kinds() []string {
 		"status", "earlier-status", "systems", "verdict", "catalogue", "catalogue-withdrawn", "catalogue-review",
 		"matters", "matters-withdrawn",
 		"share-step", "grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline",
-		"clock", "recovery", "feature", "statement", "witnesses", "witnesses-withdrawn", "recall", "host", "load"}
+		"clock", "recovery", "feature", "statement", "witnesses", "witnesses-withdrawn", "recall", "host", "load",
+		"part"}
 }
 
 // ReadFilter picks the parameters from a query or form.

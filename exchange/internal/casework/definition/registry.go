@@ -10,12 +10,14 @@ import (
 	"sync"
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy/matter"
-	"xinqiao/policy/rule"
 )
 
 // maxCached bounds the cache of parsed bundles.
@@ -24,6 +26,7 @@ const maxCached = 256
 // A Registry is safe for concurrent use. The definitions that it returns are shared, and must not be changed.
 type Registry struct {
 	party *party.Party
+	files memo.Table[gm.Digest, matter.File] // by the digest of their text
 
 	mu     sync.Mutex
 	parsed map[versions][]matter.Definition
@@ -50,7 +53,7 @@ func (r *Registry) Definitions(ctx context.Context) (all []matter.Definition, er
 func (r *Registry) InForce(v *ledger.View) (all []matter.Definition) {
 	for _, f := range v.All(ledger.FactMatters) {
 		if member := v.Fact(ledger.FactMember, f.Key); f.In(v.Now()) && member.In(v.Now()) {
-			all = append(all, r.open(f, member)...)
+			all = append(all, r.open(v.PartSource(), f, member)...)
 		}
 	}
 	slices.SortFunc(all, func(a, b matter.Definition) int {
@@ -98,7 +101,7 @@ func (r *Registry) DefinitionAt(
 		return matter.Definition{}, err
 	}
 	if f != nil && f.Active && f.Serial == uint64(version) {
-		for _, d := range r.open(f, member) {
+		for _, d := range r.open(r.party.Ledger.PartSource(), f, member) {
 			if d.Matter == m {
 				return d, nil
 			}
@@ -118,7 +121,8 @@ func (r *Registry) earlier(f *ledger.Fact, serial uint64) (*ledger.Fact, error) 
 		c := e.Fact
 		if c.Serial == serial {
 			return &ledger.Fact{Type: c.Type, Key: c.Key, Version: version, Active: true, Serial: c.Serial,
-				NotBefore: c.NotBefore, NotAfter: c.NotAfter, Content: c.Content, Time: leaf.At()}, nil
+				NotBefore: c.NotBefore, NotAfter: c.NotAfter, Content: c.Content, Commitment: c.Commitment,
+				Time: leaf.At()}, nil
 		}
 		version = c.Replaces
 	}
@@ -126,21 +130,24 @@ func (r *Registry) earlier(f *ledger.Fact, serial uint64) (*ledger.Fact, error) 
 }
 
 // open returns the definitions in a bundle. One that two administrators have not signed defines nothing.
-func (r *Registry) open(f, member *ledger.Fact) []matter.Definition {
+func (r *Registry) open(src parts.Source, f, member *ledger.Fact) []matter.Definition {
 	key := versions{f.Version, member.Ref().Version}
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if list, known := r.parsed[key]; known {
+	list, known := r.parsed[key]
+	r.mu.Unlock()
+	if known {
 		return list
 	}
-	files, err := r.verify(f, member)
+	// Without the lock: outside a view, src takes the ledger's, which those who wait here may hold.
+	files, err := r.verify(src, f, member)
 	if err != nil {
 		r.party.Log.Warn("ignoring a department's matter definitions", "lead", f.Key, "err", err)
 	}
-	var list []matter.Definition
 	for _, file := range files {
 		list = append(list, file.Definition)
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if len(r.parsed) >= maxCached {
 		clear(r.parsed)
 	}
@@ -149,16 +156,31 @@ func (r *Registry) open(f, member *ledger.Fact) []matter.Definition {
 }
 
 // verify checks a bundle's signatures as of its publication, and parses it. The caller checks its validity now.
-func (r *Registry) verify(f, member *ledger.Fact) ([]matter.File, error) {
+func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matter.File, error) {
 	terms, err := grounds.BundleTerms(r.party.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
 	if err != nil {
 		return nil, err
 	}
-	texts, err := rule.OpenFiles(r.party.Engine, f.Content, terms)
+	signed, err := grounds.SignedBundle(src, f)
+	if err == nil {
+		err = signed.Check(r.party.Engine, terms)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return matter.ParseBundle(exchange.Dept(f.Key), uint32(f.Serial), texts)
+	return r.Parse(exchange.Dept(f.Key), uint32(f.Serial), signed.Files)
+}
+
+// Parse is matter.ParseBundle, but does not parse a text again that it has seen lately.
+func (r *Registry) Parse(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matter.File, error) {
+	return matter.ParseBundleWith(lead, version, texts, func(name string, text []byte) (matter.File, error) {
+		f, err := r.files.Get(r.party.Engine.Sum(text), func() (matter.File, int, error) {
+			f, err := matter.Parse(name, text)
+			return f, len(text), err
+		})
+		f.Name = name
+		return f, err
+	})
 }
 
 func notFound(msg string) error {

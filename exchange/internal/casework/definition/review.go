@@ -13,7 +13,7 @@ import (
 
 // Review parses this department's definitions and compares them with the ledger.
 func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matter.Finding, error) {
-	files, err := matter.ParseBundle(r.party.Self, 0, texts)
+	files, err := r.Parse(r.party.Self, 0, texts)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy/matter"
 )
 
@@ -31,12 +32,13 @@ const OpPortal = "portal-address"
 // pageRows bounds the entries on one page of a list.
 const pageRows = 50
 
-// A Source is a node's ledger and its copies of the register's texts. Every field but Yield is required.
+// A Source is a node's ledger and its copies of the register's texts. Every field but Parts and Yield is required.
 type Source struct {
 	Origin  string
 	Engine  gm.Engine
 	Leaves  func(from, to uint64, fn func(index uint64, leaf []byte) error) error
 	Root    func(size uint64) (gm.Digest, error)
+	Parts   parts.Source // of a large baseline and large bundles
 	Matters func(*ledger.View) []matter.Definition
 	Text    func(context.Context, disclosure.Item, disclosure.Version) ([]byte, error)
 	Send    func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)

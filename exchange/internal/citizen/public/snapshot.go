@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
@@ -47,6 +48,7 @@ type complaint struct {
 type snapshot struct {
 	engine gm.Engine
 	reader *grounds.Reader
+	parts  parts.Source
 	now    time.Time // of the checkpoint's last entry
 
 	facts      map[factKey]ledger.Recorded
@@ -60,7 +62,7 @@ type snapshot struct {
 
 // readSnapshot reads the first size entries in one pass.
 func readSnapshot(ctx context.Context, src Source, size uint64) (*snapshot, error) {
-	s := &snapshot{engine: src.Engine, reader: grounds.NewReader(src.Engine, src.Origin, src.Log),
+	s := &snapshot{engine: src.Engine, reader: grounds.NewReader(src.Engine, src.Origin, src.Log), parts: src.Parts,
 		facts: map[factKey]ledger.Recorded{}, register: disclosure.Index{}, complaints: map[gm.Digest]complaint{},
 		declared: map[cell]Figure{}, flows: map[flow]flowCount{}}
 	err := src.Leaves(size-1, size, func(_ uint64, raw []byte) error {
@@ -141,7 +143,7 @@ func (s *snapshot) periodStart() time.Time { return monthStart(s.now, 1-periodMo
 
 func (s *snapshot) view() *ledger.View {
 	if s.cached == nil {
-		s.cached = ledger.ViewOf(s.engine, s.now, slices.Collect(maps.Values(s.facts)))
+		s.cached = ledger.ViewOf(s.engine, s.now, slices.Collect(maps.Values(s.facts))).WithParts(s.parts)
 	}
 	return s.cached
 }

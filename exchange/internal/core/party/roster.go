@@ -16,8 +16,9 @@ import (
 // same: the holder denies, and that is recorded.
 func (p *Party) OperatorProof(o exchange.Operator, supervising bool) grounds.OperatorProof {
 	proof := grounds.OperatorProof{Operator: o}
-	for _, t := range p.Roster() {
-		if t.Operator == o && (proof.Role == "" || (t.Role == policy.Supervisor) == supervising) {
+	roster := p.Roster()
+	for i := range roster { // by index, as a large department has too many tickets to copy for each request
+		if t := &roster[i]; t.Operator == o && (proof.Role == "" || (t.Role == policy.Supervisor) == supervising) {
 			proof.Role, proof.Salt, proof.Key, proof.Unit = t.Role, t.Salt, t.Key, t.Unit
 		}
 	}

@@ -54,7 +54,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	totals := public.NewDeclarer(p, work.Cases.Spared, complaints)
 	site := query.Site{Ledger: h.Ledger, Ready: ready, Source: public.Source{Origin: h.Ledger.Origin(),
 		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
-		Text: register.RawText, Send: network.Send, Log: h.Log, Yield: h.Priority.Yield}}
+		Parts: h.Ledger.PartSource(), Text: register.RawText, Send: network.Send, Log: h.Log, Yield: h.Priority.Yield}}
 
 	return Citizen{Network: network, Part: Part{
 		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),

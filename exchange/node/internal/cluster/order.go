@@ -91,7 +91,11 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 	if err := c.checkFeatures(ctx, entries); err != nil {
 		return nil, err
 	}
-	if err := c.proposeOrder(ctx, order, entries[0].ID); err != nil {
+	frame, err := c.recordParts(ctx, order, entries)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.proposeOrder(ctx, frame, entries[0].ID); err != nil {
 		return nil, err
 	}
 	var list []admin.Ordered
@@ -109,6 +113,19 @@ func (c *Cluster) Submit(ctx context.Context, order []byte) ([]admin.Ordered, er
 	}
 	c.host.Log.Info("submitted a change signed by the authority", "entries", len(list))
 	return list, nil
+}
+
+// recordParts records the parts that come with an order, and returns its frame.
+func (c *Cluster) recordParts(ctx context.Context, order []byte, entries []ledger.Entry) (frame []byte, err error) {
+	frame, attached, err := governance.SplitOrder(order)
+	if err != nil {
+		return nil, err
+	}
+	tree, err := governance.BaselineTree(c.host.ID.Engine, entries, attached)
+	if err != nil {
+		return nil, err
+	}
+	return frame, c.host.AppendParts(ctx, tree)
 }
 
 // proposeOrder retries an order until it is committed or rejected. The leader also rejects an order that it has

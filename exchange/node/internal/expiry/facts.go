@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
@@ -19,6 +20,7 @@ type snapshot struct {
 	stamp stamp
 	facts []*ledger.Fact
 	words grounds.Words
+	parts parts.Source
 }
 
 type stamp struct {
@@ -34,7 +36,7 @@ func (v *Inventory) read(ctx context.Context, now time.Time) (s snapshot, err er
 	defer cancel()
 	self := v.host.Config.Department
 	err = v.host.Ledger.Read(ctx, func(view *ledger.View) error {
-		s = snapshot{stamp: stamp{hour: now.Truncate(time.Hour).Unix()}}
+		s = snapshot{stamp: stamp{hour: now.Truncate(time.Hour).Unix()}, parts: v.host.Ledger.PartSource()}
 		facts := slices.DeleteFunc(view.All(ledger.FactGrant),
 			func(f *ledger.Fact) bool { return f.Provider != self && f.Grantee != self })
 		for _, t := range []ledger.FactType{ledger.FactBaseline, ledger.FactCert, ledger.FactMember, ledger.FactRules,
@@ -69,7 +71,7 @@ func (d dates) addFacts(s snapshot, now time.Time) {
 			member, _ := ledger.DecodeMember(f.Content)
 			d.addAdministrators(member.Administrators)
 		case ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters:
-			d.addBundle(f, s.words.Vocabulary)
+			d.addBundle(f, s)
 		}
 	}
 }
@@ -97,17 +99,18 @@ func (d dates) addAdministrators(list []exchange.Administrator) {
 }
 
 // addBundle adds a signed bundle, and the rules or exceptions in it, which have end dates of their own.
-func (d dates) addBundle(f *ledger.Fact, words rule.Vocabulary) {
-	signed, _, err := rule.DecodeSigned(f.Content)
+func (d dates) addBundle(f *ledger.Fact, s snapshot) {
+	signed, err := grounds.SignedBundle(s.parts, f)
 	if err != nil {
 		return
 	}
 	d.add(f.Type.String(), f.Key, time.Unix(f.NotAfter, 0))
 	switch f.Type {
 	case ledger.FactRules:
-		bundle, _ := rule.ParseBundle(signed.Files, words)
-		for _, r := range bundle.Rules {
-			d.add("rule", r.ID, r.NotAfter)
+		for name, text := range signed.Files {
+			if r, err := rule.ReadRule(name, text); err == nil {
+				d.add("rule", r.ID, r.NotAfter)
+			}
 		}
 	case ledger.FactMatters:
 		files, _ := matter.ParseBundle(exchange.Dept(f.Key), uint32(f.Serial), signed.Files)

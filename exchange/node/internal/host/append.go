@@ -15,15 +15,20 @@ func (h *Host) AppendFact(ctx context.Context, c *ledger.FactChange) error {
 	if err := h.ReplicateFiles(); err != nil {
 		return err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
-	placed, err := h.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: h.Config.Department, Origin: h.Clock().UnixMilli(), Fact: c})
+	placed, err := h.appendChange(ctx, c)
 	if err == nil && placed.Result != ledger.Committed {
 		err = fmt.Errorf("%s: %s by %s", c.Type, placed.Result, placed.Slot)
 	}
 	return err
+}
+
+func (h *Host) appendChange(ctx context.Context, c *ledger.FactChange) (ledger.Placed, error) {
+	id, err := ledger.NewID()
+	if err != nil {
+		return ledger.Placed{}, err
+	}
+	return h.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: h.Config.Department,
+		Origin: h.Clock().UnixMilli(), Fact: c})
 }
 
 // Append puts an entry of this department on the ledger and returns once this node has

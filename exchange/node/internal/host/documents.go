@@ -68,8 +68,12 @@ func ReadOperators(c Config) ([]authority.Operator, error) {
 func rosterSigned(e gm.Engine, c Config) bool {
 	people, err := ReadOperators(c)
 	tickets, signedErr := governance.SignedTickets(e, c.Rules)
+	byID := map[exchange.Operator][]authority.Ticket{}
+	for _, t := range tickets {
+		byID[t.Operator] = append(byID[t.Operator], t)
+	}
 	return err == nil && signedErr == nil && len(people) == len(tickets) && !slices.ContainsFunc(people, func(o authority.Operator) bool {
-		return !slices.ContainsFunc(tickets, func(t authority.Ticket) bool { return t.Of(o) })
+		return !slices.ContainsFunc(byID[o.ID], func(t authority.Ticket) bool { return t.Of(o) })
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -66,7 +67,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),
 		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(l.host.Store, r, detail),
-		Membership: history, Rests: l.host.Ledger.Proving,
+		Membership: history, Rests: l.proving,
 		Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
 	if errors.Is(err, ledger.ErrArchived) {
 		err = noArchive(err)
@@ -88,4 +89,9 @@ func (l *Ledger) cosignedRange(ctx context.Context, r verify.Range) (whole ledge
 			Hint: "retry when the other nodes are reachable"}
 	}
 	return whole, next, nil
+}
+
+// proving lists the leaves that show what a decision rested on.
+func (l *Ledger) proving(a *ledger.Access, b ledger.Body) ([]uint64, error) {
+	return grounds.Proving(l.host.ID.Engine, l.host.Ledger, a, b)
 }

@@ -293,7 +293,7 @@ func (a Reader) facts(ctx context.Context, sel *verify.Selection) error {
 		if err != nil {
 			return err
 		}
-		proving, err := a.query.host.Ledger.Proving(e.Access, body)
+		proving, err := a.query.proving(e.Access, body)
 		if err != nil {
 			a.query.host.Log.Warn("failed to add a decision's inputs to the evidence", "entry", e.ID.String(),
 				"err", err)

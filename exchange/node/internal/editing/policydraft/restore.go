@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/node/internal/editing/fileedit"
@@ -43,6 +44,10 @@ func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterC
 		return err
 	}
 	roster, _ := authority.DecodeRoster(last[rule.RosterFile]) // empty before the first version
+	keys := map[exchange.Operator]authority.Key{}
+	for _, t := range roster.Select(e.Host.ID.Engine, tickets) {
+		keys[t.Operator] = t.Key
+	}
 	people := slices.Clone(change.Removed)
 	for _, pair := range change.Changed {
 		people = append(people, pair[0])
@@ -57,11 +62,8 @@ func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterC
 			p.Name = old.Name
 			p.Ties = old.Ties
 		}
-		for _, t := range tickets {
-			if t.Operator == p.ID && roster.Holds(e.Host.ID.Engine, t) {
-				p.Key, _ = gm.ParsePublicKey(t.Key[:]) // zero if there is none
-			}
-		}
+		key := keys[p.ID]
+		p.Key, _ = gm.ParsePublicKey(key[:]) // zero if there is none
 		if err := e.writePerson(p); err != nil {
 			return err
 		}

@@ -29,6 +29,7 @@ type Publisher struct {
 	broker  *broker.Broker
 	sources *sources.Set
 	matters *definition.Registry
+	held    heldDocuments
 
 	staff      atomic.Pointer[[]authority.Ticket] // the operators whom a request may name
 	published  atomic.Bool                        // PublishInitial has succeeded

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
 )
 
@@ -25,6 +26,7 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 			{len(c.IssuedCodes) > 0, "issuedCodes", ledger.FeatureIssuedCodes},
 			{len(c.Keywords) > 0, "keywords", ledger.FeatureKeywords},
 			{slices.ContainsFunc(c.Fields, NeedsContracts), "unit or keyPart", ledger.FeatureContracts},
+			{catalogue.HasManyPurposes(c), "a list of more than 64 purposes", ledger.FeatureParts},
 		} {
 			if use.used && !p.host.Ledger.Enabled(use.feature) {
 				return disabled(fmt.Sprintf("%s: %s", c.Item, use.keys), use.feature)

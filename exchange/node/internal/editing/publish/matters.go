@@ -63,19 +63,15 @@ func (p *Publisher) ReviewMatters(ctx context.Context, texts map[string][]byte) 
 	return p.matters.Review(ctx, texts)
 }
 
-func (p *Publisher) publishMatters(ctx context.Context, change *ledger.FactChange) error {
-	signed, _, err := rule.DecodeSigned(change.Content)
-	if err != nil {
-		return err
-	}
-	findings, err := p.ReviewMatters(ctx, signed.Files)
+func (p *Publisher) publishMatters(ctx context.Context, change *publication) error {
+	findings, err := p.ReviewMatters(ctx, change.signed.Files)
 	if err == nil {
 		err = matter.Refusal(findings)
 	}
 	if err != nil {
 		return err
 	}
-	return p.host.AppendFact(ctx, change)
+	return p.record(ctx, change)
 }
 
 // heldKinds lists the signed bundles that a department may have on the ledger.

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
@@ -47,7 +47,7 @@ func (p *Publisher) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]a
 	for _, kind := range kinds {
 		change, version, err := p.signedChange(ctx, kind)
 		if err == nil && change != nil {
-			err = p.host.AppendFact(ctx, change)
+			err = p.record(ctx, change)
 		}
 		if err != nil {
 			return list, fmt.Errorf("%s: %w", kind, err)
@@ -60,9 +60,24 @@ func (p *Publisher) publishBundles(ctx context.Context, kinds ...rule.Kind) ([]a
 	return list, nil
 }
 
-// signedChange returns the change that puts a signed bundle in force, nil when it is, and
+// A publication is a signed bundle that is not in force yet.
+type publication struct {
+	fact   ledger.FactChange
+	tree   parts.Tree // empty unless it stands in parts
+	signed rule.Signed
+}
+
+// record puts a bundle in force. Its parts go first, and take effect together with its fact.
+func (p *Publisher) record(ctx context.Context, next *publication) error {
+	if err := p.host.AppendParts(ctx, next.tree); err != nil {
+		return err
+	}
+	return p.host.AppendFact(ctx, &next.fact)
+}
+
+// signedChange returns what puts a signed bundle in force, nil when it is, and
 // its version, 0 when there is none.
-func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *ledger.FactChange, version uint64, err error) {
+func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publication, uint64, error) {
 	if err := governance.CheckNotReturned(p.host.Config.Rules, kind); err != nil {
 		return nil, 0, err
 	}
@@ -70,7 +85,7 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *l
 	if err != nil || m.Version == 0 {
 		return nil, 0, err
 	}
-	content, err := signed.Encode()
+	content, tree, err := signed.Split(p.host.ID.Engine)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -78,40 +93,48 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (change *l
 	if err != nil {
 		return nil, 0, err
 	}
-	var bundle rule.Bundle
 	words.Published = true // another's catalogue may not be there yet
-	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		c := &ledger.FactChange{Type: factOf(kind), Key: string(p.host.Config.Department), Action: ledger.Set, Serial: m.Version,
-			NotBefore: m.NotBefore, NotAfter: m.NotAfter, Content: content}
+	next := &publication{signed: signed, tree: tree, fact: ledger.FactChange{Type: factOf(kind),
+		Key: string(p.host.Config.Department), Action: ledger.Set, Serial: m.Version, NotBefore: m.NotBefore,
+		NotAfter: m.NotAfter, Content: content, Commitment: m.Root}}
+	terms, inForce, err := p.placeOnLedger(ctx, &next.fact)
+	if err != nil || inForce {
+		return nil, m.Version, err
+	}
+	return next, m.Version, p.checkBundle(signed, terms, words)
+}
+
+// placeOnLedger sets the version that a bundle's change replaces, and returns the terms that it must meet now.
+func (p *Publisher) placeOnLedger(ctx context.Context, c *ledger.FactChange) (terms rule.Terms, inForce bool, err error) {
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		old := v.Fact(c.Type, c.Key)
-		switch {
-		case old.In(v.Now()) && bytes.Equal(old.Content, content):
-			return nil
-		case old != nil && old.Serial >= m.Version:
-			return fmt.Errorf("%w: version %d, and the ledger has %d", ErrOlder, m.Version, old.Serial)
+		inForce = old.In(v.Now()) && bytes.Equal(old.Content, c.Content)
+		if !inForce && old != nil && old.Serial >= c.Serial {
+			return fmt.Errorf("%w: version %d, and the ledger has %d", ErrOlder, c.Serial, old.Serial)
 		}
 		c.Replaces = old.Ref().Version
-		now := v.Now()
-		terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore,
-			NotAfter: c.NotAfter, Time: now}, v.Fact(ledger.FactMember, c.Key), now)
-		if err != nil {
-			return err
-		}
-		change = c
-		if kind != rule.KindRoster && kind != rule.KindMatters {
-			bundle, err = rule.Open(p.host.ID.Engine, content, terms, words)
-			return err
-		}
-		files, err := rule.OpenFiles(p.host.ID.Engine, content, terms)
-		if err == nil && kind == rule.KindRoster {
-			_, err = authority.DecodeRoster(files[rule.RosterFile])
-		}
+		next := &ledger.Fact{Type: c.Type, Key: c.Key, Serial: c.Serial, NotBefore: c.NotBefore, NotAfter: c.NotAfter,
+			Time: v.Now()}
+		terms, err = grounds.BundleTerms(p.host.Ledger.Origin(), next, v.Fact(ledger.FactMember, c.Key), v.Now())
 		return err
 	})
-	if err == nil {
-		err = p.checkRuleFeatures(bundle)
+	return terms, inForce, err
+}
+
+// checkBundle refuses a bundle that is not properly signed, or does not compile as a whole. Matters have a review.
+func (p *Publisher) checkBundle(signed rule.Signed, terms rule.Terms, words rule.Vocabulary) error {
+	if err := signed.Check(p.host.ID.Engine, terms); err != nil || terms.Kind == rule.KindMatters {
+		return err
 	}
-	return change, m.Version, err
+	if terms.Kind == rule.KindRoster {
+		_, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
+		return err
+	}
+	bundle, err := rule.ParsePublished(terms.Publisher, signed.Files, words)
+	if err != nil {
+		return err
+	}
+	return p.checkRuleFeatures(bundle)
 }
 
 func factOf(k rule.Kind) ledger.FactType {
@@ -154,43 +177,4 @@ func (p *Publisher) RulesEnd() map[rule.Kind]int64 {
 		return nil
 	})
 	return ends
-}
-
-// digestsOf returns what was struck out of a roster.
-func digestsOf(f *ledger.Fact) (list [][]byte) {
-	for _, s := range f.Struck {
-		list = append(list, s.Digest[:])
-	}
-	return list
-}
-
-// RuleStanding returns what the department's rules go by, and which of them hold.
-func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, error) {
-	s, err := p.cluster.Standing(ctx)
-	if err != nil {
-		return s, err
-	}
-	return s, p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
-		if f := v.Fact(ledger.FactBaseline, string(exchange.Authority)); f != nil {
-			s.Rules.Baseline = f.Content
-		}
-		member := v.Fact(ledger.FactMember, string(p.host.Config.Department))
-		for _, kind := range heldKinds() {
-			f := v.Fact(factOf(kind), string(p.host.Config.Department))
-			if f == nil {
-				continue
-			}
-			held := governance.HeldBundle{Serial: f.Serial, Struck: digestsOf(f)}
-			terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), f, member, v.Now())
-			if err != nil {
-				return err
-			}
-			if signed, _, err := rule.DecodeSigned(f.Content); f.In(v.Now()) && err == nil && signed.Check(p.host.ID.Engine, terms) == nil {
-				held.Content = f.Content
-			}
-			s.Rules.Bundles[kind] = held
-		}
-		return nil
-	})
 }

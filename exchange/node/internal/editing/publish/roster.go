@@ -3,8 +3,10 @@ package publish
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
@@ -53,8 +55,12 @@ var ErrNobody = errors.New("no operator on the roster matches, or all are alread
 // Suspend takes people off the roster. It needs no signature, since it only narrows, and
 // once it returns no node answers a question of theirs. Only a roster that reinstates them brings them back.
 func (p *Publisher) Suspend(ctx context.Context, who admin.Suspension) ([]exchange.Operator, error) {
+	named := map[exchange.Operator]bool{}
+	for _, id := range who.Operators {
+		named[id] = true
+	}
 	return p.strike(ctx, func(t authority.Ticket) bool {
-		return slices.Contains(who.Operators, t.Operator) || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
+		return named[t.Operator] || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
 	})
 }
 
@@ -86,35 +92,51 @@ func (p *Publisher) strike(ctx context.Context, meant func(authority.Ticket) boo
 		return nil, err
 	}
 	all = append(all, p.Tickets()...) // a signer's copy of the file may lack those in force
+	all = slices.DeleteFunc(all, func(t authority.Ticket) bool { return !meant(t) })
 	var ids []exchange.Operator
-	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(p.host.Config.Department), Action: ledger.Strike}
-	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		ids, c.Content = nil, nil
-		f := v.Fact(c.Type, c.Key)
-		c.Replaces = f.Ref().Version
-		if f == nil {
-			return nil
+	for batch := range slices.Chunk(all, ledger.MaxStruck) {
+		struck, err := p.strikeBatch(ctx, batch)
+		if err != nil {
+			return nil, err
 		}
-		struck := governance.HeldBundle{Struck: digestsOf(f)}.Suspended()
-		for _, t := range all { // of what waits for its publication as well
-			if digest := t.Digest(p.host.ID.Engine); meant(t) && !struck[digest] {
-				struck[digest] = true
-				ids, c.Content = append(ids, t.Operator), append(c.Content, digest[:]...)
-			}
-		}
-		return nil
-	})
-	if err == nil && len(ids) == 0 {
-		err = ErrNobody
+		ids = append(ids, struck...)
 	}
-	if err == nil {
-		err = p.host.AppendFact(ctx, c)
-	}
-	if err != nil {
-		return nil, err
+	if len(ids) == 0 {
+		return nil, ErrNobody
 	}
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	p.host.Log.Warn("suspended", "operators", len(ids))
 	return ids, nil
+}
+
+// strikeBatch strikes the tickets that are not struck yet, also those that wait for their publication.
+func (p *Publisher) strikeBatch(ctx context.Context, tickets []authority.Ticket) (ids []exchange.Operator, err error) {
+	c := &ledger.FactChange{Type: ledger.FactRoster, Key: string(p.host.Config.Department), Action: ledger.Strike}
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		ids, c.Content = nil, nil
+		f := v.Fact(c.Type, c.Key)
+		if f == nil {
+			return nil
+		}
+		c.Replaces = f.Version
+		taken := map[gm.Digest]bool{}
+		for _, t := range tickets {
+			if digest := t.Digest(p.host.ID.Engine); !taken[digest] && v.StruckAt(f, digest) == 0 {
+				taken[digest] = true
+				ids = append(ids, t.Operator)
+				c.Content = append(c.Content, digest[:]...)
+			}
+		}
+		limited := v.Fact(ledger.FactFeature, string(ledger.FeatureLiveLimits)) == nil
+		if limited && len(f.Struck)+len(taken) > ledger.MaxStruck {
+			return disabled(fmt.Sprintf("striking more than %d roster entries in all", ledger.MaxStruck),
+				ledger.FeatureLiveLimits)
+		}
+		return nil
+	})
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	return ids, p.host.AppendFact(ctx, c)
 }

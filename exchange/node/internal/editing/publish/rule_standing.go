@@ -1,0 +1,106 @@
+package publish
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/grounds"
+	"xinqiao/ledger"
+	"xinqiao/policy/rule"
+)
+
+// heldDocuments keeps the baseline and this department's bundles as a snapshot has them, because joining and verifying
+// large ones takes time and most console pages need them.
+type heldDocuments struct {
+	mu      sync.Mutex
+	content map[ledger.FactType]heldDocument
+}
+
+type heldDocument struct {
+	version, member uint64
+	content         []byte
+}
+
+// get returns what read returns for this version of a fact and of the department's membership.
+func (h *heldDocuments) get(f, member *ledger.Fact, read func() []byte) []byte {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	d := h.content[f.Type]
+	if d.version != f.Version || d.member != member.Ref().Version {
+		d = heldDocument{f.Version, member.Ref().Version, read()}
+		if h.content == nil {
+			h.content = map[ledger.FactType]heldDocument{}
+		}
+		h.content[f.Type] = d
+	}
+	return d.content
+}
+
+// RuleStanding returns what the department's rules go by, and which of them hold.
+func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, error) {
+	s, err := p.cluster.Standing(ctx)
+	if err != nil {
+		return s, err
+	}
+	self := p.host.Config.Department
+	var baseline, member *ledger.Fact
+	var struck []gm.Digest
+	var now time.Time
+	bundles := map[rule.Kind]*ledger.Fact{}
+	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
+		baseline = v.Fact(ledger.FactBaseline, string(exchange.Authority))
+		member = v.Fact(ledger.FactMember, string(self))
+		struck = v.Struck(self)
+		now = v.Now()
+		for _, kind := range heldKinds() {
+			bundles[kind] = v.Fact(factOf(kind), string(self))
+		}
+		return nil
+	})
+	if err != nil {
+		return s, err
+	}
+	s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
+	if baseline != nil {
+		s.Rules.Baseline = p.held.get(baseline, nil, func() []byte {
+			content, _ := governance.BaselineContent(p.host.Ledger.PartSource(), baseline) // signers refuse an empty one
+			return content
+		})
+	}
+	maps.DeleteFunc(bundles, func(_ rule.Kind, f *ledger.Fact) bool { return f == nil })
+	for kind, f := range bundles {
+		held := governance.HeldBundle{Serial: f.Serial}
+		if f.In(now) {
+			held.Content = p.held.get(f, member, func() []byte { return p.verifiedBundle(f, member, now) })
+		}
+		if kind == rule.KindRoster {
+			for i := range struck {
+				held.Struck = append(held.Struck, struck[i][:])
+			}
+		}
+		s.Rules.Bundles[kind] = held
+	}
+	return s, nil
+}
+
+// verifiedBundle returns the encoded bundle of a fact with all its files, or nil unless it is properly signed.
+func (p *Publisher) verifiedBundle(f, member *ledger.Fact, now time.Time) []byte {
+	terms, err := grounds.BundleTerms(p.host.Ledger.Origin(), f, member, now)
+	if err != nil {
+		return nil
+	}
+	signed, err := grounds.SignedBundle(p.host.Ledger.PartSource(), f)
+	if err != nil || signed.Check(p.host.ID.Engine, terms) != nil {
+		return nil
+	}
+	content, err := signed.Encode()
+	if err != nil {
+		return nil
+	}
+	return content
+}
