@@ -37,6 +37,7 @@ type State struct {
 	broken    error               // disk could not be read while the state was brought forward
 
 	earlierStatus map[exchange.Dept]uint64 // see View.EarlierStatusVersion
+	newest        map[FactType]uint64      // see View.Newest
 }
 
 // factTable holds the present version of each fact, by type and key.
@@ -86,7 +87,8 @@ type tagKey struct {
 func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
-		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e}}
+		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e},
+		newest: map[FactType]uint64{}}
 }
 
 // newLeaf is a leaf that Apply made, with what the ledger needs to go on.
@@ -286,6 +288,7 @@ func (s *State) take(n *newLeaf) {
 	}
 	if n.fact != nil {
 		n.created = s.put(n.fact)
+		s.newest[n.fact.Type] = n.fact.Version
 	}
 }
 

@@ -81,6 +81,16 @@ func (v *View) matching(t FactType, keep func(*Fact) bool) (list []*Fact) {
 	return list
 }
 
+// Newest returns a number that changes whenever a fact of one of the types is set or withdrawn. It is for caches, and
+// means nothing to another process.
+func (v *View) Newest(types ...FactType) (version uint64) {
+	for _, t := range types {
+		version = max(version, v.state.newest[t])
+	}
+	v.high = max(v.high, version)
+	return version
+}
+
 // Chain returns the number and the hash of dept's last frame here. It may be ahead
 // of what this node has verified: it says where the next frame goes, no more.
 func (v *View) Chain(dept exchange.Dept) (seq uint64, last gm.Digest) {

@@ -38,7 +38,7 @@ func (f *Facts) checkBaseline(r *findings) {
 	for i := range b.Forbid {
 		p := &b.Forbid[i]
 		for _, v := range f.Views {
-			if p.covers(f, v) {
+			if p.covers(f.Requester, f.Item, f.Purpose, v) {
 				r.addUnder(exchange.DenyBaseline, p.Article, p.ID+": "+detail(v))
 			}
 		}

@@ -16,6 +16,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/impact"
+	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -54,6 +56,8 @@ type Standing struct {
 	Witnesses *StandingWitnesses `json:"witnesses,omitempty"`
 	// Issuers are the chains of the members' CAs. Whoever uses one verifies it against the root.
 	Issuers [][]byte `json:"issuers,omitempty"`
+	// Uses is what a change could break. It is nil unless it was asked for.
+	Uses []impact.Use `json:"uses,omitzero"`
 }
 
 // StandingMember is one department as the ledger has it.
@@ -157,6 +161,12 @@ func (s Standing) Member(dept exchange.Dept) StandingMember {
 	}
 	m.Pending = m.Pending || !m.Active && slices.Contains(s.Features, ledger.FeatureCosigners)
 	return m
+}
+
+// NameOf returns a department's name, or the zero text.
+func (s Standing) NameOf(dept exchange.Dept) lang.Text {
+	m := s.Member(dept)
+	return lang.Text{ZH: m.Name, EN: m.NameEN}
 }
 
 // terms are the members' names, as rules use them.

@@ -18,9 +18,9 @@ const MaxOrder = ledger.MaxFrame + 2*rule.MaxBaseline
 
 // errNeedsParts refuses what older nodes could not read while they may be running.
 func errNeedsParts(what string, files map[string][]byte) error {
-	return fmt.Errorf("%w: the %s (%d bytes) is too large without the feature %s: "+
+	return fmt.Errorf("%w: the %s (%d bytes) needs the feature %s: "+
 		"upgrade all nodes, then run xinqiao feature enable",
-		rule.ErrBundle, what, rule.TextSize(files), ledger.FeatureParts)
+		rule.ErrTooLarge, what, rule.TextSize(files), ledger.FeatureParts)
 }
 
 // newBundle returns an unsigned bundle: in parts, if it is large enough for that and the ledger takes them. It refuses

@@ -18,8 +18,11 @@ import (
 type RosterSigning struct {
 	Signing
 	Change RosterChange
+	// Staffed lists the roles in which anybody would serve.
+	Staffed []exchange.Role
 
 	tickets []authority.Ticket
+	touched map[exchange.Operator]bool
 }
 
 // NextRoster returns the roster of people for the rules directory dir if it waits for a signature, or nil if it is the
@@ -102,7 +105,13 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 	if err != nil || next == nil {
 		return nil, err
 	}
-	r := &RosterSigning{Signing: *next, Change: rosterChange(was, tickets, staff.struck, reinstate), tickets: tickets}
+	r := &RosterSigning{Signing: *next, Change: rosterChange(was, tickets, staff.struck, reinstate), tickets: tickets,
+		touched: touchedBy(was, tickets, reinstate)}
+	for _, t := range tickets {
+		if !slices.Contains(r.Staffed, t.Role) && !staff.struck(t) {
+			r.Staffed = append(r.Staffed, t.Role)
+		}
+	}
 	r.Change.Unnamed = len(before.Digests) - len(was)
 	kept := slices.Concat(was, staff.Suspended) // the node uses the old tickets until the new ones are in force
 	if m.Version > d.standing.Rules.Bundles[rule.KindRoster].Serial {
@@ -120,6 +129,11 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 
 // Tickets returns the tickets of everybody on this roster or on the one that it replaces, and of the suspended.
 func (r *RosterSigning) Tickets() []authority.Ticket { return r.tickets }
+
+// ChangedTickets returns those of Tickets that belong to somebody who is added, changed or removed.
+func (r *RosterSigning) ChangedTickets() []authority.Ticket {
+	return slices.DeleteFunc(slices.Clone(r.tickets), func(t authority.Ticket) bool { return !r.touched[t.Operator] })
+}
 
 // Sign is Signing.Sign, and keeps the names for the second administrator and for the node.
 func (r *RosterSigning) Sign(by rule.Signer) error {
@@ -151,11 +165,7 @@ type RosterChange struct {
 // is reinstated counts as added.
 func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) bool,
 	reinstate []exchange.Operator) (c RosterChange) {
-	touched := setOf(reinstate)
-	old, next := setOf(was), setOf(now)
-	for _, t := range slices.Concat(was, now) {
-		touched[t.Operator] = touched[t.Operator] || old[t] != next[t]
-	}
+	touched := touchedBy(was, now, reinstate)
 	for _, changed := range touched {
 		if !changed {
 			c.Stay++
@@ -187,6 +197,15 @@ func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) 
 		}
 	}
 	return c
+}
+
+// touchedBy tells of everybody on two rosters whether any ticket of theirs differs, or they are reinstated.
+func touchedBy(was, now []authority.Ticket, reinstate []exchange.Operator) map[exchange.Operator]bool {
+	touched, old, next := setOf(reinstate), setOf(was), setOf(now)
+	for _, t := range slices.Concat(was, now) {
+		touched[t.Operator] = touched[t.Operator] || old[t] != next[t]
+	}
+	return touched
 }
 
 func setOf[T comparable](list []T) map[T]bool {

@@ -73,6 +73,11 @@ func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 	if s.Rules == nil {
 		return errNoRules
 	}
+	if s.Rules.Parsed != nil {
+		b.Baseline = *s.Rules.Parsed
+		b.Words = b.Words.WithBaseline(b.Baseline)
+		return nil
+	}
 	files, err := rule.DecodeBundle(s.Rules.Baseline)
 	if err != nil {
 		return err
@@ -96,6 +101,8 @@ func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 type RuleStanding struct {
 	Baseline []byte                   `json:"baseline"` // see BaselineContent
 	Bundles  map[rule.Kind]HeldBundle `json:"bundles,omitempty"`
+	// Parsed, if it is not nil, is what Baseline says. A node sets it for its own use.
+	Parsed *policy.Baseline `json:"-"`
 }
 
 // HeldBundle is a signed bundle as the ledger has it.

@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
 
@@ -169,6 +170,24 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 // Bundle returns the bundle with its signatures so far, and the version that it replaces, or nil.
 func (s *Signing) Bundle() (next rule.Signed, previous *rule.Signed) { return s.next, s.last }
 
+// ChangedRules returns the rules of the files that differ between the two versions: as they were, and as they are to be.
+// It reads them as the ledger does, so also those that name a retired code.
+func (s *Signing) ChangedRules() (before, after []policy.Rule) {
+	differing := func(files, others map[string][]byte) []policy.Rule {
+		var rules []policy.Rule
+		for _, name := range slices.Sorted(maps.Keys(files)) {
+			if bytes.Equal(files[name], others[name]) {
+				continue
+			}
+			if r, err := rule.ReadRule(name, files[name]); err == nil {
+				rules = append(rules, r)
+			}
+		}
+		return rule.Isolated(s.Manifest.Publisher, rules).Rules
+	}
+	return differing(s.Last, s.Files), differing(s.Files, s.Last)
+}
+
 // Sign adds a signature and writes the bundle where the second administrator finds it, or
 // where the node does.
 func (s *Signing) Sign(by rule.Signer) error {
@@ -184,16 +203,25 @@ func (s *Signing) Sign(by rule.Signer) error {
 	if err := checkSignatures(s.dir, s.next); err != nil {
 		return err
 	}
-	if err := s.next.Sign(by); err != nil {
+	next := s.next // which stays as it is if the signature is not written
+	if err := next.Sign(by); err != nil {
 		return err
 	}
 	if m := s.Manifest; s.Second && len(s.known) > 0 {
-		if err := s.next.Check(s.engine, rule.Terms{Origin: m.Origin, Publisher: m.Publisher, Kind: m.Kind, Version: m.Version, NotBefore: m.NotBefore,
+		if err := next.Check(s.engine, rule.Terms{Origin: m.Origin, Publisher: m.Publisher, Kind: m.Kind, Version: m.Version, NotBefore: m.NotBefore,
 			NotAfter: m.NotAfter, Published: s.now, Now: s.now, Administrators: s.known}); err != nil {
 			return fmt.Errorf("%s: %w", filepath.Base(halfFile(s.dir, s.Kind)), err)
 		}
 	}
-	b, err := s.next.Encode()
+	if err := s.write(next); err != nil {
+		return err
+	}
+	s.next = next
+	return nil
+}
+
+func (s *Signing) write(next rule.Signed) error {
+	b, err := next.Encode()
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package grounds
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/ledger/parts"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -54,10 +56,10 @@ func (rd *Reader) layer(v *ledger.View, f *ledger.Fact, words Words, item exchan
 		return rule.Bundle{}, err
 	}
 	if h.inParts() {
-		return rd.rulesInParts(v, rulesKey{exchange.Dept(f.Key), h.root, item})
+		return rd.rulesInParts(v.PartSource(), rulesKey{exchange.Dept(f.Key), h.root, item})
 	}
 	whole, err := parse(&rd.mu, &rd.bundles, f, [2]uint64{words.version}, func([]byte) (rule.Bundle, error) {
-		return rule.ParsePublished(exchange.Dept(f.Key), h.files, words.Vocabulary)
+		return rule.ParsePublished(exchange.Dept(f.Key), h.files, nil, words.Vocabulary)
 	})
 	if err == nil {
 		return whole, nil
@@ -84,13 +86,13 @@ type rulesKey struct {
 }
 
 // rulesInParts reads each rule alone, whatever features are enabled: a decision sees only those of its item.
-func (rd *Reader) rulesInParts(v *ledger.View, key rulesKey) (rule.Bundle, error) {
+func (rd *Reader) rulesInParts(src parts.Source, key rulesKey) (rule.Bundle, error) {
 	return rd.selections.Get(key, func() (b rule.Bundle, size int, err error) {
 		var data []byte
 		if key.item == "" {
-			data, err = v.PartSource().Join(key.root)
+			data, err = src.Join(key.root)
 		} else {
-			data, err = v.PartSource().Find(key.root, rule.ItemKey(rd.engine, key.item))
+			data, err = src.Find(key.root, rule.ItemKey(rd.engine, key.item))
 		}
 		if err != nil {
 			return b, 0, err
@@ -104,14 +106,36 @@ func (rd *Reader) rulesInParts(v *ledger.View, key rulesKey) (rule.Bundle, error
 func (rd *Reader) readEach(holder exchange.Dept, files map[string][]byte) rule.Bundle {
 	var rules []policy.Rule
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		text := files[name]
-		r, _ := rd.rules.Get(rd.engine.Sum(text), func() (policy.Rule, int, error) {
-			r, _ := rule.ReadRule(name, text) // the zero rule has no provider
-			return r, len(text), nil
-		})
-		rules = append(rules, r)
+		if r, ok := rd.Rule(files[name]); ok {
+			rules = append(rules, r)
+		}
 	}
 	return rule.Isolated(holder, rules)
+}
+
+// Rule is rule.ReadRule, but does not parse a text again that it has seen lately. The rule is shared.
+func (rd *Reader) Rule(text []byte) (r policy.Rule, ok bool) {
+	r, _ = rd.rules.Get(rd.engine.Sum(text), func() (policy.Rule, int, error) {
+		r, _ := rule.ReadRule("", text)
+		return r, len(text), nil
+	})
+	return r, r.ID != ""
+}
+
+// PreloadRules parses every department's rules in parts. Bundle would do that while it keeps the ledger from applying
+// entries, which takes seconds for a city.
+func (rd *Reader) PreloadRules(ctx context.Context, l *ledger.Ledger) error {
+	var all []*ledger.Fact
+	err := l.Read(ctx, func(v *ledger.View) error {
+		all = v.All(ledger.FactRules)
+		return nil
+	})
+	for _, f := range all {
+		if f.Active && f.Commitment != (gm.Digest{}) {
+			_, _ = rd.rulesInParts(l.PartSource(), rulesKey{holder: exchange.Dept(f.Key), root: f.Commitment}) // Bundle reports it
+		}
+	}
+	return err
 }
 
 // readRestrictions reads restrictions independently of the baseline, so that one with a retired code keeps forbidding.

@@ -34,3 +34,9 @@ const ReasonRestoreHold = maintain.ReasonRestoreHold
 
 // ReasonOutdated means that a signed file is older than the version on the ledger.
 const ReasonOutdated = maintain.ReasonOutdated
+
+// ReasonBrokenUse means that a rule, grant or matter no longer fits the baseline, a catalogue, the rules or the roster.
+const ReasonBrokenUse Reason = maintain.ReasonBrokenUse
+
+// ReasonNearLimit means that 80 % of a limit on what is published is used.
+const ReasonNearLimit Reason = maintain.ReasonNearLimit

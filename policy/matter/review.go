@@ -77,8 +77,9 @@ func Refusal(findings []Finding) error {
 // with what each holder would decide.
 func Review(files []File, facts Facts) []Finding {
 	var findings []Finding
+	staffed := staffedRoles(facts.Staff)
 	for _, f := range files {
-		r := review{file: f, facts: facts}
+		r := review{file: f, facts: facts, staffed: staffed}
 		r.codes()
 		r.roles()
 		for _, n := range f.Needs {
@@ -92,6 +93,7 @@ func Review(files []File, facts Facts) []Finding {
 type review struct {
 	file     File
 	facts    Facts
+	staffed  []exchange.Role
 	findings []Finding
 }
 
@@ -108,7 +110,13 @@ func (r *review) add(s Severity, check, need, format string, args ...any) *Findi
 }
 
 func (r *review) listed(need, what, code string, terms []policy.Term) {
-	if !slices.ContainsFunc(terms, func(t policy.Term) bool { return t.Code == code }) {
+	const maxChoices = 30
+	switch {
+	case slices.ContainsFunc(terms, func(t policy.Term) bool { return t.Code == code }):
+	case len(terms) > maxChoices:
+		r.add(Refused, what, need, "the baseline has no %s %q: correct it, or ask the sharing authority to add it",
+			what, code)
+	default:
 		r.add(Refused, what, need, "the baseline has no %s %q: use one of %q, or ask the sharing authority to add it",
 			what, code, ids(terms, func(t policy.Term) string { return t.Code }))
 	}
@@ -221,9 +229,8 @@ func (r *review) request(n Need, holder exchange.Dept) {
 	if len(r.findings) > before {
 		return
 	}
-	roles := r.staffedRoles()
 	staffed := slices.DeleteFunc(slices.Clone(r.facts.Baseline.Roles),
-		func(t policy.Term) bool { return !slices.Contains(roles, exchange.Role(t.Code)) })
+		func(t policy.Term) bool { return !slices.Contains(r.staffed, exchange.Role(t.Code)) })
 	if reasons := r.denial(n, item, r.facts.Baseline.Roles); len(reasons) > 0 {
 		f := r.add(Gap, "denied", n.ID, "%s would deny %s to %s", holder, n.Item, requester)
 		f.Holder, f.Reasons = holder, reasons

@@ -25,7 +25,7 @@ func (r *review) roles() {
 		func(p Party) bool { return childlike.MatchString(p.Role + p.Title.ZH + p.Title.EN) }) {
 		minors = Gap
 	}
-	staffed := r.staffedRoles()
+	staffed := r.staffed
 	switch {
 	case !listed(policy.Supervisor) && (minors == Gap || r.facts.Staff != nil):
 		r.add(minors, "baseline-supervisor", "",
@@ -47,8 +47,8 @@ func (r *review) roles() {
 	}
 }
 
-func (r *review) staffedRoles() []exchange.Role {
-	roles := slices.Concat(slices.Collect(maps.Values(r.facts.Staff))...)
+func staffedRoles(staff map[exchange.Operator][]exchange.Role) []exchange.Role {
+	roles := slices.Concat(slices.Collect(maps.Values(staff))...)
 	slices.Sort(roles)
 	return slices.Compact(roles)
 }

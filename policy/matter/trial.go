@@ -46,9 +46,12 @@ func (r *review) idealRequest(n Need, item exchange.CatalogueItem) policy.Facts 
 	for _, s := range n.Statute {
 		a.Statutes = append(a.Statutes, s.Citation())
 	}
-	rules := slices.Clone(r.facts.Rules[item.Holder])
-	for i := range rules {
-		rules[i].Assurance = nil // the person chooses how to consent
+	var rules []policy.Rule
+	for _, rule := range r.facts.Rules[item.Holder] {
+		if rule.Item == n.Item {
+			rule.Assurance = nil // the person chooses how to consent
+			rules = append(rules, rule)
+		}
 	}
 	return policy.Facts{At: r.facts.At, Holder: item.Holder, Requester: requester, HolderActive: true,
 		RequesterActive: true, Item: n.Item, Views: n.Views, Purpose: purpose, Matter: r.file.Matter, Rostered: true,

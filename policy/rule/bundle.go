@@ -54,6 +54,12 @@ func (b Bundle) Owner() exchange.Dept {
 // item to a department for the same purpose. Nothing of a bundle holds unless
 // all of it does.
 func ParseBundle(files map[string][]byte, v Vocabulary) (Bundle, error) {
+	return ParseChanges(files, nil, v)
+}
+
+// ParseChanges is ParseBundle, but takes the rules in kept, by file name, as they are. Those are in force already, so one
+// that names a retired code does not hold up a change of another.
+func ParseChanges(files map[string][]byte, kept map[string]policy.Rule, v Vocabulary) (Bundle, error) {
 	if err := checkFiles(files); err != nil {
 		return Bundle{}, err
 	}
@@ -74,13 +80,16 @@ func ParseBundle(files map[string][]byte, v Vocabulary) (Bundle, error) {
 	var b Bundle
 	var problems []error
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		r, err := ParseRule(name, files[name], v)
-		if err != nil {
-			problems = append(problems, err)
-			continue
+		r, unchanged := kept[name]
+		if !unchanged {
+			var err error
+			if r, err = ParseRule(name, files[name], v); err != nil {
+				problems = append(problems, err)
+				continue
+			}
 		}
-		for _, other := range b.Rules {
-			if err := clash(other, r); err != nil {
+		for i := range b.Rules {
+			if err := clash(&b.Rules[i], &r); err != nil {
 				problems = append(problems, &Error{File: name, Msg: err.Error()})
 			}
 		}
@@ -107,7 +116,7 @@ func (b Bundle) Of(item exchange.Item) []policy.Rule {
 }
 
 // clash reports why two rules cannot stand in one bundle.
-func clash(a, b policy.Rule) error {
+func clash(a, b *policy.Rule) error {
 	switch {
 	case a.ID == b.ID:
 		return fmt.Errorf("rule %s appears in two files", a.ID)
@@ -129,11 +138,14 @@ func clash(a, b policy.Rule) error {
 }
 
 func checkFiles(files map[string][]byte) error {
-	if len(files) == 0 || len(files) > MaxFiles {
-		return fmt.Errorf("%w: want 1 to %d files, have %d", ErrBundle, MaxFiles, len(files))
+	if len(files) == 0 {
+		return fmt.Errorf("%w: want 1 to %d files, have 0", ErrBundle, MaxFiles)
+	}
+	if len(files) > MaxFiles {
+		return fmt.Errorf("%w: %d files are over the limit of %d", ErrTooLarge, len(files), MaxFiles)
 	}
 	if size := TextSize(files); size > MaxText {
-		return fmt.Errorf("%w: the files have %d bytes together, over the limit of %d", ErrBundle, size, MaxText)
+		return fmt.Errorf("%w: the files have %d bytes together, over the limit of %d", ErrTooLarge, size, MaxText)
 	}
 	for name := range files {
 		if !fileForm.MatchString(name) {

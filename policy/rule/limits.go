@@ -17,6 +17,9 @@ const (
 	MaxWhole = MaxText + 1<<19
 )
 
+// ErrTooLarge reports files that are too many or too large together. It wraps ErrBundle.
+var ErrTooLarge = fmt.Errorf("%w: too large", ErrBundle)
+
 // maxUndividedFiles bounds the files of a bundle that stands in one entry.
 const maxUndividedFiles = 256
 

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/policy"
 )
 
 // Kind says what a signed bundle is for; a bundle of one kind is none of another.
@@ -297,15 +298,16 @@ func Open(e gm.Engine, content []byte, t Terms, v Vocabulary) (Bundle, error) {
 	if err != nil {
 		return Bundle{}, err
 	}
-	return ParsePublished(t.Publisher, files, v)
+	return ParsePublished(t.Publisher, files, nil, v)
 }
 
-// ParsePublished is ParseBundle for a department's signed files, of which there may be none.
-func ParsePublished(publisher exchange.Dept, files map[string][]byte, v Vocabulary) (Bundle, error) {
+// ParsePublished is ParseChanges for a department's signed files, of which there may be none.
+func ParsePublished(publisher exchange.Dept, files map[string][]byte, kept map[string]policy.Rule,
+	v Vocabulary) (Bundle, error) {
 	if len(files) == 0 {
 		return Bundle{}, nil
 	}
-	b, err := ParseBundle(files, v)
+	b, err := ParseChanges(files, kept, v)
 	if err == nil && b.Owner() != publisher {
 		err = fmt.Errorf("%w: it speaks for %s", ErrForeign, b.Owner())
 	}

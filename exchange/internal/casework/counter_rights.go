@@ -61,14 +61,14 @@ func (d Desk) mayRead(ctx context.Context, r *record, n *need) (ok bool, err err
 			return err
 		}
 		// A bundle that does not open permits nothing.
-		holder, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(n.Holder)), words)
+		rules, _ := d.party.Reader.RulesOf(v, n.Holder, r.spec(n.ID).Item, words)
 		own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), words)
 		excludes := func(l policy.Restriction) bool {
 			return (l.Item == "" || l.Item == r.spec(n.ID).Item) && (l.Unit == "" || l.Unit == d.Clerk.Unit) &&
 				len(l.Roles) > 0 && !slices.Contains(l.Roles, d.Clerk.Role)
 		}
 		ok = own.Restrictions != nil && !slices.ContainsFunc(own.Restrictions.Limit, excludes) &&
-			slices.ContainsFunc(holder.Rules, func(rule policy.Rule) bool { return d.opens(rule, r, n) })
+			slices.ContainsFunc(rules, func(rule policy.Rule) bool { return d.opens(rule, r, n) })
 		return nil
 	})
 	return ok, err

@@ -86,7 +86,7 @@ func LoadWithRules(cmd *cobra.Command) (cfg node.Config, s governance.Standing, 
 func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err error) {
 	if Offline(cmd) {
 		s, err = Read(cmd)
-	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true}); asked == nil {
+	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
 		s, err = initialStanding(cfg)

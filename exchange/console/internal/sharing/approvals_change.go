@@ -34,6 +34,7 @@ type changeView struct {
 	Titles  view.Titles
 	Preview bool // of an edit that is not saved yet
 	Gaps    []finding
+	Breaks  *breakage // nil if it breaks nothing
 	People  []rosterRow
 	NewKey  bool // somebody on the roster gets a key that they did not have
 }
@@ -52,6 +53,9 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	}
 	v.Cards, v.People, v.NewKey = compareRules(r, change), rosterRows(r, change), hasNewKey(change)
 	v.Gaps = wordFindings(r, change.Matters, change.Findings)
+	if v.Breaks, err = c.breakageOf(r, change); err != nil {
+		return v, err
+	}
 	if v.Kind != rule.KindRoster && v.Kind != rule.KindMatters && c.Rules != nil {
 		pages := 1 // of 200 entries, each about a millisecond
 		if v.Further = r.Form.Get("step") == "further"; v.Further {
@@ -157,7 +161,7 @@ func (c *pages) decideChange(r *web.Request) error {
 }
 
 func (c *pages) requestBundleSignature(r *web.Request, change approval.Change) error {
-	return r.Await(signing.Request{Payload: change.Payload,
+	return r.Await(signing.Request{Payload: change.PayloadFor(r.Officer),
 		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
 			return changeAddress(change.Kind), explainEdit(r, c.Approvals.Sign(ctx, change, by, sig))
 		}})

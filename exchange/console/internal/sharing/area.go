@@ -83,6 +83,7 @@ func (c *pages) addApprovals(a *web.Area) {
 	a.Form("/console/approvals/shares/{id}", web.Approvers, c.sharePage, c.answerShare)
 	a.Form("/console/approvals/changes/{kind}", web.Approvers, c.changePage, c.decideChange)
 	a.Tasks(web.Approvers, c.approvalTasks)
+	a.Tasks(web.Approvers, c.brokenTasks)
 	if c.Rules != nil {
 		a.Page(web.Provide, "rules.title", "/console/rules", readers, c.rulesPage)
 		a.Form("/console/rules/new", web.Approvers, c.editRule, c.editRule)

@@ -2,11 +2,11 @@
 package definition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -27,6 +27,7 @@ const maxCached = 256
 type Registry struct {
 	party *party.Party
 	files memo.Table[gm.Digest, matter.File] // by the digest of their text
+	last  lastSurvey
 
 	mu     sync.Mutex
 	parsed map[versions][]matter.Definition
@@ -41,23 +42,38 @@ func New(p *party.Party) *Registry {
 }
 
 // Definitions lists the definitions in force, by matter and lead.
-func (r *Registry) Definitions(ctx context.Context) (all []matter.Definition, err error) {
-	err = r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		all = r.InForce(v)
+func (r *Registry) Definitions(ctx context.Context) ([]matter.Definition, error) {
+	var bundles []published
+	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		bundles = publishedIn(v)
 		return nil
 	})
-	return all, err
+	return r.openAll(r.party.Ledger.PartSource(), bundles), err // outside the view: a city's take seconds to parse
 }
 
 // InForce is Definitions for any view, also one of the past.
-func (r *Registry) InForce(v *ledger.View) (all []matter.Definition) {
+func (r *Registry) InForce(v *ledger.View) []matter.Definition {
+	return r.openAll(v.PartSource(), publishedIn(v))
+}
+
+// published is a lead's bundle with its membership.
+type published struct{ bundle, member *ledger.Fact }
+
+func publishedIn(v *ledger.View) (bundles []published) {
 	for _, f := range v.All(ledger.FactMatters) {
 		if member := v.Fact(ledger.FactMember, f.Key); f.In(v.Now()) && member.In(v.Now()) {
-			all = append(all, r.open(v.PartSource(), f, member)...)
+			bundles = append(bundles, published{f, member})
 		}
 	}
+	return bundles
+}
+
+func (r *Registry) openAll(src parts.Source, bundles []published) (all []matter.Definition) {
+	for _, p := range bundles {
+		all = append(all, r.open(src, p.bundle, p.member)...)
+	}
 	slices.SortFunc(all, func(a, b matter.Definition) int {
-		return strings.Compare(string(a.Matter)+" "+string(a.Lead), string(b.Matter)+" "+string(b.Lead))
+		return cmp.Or(cmp.Compare(a.Matter, b.Matter), cmp.Compare(a.Lead, b.Lead))
 	})
 	return all
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
@@ -49,15 +50,18 @@ type Publisher interface {
 	OwnShares(ctx context.Context) (governance.ShareStanding, error)
 	Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error)
 	RuleStanding(ctx context.Context) (governance.Standing, error)
+	KeptRules(s governance.Standing, files map[string][]byte) map[string]policy.Rule
 	PublishKind(ctx context.Context, kind rule.Kind) error
 }
 
 // Drafts reads the texts that the node's administrator edits.
 type Drafts interface {
-	// RuleBook parses the rules and restrictions, and runs their examples.
+	// RuleBook returns the vocabulary of the rules and restrictions, and none of them.
 	RuleBook(s governance.Standing) (governance.RuleBook, error)
 	// Roster returns nil if the operators match the signed roster.
 	Roster(s governance.Standing, now, until time.Time) (*governance.RosterSigning, error)
+	// Fingerprint changes with every file that a bundle of the kind is made from.
+	Fingerprint(kind rule.Kind) (gm.Digest, error)
 }
 
 // Config is what a Service needs. Every field is required.
@@ -74,6 +78,9 @@ type Config struct {
 	Replicate func() error // returns once the standby has the files in RulesDir
 
 	ReviewMatters func(context.Context, map[string][]byte) ([]matter.Finding, error)
+	ParseMatters  func(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matter.File, error)
+	Uses          func(ctx context.Context, all bool) ([]impact.Use, error)
+	CountOpen     func(context.Context, []impact.Use) error
 	Catalogue     func(context.Context) ([]exchange.CatalogueItem, error)
 	OperatorName  func(exchange.Operator) string
 	// Restore undoes an unsigned change in the files.
@@ -89,12 +96,13 @@ type Service struct {
 	before  records.Table[staffBefore]
 
 	sharing sync.Mutex // held from checking a share request until it is answered
-	files   sync.Mutex // held while the rules directory is read or written
+	files   sync.Mutex // held while the rules directory is read or written; protects recent
+	recent  map[rule.Kind]recentChange
 }
 
 // New returns a Service, and declares its tables.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg,
+	return &Service{cfg: cfg, recent: map[rule.Kind]recentChange{},
 		before:  records.NewTable[staffBefore](cfg.Records, "statement", records.Indefinite, records.Kept),
 		returns: records.NewTable[Return](cfg.Records, "statement", records.Indefinite, records.Kept),
 		answers: records.NewTable[signing.Signed](cfg.Records, "statement", records.Indefinite, records.Kept)}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
+	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
@@ -66,6 +67,12 @@ type Change struct {
 
 	sign func(rule.Signer) error
 	next *governance.Signing // of Unsigned and HalfSigned
+
+	bundle  rule.Bundle     // what the rules or the restrictions would be
+	staffed []exchange.Role // in which anybody would serve
+	// everybody is the attachment with all of a large roster, for those who are not in signedLast.
+	everybody  []byte
+	signedLast []string // the administrators who signed the version that it replaces
 }
 
 func signs(role exchange.AdminRole) bool {
@@ -76,6 +83,16 @@ func signs(role exchange.AdminRole) bool {
 func (c Change) WaitsFor(role exchange.AdminRole) bool {
 	return signs(role) && !c.Refused() &&
 		(c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
+}
+
+// PayloadFor returns what an administrator's signer page receives. Of a large roster it has only the people who change,
+// unless the administrator has not signed the previous version, and so has to read it all.
+func (c Change) PayloadFor(administrator string) signing.Payload {
+	p := c.Payload
+	if c.everybody != nil && !slices.Contains(c.signedLast, administrator) {
+		p.Attachment = c.everybody
+	}
+	return p
 }
 
 // Changes returns the state of each kind of bundle.
@@ -108,10 +125,7 @@ func (s *Service) changes(ctx context.Context, kinds ...rule.Kind) (list []Chang
 		return nil, err
 	}
 	for _, kind := range kinds {
-		c := Change{Kind: kind}
-		if err := s.read(&c, standing); err != nil {
-			c = Change{Kind: kind, Stage: Broken, Problem: err}
-		}
+		c := s.readCurrent(kind, standing)
 		if err := s.addNames(ctx, &c, standing); err != nil {
 			return nil, err
 		}
@@ -129,6 +143,7 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 	until := now.AddDate(1, 0, 0) // as xinqiao policy sign
 	var next *governance.Signing
 	var attached signing.Change
+	var changed []authority.Ticket
 	if c.Kind == rule.KindRoster {
 		roster, err := s.cfg.Drafts.Roster(standing, now, until)
 		if e := c.edit; e != nil {
@@ -140,6 +155,8 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 		}
 		if roster != nil {
 			next, c.sign, c.Roster, attached.Tickets = &roster.Signing, roster.Sign, roster.Change, roster.Tickets()
+			c.staffed = roster.Staffed
+			changed = roster.ChangedTickets()
 		}
 	} else if c.Kind == rule.KindMatters {
 		if next, err = s.nextMatters(c.edit, standing, now, until); err != nil {
@@ -166,7 +183,27 @@ func (s *Service) read(c *Change, standing governance.Standing) (err error) {
 	if err := s.parse(c, next, standing); err != nil {
 		return err
 	}
-	return s.describe(c, next, attached, standing)
+	if err := s.describe(c, next, attached, standing); err != nil {
+		return err
+	}
+	return c.abridge(changed, standing.Member(s.cfg.Self).Administrators)
+}
+
+// abridge leaves the unchanged people out of the payload of a large roster.
+func (c *Change) abridge(changed []authority.Ticket, administrators []exchange.Administrator) (err error) {
+	bundle, previous := c.next.Bundle()
+	if len(changed) == 0 || previous == nil || rule.TextSize(c.next.Files) <= rule.MaxUndivided {
+		return nil
+	}
+	for _, a := range administrators {
+		if previous.SignedBy(a.Key) {
+			c.signedLast = append(c.signedLast, a.ID)
+		}
+	}
+	c.everybody = c.Payload.Attachment
+	c.Payload, err = signing.NewBundlePayload(bundle.Manifest,
+		signing.Change{Files: c.next.Files, Previous: previous, Tickets: changed})
+	return err
 }
 
 // readSigned fills in a change whose texts need no signature.
@@ -190,7 +227,7 @@ func signedAt(m rule.Manifest) (at, due time.Time) {
 // parse applies the checks of xinqiao policy sign, and finds the rules that have changed.
 func (s *Service) parse(c *Change, next *governance.Signing, standing governance.Standing) error {
 	if c.Kind == rule.KindMatters {
-		files, err := matter.ParseBundle(s.cfg.Self, 0, next.Files)
+		files, err := s.cfg.ParseMatters(s.cfg.Self, 0, next.Files)
 		c.Matters = files
 		c.Files = next.Files
 		return err
@@ -202,22 +239,18 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 		return err
 	}
 	book, err := s.cfg.Drafts.RuleBook(standing)
-	if c.edit != nil { // its files take the place of those that were read
-		if err = nil; len(next.Files) > 0 {
-			_, err = rule.ParseBundle(next.Files, book.Words)
-		}
+	if err != nil {
+		return err
 	}
+	words := book.Words
+	words.Published = c.Kind == rule.KindRestrictions // they may speak of other departments' items
+	c.bundle, err = rule.ParsePublished(s.cfg.Self, next.Files, s.cfg.Publisher.KeptRules(standing, next.Files), words)
 	if err != nil || c.Kind != rule.KindRules {
 		return err
 	}
-	differing := func(files, others map[string][]byte) (governance.RuleBook, error) {
-		files = maps.Clone(files)
-		maps.DeleteFunc(files, func(name string, text []byte) bool { return bytes.Equal(text, others[name]) })
-		return book.Instead(files)
-	}
-	before, _ := differing(next.Last, next.Files) // rules that no longer parse permit nothing
-	after, err := differing(next.Files, next.Last)
-	c.Rules, c.Before, c.Files, c.Words = after.Rules, before.Rules, next.Files, book.Words
+	c.Before, c.Rules = next.ChangedRules()
+	c.Files = next.Files
+	c.Words = book.Words
 	for i := 0; i < len(c.Rules) && err == nil; i++ { // rules do not overlap, so each can be checked alone
 		_, err = rule.Accesses(c.Rules[i:i+1], book.Baseline, s.cfg.Clock())
 	}
@@ -228,9 +261,6 @@ func (s *Service) describe(c *Change, next *governance.Signing, attached signing
 	standing governance.Standing) (err error) {
 	c.next = next
 	bundle, previous := next.Bundle()
-	if _, err := bundle.Encode(); err != nil {
-		return fmt.Errorf("%w: %w", ErrTooLarge, err)
-	}
 	attached.Files, attached.Previous = next.Files, previous
 	if c.Payload, err = signing.NewBundlePayload(bundle.Manifest, attached); err != nil {
 		return err

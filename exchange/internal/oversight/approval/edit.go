@@ -88,14 +88,16 @@ func (s *Service) Propose(ctx context.Context, edit Edit) (Change, error) {
 	}
 	s.files.Lock()
 	defer s.files.Unlock()
-	current, c := Change{Kind: edit.Kind}, Change{Kind: edit.Kind, edit: &edit}
-	_ = s.read(&current, standing) // the edit may be the repair
+	current := s.readCurrent(edit.Kind, standing) // it may be broken, and the edit the repair
+	c := Change{Kind: edit.Kind, edit: &edit}
 	for _, p := range current.Roster.Added {
 		if p.Suspended && edit.Reinstate != nil { // the second signer decides on all of them at once
 			edit.Reinstate = append(edit.Reinstate, p.ID)
 		}
 	}
-	if err := s.read(&c, standing); err != nil {
+	if err := s.read(&c, standing); errors.Is(err, rule.ErrTooLarge) {
+		return Change{}, fmt.Errorf("%w: %w", ErrTooLarge, err)
+	} else if err != nil {
 		return Change{}, fmt.Errorf("%w: %w", ErrBroken, err)
 	}
 	if c.Stage != Unsigned && edit.Reinstate != nil {

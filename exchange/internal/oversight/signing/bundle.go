@@ -1,6 +1,7 @@
 package signing
 
 import (
+	"bytes"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -31,11 +32,23 @@ func NewBundlePayload(manifest []byte, c Change) (Payload, error) {
 	return Payload{Domain: rule.DomainBundle, Body: manifest, Attachment: attachment}, err
 }
 
+// maxAttachment bounds a Change: two versions of a bundle, or of a roster with its tickets.
+const maxAttachment = 32 << 20
+
+func (p Payload) change() (c Change, err error) {
+	if len(p.Attachment) > maxAttachment {
+		return c, ErrMalformed
+	}
+	if rest, err := canon.UnmarshalFirst(p.Attachment, &c); err != nil || len(rest) > 0 {
+		return Change{}, ErrMalformed
+	}
+	return c, nil
+}
+
 func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	var m rule.Manifest
-	var c Change
-	if canon.Unmarshal(p.Body, &m) != nil || canon.Unmarshal(p.Attachment, &c) != nil ||
-		m.Suite != gm.Suite || m.Form != rule.Form {
+	c, err := p.change()
+	if canon.Unmarshal(p.Body, &m) != nil || err != nil || m.Suite != gm.Suite || m.Form != rule.Form {
 		return View{}, ErrMalformed
 	}
 	// A change of administrators is signed in the same domain, but the console never asks for one.
@@ -44,7 +57,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrDomain
 	}
 	previous, version, err := v.previous(m, c.Previous)
-	if err != nil || !v.matches(m, c.Files) {
+	if err != nil || !m.Covers(v.engine, c.Files) {
 		return View{}, ErrMismatch
 	}
 	date := func(unix int64) string { return time.Unix(unix, 0).In(exchange.Zone()).Format("2006-01-02 15:04") }
@@ -72,6 +85,10 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		view.Warnings = append(view.Warnings, v.format("warning.version", version, m.Version))
 	}
 	before, after := previous.Files, c.Files
+	confirmed := key == "" || version == 0 || v.signedBy(previous, key)
+	if confirmed && rule.TextSize(after) > rule.MaxUndivided && !maps.EqualFunc(before, after, bytes.Equal) {
+		before, after = v.differences(&view, m.Kind, before, c)
+	}
 	if m.Kind == rule.KindRoster {
 		before, after, err = v.rosters(&view, before, after, c.Tickets, p.Names)
 	} else {
@@ -80,7 +97,6 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	confirmed := key == "" || version == 0 || v.signedBy(previous, key)
 	changesFirst(view.Sections, confirmed)
 	if !confirmed {
 		view.Warnings = append(view.Warnings, v.labels["warning.previous"])
@@ -90,6 +106,55 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		v.translateRoster(&view.Files[0])
 	}
 	return view, nil
+}
+
+// differences returns two versions of a large bundle without what they have in common, and says how much that is. A
+// roster keeps the entries that have a ticket, so that a person who changes is shown in all their roles.
+func (v *Viewer) differences(view *View, kind rule.Kind, previous map[string][]byte, c Change) (
+	before, after map[string][]byte) {
+	before, after = maps.Clone(previous), maps.Clone(c.Files)
+	common := 0
+	if kind == rule.KindRoster {
+		common = v.dropCommonDigests(before, after, c.Tickets)
+	} else {
+		for name, text := range previous {
+			if next, kept := after[name]; kept && bytes.Equal(text, next) {
+				delete(before, name)
+				delete(after, name)
+				common++
+			}
+		}
+	}
+	if common > 0 {
+		view.Rows = append(view.Rows, v.row("unchanged", strconv.Itoa(common)))
+	}
+	return before, after
+}
+
+// dropCommonDigests rewrites the files of two rosters without the digests that are on both and have no ticket. It leaves
+// malformed ones as they are.
+func (v *Viewer) dropCommonDigests(before, after map[string][]byte, tickets []authority.Ticket) (dropped int) {
+	last, lastErr := authority.DecodeRoster(before[rule.RosterFile])
+	next, nextErr := authority.DecodeRoster(after[rule.RosterFile])
+	if lastErr != nil || nextErr != nil {
+		return 0
+	}
+	times := map[gm.Digest]int{}
+	for _, digest := range slices.Concat(last.Digests, next.Digests) {
+		times[digest]++
+	}
+	for _, t := range tickets {
+		delete(times, t.Digest(v.engine))
+	}
+	common := map[gm.Digest]bool{}
+	for digest, n := range times {
+		if n == 2 {
+			common[digest] = true
+		}
+	}
+	before[rule.RosterFile] = canon.MustMarshal(last.Without(common))
+	after[rule.RosterFile] = canon.MustMarshal(next.Without(common))
+	return len(common)
 }
 
 // translateRoster translates the labels in the lines that people has written.
@@ -113,14 +178,10 @@ func (v *Viewer) previous(m rule.Manifest, last *rule.Signed) (rule.Signed, uint
 	var was rule.Manifest
 	if last == nil || v.engine.Sum(last.Manifest) != m.Previous || canon.Unmarshal(last.Manifest, &was) != nil ||
 		was.Version == 0 || was.Origin != m.Origin || was.Publisher != m.Publisher || was.Kind != m.Kind ||
-		!v.matches(was, last.Files) {
+		!was.Covers(v.engine, last.Files) {
 		return rule.Signed{}, 0, ErrMismatch
 	}
 	return *last, was.Version, nil
-}
-
-func (v *Viewer) matches(m rule.Manifest, files map[string][]byte) bool {
-	return maps.EqualFunc(m.Files, files, func(want gm.Digest, text []byte) bool { return v.engine.Sum(text) == want })
 }
 
 func (v *Viewer) signedBy(bundle rule.Signed, key string) bool {
@@ -155,12 +216,13 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	oldLines, newLines := slices.Sorted(maps.Values(was)), slices.Sorted(maps.Values(is))
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
 	warned := map[exchange.Operator]bool{}
+	off := slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool { return is[t.Digest(v.engine)] != "" })
 	for _, t := range tickets {
 		digest := t.Digest(v.engine)
 		if is[digest] == "" || was[digest] != "" || warned[t.Operator] {
 			continue
 		}
-		if _, same := slices.BinarySearch(oldLines, is[digest]); same || t.Reinstates(v.engine, tickets) {
+		if _, same := slices.BinarySearch(oldLines, is[digest]); same || t.Reinstates(v.engine, off) {
 			warned[t.Operator] = true
 			who := names.beside(lang.ZH, "operator", string(t.Operator))
 			view.Warnings = append(view.Warnings, v.format("warning.reinstated", who))
@@ -187,10 +249,7 @@ func (v *Viewer) byOperator(on map[gm.Digest]string, tickets []authority.Ticket)
 // people returns a line for each digest of the roster that has a ticket.
 func (v *Viewer) people(r authority.Roster, tickets []authority.Ticket) map[gm.Digest]string {
 	lines := map[gm.Digest]string{}
-	for _, t := range tickets {
-		if !r.Holds(v.engine, t) {
-			continue
-		}
+	for _, t := range r.Select(v.engine, tickets) {
 		line := fmt.Sprintf("%s  role: %s", t.Operator, t.Role)
 		if t.Unit != "" {
 			line += "  unit: " + string(t.Unit)

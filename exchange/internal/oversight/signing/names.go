@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode"
 
-	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy"
@@ -28,13 +27,12 @@ type Glossary struct {
 
 // Names returns the names of the codes that a bundle's payload mentions.
 func (g Glossary) Names(p Payload) Names {
-	var c Change
-	if canon.Unmarshal(p.Attachment, &c) != nil {
+	c, err := p.change()
+	if err != nil {
 		return nil
 	}
-	mentions := func(code string) bool {
-		return bytes.Contains(p.Attachment, []byte(code)) || bytes.Contains(p.Body, []byte(code))
-	}
+	words := c.words()
+	mentions := func(code string) bool { return words[code] || bytes.Contains(p.Body, []byte(code)) }
 	names := Names{}
 	for kind, terms := range map[string][]policy.Term{"dept": g.Words.Depts, "matter": g.Words.Matters,
 		"purpose": g.Words.Purposes, "role": g.Words.Roles, "material": g.Materials} {
@@ -60,6 +58,32 @@ func (g Glossary) Names(p Payload) Names {
 		}
 	}
 	return names
+}
+
+// words returns everything in a change that could be a code.
+func (c Change) words() map[string]bool {
+	words := map[string]bool{}
+	for _, t := range c.Tickets {
+		words[string(t.Role)] = true
+	}
+	versions := []map[string][]byte{c.Files}
+	if c.Previous != nil {
+		versions = append(versions, c.Previous.Files)
+	}
+	separates := func(r rune) bool {
+		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_-/", r)
+	}
+	for _, files := range versions {
+		for name, text := range files {
+			if name == rule.RosterFile {
+				continue
+			}
+			for word := range strings.FieldsFuncSeq(string(text), separates) {
+				words[word] = true
+			}
+		}
+	}
+	return words
 }
 
 func fieldOf(item exchange.Item) string { return "field " + string(item) }

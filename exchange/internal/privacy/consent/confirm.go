@@ -250,14 +250,17 @@ func (m *Manager) awaits(v *ledger.View, r authority.Record) bool {
 
 // rulesUnder returns the provider's rules that open something of the record to its grantee.
 func (m *Manager) rulesUnder(v *ledger.View, words grounds.Words, r authority.Record) (rules []policy.Rule) {
-	held, err := m.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(r.Provider)), words)
-	if err != nil {
-		return nil
+	var items []exchange.Item
+	for _, view := range r.Views {
+		items = append(items, view.Item)
 	}
-	for _, rule := range held.Rules {
-		if slices.ContainsFunc(rule.To, func(to policy.Recipient) bool { return to.Dept == r.Grantee }) &&
-			slices.ContainsFunc(r.Views, func(view exchange.ItemView) bool { return view.Item == rule.Item }) {
-			rules = append(rules, rule)
+	slices.Sort(items)
+	for _, item := range slices.Compact(items) {
+		held, _ := m.party.Reader.RulesOf(v, r.Provider, item, words) // a broken bundle opens nothing
+		for _, rule := range held {
+			if slices.ContainsFunc(rule.To, func(to policy.Recipient) bool { return to.Dept == r.Grantee }) {
+				rules = append(rules, rule)
+			}
 		}
 	}
 	return rules

@@ -7,6 +7,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/node/internal/metrics"
@@ -34,11 +36,33 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 			f.API.Matters, f.API.Cases = matters, service
 			f.Console.Counter = counter{service, matters, f.API.Files}
 			f.Peer.Joint = service
+			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
 			admin.ListMatters().Handle(f.Admin, caughtUp(b, NoInput(matters.Definitions)))
 		},
 	}}
+}
+
+// snapshotWithUses adds the uses to a governance snapshot that asks for them. It leaves them out if they cannot be read,
+// because the snapshot is needed to repair that.
+func snapshotWithUses(b Base, cases *casework.Service) func(context.Context, admin.StandingQuery) (governance.Standing, error) {
+	return func(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
+		s, err := b.Publisher.Snapshot(ctx, q)
+		if err != nil || !q.Uses {
+			return s, err
+		}
+		uses, err := b.Publisher.Matters().Uses(ctx, !q.Rules && !q.Catalogue)
+		if err == nil {
+			err = cases.CountOpen(ctx, uses)
+		}
+		if err != nil {
+			b.Host.Log.Warn("failed to list the rules, grants and matters in use", "err", err)
+			return s, nil
+		}
+		s.Uses = append([]impact.Use{}, uses...)
+		return s, nil
+	}
 }
 
 // counter gives the console the backends of the API.

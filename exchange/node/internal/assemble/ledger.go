@@ -14,7 +14,6 @@ func NewLedger(b Base) Part {
 		Jobs:        []Job{b.Cluster.Run, b.Query.MaintainIndex, b.Query.ApproveMembership},
 		Subscribers: []host.Subscriber{{Entry: b.Cluster.RecheckPeers}},
 		Mount: func(f *Frontends) {
-			admin.Standing().Handle(f.Admin, anyCaller(b.Publisher.Snapshot))
 			admin.SubmitOrder().Handle(f.Admin, anyCaller(b.Cluster.Submit))
 			admin.ListFeatures().Handle(f.Admin, NoInput(b.Cluster.Features))
 			admin.Renew().Handle(f.Admin, anyCaller(b.Host.Renew))

@@ -69,8 +69,9 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
-		ReviewMatters: b.Publisher.ReviewMatters,
-		Matters:       b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
+		ReviewMatters: b.Publisher.ReviewMatters, ParseMatters: b.Publisher.Matters().Parse,
+		Uses: b.Publisher.Matters().Uses, CountOpen: casework.Cases.CountOpen,
+		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
 		Catalogue: b.Broker.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
 	editor.Approvals = approvals
 	rememberLinks := b.whenCurrent(func(ctx context.Context) {

@@ -25,10 +25,7 @@ func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.
 	if dir == "" {
 		dir = c.Rules
 	}
-	if err := book.LoadBaseline(c.Department, s); err != nil {
-		return book, fmt.Errorf("baseline: %w", err)
-	}
-	if book.Words.Items, err = ReadAllItems(c); err != nil {
+	if book, err = emptyRuleBook(c, s); err != nil {
 		return book, err
 	}
 	rules, restrictions, err := governance.ReadRules(dir)
@@ -39,6 +36,14 @@ func ReadRuleBook(c Config, dir string, s governance.Standing) (book governance.
 	return book, err
 }
 
+func emptyRuleBook(c Config, s governance.Standing) (book governance.RuleBook, err error) {
+	if err := book.LoadBaseline(c.Department, s); err != nil {
+		return book, fmt.Errorf("baseline: %w", err)
+	}
+	book.Words.Items, err = ReadAllItems(c)
+	return book, err
+}
+
 // ReadAllItems reads what the department has rules and sources for, drafts too.
 func ReadAllItems(c Config) ([]exchange.CatalogueItem, error) {
 	published, drafts, err := governance.ReadCatalogue(c.Catalogue, c.Department)
@@ -46,18 +51,24 @@ func ReadAllItems(c Config) ([]exchange.CatalogueItem, error) {
 }
 
 // ReadOperators reads the configured people with their keys.
-func ReadOperators(c Config) ([]authority.Operator, error) {
+func ReadOperators(c Config) ([]authority.Operator, error) { return readOperators(c, readPublicKey) }
+
+func readPublicKey(path string) (gm.PublicKey, error) {
+	file, err := os.ReadFile(path)
+	if err != nil {
+		return gm.PublicKey{}, err
+	}
+	return gm.ParsePublicPEM(file)
+}
+
+func readOperators(c Config, readKey func(path string) (gm.PublicKey, error)) (_ []authority.Operator, err error) {
 	list := make([]authority.Operator, len(c.Operators))
 	for i, o := range c.Operators {
 		list[i] = authority.Operator{ID: o.ID, Role: o.Role, Unit: o.Unit}
 		if o.Key == "" {
 			continue
 		}
-		file, err := os.ReadFile(o.Key)
-		if err == nil {
-			list[i].Key, err = gm.ParsePublicPEM(file)
-		}
-		if err != nil {
+		if list[i].Key, err = readKey(o.Key); err != nil {
 			return nil, fmt.Errorf("operator %s: key: %w", o.ID, err)
 		}
 	}

@@ -60,6 +60,7 @@ type Host struct {
 	Endpoint *channel.Endpoint
 	Peers    *peer.Client
 
+	Operators   OperatorCache
 	Subscribers Subscribers
 	Priority    *priority.Gate
 

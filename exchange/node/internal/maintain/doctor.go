@@ -31,6 +31,8 @@ type Finding struct {
 	Value  string `json:"value,omitempty"` // what was measured, or the error
 	// ValueKey is Value in translatable form, if it has one.
 	ValueKey *exchange.Message `json:"-"`
+	// ValueZH is Value in Chinese, if it comes from a catalogue of its own.
+	ValueZH string `json:"-"`
 }
 
 // States of a Finding.
@@ -106,6 +108,7 @@ func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonRestoreHold, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
+		ReasonBrokenUse, ReasonNearLimit,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
@@ -184,7 +187,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.sources(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
-	d.outdatedFiles(ctx)
+	d.published(ctx)
 	return d.found
 }
 

@@ -16,11 +16,7 @@ const ReasonOutdated Reason = "signed-outdated"
 
 // outdatedFiles compares a running node's signed files with the ledger. The ledger's rules apply anyway, but operators
 // need their tickets from the roster's files.
-func (d *doctor) outdatedFiles(ctx context.Context) {
-	standing, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Rules: true})
-	if err != nil {
-		return // other findings report a node that does not serve
-	}
+func (d *doctor) outdatedFiles(standing governance.Standing) {
 	for _, kind := range append(governance.BundleKinds(), rule.KindMatters) {
 		state := FindingWarn
 		if kind == rule.KindRoster {

@@ -38,7 +38,7 @@ func newMemberList() *cobra.Command {
 		Short:   "List the members verified by a running node",
 		Example: "  xinqiao member list --config node.yaml -o json > standing.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			b, err := cli.Call(cmd, admin.Standing().Raw(), admin.StandingQuery{})
+			b, err := cli.Call(cmd, admin.Standing().Raw(), admin.StandingQuery{Uses: cli.WantsJSON(cmd)})
 			if err != nil {
 				return err
 			}

@@ -105,6 +105,8 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 		value := f.Value
 		if f.Reason == node.ReasonStandby {
 			value = cli.LocaleOf(cmd).Chain(value)
+		} else if f.ValueZH != "" {
+			value = lang.Text{ZH: f.ValueZH, EN: value}.In(language)
 		} else if f.ValueKey != nil {
 			locale := *cli.LocaleOf(cmd) // without --lang it is English, and the findings are Chinese
 			if err := locale.Set(cmp.Or(locale.String(), "zh")); err != nil {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/catalogue"
 )
@@ -39,13 +40,14 @@ func newCatalogueCheck() *cobra.Command {
 		Long: `Validate a catalogue file as the node would. Each finding gives the line, item, field and fix. A
 draft needs only a name and a holder.
 
-With --config, also report published items that have changed without a version increase.`,
+With --config, also report published items that have changed without a version increase, and
+list the rules, grants and matters that publishing the file would break.`,
 		Example: "  xinqiao catalogue check catalogue.json --config node.yaml",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			published, drafts, err := governance.ReadCatalogue(args[0], "")
 			if err == nil && cli.ConfigPath(cmd) != "" {
-				err = raised(cmd, published)
+				err = checkAgainstLedger(cmd, published)
 			}
 			if err != nil {
 				return err
@@ -56,21 +58,28 @@ With --config, also report published items that have changed without a version i
 	}, cli.OptionalNodeFlags)
 }
 
-// raised reports items that are to replace another content under the same version, or an
-// older one.
-func raised(cmd *cobra.Command, items []exchange.CatalogueItem) error {
-	s, err := snapshot.Catalogue(cmd)
+// checkAgainstLedger refuses items that are to replace another content under the same version, or an older one. It notes
+// what the items would break.
+func checkAgainstLedger(cmd *cobra.Command, items []exchange.CatalogueItem) error {
+	s, err := snapshot.Part(cmd, admin.StandingQuery{Catalogue: true, Uses: true})
 	if err != nil {
 		return err
 	}
+	holder := s.Node.Department
+	if len(items) > 0 {
+		holder = items[0].Holder
+	}
 	var stands []exchange.CatalogueItem
 	for _, e := range s.Catalogue.Items {
-		if len(items) > 0 && e.Holder == items[0].Holder {
+		if e.Holder == holder {
 			stands = append(stands, e.CatalogueItem)
 		}
 	}
-	_, err = node.CompareCatalogues(stands, items)
-	return err
+	if _, err := node.CompareCatalogues(stands, items); err != nil {
+		return err
+	}
+	noteLimits(cmd, governance.ItemsNearLimits(items))
+	return noteBreakage(cmd, s, impact.Catalogue(holder, items))
 }
 
 func newCatalogueList() *cobra.Command {
@@ -314,8 +323,12 @@ source refers to.`,
 		Example: "  xinqiao catalogue publish --config node.yaml",
 		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			// Here a wrong line has its place in the file.
-			if _, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department); err != nil {
+			items, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
+			if err != nil {
 				return cli.Hint(err, "nothing has changed; validate the file with xinqiao catalogue check")
+			}
+			if err := noteCatalogueBreakage(cmd, cfg, items); err != nil {
+				return err
 			}
 			c, err := cli.CallNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 			if err != nil {
@@ -324,4 +337,14 @@ source refers to.`,
 			return cli.Show(cmd, c, func(w io.Writer) { render.Reloaded(cmd, w, c.Added, c.Changed, c.Removed) })
 		}),
 	}, cli.ConfigFlag, cli.OutputFlag)
+}
+
+// noteCatalogueBreakage lists what publishing a department's items breaks.
+func noteCatalogueBreakage(cmd *cobra.Command, cfg node.Config, items []exchange.CatalogueItem) error {
+	s, err := cli.CallNode(cmd.Context(), cfg, admin.Standing(), admin.StandingQuery{Rules: true, Uses: true})
+	if err != nil {
+		return err
+	}
+	noteLimits(cmd, governance.ItemsNearLimits(items))
+	return noteBreakage(cmd, s, impact.Catalogue(cfg.Department, items))
 }

@@ -206,6 +206,13 @@ func publishItems(cmd *cobra.Command, _ []string) error {
 				"the owner and the security administrator each run xinqiao policy sign")
 		}
 	}
+	items, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
+	if err == nil {
+		err = noteCatalogueBreakage(cmd, cfg, items)
+	}
+	if err != nil {
+		return err
+	}
 	change, err := cli.CallNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 	if err != nil {
 		return cli.Errorf("publish the catalogue: %w", err)

@@ -1,6 +1,7 @@
 package provide
 
 import (
+	"bytes"
 	"io"
 	"maps"
 	"slices"
@@ -12,7 +13,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/policy/rule"
 )
 
 func newMatterCommand() *cobra.Command {
@@ -49,16 +49,14 @@ Without --keyring, this is only a preview.`,
 			}
 			next, err := governance.MatterSigning(gm.Emmansun(), cfg.Department, cfg.Rules, s, cli.Now(cmd), until)
 			if err != nil {
-				return err
+				return adviseSigning(err)
 			}
 			if next == nil {
 				cli.Notef(cmd, "Nothing to sign: %s has no new or changed definitions.\n",
 					governance.MattersDir(cfg.Rules))
 				return nil
 			}
-			if _, err := (rule.Signed{Files: next.Files}).Encode(); err != nil {
-				return cli.Hint(err, "shorten the definitions, or remove comments and unused matters")
-			}
+			noteLimits(cmd, governance.NearLimits(next.Files))
 			if err := showMatterChanges(cmd, cmd.OutOrStdout(), *next); err != nil {
 				return err
 			}
@@ -70,7 +68,12 @@ Without --keyring, this is only a preview.`,
 // showMatterChanges prints the very texts that are signed, and names the files that go.
 func showMatterChanges(cmd *cobra.Command, w io.Writer, next governance.Signing) error {
 	showVersion(cmd, w, next)
+	abridged, unchanged := isAbridged(next), 0
 	for _, name := range slices.Sorted(maps.Keys(next.Files)) {
+		if abridged && bytes.Equal(next.Last[name], next.Files[name]) {
+			unchanged++
+			continue
+		}
 		cli.Printf(cmd, w, "== file %s\n", name)
 		if err := showText(cmd, w, string(next.Last[name]), string(next.Files[name])); err != nil {
 			return err
@@ -81,6 +84,7 @@ func showMatterChanges(cmd *cobra.Command, w io.Writer, next governance.Signing)
 			cli.Printf(cmd, w, "== file %s is removed, and its matter with it\n", name)
 		}
 	}
+	noteUnchanged(cmd, w, unchanged)
 	return nil
 }
 

@@ -15,9 +15,11 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/snapshot"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
 	law "xinqiao/policy/profile"
@@ -82,7 +84,7 @@ func checkMatterForms(cmd *cobra.Command, texts map[string][]byte) error {
 func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) error {
 	cfg, err := snapshot.LoadRequiredConfig(cmd)
 	if err == nil && len(texts) == 0 {
-		texts, err = governance.ReadMatters(cfg.Rules)
+		texts, err = readSignableMatters(cmd, cfg)
 	}
 	if err != nil {
 		return err
@@ -118,6 +120,22 @@ func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) e
 	}
 	cli.Notef(cmd, "The definitions can be published, and the holders would permit every need.\n")
 	return nil
+}
+
+// readSignableMatters reads the department's definitions, and refuses what xinqiao matter sign would.
+func readSignableMatters(cmd *cobra.Command, cfg node.Config) (map[string][]byte, error) {
+	texts, err := governance.ReadMatters(cfg.Rules)
+	if err != nil {
+		return nil, err
+	}
+	s, err := snapshot.Rules(cmd, cfg)
+	if err != nil {
+		return nil, err
+	}
+	noteLimits(cmd, governance.NearLimits(texts))
+	now := cli.Now(cmd)
+	_, err = governance.MatterSigningOf(gm.Emmansun(), cfg.Department, cfg.Rules, texts, s, now, now.AddDate(1, 0, 0))
+	return texts, adviseSigning(err)
 }
 
 func printFindings(cmd *cobra.Command, w io.Writer, findings []matter.Finding) {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/policy"
 	law "xinqiao/policy/profile"
 	"xinqiao/policy/rule"
@@ -63,11 +64,17 @@ func newPolicyCheck() *cobra.Command {
 		Short: "Validate rules and run their examples",
 		Long: `Validate a department's rules. Unknown keys and terms are reported with file and line. Every
 example must give its expected decision, and the built-in and Cedar evaluators must agree on every
-access permitted today. The exit code is 1 if a check fails.`,
+access permitted today. It refuses whatever xinqiao policy sign would, and lists the grants and
+matters that the rules would break. The exit code is 1 if a check fails.`,
 		Example: "  xinqiao policy check --config node.yaml drafts/",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			book, can, err := readRules(cmd, cli.First(args))
+			cfg, s, err := snapshot.LoadWithRules(cmd)
+			if err != nil {
+				return err
+			}
+			now := cli.Now(cmd)
+			book, can, _, err := checkRules(cmd, cfg, cli.First(args), s, now.AddDate(1, 0, 0))
 			if err != nil {
 				return err
 			}
@@ -231,11 +238,12 @@ func printChanges(cmd *cobra.Command, to io.Writer, gained, lost []rule.Access, 
 
 func newPolicyBaseline() *cobra.Command {
 	return cli.New(&cobra.Command{
-		Use:   "baseline FILE --standing FILE --keyring FILE --out FILE",
+		Use:   "baseline FILE --standing FILE [--keyring FILE --out FILE]",
 		Short: "Sign new baseline rules as the sharing authority",
 		Long: `Sign a new version of the baseline: code lists, mandatory prohibitions and the working-day
-calendar. The file and its examples are validated first. Department rules that use a removed term
-permit nothing until they are fixed.`,
+calendar. The file and its examples are validated first. The command then lists the rules, grants
+and matters in the snapshot that the change would break. Only requests that use a removed term stop.
+Without --keyring and --out, this is only a preview.`,
 		Example: "  xinqiao policy baseline baseline.yaml --standing standing.json --keyring authority/keys.xq --out order.xq",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -251,9 +259,30 @@ permit nothing until they are fixed.`,
 			if err != nil {
 				return err
 			}
+			if err := previewBaseline(cmd, s, change.Content); err != nil {
+				return err
+			}
+			if cli.Flag(cmd, "keyring") == "" {
+				cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
+				return cli.ShowJSON(cmd, map[string]any{"changes": []any{}})
+			}
 			return snapshot.SignChange(cmd, s, change)
 		},
-	}, snapshot.ChangeFlags)
+	}, snapshot.OptionalChangeFlags, func(cmd *cobra.Command) {
+		cli.Require(cmd, "standing")
+		cmd.MarkFlagsRequiredTogether("keyring", "out")
+	})
+}
+
+func previewBaseline(cmd *cobra.Command, s governance.Standing, content []byte) error {
+	var book governance.RuleBook
+	s.Rules = &governance.RuleStanding{Baseline: content}
+	if err := book.LoadBaseline(exchange.Authority, s); err != nil {
+		return err
+	}
+	files, _ := rule.DecodeBundle(content) // it has just been parsed
+	noteLimits(cmd, governance.NearLimits(files))
+	return noteBreakage(cmd, s, impact.Baseline(book.Baseline))
 }
 
 func newPolicyProfile() *cobra.Command {

@@ -1,9 +1,12 @@
 package provide
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 	"time"
 
@@ -15,6 +18,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/rule"
 )
@@ -25,7 +29,7 @@ func newPolicyStanding() *cobra.Command {
 		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
 		RunE: cli.With(snapshot.LoadRequiredConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
-			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true})
+			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true})
 			if err != nil {
 				return err
 			}
@@ -170,22 +174,44 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 	return nil
 }
 
+// checkRules is everything that policy check and policy sign require of the rules in dir, or in the configured
+// directory. It returns what they permit and what waits for a signature, and notes what that would break.
+func checkRules(cmd *cobra.Command, cfg node.Config, dir string, s governance.Standing, until time.Time) (
+	book governance.RuleBook, can []rule.Access, waiting []governance.Signing, err error) {
+	dir = cmp.Or(dir, cfg.Rules)
+	if book, can, err = snapshot.Permits(cfg, dir, s); err != nil { // its examples hold, and both judges agree
+		return book, nil, nil, err
+	}
+	waiting, err = governance.Signings(gm.Emmansun(), cfg.Department, dir, s, cli.Now(cmd), until)
+	if err != nil {
+		return book, nil, nil, adviseSigning(err)
+	}
+	for _, next := range waiting {
+		noteLimits(cmd, governance.NearLimits(next.Files))
+	}
+	if len(waiting) == 0 {
+		return book, can, nil, nil
+	}
+	rules, restrictions := impact.Rules(cfg.Department, book.Rules, cli.Now(cmd)), impact.Restrictions(book.Restrictions)
+	err = noteBreakage(cmd, s, func(u impact.Use) []impact.Fault { return append(rules(u), restrictions(u)...) })
+	return book, can, waiting, err
+}
+
+func adviseSigning(err error) error {
+	if errors.Is(err, rule.ErrTooLarge) {
+		return cli.Hint(err, "see the sizes in xinqiao manual reference/limits")
+	}
+	return cli.Advise(err, cli.On(rule.ErrBundle, cli.ExitFailed, "remove that file from the rules directory and sign again"))
+}
+
 func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) error {
 	cfg, s, err := snapshot.LoadWithRules(cmd)
 	if err != nil {
 		return err
 	}
-	if dir == "" {
-		dir = cfg.Rules
-	}
-	book, _, err := snapshot.Permits(cfg, dir, s) // its examples hold, and both judges agree
+	book, _, list, err := checkRules(cmd, cfg, dir, s, until)
 	if err != nil {
 		return err
-	}
-	list, err := governance.Signings(gm.Emmansun(), cfg.Department, dir, s, cli.Now(cmd), until)
-	if err != nil {
-		return cli.Advise(err,
-			cli.On(rule.ErrBundle, cli.ExitFailed, "remove that file from the rules directory and sign again"))
 	}
 	if len(list) == 0 {
 		cli.Notef(cmd, "Nothing to sign: the rules match the signed version.\n")
@@ -217,33 +243,46 @@ func showVersion(cmd *cobra.Command, to io.Writer, next governance.Signing) {
 // that are signed: the directory may have changed since it was checked.
 func showRules(cmd *cobra.Command, to io.Writer, next governance.Signing, book governance.RuleBook) error {
 	showVersion(cmd, to, next)
-	now, err := book.Instead(next.Files)
-	if err != nil {
-		return err
-	}
-	before, err := book.Instead(next.Last)
-	if err != nil { // as when the baseline has dropped a word: they permit nothing any more
-		cli.Printf(cmd, to, "the previous version is no longer valid and permits nothing: %v\n", err)
-		next.Last = nil
-	}
 	if next.Kind == rule.KindRestrictions {
 		return showText(cmd, to, string(next.Last[rule.RestrictionsFile]), string(next.Files[rule.RestrictionsFile]))
 	}
-	for _, r := range now.Rules {
+	before, after := next.ChangedRules()
+	shown := after
+	if !isAbridged(next) {
+		all, err := book.Instead(next.Files)
+		if err != nil {
+			return err
+		}
+		shown = all.Rules
+	}
+	for _, r := range shown {
 		fmt.Fprintln(to, rule.Paraphrase(r, book.Words, string(cli.LocaleOf(cmd).Content())))
 	}
+	noteUnchanged(cmd, to, len(next.Files)-len(shown))
 	cli.Printf(cmd, to, "-- what changes\n")
-	can, err := rule.Accesses(now.Rules, book.Baseline, cli.Now(cmd))
+	can, err := rule.Accesses(after, book.Baseline, cli.Now(cmd))
 	if err != nil {
 		return err
 	}
-	could, err := rule.Accesses(before.Rules, book.Baseline, cli.Now(cmd))
+	could, err := rule.Accesses(before, book.Baseline, cli.Now(cmd))
 	if err != nil {
 		return err
 	}
 	gained, lost := rule.Changes(could, can)
-	changed := rule.SettingChanges(rule.Bundle{Rules: before.Rules}, rule.Bundle{Rules: now.Rules})
+	changed := rule.SettingChanges(rule.Bundle{Rules: before}, rule.Bundle{Rules: after})
 	return printChanges(cmd, to, gained, lost, changed)
+}
+
+// isAbridged reports whether a signer is shown only the files that change. A small bundle is shown whole, and so is one
+// that is signed again unchanged.
+func isAbridged(next governance.Signing) bool {
+	return rule.TextSize(next.Files) > rule.MaxUndivided && !maps.EqualFunc(next.Files, next.Last, bytes.Equal)
+}
+
+func noteUnchanged(cmd *cobra.Command, to io.Writer, files int) {
+	if files > 0 {
+		cli.Printf(cmd, to, "%d files are as two administrators last signed them, and are not shown\n", files)
+	}
 }
 
 // showText prints a text whole, and then the lines from the first to the last in which it

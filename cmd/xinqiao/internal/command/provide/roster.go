@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/authority"
 )
@@ -84,6 +85,10 @@ roster.tickets, which contains the names, to the second signer and the node too.
 			}
 			showVersion(cmd, cmd.OutOrStdout(), next.Signing)
 			sayRoster(cmd, cmd.OutOrStdout(), next.Change)
+			noteLimits(cmd, governance.NearLimits(next.Files))
+			if err := noteBreakage(cmd, s, impact.Roster(cfg.Department, next.Staffed)); err != nil {
+				return err
+			}
 			for _, p := range next.Change.Added {
 				if p.Suspended && w.keys.Keyring != "" && !slices.Contains(reinstate, string(p.ID)) {
 					return cli.Usagef(cmd, "the first signer reinstates %s; to agree, add --reinstate %s", p.ID, p.ID)
@@ -100,11 +105,13 @@ roster.tickets, which contains the names, to the second signer and the node too.
 // saySuspended names those who stay suspended.
 func saySuspended(cmd *cobra.Command, cfg node.Config, s governance.Standing, reinstate []string) {
 	staff, _ := governance.ReadStaff(gm.Emmansun(), cfg.Rules, s) // the roster was made from it
-	said := slices.Clone(reinstate)
+	unnamed := map[exchange.Operator]bool{}
+	for _, o := range cfg.Operators {
+		unnamed[o.ID] = !slices.Contains(reinstate, string(o.ID))
+	}
 	for _, t := range staff.Suspended {
-		listed := slices.ContainsFunc(cfg.Operators, func(o node.Operator) bool { return o.ID == t.Operator })
-		if id := string(t.Operator); listed && !slices.Contains(said, id) {
-			said = append(said, id)
+		if id := t.Operator; unnamed[id] {
+			unnamed[id] = false
 			cli.Notef(cmd, "%s stays suspended unless both signers add --reinstate %s\n", id, id)
 		}
 	}

@@ -24,28 +24,34 @@ type book struct {
 	words        rule.Vocabulary
 	saved, texts map[string][]byte
 	rules        map[string]policy.Rule // by file name; without those that cannot be parsed
+	read         func(text []byte) (policy.Rule, bool)
 }
 
-func readBook(c host.Config, words rule.Vocabulary) (b book, err error) {
-	b = book{dir: c.Rules, words: words}
+func readBook(c host.Config, words rule.Vocabulary, read func([]byte) (policy.Rule, bool)) (b book, err error) {
+	b = book{dir: c.Rules, words: words, read: read}
 	if b.words.Items, err = host.ReadAllItems(c); err != nil {
 		return b, err
 	}
 	b.saved, _, err = governance.ReadRules(c.Rules)
-	b.texts, b.rules = maps.Clone(b.saved), parseRules(b.saved, words)
+	b.texts, b.rules = maps.Clone(b.saved), b.parse(b.saved)
 	return b, err
 }
 
-// parseRules ignores the catalogue, so that a rule which no longer fits it can be shown and repaired.
-func parseRules(texts map[string][]byte, words rule.Vocabulary) map[string]policy.Rule {
-	words.Published, words.Items = true, nil
+// parse ignores the catalogue and the baseline, so that a rule which no longer fits them can be shown and repaired.
+func (b book) parse(texts map[string][]byte) map[string]policy.Rule {
 	rules := map[string]policy.Rule{}
 	for name, text := range texts {
-		if r, err := rule.ParseRule(name, text, words); err == nil {
+		if r, ok := b.read(text); ok {
 			rules[name] = r
 		}
 	}
 	return rules
+}
+
+// readRule is a book's read function for one use.
+func readRule(text []byte) (policy.Rule, bool) {
+	r, err := rule.ReadRule("", text)
+	return r, err == nil
 }
 
 // find returns the name of the first file whose rule matches, or "".
@@ -83,7 +89,7 @@ func (b book) put(r policy.Rule) (err error) {
 		}
 	}
 	b.texts[name], err = rulefile.Rewrite(b.texts[name], b.rules[name], r, b.words)
-	maps.Copy(b.rules, parseRules(map[string][]byte{name: b.texts[name]}, b.words))
+	maps.Copy(b.rules, b.parse(map[string][]byte{name: b.texts[name]}))
 	return err
 }
 

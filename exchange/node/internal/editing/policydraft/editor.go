@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
@@ -20,6 +21,7 @@ import (
 	"xinqiao/exchange/node/internal/editing/rulefile"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -52,12 +54,21 @@ func (e *Editor) published(ctx context.Context) (rule.Vocabulary, map[rule.Kind]
 
 // InForce reads the rules and restrictions from the ledger.
 func (e *Editor) InForce(ctx context.Context) (governance.RuleBook, error) {
-	words, files, err := e.published(ctx)
+	words, err := e.Broker.Words(ctx)
+	if err != nil {
+		return governance.RuleBook{}, err
+	}
 	book := governance.RuleBook{Words: words}
-	book.Words.Published, book.Words.Items = true, nil
-	// A bundle that is missing, or that the baseline has outdated, stays empty: it permits nothing.
-	_ = book.Parse(e.Host.Config.Department, files[rule.KindRules], files[rule.KindRestrictions])
-	book.Words = words
+	reader, self := e.Broker.Party().Reader, string(e.Host.Config.Department)
+	err = e.Host.Ledger.Read(ctx, func(v *ledger.View) error {
+		published, err := reader.Words(v)
+		// A bundle that is missing or invalid stays empty: it permits nothing.
+		rules, _ := reader.Bundle(v, v.Fact(ledger.FactRules, self), published)
+		own, _ := reader.Bundle(v, v.Fact(ledger.FactRestrictions, self), published)
+		book.Rules = rules.Rules
+		book.Restrictions = *cmp.Or(own.Restrictions, &policy.Restrictions{})
+		return err
+	})
 	return book, err
 }
 
@@ -68,12 +79,12 @@ func (e *Editor) Draft(ctx context.Context, id string, item exchange.Item, reque
 	if err != nil {
 		return d, err
 	}
-	b, err := readBook(e.Host.Config, words)
+	b, err := readBook(e.Host.Config, words, e.Broker.Party().Reader.Rule)
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)
 	}
 	if id != "" && b.file(id) == "" { // its removal is pending, or its file is invalid: start from the ledger's
-		for name, r := range parseRules(files[rule.KindRules], words) {
+		for name, r := range b.parse(files[rule.KindRules]) {
 			if r.ID == id && b.rules[name].ID == "" {
 				b.rules[name], b.texts[name] = r, files[rule.KindRules][name]
 			}
@@ -122,7 +133,7 @@ func (e *Editor) suggest(ctx context.Context, b book, item exchange.Item, reques
 }
 
 func (e *Editor) revision(source any) string {
-	sum := e.Host.ID.Engine.Sum(fmt.Appendf(nil, "%q", source))
+	sum := e.Host.ID.Engine.Sum(canon.MustMarshal(source))
 	return fmt.Sprintf("%x", sum[:])
 }
 

@@ -19,7 +19,7 @@ import (
 func (e *Editor) Matters(ctx context.Context) (d approval.MatterDraft, err error) {
 	saved, err := governance.ReadMatters(e.Host.Config.Rules)
 	if err == nil {
-		d.Files, err = matter.ParseBundle(e.Host.Config.Department, 0, saved)
+		d.Files, err = e.Publisher.Matters().Parse(e.Host.Config.Department, 0, saved)
 	}
 	if err != nil {
 		return d, fmt.Errorf("%w: %w", approval.ErrBroken, err)

@@ -73,7 +73,7 @@ func (e *Editor) restoreRoster(last map[string][]byte, change governance.RosterC
 
 func (e *Editor) writePerson(p approval.Person) error {
 	path := host.ConfigFile(e.Host.Config)
-	file, _, listed, err := readOperators(path)
+	file, _, listed, err := e.readOperators(path)
 	if err != nil {
 		return err
 	}

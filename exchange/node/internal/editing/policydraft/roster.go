@@ -78,7 +78,7 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 		return d, err
 	}
 	path := host.ConfigFile(e.Host.Config)
-	file, cfg, operators, err := readOperators(path)
+	file, cfg, operators, err := e.readOperators(path)
 	d.Listed = operators
 	if err == nil {
 		d.Staff, err = governance.ReadStaff(e.Host.ID.Engine, e.Host.Config.Rules, standing)
@@ -127,11 +127,9 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 }
 
 // readOperators opens the configuration file for an edit.
-func readOperators(path string) (file fileedit.File, cfg host.Config, listed []authority.Operator, err error) {
+func (e *Editor) readOperators(path string) (file fileedit.File, cfg host.Config, listed []authority.Operator, err error) {
 	file, err = fileedit.Edit(path, func(text []byte) (_ []byte, err error) {
-		if cfg, err = host.ParseConfig(path, text); err == nil {
-			listed, err = host.ReadOperators(cfg)
-		}
+		cfg, listed, err = e.Host.Operators.Read(path, text)
 		return text, err
 	})
 	return file, cfg, listed, err

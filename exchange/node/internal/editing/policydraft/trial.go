@@ -36,7 +36,7 @@ func (m TrialMatter) Draft(now time.Time) error {
 	if err != nil {
 		return err
 	}
-	b, err := readBook(m.Holder, words)
+	b, err := readBook(m.Holder, words, readRule)
 	if err != nil {
 		return err
 	}

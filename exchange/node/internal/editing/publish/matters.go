@@ -52,7 +52,7 @@ func (p *Publisher) ReviewMatters(ctx context.Context, texts map[string][]byte) 
 	if !p.host.Ledger.Enabled(ledger.FeatureMatters) {
 		return nil, disabled("publishing matters", ledger.FeatureMatters)
 	}
-	files, err := matter.ParseBundle(p.host.Config.Department, 0, texts)
+	files, err := p.matters.Parse(p.host.Config.Department, 0, texts)
 	if err != nil {
 		return nil, err
 	}

@@ -89,11 +89,6 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publicat
 	if err != nil {
 		return nil, 0, err
 	}
-	words, err := p.broker.Words(ctx)
-	if err != nil {
-		return nil, 0, err
-	}
-	words.Published = true // another's catalogue may not be there yet
 	next := &publication{signed: signed, tree: tree, fact: ledger.FactChange{Type: factOf(kind),
 		Key: string(p.host.Config.Department), Action: ledger.Set, Serial: m.Version, NotBefore: m.NotBefore,
 		NotAfter: m.NotAfter, Content: content, Commitment: m.Root}}
@@ -101,7 +96,7 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publicat
 	if err != nil || inForce {
 		return nil, m.Version, err
 	}
-	return next, m.Version, p.checkBundle(signed, terms, words)
+	return next, m.Version, p.checkBundle(ctx, signed, terms)
 }
 
 // placeOnLedger sets the version that a bundle's change replaces, and returns the terms that it must meet now.
@@ -121,8 +116,13 @@ func (p *Publisher) placeOnLedger(ctx context.Context, c *ledger.FactChange) (te
 	return terms, inForce, err
 }
 
-// checkBundle refuses a bundle that is not properly signed, or does not compile as a whole. Matters have a review.
-func (p *Publisher) checkBundle(signed rule.Signed, terms rule.Terms, words rule.Vocabulary) error {
+// checkBundle refuses a bundle that is not properly signed, or whose changes do not compile. Matters have a review.
+func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms rule.Terms) error {
+	words, err := p.broker.Words(ctx)
+	if err != nil {
+		return err
+	}
+	words.Published = true // another's catalogue may not be there yet
 	if err := signed.Check(p.host.ID.Engine, terms); err != nil || terms.Kind == rule.KindMatters {
 		return err
 	}
@@ -130,7 +130,11 @@ func (p *Publisher) checkBundle(signed rule.Signed, terms rule.Terms, words rule
 		_, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
 		return err
 	}
-	bundle, err := rule.ParsePublished(terms.Publisher, signed.Files, words)
+	standing, err := p.RuleStanding(ctx)
+	if err != nil {
+		return err
+	}
+	bundle, err := rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(standing, signed.Files), words)
 	if err != nil {
 		return err
 	}

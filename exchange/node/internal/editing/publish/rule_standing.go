@@ -1,8 +1,10 @@
 package publish
 
 import (
+	"bytes"
 	"context"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
 
@@ -51,12 +54,14 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 	var baseline, member *ledger.Fact
 	var struck []gm.Digest
 	var now time.Time
+	var words grounds.Words
 	bundles := map[rule.Kind]*ledger.Fact{}
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		baseline = v.Fact(ledger.FactBaseline, string(exchange.Authority))
 		member = v.Fact(ledger.FactMember, string(self))
 		struck = v.Struck(self)
 		now = v.Now()
+		words, _ = p.broker.Party().Reader.Words(v) // whoever needs it parses it again, and gets the error
 		for _, kind := range heldKinds() {
 			bundles[kind] = v.Fact(factOf(kind), string(self))
 		}
@@ -65,7 +70,7 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 	if err != nil {
 		return s, err
 	}
-	s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}}
+	s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}, Parsed: words.Baseline}
 	if baseline != nil {
 		s.Rules.Baseline = p.held.get(baseline, nil, func() []byte {
 			content, _ := governance.BaselineContent(p.host.Ledger.PartSource(), baseline) // signers refuse an empty one
@@ -103,4 +108,23 @@ func (p *Publisher) verifiedBundle(f, member *ledger.Fact, now time.Time) []byte
 		return nil
 	}
 	return content
+}
+
+// KeptRules returns the rules of those files that are in force as they are, by file name, for rule.ParseChanges. It
+// returns none while one rule that does not compile would stop the others.
+func (p *Publisher) KeptRules(s governance.Standing, files map[string][]byte) map[string]policy.Rule {
+	if !slices.Contains(s.Features, ledger.FeatureRuleIsolation) {
+		return nil
+	}
+	inForce, _, _ := rule.DecodeSigned(s.Rules.Bundles[rule.KindRules].Content) // empty unless it is valid
+	kept := map[string]policy.Rule{}
+	for name, text := range inForce.Files {
+		if !bytes.Equal(text, files[name]) {
+			continue
+		}
+		if r, ok := p.broker.Party().Reader.Rule(text); ok {
+			kept[name] = r
+		}
+	}
+	return kept
 }

@@ -1,0 +1,80 @@
+package sharing
+
+import (
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/lang"
+)
+
+// maxBroken is how many broken uses a page lists.
+const maxBroken = 100
+
+// impactFinder is an optional part of Approvals.
+type impactFinder interface {
+	Broken(ctx context.Context) ([]impact.Use, error)
+	Breaks(ctx context.Context, c approval.Change) ([]impact.Use, error)
+}
+
+// breakage is what a change would break.
+type breakage struct {
+	Lines []string
+	More  int
+}
+
+func (c *pages) breakageOf(r *web.Request, change approval.Change) (*breakage, error) {
+	finder, ok := c.Approvals.(impactFinder)
+	if !ok {
+		return nil, nil
+	}
+	uses, err := finder.Breaks(r.Context(), change)
+	if err != nil || len(uses) == 0 {
+		return nil, err
+	}
+	shown := uses[:min(len(uses), maxBroken)]
+	lines, err := describeUses(r, shown)
+	return &breakage{Lines: lines, More: len(uses) - len(shown)}, err
+}
+
+// brokenTasks has a task for each rule, grant and matter that no longer works.
+func (c *pages) brokenTasks(r *web.Request) (tasks []web.Task, err error) {
+	finder, ok := c.Approvals.(impactFinder)
+	if !ok {
+		return nil, nil
+	}
+	uses, err := finder.Broken(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	lines, err := describeUses(r, uses)
+	for i, line := range lines {
+		tasks = append(tasks, web.Task{Kind: r.T("approvals.task.broken"), Title: line, Address: useAddress(uses[i])})
+	}
+	return tasks, err
+}
+
+func describeUses(r *web.Request, uses []impact.Use) (lines []string, err error) {
+	texts, err := impact.Describe(uses, func(d exchange.Dept) lang.Text { return lang.Text{ZH: r.Name(d), EN: r.Name(d)} })
+	for _, text := range texts {
+		lines = append(lines, text.In(r.Lang))
+	}
+	return lines, err
+}
+
+// useAddress returns the page on which a use is repaired.
+func useAddress(u impact.Use) string {
+	switch u.Kind {
+	case impact.Rule:
+		return "/console/rules/edit/" + u.ID
+	case impact.Matter:
+		return "/console/matters"
+	case impact.Grant:
+		return "/console/grants"
+	case impact.Role:
+		return "/console/roster"
+	}
+	return "/console/rules"
+}

@@ -1,0 +1,85 @@
+package definition
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/impact"
+	"xinqiao/ledger"
+	"xinqiao/policy/matter"
+)
+
+// Uses lists what is in force and depends on other facts, each with its present faults: what concerns this department,
+// or with all, what every department has. Operators' roles are known only of this one.
+func (r *Registry) Uses(ctx context.Context, all bool) ([]impact.Use, error) {
+	s, err := r.survey(ctx)
+	if err != nil {
+		return nil, err
+	}
+	self := r.party.Self
+	staffed := map[exchange.Role]bool{}
+	for _, roles := range s.facts.Staff {
+		for _, role := range roles {
+			staffed[role] = true
+		}
+	}
+	roles := slices.Sorted(maps.Keys(staffed))
+	uses := s.uses(func(depts ...exchange.Dept) bool { return all || slices.Contains(depts, self) })
+	for _, role := range roles {
+		uses = append(uses, impact.Use{Kind: impact.Role, Owner: self, ID: string(role), Roles: []exchange.Role{role}})
+	}
+	addFaults(uses, s.facts, impact.Roster(self, roles))
+	return uses, nil
+}
+
+// uses returns the uses whose departments are wanted, without their faults.
+func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
+	for _, dept := range s.facts.Members {
+		if !wanted(dept) {
+			continue
+		}
+		for _, rule := range s.facts.Rules[dept] {
+			if s.facts.At.Before(rule.NotAfter) {
+				uses = append(uses, impact.OfRule(rule))
+			}
+		}
+		uses = append(uses, impact.OfRestrictions(s.facts.Restrictions[dept])...)
+	}
+	now := s.facts.At.Unix()
+	for _, g := range s.grants {
+		_, member := s.facts.Rules[g.Requester]
+		if member && wanted(g.Provider, g.Requester) && g.NotBefore <= now && now < g.NotAfter {
+			uses = append(uses, impact.OfGrant(ledger.ID(g.ID).String(), g.Provider, g.Requester, g.Items)...)
+		}
+	}
+	for _, d := range s.facts.Published {
+		for _, u := range impact.OfMatter(d) {
+			if wanted(u.Owner, u.Holder, u.Requester) {
+				uses = append(uses, u)
+			}
+		}
+	}
+	return uses
+}
+
+func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {
+	baseline := impact.Baseline(facts.Baseline)
+	atHolder := map[exchange.Dept][]impact.Check{}
+	for i := range uses {
+		u := &uses[i]
+		if atHolder[u.Holder] == nil {
+			atHolder[u.Holder] = []impact.Check{impact.Catalogue(u.Holder, facts.Catalogue),
+				impact.Rules(u.Holder, facts.Rules[u.Holder], facts.At)}
+		}
+		u.Accepted = u.AcceptedRoles(facts.Rules[u.Holder], facts.At)
+		checks := append([]impact.Check{baseline, roster}, atHolder[u.Holder]...)
+		if own := facts.Restrictions[u.Requester]; own != nil {
+			checks = append(checks, impact.Restrictions(*own))
+		}
+		for _, check := range checks {
+			u.Faults = append(u.Faults, check(*u)...)
+		}
+	}
+}

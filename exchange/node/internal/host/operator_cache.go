@@ -1,0 +1,58 @@
+package host
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"sync"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/policy/authority"
+)
+
+// An OperatorCache keeps the last configuration that was read, with its operators' keys. With thousands of operators,
+// reading them takes longer than a page may. It is safe for concurrent use, and its zero value is empty.
+type OperatorCache struct {
+	mu     sync.Mutex
+	path   string
+	text   []byte
+	config Config
+	keys   map[string]cachedKey // by path
+}
+
+type cachedKey struct {
+	file fs.FileInfo
+	key  gm.PublicKey
+}
+
+// Read is ParseConfig and ReadOperators. The configuration is shared, and must not be changed.
+func (c *OperatorCache) Read(path string, text []byte) (Config, []authority.Operator, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.path != path || !bytes.Equal(c.text, text) {
+		config, err := ParseConfig(path, text)
+		if err != nil {
+			return Config{}, nil, err
+		}
+		c.path = path
+		c.text = bytes.Clone(text)
+		c.config = config
+	}
+	known := c.keys
+	c.keys = make(map[string]cachedKey, len(known))
+	people, err := readOperators(c.config, func(path string) (gm.PublicKey, error) {
+		info, err := os.Stat(path)
+		if err != nil {
+			return gm.PublicKey{}, err
+		}
+		k := known[path]
+		if k.file == nil || !os.SameFile(k.file, info) || !k.file.ModTime().Equal(info.ModTime()) {
+			if k.key, err = readPublicKey(path); err != nil {
+				return gm.PublicKey{}, err
+			}
+		}
+		c.keys[path] = cachedKey{info, k.key}
+		return k.key, nil
+	})
+	return c.config, people, err
+}
