@@ -115,6 +115,21 @@ func whoSigned(c *cast) map[string]struct {
 		"restrictions that one has signed": {func(w *world) {
 			w.rests(ledger.SlotRequesterRules, w.resigned(w.bundle(w.t, asker, 2, rule.RestrictionsFile, "department: "+string(asker)+"\nrestrict: []\n"), same, security))
 		}, verify.ReasonRules},
+		"everything in parts": {(*world).divide, ""},
+		"denied as nobody who is on a roster in parts": {func(w *world) {
+			w.divide()
+			w.lies(saying(exchange.DenyOperator, ""))
+		}, verify.ReasonDecision},
+		"answered to nobody on a roster in parts": {answered(func(w *world) { w.rosterInParts() }), verify.ReasonDecision},
+		"rules whose root is not the signed one": {func(w *world) {
+			change := w.inParts(holder, rule.KindRules, map[string][]byte{"marriage.yaml": []byte(ruleText)})
+			change.Commitment = w.inParts(holder, rule.KindRules, manyRules()).Commitment
+			w.rests(ledger.SlotHolderRules, change)
+		}, verify.ReasonRules},
+		"rules that name a retired matter": {func(w *world) {
+			w.publishRule("{dept: gongan, matters: [000725001000]", "{dept: gongan, matters: [000714003000]")
+			w.baseline(withoutSubsidy...)
+		}, ""},
 		"denied without a roster":                    {roster(same, owner), ""},
 		"answered without a roster":                  {answered(roster(same, owner)), verify.ReasonDecision},
 		"answered on one that an owner signed twice": {answered(roster(same, owner, owner)), verify.ReasonDecision},

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -51,7 +52,7 @@ func (w *world) selection() verify.Selection {
 		s.Bodies[index] = raw
 		body, _, err := ledger.DecodeBody(w.engine, raw)
 		w.ok(err)
-		for _, at := range must[[]uint64](w.t)(l.Proving(e.Access, body)) {
+		for _, at := range must[[]uint64](w.t)(grounds.Proving(w.engine, l, e.Access, body)) {
 			facts[at] = true
 		}
 	}

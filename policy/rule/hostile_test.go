@@ -12,8 +12,8 @@ import (
 // answer.
 func TestHostileFilesAreCheap(t *testing.T) {
 	t.Parallel()
-	for name, src := range map[string]string{"lists in a line": strings.Repeat("- ", maxFile/2), "mappings in a line": strings.Repeat("a: ", maxFile/3),
-		"brackets": strings.Repeat("[", maxFile)} {
+	for name, src := range map[string]string{"lists in a line": strings.Repeat("- ", MaxFile/2), "mappings in a line": strings.Repeat("a: ", MaxFile/3),
+		"brackets": strings.Repeat("[", MaxFile)} {
 		if _, err := parse("a.yaml", []byte(src)); err == nil || len(err.Error()) > 200 {
 			t.Errorf("%s: %.300v", name, err)
 		}
@@ -28,7 +28,7 @@ func TestHostileFilesAreCheap(t *testing.T) {
 // manyKeys is a file of unknown keys, as large as one may be.
 func manyKeys() string {
 	var b strings.Builder
-	for i := 0; b.Len() < maxFile-10; i++ {
+	for i := 0; b.Len() < MaxFile-10; i++ {
 		fmt.Fprintf(&b, "k%d: 1\n", i)
 	}
 	return b.String()
@@ -36,9 +36,9 @@ func manyKeys() string {
 
 // BenchmarkHostile reads the slowest files that get past the limits.
 func BenchmarkHostile(b *testing.B) {
-	wide := strings.Repeat(strings.Repeat("- ", maxLine/2)+"\n", maxFile/maxLine)
+	wide := strings.Repeat(strings.Repeat("- ", maxLine/2)+"\n", MaxFile/maxLine)
 	var deep strings.Builder
-	for i := 0; deep.Len()+i+3 < maxFile; i++ {
+	for i := 0; deep.Len()+i+3 < MaxFile; i++ {
 		deep.WriteString(strings.Repeat(" ", i) + "a:\n")
 	}
 	for name, src := range map[string]string{"wide": wide, "deep": deep.String(), "keys": manyKeys()} {

@@ -335,7 +335,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 28)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 29)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -365,7 +365,9 @@ REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH,
            25: Opt(from_text(text)), 26: Opt({1: HASH, 2: HASH, 3: NUMBER, 4: NUMBER, 5: Opt(many(HASH, 1))}),
            27: Opt({1: text, 2: integer}), 30: Opt(among(True))}
 BUNDLE = {1: blob, 2: from_text(blob), 3: many({1: text, 2: SIGNATURE})}
-MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer, 9: among(1), 10: from_text(HASH)}
+MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer, 9: among(1), 10: from_text(HASH),
+            11: Opt(HASH)}
+TREE_PART = {1: Opt(many(HASH, 16, 16)), 2: Opt(many(HASH, 1)), 3: Opt(blob)}
 ROSTER = {1: among("SM-1"), 2: many(HASH)}
 
 
@@ -404,7 +406,15 @@ def check_access(access, author):
 PART = {27: "[0-9]{4}", 11: "0(0[0-9]{2}|1[01][0-9]|12[0-7])", 19: "([0-9]{4}|[1-9][0-9]{4,17})"}
 
 
+def check_part(fact: dict) -> None:
+    must(fact.keys() == {1, 2, 3, 9, 10} and (fact[3], fact[10]) == (1, ZERO), "a part with more than its content")
+    conform(fact[2], matching("[0-9a-f]{64}"))
+    must(len(fact[9]) <= 49152 and len(read(fact[9], TREE_PART)) <= 1, "a part that is too large, or of two kinds")
+
+
 def check_fact(fact, _):
+    if fact[1] == 28:
+        return check_part(fact)
     kind, key, shared = fact[1], fact[2], fact[1] in (6, 7, 8, 13, 14, 15, 16, 18, 25)
     must((4 in fact) == (5 in fact) == shared and (not shared or fact[4] != fact[5]), "provider and grantee")
     if kind in (11, 19, 27):
@@ -1054,7 +1064,7 @@ class Evidence:
             count, newest = body.get(16, {1: 0, 2: 0}).values()
             urgent = {i for i in facts if i < min(at, newest) and is_urgent(access, *proven[i][:2])}
             need(len(urgent) >= count, "basis", "entry %d has seen more emergencies" % at)
-            needed |= urgent
+            needed |= urgent | {i for i in facts if i < at and is_part(*proven[i][:2])}
             need(needed == set(facts), "basis", "entry %d rests on other facts" % at)
             self.decisions.append(Decision(leaf, entry, body, {i: proven[i][:2] for i in facts}))
         if not self.range:
@@ -1120,6 +1130,10 @@ def certificates_in(leaf, entry):
         return None
     certs = read(entry[8][9], CERTIFICATES) if entry[8][3] == 1 else {}
     return {sm3(pair[1] or b"") for pair in [certs] * bool(certs) + certs.get(3, [])}
+
+
+def is_part(leaf: dict, entry: dict) -> bool:
+    return leaf[5] == 1 and entry[2] == 3 and entry[8][1] == 28
 
 
 def is_urgent(access, leaf, entry):
@@ -1403,10 +1417,10 @@ def named_by(access, body):
     last = 0, 0
     for kind, key, version in body.get(15, []):
         part = kind in (11, 19) and re.fullmatch(re.escape(holder) + "-" + PART[kind], key, re.ASCII)
-        own = {4: key not in (holder, requester), 9: key == requester, 16: key == access[5][8][0]}.get(kind, part)
-        need(version and own and (kind, version if kind == 9 else 0) > last, "basis", "a fact beside the basis that is none of this access")
+        own = {4: key not in (holder, requester), 9: key == requester, 20: True, 16: key == access[5][8][0]}.get(kind, part)
+        need(version and own and (kind, version if kind in (9, 20) else 0) > last, "basis", "a fact beside the basis that is none of this access")
         yield kind, key, version
-        last = kind, version if kind == 9 else 1 << 64
+        last = kind, version if kind in (9, 20) else 1 << 64
 
 
 # --- Who has signed what a decision rested on [8.4] --------------------------------------------------------------------
@@ -1468,7 +1482,7 @@ class Decision:
         return q
 
     def check_bundle(self, number, kind, dept, at, origin):
-        """The files of a bundle in force that two administrators have signed; None where none is in force."""
+        """The files, or the root, of a bundle in force that two administrators have signed; None where none is in force."""
         fact, published = self.fact(number)
         if not fact or not fact.get(6, 0) <= at // 1000 < fact.get(7, YEAR_10000):
             return None
@@ -1482,17 +1496,38 @@ class Decision:
             must(m[5] and [m[5], m[7], m[8]] == [fact.get(12, 0), fact.get(6, 0), fact.get(7, 0)], "another version or validity")
             must(m[7] <= at // 1000 < m[8] and published - 1000 * m[7] <= 604800000, "not valid, or published too late")
             must({name: sm3(data or b"") for name, data in files.items()} == (m[10] or {}), "other files than were signed")
-            check_names(kind, files)
+            if 11 in m:
+                must(m[11] == fact[10] and kind != "restrictions" and not files, "another root, or files beside it")
+            else:
+                check_names(kind, files)
             check_signers(bundle, administrators(member, published // 1000))
-            return files
+            return m.get(11, files)
         except Malformed as e:
             raise NotProven("rules", "%s of %s: %s" % (kind, dept, e)) from None
+
+    def find(self, root: bytes, key: bytes) -> bytes:
+        """The data of the part in which a tree of digests has the key, if it has it. KeyError: a part is not shown."""
+        shown = [entry[8][9] for leaf, entry in self.facts.values() if is_part(leaf, entry)]
+        parts = {sm3(preimage("xinqiao/part/v1", content)): read(content, TREE_PART) for content in shown}
+        part = parts[root]
+        for digit in key.hex():
+            if 1 not in part:
+                break
+            branch = part[1][int(digit, 16)]
+            part = {} if branch == ZERO else parts[branch]
+        return part.get(3, b"")
 
     def check_roster(self, operator, at, origin):
         digests = None
         try:
             files = self.check_bundle(11, "roster", self.access[2], at, origin)
-            if files:
+            if isinstance(files, bytes):
+                try:
+                    data = self.find(files, ticket_digest(operator) or ZERO)
+                except KeyError:
+                    return
+                digests = [data[i:i + 32] for i in range(0, len(data), 32)]
+            elif files:
                 digests = read(files["roster"], ROSTER)[2] or []
                 must(digests == sorted(set(digests)), "digests out of order")
         except (NotProven, Malformed):
@@ -1585,7 +1620,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load part".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))
