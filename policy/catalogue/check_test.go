@@ -1,6 +1,7 @@
 package catalogue_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -26,12 +27,22 @@ func deny(c *exchange.CatalogueItem, basis ...exchange.LegalBasis) {
 func TestCheck(t *testing.T) {
 	t.Parallel()
 	type change func(c *exchange.CatalogueItem)
+	purposes := func(n int) change {
+		return func(c *exchange.CatalogueItem) {
+			c.Conditions.Purposes = nil
+			for i := range n {
+				c.Conditions.Purposes = append(c.Conditions.Purposes, exchange.Purpose(fmt.Sprint("purpose-", i)))
+			}
+		}
+	}
 	local := exchange.LegalBasis{Kind: "local-rule", Title: "某省大数据条例", Number: "浙江省人民代表大会常务委员会公告第44号", Article: "第十条"}
 	for name, c := range map[string]struct {
 		change change
 		want   []string
 	}{
 		"as it is":                {func(*exchange.CatalogueItem) {}, nil},
+		"most purposes":           {purposes(catalogue.MaxPurposes), nil},
+		"too many purposes":       {purposes(catalogue.MaxPurposes + 1), []string{"/conditions/purposes"}},
 		"no name":                 {func(c *exchange.CatalogueItem) { c.Item = "Marriage" }, []string{"/item"}},
 		"a name to compare":       {func(c *exchange.CatalogueItem) { c.NameField = "holder_name" }, nil},
 		"a name that is no field": {func(c *exchange.CatalogueItem) { c.NameField = "alias" }, []string{"/nameField"}},

@@ -142,6 +142,29 @@ func TestRosterNamesEverybody(t *testing.T) {
 }
 
 // FuzzDiff checks that a diff reports every change, and that it shows new files in full.
+func TestLargeRosterShowsWhoChanges(t *testing.T) {
+	t.Parallel()
+	me := newOfficer("a")
+	var names []exchange.Operator
+	for i := range 500 {
+		names = append(names, exchange.Operator(fmt.Sprint("op-", i)))
+	}
+	last, before := roster(names)
+	names[0] = "joins"
+	next, after := roster(names, before...)
+	manifest, change := versions(rule.KindRoster, last, next, me, 2)
+	change.Tickets = []authority.Ticket{before[0], after[0]}
+	wantsView(t, must(NewBundlePayload(manifest, change)), me.Key, "added joins", "removed op-0", ": 499", "not !")
+	// Somebody who has not signed the previous version needs every name.
+	if _, err := view(must(NewBundlePayload(manifest, change)), newOfficer("b").Key); !errors.Is(err, ErrMismatch) {
+		t.Errorf("for a new signer: %v", err)
+	}
+	change.Tickets = before
+	if _, err := view(must(NewBundlePayload(manifest, change)), me.Key); !errors.Is(err, ErrMismatch) {
+		t.Errorf("a newcomer without a name: %v", err)
+	}
+}
+
 func FuzzDiff(f *testing.F) {
 	f.Add([]byte("a\nb\n"), []byte("a\n@@\n\\ c"))
 	f.Add([]byte(nil), []byte("+++ new\n\xff\n\n"))
