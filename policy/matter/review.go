@@ -77,7 +77,7 @@ func Refusal(findings []Finding) error {
 // with what each holder would decide.
 func Review(files []File, facts Facts) []Finding {
 	var findings []Finding
-	staffed := staffedRoles(facts.Staff)
+	staffed := facts.StaffedRoles()
 	for _, f := range files {
 		r := review{file: f, facts: facts, staffed: staffed}
 		r.codes()

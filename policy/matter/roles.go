@@ -47,8 +47,13 @@ func (r *review) roles() {
 	}
 }
 
-func staffedRoles(staff map[exchange.Operator][]exchange.Role) []exchange.Role {
-	roles := slices.Concat(slices.Collect(maps.Values(staff))...)
-	slices.Sort(roles)
-	return slices.Compact(roles)
+// StaffedRoles returns the roles that any of the lead's operators has, in order.
+func (f Facts) StaffedRoles() []exchange.Role {
+	staffed := map[exchange.Role]bool{}
+	for _, roles := range f.Staff {
+		for _, role := range roles {
+			staffed[role] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(staffed))
 }

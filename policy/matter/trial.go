@@ -11,10 +11,7 @@ import (
 // for each of the roles and every grant, and keeps the outcome with the fewest reasons.
 func (r *review) denial(n Need, item exchange.CatalogueItem, roles []policy.Term) []exchange.Reason {
 	f := r.idealRequest(n, item)
-	grants := r.facts.Grants[Pair{Holder: f.Holder, Requester: f.Requester}]
-	if len(grants) == 0 {
-		grants = []policy.Grant{{}}
-	}
+	grants := grantsFor(n.Item, r.facts.Grants[Pair{Holder: f.Holder, Requester: f.Requester}])
 	var fewest []exchange.Reason
 	for _, role := range roles {
 		for _, f.Grant = range grants {
@@ -29,6 +26,22 @@ func (r *review) denial(n Need, item exchange.CatalogueItem, roles []policy.Term
 		}
 	}
 	return fewest
+}
+
+// grantsFor returns those of a pair's grants that name the item. If there are none, any grant gives the reason.
+func grantsFor(item exchange.Item, all []policy.Grant) (naming []policy.Grant) {
+	for _, g := range all {
+		if slices.ContainsFunc(g.Items, func(i policy.GrantItem) bool { return i.Item == item }) {
+			naming = append(naming, g)
+		}
+	}
+	switch {
+	case len(naming) > 0:
+		return naming
+	case len(all) > 0:
+		return all
+	}
+	return []policy.Grant{{}}
 }
 
 // idealRequest is the need's request about an adult, with everything in order that a case or a person supplies.

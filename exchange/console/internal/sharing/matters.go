@@ -57,9 +57,16 @@ func (c matterPages) list(r *web.Request) error {
 		v.Rows = append(v.Rows, matterRow{File: f, State: "removed"})
 	}
 	v.Rows, v.Pager = web.Paginate(r, v.Rows)
+	var shown []matter.File
+	for _, row := range v.Rows {
+		shown = append(shown, row.File)
+	}
+	findings := map[string][]matter.Finding{}
+	for _, f := range matter.Review(shown, d.Facts) {
+		findings[f.File] = append(findings[f.File], f)
+	}
 	for i, row := range v.Rows {
-		files := []matter.File{row.File}
-		v.Rows[i].Findings = wordFindings(r, files, matter.Review(files, d.Facts))
+		v.Rows[i].Findings = wordFindings(r, shown[i:i+1], findings[row.File.Name])
 	}
 	v.Change, err = c.Approvals.Change(r.Context(), rule.KindMatters)
 	return r.Render("matters", v, err)

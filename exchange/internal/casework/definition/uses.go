@@ -2,12 +2,12 @@ package definition
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/impact"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 	"xinqiao/policy/matter"
 )
 
@@ -19,13 +19,7 @@ func (r *Registry) Uses(ctx context.Context, all bool) ([]impact.Use, error) {
 		return nil, err
 	}
 	self := r.party.Self
-	staffed := map[exchange.Role]bool{}
-	for _, roles := range s.facts.Staff {
-		for _, role := range roles {
-			staffed[role] = true
-		}
-	}
-	roles := slices.Sorted(maps.Keys(staffed))
+	roles := s.facts.StaffedRoles()
 	uses := s.uses(func(depts ...exchange.Dept) bool { return all || slices.Contains(depts, self) })
 	for _, role := range roles {
 		uses = append(uses, impact.Use{Kind: impact.Role, Owner: self, ID: string(role), Roles: []exchange.Role{role}})
@@ -66,6 +60,16 @@ func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
 
 func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {
 	baseline := impact.Baseline(facts.Baseline)
+	type offer struct {
+		holder exchange.Dept
+		item   exchange.Item
+	}
+	byItem := map[offer][]policy.Rule{}
+	for holder, rules := range facts.Rules {
+		for _, r := range rules {
+			byItem[offer{holder, r.Item}] = append(byItem[offer{holder, r.Item}], r)
+		}
+	}
 	atHolder := map[exchange.Dept][]impact.Check{}
 	for i := range uses {
 		u := &uses[i]
@@ -73,7 +77,9 @@ func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {
 			atHolder[u.Holder] = []impact.Check{impact.Catalogue(u.Holder, facts.Catalogue),
 				impact.Rules(u.Holder, facts.Rules[u.Holder], facts.At)}
 		}
-		u.Accepted = u.AcceptedRoles(facts.Rules[u.Holder], facts.At)
+		if u.Requester != "" {
+			u.Accepted = u.AcceptedRoles(byItem[offer{u.Holder, u.Item}], facts.At)
+		}
 		checks := append([]impact.Check{baseline, roster}, atHolder[u.Holder]...)
 		if own := facts.Restrictions[u.Requester]; own != nil {
 			checks = append(checks, impact.Restrictions(*own))

@@ -25,18 +25,40 @@ type cachedKey struct {
 	key  gm.PublicKey
 }
 
+// Load is the function Load. The configuration is shared, and must not be changed.
+func (c *OperatorCache) Load(path string) (Config, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return Config{}, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.parse(path, text); err != nil {
+		return Config{}, err
+	}
+	return c.config, nil
+}
+
+func (c *OperatorCache) parse(path string, text []byte) error {
+	if c.path == path && bytes.Equal(c.text, text) {
+		return nil
+	}
+	config, err := ParseConfig(path, text)
+	if err != nil {
+		return err
+	}
+	c.path = path
+	c.text = bytes.Clone(text)
+	c.config = config
+	return nil
+}
+
 // Read is ParseConfig and ReadOperators. The configuration is shared, and must not be changed.
 func (c *OperatorCache) Read(path string, text []byte) (Config, []authority.Operator, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.path != path || !bytes.Equal(c.text, text) {
-		config, err := ParseConfig(path, text)
-		if err != nil {
-			return Config{}, nil, err
-		}
-		c.path = path
-		c.text = bytes.Clone(text)
-		c.config = config
+	if err := c.parse(path, text); err != nil {
+		return Config{}, nil, err
 	}
 	known := c.keys
 	c.keys = make(map[string]cachedKey, len(known))

@@ -56,7 +56,7 @@ func (e *Editor) current() *names {
 		return last
 	}
 	n := &names{file: info, of: map[exchange.Operator]string{}}
-	cfg, err := host.Load(path)
+	cfg, err := e.Host.Operators.Load(path)
 	if err != nil {
 		cfg = e.Host.Config
 	}
