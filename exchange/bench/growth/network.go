@@ -41,6 +41,11 @@ type network struct {
 
 // newNetwork bootstraps a network whose holder has records for the given number of real exchanges.
 func newNetwork(dir, program string, exchanges int, shift time.Duration) (*network, error) {
+	return newNetworkOf(dir, program, exchanges, shift, len(demo.Departments()))
+}
+
+// newNetworkOf is newNetwork with more members. The demo's six are the witnesses.
+func newNetworkOf(dir, program string, exchanges int, shift time.Duration, members int) (*network, error) {
 	people, err := demo.People()
 	if err != nil {
 		return nil, err
@@ -50,7 +55,8 @@ func newNetwork(dir, program string, exchanges int, shift time.Duration) (*netwo
 		form, _ := people.Housing(i)
 		subjects = append(subjects, form.Subject)
 	}
-	files, err := demo.SetupFor(dir, "auto", time.Now().Add(shift), people.Only(subjects...))
+	files, err := demo.SetupCity(dir, "auto", time.Now().Add(shift), people.Only(subjects...), members,
+		len(demo.Departments()))
 	if err != nil {
 		return nil, err
 	}
