@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
@@ -18,9 +19,8 @@ const MaxOrder = ledger.MaxFrame + 2*rule.MaxBaseline
 
 // errNeedsParts refuses what older nodes could not read while they may be running.
 func errNeedsParts(what string, files map[string][]byte) error {
-	return fmt.Errorf("%w: the %s (%d bytes) needs the feature %s: "+
-		"upgrade all nodes, then run xinqiao feature enable",
-		rule.ErrTooLarge, what, rule.TextSize(files), ledger.FeatureParts)
+	return exchange.Errorf("%w: %s: %d bytes need the feature parts: upgrade all nodes, then run xinqiao feature enable",
+		rule.ErrTooLarge, what, rule.TextSize(files))
 }
 
 // newBundle returns an unsigned bundle: in parts, if it is large enough for that and the ledger takes them. It refuses
@@ -36,7 +36,7 @@ func (s Standing) newBundle(e gm.Engine, m rule.Manifest, files map[string][]byt
 	trial := bundle
 	trial.Signatures = slices.Repeat([]rule.Signature{{Key: fmt.Sprintf("%x", [gm.PublicKeySize]byte{})}}, 2)
 	if _, err := trial.Encode(); err != nil || !rule.FitsOneEntry(files) {
-		return bundle, errNeedsParts("bundle of "+string(m.Kind), files)
+		return bundle, errNeedsParts(string(m.Kind), files)
 	}
 	return bundle, nil
 }
