@@ -309,7 +309,7 @@ func (l *Ledger) Stats() Stats {
 	s.Busy, s.Lagging = maps.Clone(l.busy), l.lagging()
 	s.Forks, s.Convicted = len(l.heads.forks), l.heads.convicted()
 	s.CosignedSize, s.CosignedTime = l.cosigned.size, l.cosigned.at
-	s.RecordsLeft = l.state.rooms.left(l.cfg.Self, l.now().UnixMilli())
+	s.RecordsLeft = (&View{state: l.state, now: l.now()}).RecordsLeft(l.cfg.Self)
 	if l.state.size > 0 {
 		s.Witnessed = time.UnixMilli(l.state.witnessed).UTC()
 	}

@@ -83,13 +83,19 @@ func loadState(cfg Config, at Position) (s *State, err error) {
 	disk := cfg.Storage
 	s = newState(cfg.Engine, cfg.Origin, cfg.AuthorityCert)
 	s.disk, s.size, s.time, s.witnessed = disk, at.Leaves, at.Time, at.Witnessed
+	if err := eachStoredFact(disk, FactFeature, func(f *Fact) { s.put(f) }); err != nil { // they decide what is on disk
+		return nil, err
+	}
 	for t := range factNames {
-		if t.personal() {
+		if s.onDisk(t) || t == FactFeature {
 			continue
 		}
 		if err := eachStoredFact(disk, t, func(f *Fact) { s.put(f) }); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.loadGrants(); err != nil {
+		return nil, err
 	}
 	if s.rooms.daily, err = storedDaily(disk, at.Leaves); err == nil && s.rooms.daily == nil {
 		s.rooms.daily, err = recountDaily(disk, cfg.Log)
@@ -173,7 +179,14 @@ func records(leaves []newLeaf) []Record {
 	}
 	out := make([]Record, 0, 2*len(leaves)+8)
 	said, tagged := map[name]bool{}, make(map[tagKey]bool, len(leaves))
+	counted := map[string]bool{}
 	for _, n := range slices.Backward(leaves) {
+		for _, r := range slices.Backward(n.counters) {
+			if !counted[string(r.Key)] {
+				counted[string(r.Key)] = true
+				out = append(out, r)
+			}
+		}
 		out = append(out, authorID{n.entry.Author, n.entry.ID}.record(placedOf(n))) // there is one leaf for an id
 		if a := n.entry.Access; a != nil {
 			if k := (tagKey{n.entry.Author, a.Epoch, a.HolderTag}); !tagged[k] {
@@ -207,6 +220,10 @@ func (s *State) forget(leaves []newLeaf) {
 		s.evict(n.fact)
 		for _, f := range n.struck {
 			s.evict(f)
+		}
+		s.counters.forget(n)
+		if n.startsLists() {
+			s.evictListed(n)
 		}
 		if a := n.entry.Access; a != nil {
 			if key := (tagKey{n.entry.Author, a.Epoch, a.HolderTag}); s.back[key] == n.index+1 {

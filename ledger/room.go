@@ -6,8 +6,9 @@ import (
 	"xinqiao/exchange"
 )
 
-// Facts that are never forgotten stay in every node's memory, and any member can make them
-// about any two others. So there is room for so many and no more. Nobody uses up another's.
+// Without FeatureLiveLimits, facts that are never forgotten stay in every node's memory, and any member can make them
+// about any two others. So there is room for so many and no more. Nobody uses up another's. See quota.go for the
+// limits with the feature.
 const (
 	// maxBetween bounds how many there are of one type, by one department and between two.
 	maxBetween = 2048
@@ -17,7 +18,7 @@ const (
 	maxWritten = 64 << 20
 	// MaxDaily bounds how many authority records and cases one department makes on a day. Of
 	// those there is one for each that a citizen has, so a number for good would one day end
-	// its work.
+	// its work. FeatureLiveLimits raises it: see View.Records.
 	MaxDaily = 1 << 17
 	// statusWindow is the time in which a department adds at most MaxCatalogueParts parts to its licence status list.
 	// The list is bounded by the rate, because a bound for good would one day keep it from revoking a licence.
@@ -51,14 +52,6 @@ func dayOf(ms int64) int64 { return ms / (24 * 60 * 60 * 1000) }
 // perDay reports whether facts of the type are bounded by the day. Their grantee makes them.
 func (t FactType) perDay() bool { return t == FactAuthority || t == FactCase }
 
-// left returns how many more authority records and cases dept may make at ledger time ms.
-func (r *rooms) left(dept exchange.Dept, ms int64) int {
-	if d := r.daily[dept]; d.day == dayOf(ms) {
-		return MaxDaily - d.made
-	}
-	return MaxDaily
-}
-
 // roomOf returns where a fact counts by its author; ok is false for those that replace each
 // other, and for consents and cases, of which there is one for each that a citizen has.
 func roomOf(t FactType, provider, grantee, author exchange.Dept) (r room, ok bool) {
@@ -79,7 +72,10 @@ func (s *State) put(f *Fact) (created bool) {
 	if created && f.Type.perDay() {
 		s.rooms.daily.add(f)
 	}
-	if r, ok := roomOf(f.Type, f.Provider, f.Grantee, f.Author); ok && created {
+	if f.Type == FactGrant && !s.inLists(f.Type) {
+		s.grants.replace(s.grants.byKey[f.Key], f)
+	}
+	if r, ok := roomOf(f.Type, f.Provider, f.Grantee, f.Author); ok && created && !s.inLists(f.Type) {
 		s.rooms.facts[r]++
 		s.rooms.written[r.author] += len(f.Content)
 		r.author = ""
@@ -96,7 +92,11 @@ func (s *State) put(f *Fact) (created bool) {
 // roomFor reports whether author may write one more. The authority always may.
 func (s *State) roomFor(author exchange.Dept, c *FactChange, old *Fact) bool {
 	if c.Type.perDay() { // one that is narrowed has its room
-		return old != nil || s.rooms.left(author, s.time) > 0
+		return old != nil || !s.records(author, time.UnixMilli(s.time)).Full()
+	}
+	if s.inLists(c.Type) {
+		_, full := s.exceeded(author, c, time.UnixMilli(s.time))
+		return !full
 	}
 	if old == nil && c.extendsStatus() {
 		dept, part := cutCatalogueKey(c.Key)

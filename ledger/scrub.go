@@ -143,7 +143,7 @@ func (s scrubber) spill() error {
 
 // sameState compares the stored state with the computed one.
 func (s scrubber) sameState(ctx context.Context) error {
-	for _, t := range []Table{TableFact, TableAuthor, TableID, TableBack, TableErased} {
+	for _, t := range []Table{TableFact, TableAuthor, TableID, TableBack, TableErased, TableCounter} {
 		if err := s.sameTable(ctx, t); err != nil {
 			return err
 		}
@@ -171,6 +171,9 @@ func (s scrubber) sameTable(ctx context.Context, t Table) error {
 		return fmt.Errorf("%w: %w", ErrScratch, err)
 	}
 	err := s.cfg.Storage.Records(t, func(key, value []byte) error {
+		if t == TableCounter && string(key) == dailyKey { // sameState compares it
+			return nil
+		}
 		missing--
 		if want, err := s.scratch.Record(t, key); err != nil || !bytes.Equal(want, value) {
 			return wrongRecord(t, key)

@@ -28,6 +28,8 @@ type State struct {
 	certs     contentCache[Certs]
 	prints    *fingerprints
 	rooms     rooms
+	counters  counters
+	grants    heldGrants
 	authors   map[exchange.Dept]authorState
 	ids       map[authorID]placed // all of them, or those that disk does not have yet
 	back      map[tagKey]uint64   // 1 + index of the last access with the tag; as ids
@@ -88,7 +90,8 @@ func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
 		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e},
-		newest: map[FactType]uint64{}}
+		newest: map[FactType]uint64{},
+		counters: counters{unflushed: map[string]counterValue{}}, grants: newHeldGrants()}
 }
 
 // newLeaf is a leaf that Apply made, with what the ledger needs to go on.
@@ -103,6 +106,7 @@ type newLeaf struct {
 	fact      *Fact          // the version that it made, or nil
 	created   bool           // fact had no version before
 	struck    []*Fact        // see takeStrikes
+	counters  []Record       // that it changed
 }
 
 // acceptedFrame is a frame that brought leaves, with the certificate that was
@@ -289,6 +293,7 @@ func (s *State) take(n *newLeaf) {
 	if n.fact != nil {
 		n.created = s.put(n.fact)
 		s.newest[n.fact.Type] = n.fact.Version
+		n.counters = s.keepLists(*n)
 	}
 }
 

@@ -69,7 +69,7 @@ const (
 	TableBack     Table = "back"     // holder, epoch, tag -> 1 + index of the last access
 	TableErased   Table = "erased"   // author, id of an access -> 1 + index of the entry that erased its detail
 	TableDisputed Table = "disputed" // hash of a frame about which the engines disagree
-	TableCounter  Table = "counter"  // "daily" -> dailyRecord
+	TableCounter  Table = "counter"  // "daily" -> dailyRecord; other keys -> a number and a text, see counters
 )
 
 // Tables lists them.

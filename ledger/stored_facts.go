@@ -13,6 +13,9 @@ func (t FactType) personal() bool {
 	return t == FactAuthority || t == FactCase || t == FactConfirmation || t == FactPart || t == factStruck
 }
 
+// onDisk reports whether facts of the type leave memory when they are flushed.
+func (s *State) onDisk(t FactType) bool { return t.personal() || s.inLists(t) }
+
 // recordReader is the part of Storage that holds the state.
 type recordReader interface {
 	Record(t Table, key []byte) ([]byte, error)
@@ -106,8 +109,11 @@ func (s *State) failure() error {
 
 // fact returns the current version of a fact, or nil. Callers that act on nil check failure.
 func (s *State) fact(t FactType, key string) *Fact {
-	if f := s.facts.get(t, key); f != nil || !t.personal() || s.disk == nil {
+	if f := s.facts.get(t, key); f != nil || !s.onDisk(t) || s.disk == nil {
 		return f
+	}
+	if t == FactGrant && s.grants.byKey[key] != nil {
+		return s.grants.byKey[key]
 	}
 	if f := s.cache.get(factKey{t, key}); f != nil {
 		return f
@@ -129,13 +135,13 @@ func (s *State) fact(t FactType, key string) *Fact {
 	return f
 }
 
-// eachFact calls fn for the current version of every fact of a type, in no particular order. For a personal type it
-// reads all of them from disk.
+// eachFact calls fn for the current version of every fact of a type, in no particular order. For a type that is on
+// disk it reads all of them.
 func (s *State) eachFact(t FactType, fn func(*Fact)) {
 	for _, f := range s.facts[t] {
 		fn(f)
 	}
-	if !t.personal() || s.disk == nil {
+	if !s.onDisk(t) || s.disk == nil {
 		return
 	}
 	err := eachStoredFact(s.disk, t, func(f *Fact) {
@@ -148,9 +154,9 @@ func (s *State) eachFact(t FactType, fn func(*Fact)) {
 	}
 }
 
-// evict moves a personal fact that has been flushed into the cache, unless a newer version waits to be flushed.
+// evict moves a flushed fact of a type that is on disk into the cache, unless a newer version waits to be flushed.
 func (s *State) evict(f *Fact) {
-	if f != nil && f.Type.personal() && s.facts.get(f.Type, f.Key) == f {
+	if f != nil && s.onDisk(f.Type) && s.facts.get(f.Type, f.Key) == f {
 		delete(s.facts[f.Type], f.Key)
 		s.cache.put(f)
 	}

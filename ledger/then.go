@@ -55,11 +55,15 @@ func (l *Ledger) Then(a *Access, b Body, at time.Time) (*View, error) {
 
 // urgent returns the emergencies and reviews that a decision had seen.
 func (s *State) urgent(a *Access, b Body) (list []*Fact) {
+	if b.Emergencies.Newest == 0 {
+		return nil
+	}
 	for _, t := range []FactType{FactEmergency, FactReview} {
-		for _, f := range s.facts[t] {
-			if f.Grantee == a.Requester && f.Version <= b.Emergencies.Newest {
-				list = append(list, f)
+		for f := range s.after(Selection{Type: t, Grantee: a.Requester}, 0) {
+			if f.Version > b.Emergencies.Newest {
+				break
 			}
+			list = append(list, f)
 		}
 	}
 	return list

@@ -49,17 +49,15 @@ func (v *View) Fact(t FactType, key string) *Fact {
 // Pair returns the facts of type t between provider and grantee, withdrawn ones too, in
 // order of key. What others have between them costs and delays nothing here.
 func (v *View) Pair(t FactType, provider, grantee exchange.Dept) []*Fact {
-	list := v.matching(t, func(f *Fact) bool { return f.Provider == provider && f.Grantee == grantee })
-	sort.Slice(list, func(i, j int) bool { return list[i].Key < list[j].Key })
-	return list
+	list := slices.SortedFunc(v.After(Selection{t, provider, grantee}, 0), byKey)
+	return slices.DeleteFunc(list, func(f *Fact) bool { return f.Provider != provider || f.Grantee != grantee })
 }
 
 // Of returns the facts of type t whose grantee is dept, withdrawn ones too, in the order in
 // which they came.
 func (v *View) Of(t FactType, dept exchange.Dept) []*Fact {
-	list := v.matching(t, func(f *Fact) bool { return f.Grantee == dept })
-	sort.Slice(list, func(i, j int) bool { return list[i].Version < list[j].Version })
-	return list
+	return slices.DeleteFunc(slices.Collect(v.After(Selection{Type: t, Grantee: dept}, 0)),
+		func(f *Fact) bool { return f.Grantee != dept })
 }
 
 // All returns every fact of type t, withdrawn ones too, in order of key.
@@ -69,8 +67,8 @@ func (v *View) All(t FactType) []*Fact {
 	return list
 }
 
-// matching returns the facts of a type that keep accepts. It reads every fact of the type, so for authority records,
-// cases and confirmations its time grows with the ledger.
+// matching returns the facts of a type that keep accepts. It reads every fact of the type, so for the types that
+// are on disk its time grows with the ledger.
 func (v *View) matching(t FactType, keep func(*Fact) bool) (list []*Fact) {
 	v.state.eachFact(t, func(f *Fact) {
 		if keep(f) {
@@ -116,7 +114,8 @@ func (f *Fact) Ref() Ref {
 
 // RecordsLeft returns how many more authority records and cases dept may make today.
 func (v *View) RecordsLeft(dept exchange.Dept) int {
-	return v.state.rooms.left(dept, v.now.UnixMilli())
+	q := v.Records(dept)
+	return q.Limit - q.Used
 }
 
 // Now is the time that validity is judged by: ledger time, or this node's clock

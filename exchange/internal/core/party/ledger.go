@@ -31,10 +31,11 @@ func (p *Party) Append(ctx context.Context, op string, entries ...ledger.Entry) 
 	if err != nil {
 		return LedgerError(op, err)
 	}
-	for _, placed := range all {
+	for i, placed := range all {
 		if placed.Result != ledger.Committed {
 			return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: op,
-				Msg: "the ledger refused the change: " + placed.Slot.String(), Hint: "read the current state and retry"}
+				Msg:  "the ledger refused the change: " + p.Ledger.Refusal(entries[i], placed),
+				Hint: "read the current state and retry"}
 		}
 	}
 	return nil

@@ -15,20 +15,23 @@ func (h *Host) AppendFact(ctx context.Context, c *ledger.FactChange) error {
 	if err := h.ReplicateFiles(); err != nil {
 		return err
 	}
-	placed, err := h.appendChange(ctx, c)
-	if err == nil && placed.Result != ledger.Committed {
-		err = fmt.Errorf("%s: %s by %s", c.Type, placed.Result, placed.Slot)
-	}
+	_, err := h.appendChange(ctx, c)
 	return err
 }
 
-func (h *Host) appendChange(ctx context.Context, c *ledger.FactChange) (ledger.Placed, error) {
+// appendChange returns the ledger's result, with an error unless that is Committed.
+func (h *Host) appendChange(ctx context.Context, c *ledger.FactChange) (ledger.Result, error) {
 	id, err := ledger.NewID()
 	if err != nil {
-		return ledger.Placed{}, err
+		return 0, err
 	}
-	return h.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: h.Config.Department,
-		Origin: h.Clock().UnixMilli(), Fact: c})
+	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: h.Config.Department,
+		Origin: h.Clock().UnixMilli(), Fact: c}
+	placed, err := h.Append(ctx, entry)
+	if err == nil && placed.Result != ledger.Committed {
+		err = fmt.Errorf("%s: %s by %s", c.Type, placed.Result, h.Ledger.Refusal(entry, placed))
+	}
+	return placed.Result, err
 }
 
 // Append puts an entry of this department on the ledger and returns once this node has

@@ -78,9 +78,9 @@ func (h *Host) missingParts(tree parts.Tree) (levels [][][]byte, err error) {
 
 func (h *Host) appendPart(ctx context.Context, encoded []byte) error {
 	change := ledger.SetPart(h.ID.Engine, encoded)
-	placed, err := h.appendChange(ctx, &change)
-	if err == nil && placed.Result == ledger.Rejected { // a stale one was recorded meanwhile
-		err = fmt.Errorf("%s: %s by %s", change.Type, placed.Result, placed.Slot)
+	result, err := h.appendChange(ctx, &change)
+	if result == ledger.Stale { // it was recorded meanwhile
+		return nil
 	}
 	return err
 }
