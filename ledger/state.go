@@ -90,7 +90,7 @@ func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
 		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e},
-		newest: map[FactType]uint64{},
+		newest:   map[FactType]uint64{},
 		counters: counters{unflushed: map[string]counterValue{}}, grants: newHeldGrants()}
 }
 

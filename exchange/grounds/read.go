@@ -152,40 +152,6 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	return r, err
 }
 
-// readGrant finds the share grant for the item's class. There may be several, each the
-// answer to a request: one that opens all that is asked for wins over one in force, and
-// that over one that is not.
-func (rd *Reader) readGrant(v *ledger.View, q Request, r *Reading) {
-	best := 0
-	for _, f := range v.Pair(ledger.FactGrant, q.Holder, q.Requester) {
-		g, ok := GrantOf(f)
-		if !ok || g.Class != q.Item.Class() {
-			continue
-		}
-		facts, rank := r.Facts, 1
-		facts.Grant = g.Facts(f.Active, f.Provider, f.Grantee)
-		if f.In(v.Now()) {
-			rank = 2
-		}
-		if facts.GrantOpens() {
-			rank = 3
-		}
-		if rank > best {
-			best, r.Facts = rank, facts
-			*r.Basis.At(ledger.SlotGrant) = f.Ref()
-		}
-	}
-}
-
-// GrantOf returns the share grant that a fact holds. The ledger compares no content, so a
-// fact that says something else than its key and its validity is no grant, nor is one that
-// speaks for other departments.
-func GrantOf(f *ledger.Fact) (authority.Grant, bool) {
-	g, err := authority.DecodeGrant(f.Content)
-	return g, err == nil && ledger.ID(g.ID).String() == f.Key && g.Provider == f.Provider && g.Requester == f.Grantee &&
-		g.NotBefore == f.NotBefore && g.NotAfter == f.NotAfter
-}
-
 // readAuthority opens the commitment of the authority fact that the request
 // names. One that does not open it is no authority. It comes behind readRules, by whose law
 // the record is judged.

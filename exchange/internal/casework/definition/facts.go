@@ -131,7 +131,7 @@ func (r *Registry) readRules(v *ledger.View, facts *matter.Facts) error {
 func (r *Registry) readGrants(ctx context.Context, s *survey) error {
 	var all []*ledger.Fact
 	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		all = v.All(ledger.FactGrant)
+		all = v.AllGrants()
 		return nil
 	})
 	s.facts.Grants = map[matter.Pair][]policy.Grant{}
