@@ -55,6 +55,11 @@ type terms struct {
 // follow tells the story of each share request. A step that could not be taken when it
 // came, because another was faster or somebody tried, is no part of it.
 func (s ShareStanding) follow() ([]authority.Share, terms, error) {
+	return s.trace(func(_, _ int) {})
+}
+
+// trace is follow. It calls counts with the index of a request and that of each step in its story.
+func (s ShareStanding) trace(counts func(share, step int)) ([]authority.Share, terms, error) {
 	var by terms
 	var err error
 	if by.days, err = calendar.Shipped().With(s.Calendar...); err != nil {
@@ -74,20 +79,27 @@ func (s ShareStanding) follow() ([]authority.Share, terms, error) {
 			list = append(list, authority.GrantedShare(grant, by.law))
 		}
 	}
-	for _, entry := range s.Steps {
+	for n, entry := range s.Steps {
 		step, err := authority.DecodeStep(entry.Content)
 		if err != nil {
 			continue
 		}
 		t := authority.Taken{Step: step, By: entry.By, At: entry.At}
+		take := func(i int) {
+			if next, err := list[i].Take(t, by.days); err == nil {
+				list[i] = next
+				counts(i, n)
+			}
+		}
 		if i, known := granted[step.Request]; known {
-			list[i], _ = list[i].Take(t, by.days)
+			take(i)
 		}
 		if i, known := at[step.Request]; known {
-			list[i], _ = list[i].Take(t, by.days)
+			take(i)
 		} else if step.Kind == authority.StepRequest {
 			if opened, err := authority.OpenShare(t, entry.Unconditional, by.law, by.days); err == nil {
 				at[step.Request] = len(list)
+				counts(len(list), n)
 				list = append(list, opened)
 			}
 		}
@@ -152,6 +164,10 @@ func (s ShareStanding) Act(a ShareAct, by exchange.Dept, now time.Time) (id stri
 	if step.Kind == authority.StepRequest {
 		if step.Wanted == nil {
 			return "", nil, fmt.Errorf("%w: a share request must list the items that it needs", authority.ErrStep)
+		}
+		if s.pendingOf(shares, by, now) >= maxPendingShares {
+			return "", nil, fmt.Errorf("%w: this department has %d pending share requests: end one first",
+				authority.ErrStep, maxPendingShares)
 		}
 		t.Request = step.Wanted.ID
 		share, err := authority.OpenShare(t, false, terms.law, terms.days)

@@ -37,6 +37,7 @@ type Service struct {
 	answers     AnswerSearch
 	corrections records.Table[correction] // by correction ID
 	unsent      *jobs.Queue[struct{}]     // corrections with messages to deliver
+	tracker     tracker
 }
 
 // New returns a Service and declares its tables.

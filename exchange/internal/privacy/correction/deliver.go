@@ -47,7 +47,7 @@ func (s *Service) VoidLoop(ctx context.Context) {
 
 // VoidIncomplete voids the requests that are nearly overdue and whose detail has not arrived.
 func (s *Service) VoidIncomplete(ctx context.Context) error {
-	list, err := s.OnLedger(ctx)
+	list, err := s.unanswered(ctx)
 	errs := []error{err}
 	for _, stands := range list {
 		if stands.Holder != s.party.Self || stands.State != exchange.CorrectionAsked || s.party.Clock().Add(voidBefore).Before(stands.Due) {

@@ -38,7 +38,7 @@ func (s *Service) eventsOf(id ledger.ID, w Message, body ledger.Body) ([]event.D
 // OverdueEvents returns the scanner that reports, at both parties, each correction that misses its deadline.
 func (s *Service) OverdueEvents() event.Scanner {
 	return event.Scanner{Name: "corrections", List: func(ctx context.Context, found func(event.Cause)) error {
-		list, err := s.OnLedger(ctx)
+		list, err := s.unanswered(ctx)
 		for _, c := range list {
 			ours := c.Holder == s.party.Self || c.Requester == s.party.Self
 			if ours && c.State == exchange.CorrectionAsked && !s.party.Clock().Before(c.Due) {

@@ -1,71 +1,16 @@
 package correction
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
-
-// OnLedger lists all corrections that departments have asked each other for,
-// oldest first.
-func (s *Service) OnLedger(ctx context.Context) ([]authority.Correction, error) {
-	return s.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact { return v.All(ledger.FactCorrection) })
-}
-
-// correctionBetween returns one correction as the ledger has it, with neither state nor
-// parties when it has none. What others have between them costs nothing here.
-func (s *Service) correctionBetween(ctx context.Context, name string) (stands authority.Correction, err error) {
-	list, err := s.followCorrections(ctx, func(v *ledger.View) []*ledger.Fact {
-		if f := v.Fact(ledger.FactCorrection, name); f != nil {
-			return v.Pair(ledger.FactCorrection, f.Provider, f.Grantee)
-		}
-		return nil
-	})
-	if i := slices.IndexFunc(list, func(c authority.Correction) bool { return c.ID == name }); i >= 0 {
-		stands = list[i]
-	}
-	return stands, err
-}
-
-// followCorrections tells what came of the corrections among some facts.
-func (s *Service) followCorrections(ctx context.Context, which func(*ledger.View) []*ledger.Fact) ([]authority.Correction, error) {
-	var facts []*ledger.Fact
-	var base *policy.Baseline
-	now := s.party.Clock()
-	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		facts, now = which(v), v.Now()
-		words, err := s.party.Reader.Words(v)
-		base = words.Baseline
-		return err
-	})
-	if err != nil {
-		return nil, party.LedgerError("broker.Corrections", err)
-	}
-	if len(facts) == 0 { // the scan for overdue corrections runs every second; it need not parse the calendar
-		return []authority.Correction{}, nil
-	}
-	if base == nil {
-		base = &policy.Baseline{}
-	}
-	slices.SortFunc(facts, func(a, b *ledger.Fact) int { return int(a.Version) - int(b.Version) })
-	list, rulings := []authority.Correction{}, []authority.Ruled{}
-	for _, f := range facts {
-		if len(f.Content) == 0 {
-			list = append(list, authority.Correction{Detail: f.Commitment,
-				Correction: exchange.Correction{ID: f.Key, Holder: f.Provider, Requester: f.Grantee, Filed: f.Time}})
-		} else if r, err := authority.DecodeRuling(f.Content); err == nil { // its author may have written anything
-			rulings = append(rulings, authority.Ruled{Ruling: r, By: f.Author, At: f.Time, Detail: f.Commitment})
-		}
-	}
-	return authority.FollowCorrections(list, rulings, *base, now)
-}
 
 // ownCorrection returns a correction that the ledger has between this department and
 // another.
@@ -96,46 +41,65 @@ func (s *Service) Get(ctx context.Context, name string) (exchange.Correction, er
 // order of their ids, and the cursor of the next, empty at the end. Those that it was told
 // of are among them.
 func (s *Service) List(ctx context.Context, p exchange.Page) (list []exchange.Correction, next string, err error) {
-	all, err := s.OnLedger(ctx)
+	limit := cmp.Or(p.Limit, 50)
+	names, err := s.names(ctx, p.Cursor, limit+1)
 	if err != nil {
 		return nil, "", err
 	}
-	stand := map[string]authority.Correction{}
-	for _, c := range all {
-		if c.Holder == s.party.Self || c.Requester == s.party.Self {
-			stand[c.ID] = c
-		}
-	}
-	err = s.corrections.Raw().Each(func(key, _ []byte) error {
-		name := ledger.ID(key).String()
-		if _, known := stand[name]; !known {
-			stand[name] = authority.Correction{}
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, "", err
-	}
-	names := slices.DeleteFunc(slices.Sorted(maps.Keys(stand)), func(name string) bool { return name <= p.Cursor })
-	if p.Limit == 0 {
-		p.Limit = 50
-	}
-	if len(names) > p.Limit {
-		names = names[:p.Limit]
-		next = names[p.Limit-1]
+	if len(names) > limit {
+		names = names[:limit]
+		next = names[limit-1]
 	}
 	for _, name := range names {
 		id, err := ledger.ParseID(name)
 		if err != nil {
 			return nil, "", err
 		}
-		c, err := s.publicCorrection(ctx, id, stand[name])
+		_, stands, err := s.ownCorrection(ctx, name)
+		if err != nil && !exchange.Is(err, exchange.NotFound) {
+			return nil, "", err
+		}
+		c, err := s.publicCorrection(ctx, id, stands)
 		if err != nil {
 			return nil, "", err
 		}
 		list = append(list, c)
 	}
 	return list, next, nil
+}
+
+// names returns the first ids after a cursor, of the corrections that this department has stored or is a party to.
+func (s *Service) names(ctx context.Context, cursor string, limit int) (names []string, err error) {
+	add := func(name string) {
+		if i, known := slices.BinarySearch(names, name); !known && name > cursor && i < limit {
+			names = slices.Insert(names[:min(len(names), limit-1)], i, name)
+		}
+	}
+	var members []*ledger.Fact
+	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error { members = v.All(ledger.FactMember); return nil })
+	if err != nil {
+		return nil, party.LedgerError("broker.Corrections", err)
+	}
+	own := []ledger.Selection{{Type: ledger.FactCorrection, Grantee: s.party.Self},
+		{Type: ledger.FactCorrection, Provider: s.party.Self, Grantee: exchange.Authority}}
+	for _, m := range members {
+		own = append(own, ledger.Selection{Type: ledger.FactCorrection, Provider: s.party.Self, Grantee: exchange.Dept(m.Key)})
+	}
+	for _, sel := range own {
+		for f, err := range s.party.Ledger.After(ctx, sel, 0) {
+			if err != nil {
+				return nil, party.LedgerError("broker.Corrections", err)
+			}
+			if len(f.Content) == 0 {
+				add(f.Key)
+			}
+		}
+	}
+	err = s.corrections.Raw().Each(func(key, _ []byte) error {
+		add(ledger.ID(key).String())
+		return nil
+	})
+	return names, err
 }
 
 // publicCorrection puts together what the ledger has of a correction and what the two

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -45,20 +44,25 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 	return c.service.broker.Correction(ctx, id)
 }
 
-// Corrections lists all corrections on the ledger and those that this department was told
-// of. Nothing in it tells whom they are about, or a value.
+// Corrections lists this department's corrections, and the others' unanswered and latest ones.
+// Nothing in it tells whom they are about, or a value.
 func (s *Service) Corrections(ctx context.Context) ([]exchange.Correction, error) {
 	all, err := s.publisher.LedgerCorrections(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for p, first := (exchange.Page{Limit: 200}), true; first || p.Cursor != ""; first = false {
+	at := map[string]int{}
+	for i, c := range all {
+		at[c.ID] = i
+	}
+	// Each page reads all of the department's corrections, so pages are large.
+	for p, first := (exchange.Page{Limit: 1 << 14}), true; first || p.Cursor != ""; first = false {
 		var own []exchange.Correction
 		if own, p.Cursor, err = (corrections{s}).Corrections(ctx, p); err != nil {
 			return nil, err
 		}
 		for _, c := range own {
-			if i := slices.IndexFunc(all, func(have exchange.Correction) bool { return have.ID == c.ID }); i >= 0 {
+			if i, listed := at[c.ID]; listed {
 				all[i] = c.Bare()
 			} else {
 				all = append(all, c.Bare())

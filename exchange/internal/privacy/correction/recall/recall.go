@@ -5,11 +5,10 @@
 package recall
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -26,8 +25,7 @@ type Service struct {
 	index   Index
 	tallies records.Table[tally] // by recall ID
 
-	verified sync.Map // *recall by the key of its fact; nil if the fact is no valid recall
-	settled  sync.Map // the IDs of the recalls whose tally is final
+	recent recent
 }
 
 // New returns a Service and declares its table.
@@ -42,6 +40,8 @@ type recall struct {
 	id        string
 	holder    exchange.Dept
 	published time.Time
+	version   uint64      // of its fact
+	settled   atomic.Bool // its tally is final
 }
 
 // confirmation is the content of the fact by which a recipient confirms its re-examination.
@@ -50,33 +50,10 @@ type confirmation struct {
 	By     string `cbor:"2,keyasint"`
 }
 
-// facts returns some facts of the ledger, oldest first.
-func (s *Service) facts(ctx context.Context, which func(*ledger.View) []*ledger.Fact) (list []*ledger.Fact, err error) {
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error { list = which(v); return nil })
-	slices.SortFunc(list, func(a, b *ledger.Fact) int { return cmp.Compare(a.Version, b.Version) })
-	return list, party.LedgerError("recall.Read", err)
-}
-
-// all returns every holder's recalls, oldest first.
-func (s *Service) all(ctx context.Context) (list []*recall, err error) {
-	facts, err := s.facts(ctx, func(v *ledger.View) []*ledger.Fact { return v.All(ledger.FactRecall) })
-	seen := map[string]bool{}
-	for _, f := range facts {
-		if f.Author != f.Provider || err != nil {
-			continue
-		}
-		var r *recall
-		if r, err = s.open(ctx, f); r != nil && !seen[r.id] {
-			list, seen[r.id] = append(list, r), true
-		}
-	}
-	return list, err
-}
-
 // open returns the recall in a fact, or nil if it lacks its two signatures.
 func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err error) {
-	if known, ok := s.verified.Load(f.Key); ok {
-		return known.(*recall), nil
+	if f.Author != f.Provider {
+		return nil, nil
 	}
 	signed, err := s.verify(ctx, f.Content, f.Author, f.Time)
 	if err != nil && !exchange.Is(err, exchange.Invalid) {
@@ -86,13 +63,11 @@ func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err erro
 			err = nil
 		}
 	}
-	if err == nil {
-		r = &recall{signed.Form, signed.ID, f.Author, f.Time}
-	} else {
+	if err != nil {
 		s.party.Log.Warn("ignoring an invalid recall", "holder", f.Author, "entry", f.Version-1, "err", err)
+		return nil, nil
 	}
-	s.verified.Store(f.Key, r)
-	return r, nil
+	return &recall{RecallForm: signed.Form, id: signed.ID, holder: f.Author, published: f.Time, version: f.Version}, nil
 }
 
 // verify returns an error of kind Invalid unless content is the holder's signed recall.
@@ -180,7 +155,7 @@ func (s *Service) record(
 	return status, err
 }
 
-// List returns the recalls that this department has made or is affected by.
+// List returns the recalls that this department has made or is affected by, among each holder's latest.
 func (s *Service) List(ctx context.Context) (exchange.RecallList, error) {
 	list := exchange.RecallList{Recalls: []exchange.Recall{}}
 	all, err := s.all(ctx)
@@ -207,9 +182,8 @@ func (s *Service) concerns(r exchange.Recall) bool {
 }
 
 func (s *Service) find(ctx context.Context, id string) (r *recall, status exchange.Recall, err error) {
-	all, err := s.all(ctx)
-	if i := slices.IndexFunc(all, func(r *recall) bool { return r.id == id }); i >= 0 && err == nil {
-		r = all[i]
+	r, err = s.first(ctx, func(dropped) bool { return true }, func(r *recall) (bool, error) { return r.id == id, nil })
+	if r != nil && err == nil {
 		status, err = s.status(ctx, r)
 	}
 	if err == nil && !s.concerns(status) {
@@ -228,16 +202,17 @@ func (s *Service) status(ctx context.Context, r *recall) (exchange.Recall, error
 		Recipients: []exchange.RecallRecipient{}, Incomplete: t.Incomplete}
 	for _, dept := range slices.Sorted(maps.Keys(t.Recipients)) {
 		got := t.Recipients[dept]
-		facts, err := s.facts(ctx,
-			func(v *ledger.View) []*ledger.Fact { return v.Pair(ledger.FactRecall, r.holder, dept) })
-		if err != nil {
-			return status, err
-		}
 		recipient := exchange.RecallRecipient{Department: dept, Responses: got.Responses}
-		for _, f := range slices.Backward(facts) {
-			var c confirmation // it does not cover a response that was recorded after it
-			if f.Version > got.Last && canon.Unmarshal(f.Content, &c) == nil && c.Recall == r.id {
+		pair := ledger.Selection{Type: ledger.FactRecall, Provider: r.holder, Grantee: dept}
+		// A confirmation does not cover a response that was recorded after it.
+		for f, err := range s.party.Ledger.After(ctx, pair, max(got.Last, r.version)) {
+			if err != nil {
+				return status, party.LedgerError("recall.Read", err)
+			}
+			var c confirmation
+			if canon.Unmarshal(f.Content, &c) == nil && c.Recall == r.id {
 				recipient.Confirmed, recipient.ConfirmedBy = f.Time, c.By
+				break
 			}
 		}
 		status.Recipients = append(status.Recipients, recipient)

@@ -40,11 +40,11 @@ func (s *Service) Events() event.Scanner {
 	return event.Scanner{Name: "recalls", Step: func(ctx context.Context, _ *event.Journal) error {
 		all, failure := s.all(ctx)
 		for _, r := range all {
-			if _, settled := s.settled.Load(r.id); settled {
+			if r.settled.Load() {
 				continue
 			}
 			if t, err := s.search(ctx, r); err == nil && t.Final {
-				s.settled.Store(r.id, true)
+				r.settled.Store(true)
 			} else if !party.IsTransient(err) {
 				failure = errors.Join(failure, err)
 			}
@@ -169,21 +169,18 @@ func (r *recall) covers(leaf ledger.Leaf, entry ledger.Entry) bool {
 
 // Recalled reports whether a response that this department received is recalled.
 func (s *Service) Recalled(ctx context.Context, a exchange.Answer) (bool, error) {
-	all, err := s.all(ctx)
-	for _, r := range all {
+	// A recall covers a response that was decided before its end, and so before it was recorded with some delay.
+	mayCover := func(d dropped) bool { return d.holder == a.Holder && a.Receipt.Time.Before(d.to.Add(inFlight)) }
+	r, err := s.first(ctx, mayCover, func(r *recall) (bool, error) {
 		if r.holder != a.Holder || r.Item != a.Item {
-			continue
+			return false, nil
 		}
 		leaf, entry, err := s.party.EntryAt(a.Receipt.Index)
-		if err != nil {
+		if err != nil || !r.covers(leaf, entry) {
 			return false, err
 		}
-		if !r.covers(leaf, entry) {
-			continue
-		}
-		if body, gap, err := s.party.BodyOf(entry); err != nil || r.coversLoad(body, gap) {
-			return err == nil, err
-		}
-	}
-	return false, err
+		body, gap, err := s.party.BodyOf(entry)
+		return err == nil && r.coversLoad(body, gap), err
+	})
+	return r != nil && err == nil, err
 }

@@ -37,6 +37,8 @@ type Publisher struct {
 	sharing    sync.Mutex                         // held while share requests are read and acted upon
 	catalogues sync.Mutex                         // held while the catalogue or the sources change
 	inForce    []exchange.CatalogueItem           // the published items; protected by catalogues
+
+	steps shareSteps
 }
 
 // New returns a publisher for the catalogue items that s was opened with, and loads the signed roster.

@@ -2,16 +2,13 @@ package publish
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -60,35 +57,11 @@ func (p *Publisher) shares(ctx context.Context, skip func(*ledger.Fact) bool) (s
 	for dept, m := range p.host.Members() {
 		s.Codes[dept] = m.USCC
 	}
-	var grants, steps []*ledger.Fact
-	var now time.Time
-	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
-		grants, steps, now = v.All(ledger.FactGrant), v.All(ledger.FactStep), v.Now()
-		return nil
-	})
-	if err != nil {
-		return s, err
-	}
-	grants, steps = slices.DeleteFunc(grants, skip), slices.DeleteFunc(steps, skip)
 	open := map[heldItem]bool{}
 	for _, i := range items {
 		open[heldItem{i.Holder, i.Item}] = i.Sharing == exchange.Unconditional
 	}
-	for _, f := range grants {
-		if _, ok := grounds.GrantOf(f); ok {
-			s.Grants = append(s.Grants, governance.StandingGrant{Content: f.Content, By: f.Author, Active: f.Active && (f.NotAfter == 0 || now.Unix() < f.NotAfter)})
-		}
-	}
-	slices.SortFunc(steps, func(a, b *ledger.Fact) int { return cmp.Compare(a.Version, b.Version) })
-	for _, f := range steps {
-		d, err := authority.DecodeStep(f.Content)
-		if err != nil {
-			continue
-		}
-		s.Steps = append(s.Steps, governance.StandingStep{Content: f.Content, By: f.Author, At: f.Time,
-			Unconditional: d.Kind == authority.StepRequest && unconditional(*d.Wanted, open)})
-	}
-	return s, nil
+	return p.steps.complete(ctx, p.host.Ledger, s, open, skip)
 }
 
 // WithdrawEndedGrants withdraws this department's grants whose share request is suspended or has ended.
