@@ -511,6 +511,32 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: xinqiao_quota_used{instance="renshe:8443", job="xinqiao", quota="bulk-records"}
+        values: 799 800
+      - series: xinqiao_quota_limit{instance="renshe:8443", job="xinqiao", quota="bulk-records"}
+        values: 1000 1000
+      - series: xinqiao_ledger_records_left{instance="renshe:8443", job="xinqiao"}
+        values: 0 0
+      - series: xinqiao_ledger_records_left{instance="zhujian:8443", job="xinqiao"}
+        values: 30000 16384
+    alert_rule_test:
+      - {eval_time: 0m, alertname: XinqiaoQuota}
+      - eval_time: 1m
+        alertname: XinqiaoQuota
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "renshe:8443", job: xinqiao, quota: bulk-records}
+            exp_annotations:
+              summary: "Node renshe:8443: 80% of the quota bulk-records is used"
+              summary_zh: "节点 renshe:8443：配额 bulk-records 已用 80%"
+              runbook: deploy/runbooks/XinqiaoQuota.md
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, quota: counter-records}
+            exp_annotations:
+              summary: "Node zhujian:8443: 87.5% of the quota counter-records is used"
+              summary_zh: "节点 zhujian:8443：配额 counter-records 已用 87.5%"
+              runbook: deploy/runbooks/XinqiaoQuota.md
+
+  - interval: 1m
+    input_series:
       - series: xinqiao_corrections_late{instance="minzheng:8443", job="xinqiao", turn="own"}
         values: 0 0 1x20
       - series: xinqiao_corrections_late{instance="zhujian:8443", job="xinqiao", turn="others"}

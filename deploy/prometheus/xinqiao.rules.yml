@@ -442,6 +442,19 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：个人证书的吊销列表已经到期，或者将在一小时内到期"
           runbook: deploy/runbooks/XinqiaoPersonListsEnd.md
 
+      # The second part covers older nodes, which report only what is left of their 131,072 daily records.
+      - alert: XinqiaoQuota
+        expr: >-
+          xinqiao_quota_used / xinqiao_quota_limit >= 0.8
+          or label_replace(1 - xinqiao_ledger_records_left / 131072 >= 0.8
+          unless on (job, instance) xinqiao_quota_limit, "quota", "counter-records", "", "")
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: {{ $value | humanizePercentage }} of the quota {{ $labels.quota }} is used"
+          summary_zh: "节点 {{ $labels.instance }}：配额 {{ $labels.quota }} 已用 {{ $value | humanizePercentage }}"
+          runbook: deploy/runbooks/XinqiaoQuota.md
+
       # Everything else in a node's inventory. The next four alerts cover only older nodes, which have no inventory.
       - alert: XinqiaoExpiry
         expr: xinqiao_expiry_timestamp_seconds{kind!="person-crl"} <= time() + 30 * 86400

@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/ledger"
 )
 
 // ClusterStatus is the cluster as one node sees it.
@@ -35,6 +36,8 @@ type ClusterStatus struct {
 	FailureTolerance int `json:"failureTolerance"`
 
 	Expiries []Expiry `json:"expiries"` // earliest first
+	// Quotas has the department's use of each quota. Only an active host reports them.
+	Quotas []ledger.Quota `json:"quotas,omitempty"`
 
 	WebCertificateExpires time.Time      `json:"webCertificateExpires"`
 	LastBackup            *time.Time     `json:"lastBackup"` // nil if none is recorded

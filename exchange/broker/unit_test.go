@@ -226,8 +226,9 @@ func TestUnitsLeaveRoom(t *testing.T) {
 		w.withUnits()
 		b := w.sites[asker].broker
 		w.consentFor(town, 1)
-		for range b.consents.UnitQuota.Limit - 2 { // leaves room for one
-			b.consents.UnitQuota.Take(string(town), w.now())
+		quotas := must[[]ledger.Quota](t)(b.consents.Quotas(t.Context()))
+		limit := quotas[slices.IndexFunc(quotas, func(q ledger.Quota) bool { return q.Name == "unit-counter-bases" })].Limit
+		for b.consents.UnitQuota.TakeUpTo(limit-1, string(town), w.now()) { // leaves room for one
 		}
 		w.consentFor(town, 1)
 		f := w.form(1)

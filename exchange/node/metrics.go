@@ -34,6 +34,7 @@ func sampleState(n *Node, s metrics.Scrape) {
 	if n.pair.active != nil {
 		lag, _ = n.query.IndexLag()
 		n.backlog.sample(s)
+		sampleQuotas(s, n.broker)
 		s.Gauge("systems_not_after_timestamp_seconds",
 			"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
 	}

@@ -108,6 +108,9 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 	if p.passive == nil {
 		s.Syslog = n.domains.oversight.Syslog.Status()
 	}
+	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger
+		s.Quotas = readQuotas(ctx, n.broker)
+	}
 	return s, err
 }
 

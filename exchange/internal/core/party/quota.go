@@ -16,15 +16,37 @@ type DailyQuota struct {
 }
 
 // Take counts one use, or returns false if the caller has reached the limit.
-func (q *DailyQuota) Take(caller string, now time.Time) bool {
+func (q *DailyQuota) Take(caller string, now time.Time) bool { return q.TakeUpTo(q.Limit, caller, now) }
+
+// TakeUpTo is Take with another limit.
+func (q *DailyQuota) TakeUpTo(limit int, caller string, now time.Time) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if day := now.Unix() / (24 * 60 * 60); q.count == nil || q.day != day {
-		q.day, q.count = day, map[string]int{}
-	}
-	if q.count[caller] >= q.Limit {
+	q.turn(now)
+	if q.count[caller] >= limit {
 		return false
 	}
 	q.count[caller]++
 	return true
+}
+
+// Most returns the caller with the most uses today, and their number.
+func (q *DailyQuota) Most(now time.Time) (caller string, uses int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.turn(now)
+	for c, n := range q.count {
+		if n > uses {
+			caller, uses = c, n
+		}
+	}
+	return caller, uses
+}
+
+// turn resets the counts on a new day. The caller holds mu.
+func (q *DailyQuota) turn(now time.Time) {
+	if day := now.Unix() / (24 * 60 * 60); q.count == nil || q.day != day {
+		q.day = day
+		q.count = map[string]int{}
+	}
 }

@@ -83,10 +83,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if err := m.checkParams(ctx, op, c); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if err := m.mayRecord(ctx, op); err != nil {
-			return exchange.AuthorityInfo{}, err
-		}
-		if err := m.unitMay(op, c.Unit); err != nil {
+		if err := m.admit(ctx, op, workOf(form), c); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 		id, err := ledger.NewID()
@@ -162,29 +159,6 @@ func (m *Manager) appendRegistered(ctx context.Context, op string, c exchange.Co
 	return nil
 }
 
-// recordReserve keeps this node clear of the ledger's own limit: what the ledger has refused
-// stays refused under its id, and the case would never be opened.
-const recordReserve = 1000
-
-// mayRecord refuses to make another authority record or case on a day that has had too many.
-func (m *Manager) mayRecord(ctx context.Context, op string) error {
-	left := 0
-	if err := m.party.Ledger.Read(ctx, func(v *ledger.View) error { left = v.RecordsLeft(m.party.Self); return nil }); err != nil {
-		return party.LedgerError(op, err)
-	}
-	return roomFor(op, left)
-}
-
-// roomFor refuses another record when so many are left.
-func roomFor(op string, left int) error {
-	if left > recordReserve {
-		return nil
-	}
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
-		Msg:  fmt.Sprintf("this department has reached today's limit of %d consents and cases", ledger.MaxDaily-left),
-		Hint: "find the system that causes this; retry with the same key after midnight UTC (08:00 in Beijing)"}
-}
-
 // knowsProvider keeps a consent towards nobody off the ledger.
 func (m *Manager) knowsProvider(ctx context.Context, dept exchange.Dept) error {
 	return m.party.Recheck(ctx, func() error { return m.checkProvider(ctx, dept) })
@@ -206,9 +180,16 @@ func (m *Manager) checkProvider(ctx context.Context, dept exchange.Dept) error {
 	return nil
 }
 
-// RegisterDuty records that a statutory duty demands the access.
+// RegisterDuty records that a statutory duty demands the access. It counts as bulk work.
 func (m *Manager) RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, f, f.Covered,
+		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
+}
+
+// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work.
+func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
+	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
+	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, caseDuty(f), f.Covered,
 		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
 }
 

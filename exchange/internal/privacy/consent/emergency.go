@@ -60,7 +60,7 @@ func (m *Manager) newEmergency(ctx context.Context, id ledger.ID, f exchange.Eme
 // mayDeclare refuses what the holder would deny, before it stands on the ledger and wants
 // a review.
 func (m *Manager) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag gm.Digest, law profile.Profile) error {
-	list, err := m.Emergencies(ctx)
+	list, err := m.emergencies(ctx, m.party.Self)
 	if err != nil {
 		return err
 	}
@@ -83,13 +83,27 @@ func (m *Manager) mayDeclare(ctx context.Context, f exchange.EmergencyForm, tag 
 }
 
 // Emergencies lists the emergencies on the ledger, oldest first, with what came of them.
-func (m *Manager) Emergencies(ctx context.Context) (list []authority.Emergency, err error) {
+func (m *Manager) Emergencies(ctx context.Context) ([]authority.Emergency, error) {
+	return m.emergencies(ctx, "")
+}
+
+// emergencies lists those of one requester, or of all if it is empty.
+func (m *Manager) emergencies(ctx context.Context, requester exchange.Dept) (list []authority.Emergency, err error) {
+	facts := map[ledger.FactType][]*ledger.Fact{}
+	for _, t := range []ledger.FactType{ledger.FactEmergency, ledger.FactReview} {
+		for f, err := range m.party.Ledger.After(ctx, ledger.Selection{Type: t, Grantee: requester}, 0) {
+			if err != nil {
+				return nil, party.LedgerError("broker.Emergencies", err)
+			}
+			facts[t] = append(facts[t], f)
+		}
+	}
 	err = m.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		_, base, err := m.party.Vocabulary(v)
 		if err != nil {
 			return err
 		}
-		list, err = grounds.Emergencies(v, base, v.All)
+		list, err = grounds.Emergencies(v, base, func(t ledger.FactType) []*ledger.Fact { return facts[t] })
 		return err
 	})
 	if err != nil {

@@ -27,7 +27,8 @@ type Config struct {
 
 // A Manager keeps one department's legal bases, as requester and as holder. It is safe for concurrent use.
 type Manager struct {
-	UnitQuota party.DailyQuota // registrations, by unit
+	UnitQuota party.DailyQuota // counter work, by unit
+	unitBulk  party.DailyQuota // bulk work, by unit
 	// Admit, if set, reports whether a request under a case number may rest on a case fact. Set it before any request.
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
 
@@ -51,7 +52,7 @@ type Manager struct {
 // New returns a Manager and declares its tables.
 func New(p *party.Party, cfg Config) *Manager {
 	m := &Manager{
-		UnitQuota: party.DailyQuota{Limit: maxUnitDay}, party: p, cfg: cfg,
+		party: p, cfg: cfg,
 		registrations: records.NewTable[registered](p.DB, "idempotency", records.UntilExpired, records.Kept),
 		inquiries:     records.NewTable[inquiry](p.DB, "inquiry", records.UntilDone, records.Kept),
 		authorities:   newAuthorities(p.DB),

@@ -6,19 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 )
-
-func TestRegistrationStopsShortOfTheLedgerLimit(t *testing.T) {
-	t.Parallel()
-	if err := roomFor("test", recordReserve+1); err != nil {
-		t.Errorf("with room left: %v", err)
-	}
-	if err := exchange.AsError(roomFor("test", recordReserve)); err.Code != exchange.CodeRecords || err.Kind != exchange.Unavailable || err.Hint == "" {
-		t.Errorf("without: %+v", err)
-	}
-}
 
 func TestFollowUpSampleIsStableAndSecret(t *testing.T) {
 	t.Parallel()

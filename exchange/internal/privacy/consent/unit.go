@@ -1,11 +1,6 @@
 package consent
 
-import (
-	"fmt"
-
-	"xinqiao/exchange"
-	"xinqiao/ledger"
-)
+import "xinqiao/exchange"
 
 // Parts of this department (单位) register their own authority records and owe notices for what
 // their own people have asked. Whose they are is for this node alone to know: to others there is
@@ -35,21 +30,4 @@ func (m *Manager) CheckUnit(id string, u exchange.Unit) error {
 			Msg: "this unit has registered no such legal basis", Hint: "check the id"}
 	}
 	return err
-}
-
-// maxUnitDay is how many authority records one unit registers in a day: with their cases an eighth
-// of what the ledger takes of its department, so that it cannot keep the others from registering.
-const maxUnitDay = ledger.MaxDaily / 16
-
-// unitMay counts another record of a unit's, or refuses it.
-func (m *Manager) unitMay(op string, u exchange.Unit) error {
-	if u == "" {
-		return nil
-	}
-	if !m.UnitQuota.Take(string(u), m.party.Clock()) {
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: op,
-			Msg:  fmt.Sprintf("this unit has reached today's limit of %d consents", maxUnitDay),
-			Hint: "find the system that causes this; retry with the same key after midnight UTC (08:00 in Beijing)"}
-	}
-	return nil
 }
