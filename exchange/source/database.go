@@ -84,8 +84,8 @@ func (d *Database) open(o Office, items []*mapping) (finder, error) {
 	if err != nil {
 		return nil, err
 	}
-	db.SetMaxOpenConns((atOnce + 1) * len(items))   // so no item waits for another, or for a scan
-	db.SetMaxIdleConns(atOnce * max(1, len(items))) // logins take turns, so they should be rare
+	db.SetMaxOpenConns(running(items) + len(items))         // so no item waits for another, or for a scan
+	db.SetMaxIdleConns(max(running(items), defaultRunning)) // logins take turns, so they should be rare
 	db.SetConnMaxIdleTime(idleWithin)
 	t := &tables{db: db, office: o, queries: map[exchange.Item]*query{}}
 	t.ctx, t.cancel = context.WithCancel(context.Background())

@@ -61,8 +61,16 @@ func (c Config) kind() (kind, error) {
 
 // Check reports what can be seen to be wrong without the catalogue.
 func (c Config) Check() error {
-	_, err := c.kind()
-	return err
+	k, err := c.kind()
+	if err != nil {
+		return err
+	}
+	for item := range k.about() {
+		if _, err := cmp.Or(k.options(item), &Options{}).Concurrency.bounds(); err != nil {
+			return fmt.Errorf("%s: %w", item, err)
+		}
+	}
+	return nil
 }
 
 // Files returns where the configuration names files, by the name of the key.

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,16 +21,56 @@ var ErrResting error = &exchange.Error{Kind: exchange.Unavailable, Code: exchang
 // Each item of a source has its own bounds, so that one that is slow takes neither the
 // source's connections nor this node's time from the others.
 const (
-	atOnce    = 4  // questions in progress; others use the source as well
-	inLine    = 16 // in progress or waiting: more are refused at once
-	inLineOf  = 8  // of them one requester's
-	tolerated = 3  // failures in a row
-	restFor   = 10 * time.Second
+	defaultRunning = 4 // others use the source as well
+	maxRunning     = 256
+	maxWaiting     = 4096
+	tolerated      = 3 // failures in a row
+	restFor        = 10 * time.Second
 )
+
+// Concurrency bounds the lookups of one item. A lookup beyond the bounds is refused at once.
+type Concurrency struct {
+	// Running is how many lookups the source gets at once. The default is 4.
+	Running *int `yaml:"running,omitempty"`
+	// Waiting is how many more may wait. The default is three times Running.
+	Waiting *int `yaml:"waiting,omitempty"`
+	// PerRequester is how many of them all may be one department's. The default is half.
+	PerRequester *int `yaml:"per_requester,omitempty"`
+}
+
+// bounds is a Concurrency with its defaults.
+type bounds struct{ running, waiting, perRequester int }
+
+// bounds validates c, which may be nil.
+func (c *Concurrency) bounds() (b bounds, err error) {
+	c = cmp.Or(c, &Concurrency{})
+	b.running = *cmp.Or(c.Running, new(defaultRunning))
+	b.waiting = *cmp.Or(c.Waiting, new(3*b.running))
+	all := b.running + b.waiting
+	b.perRequester = *cmp.Or(c.PerRequester, new((all+1)/2))
+	switch {
+	case b.running < 1 || b.running > maxRunning:
+		return b, fmt.Errorf("concurrency.running must be between 1 and %d", maxRunning)
+	case b.waiting < 0 || b.waiting > maxWaiting:
+		return b, fmt.Errorf("concurrency.waiting must be between 0 and %d", maxWaiting)
+	case b.perRequester < 1 || b.perRequester > all:
+		return b, fmt.Errorf("concurrency.per_requester must be between 1 and %d, the sum of running and waiting", all)
+	}
+	return b, nil
+}
+
+// running returns how many lookups of the items may run at once.
+func running(items []*mapping) (n int) {
+	for _, item := range items {
+		n += item.bounds.running
+	}
+	return n
+}
 
 // guard stands before one item of a source.
 type guard struct {
 	places chan struct{} // one is taken by each question in progress
+	bounds bounds
 
 	mu     sync.Mutex // protects what follows
 	asked  int        // in progress or waiting
@@ -38,7 +79,9 @@ type guard struct {
 	until  time.Time // nobody asks before
 }
 
-func newGuard(places chan struct{}) guard { return guard{places: places, by: map[exchange.Dept]int{}} }
+func newGuard(places chan struct{}, b bounds) guard {
+	return guard{places: places, bounds: b, by: map[exchange.Dept]int{}}
+}
 
 // pass runs ask within the time given, unless the source rests.
 func (g *guard) pass(caller context.Context, by exchange.Dept, within time.Duration, clock func() time.Time, ask func(context.Context) error) (err error) {
@@ -68,7 +111,7 @@ func (g *guard) pass(caller context.Context, by exchange.Dept, within time.Durat
 func (g *guard) enter(by exchange.Dept, now time.Time) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.asked >= inLine || g.by[by] >= inLineOf || now.Before(g.until) {
+	if g.asked >= g.bounds.running+g.bounds.waiting || g.by[by] >= g.bounds.perRequester || now.Before(g.until) {
 		return false
 	}
 	if g.failed >= tolerated {

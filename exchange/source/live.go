@@ -139,11 +139,14 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
 		}
+		if m.bounds, err = cmp.Or(k.options(item), &Options{}).Concurrency.bounds(); err != nil {
+			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
+		}
 		if m.Table == nil {
 			items = append(items, m)
 		}
-		places := make(chan struct{}, atOnce)
-		l.items[item] = &attached{mapping: m, guard: newGuard(places), probes: newGuard(places)}
+		places := make(chan struct{}, m.bounds.running)
+		l.items[item] = &attached{mapping: m, guard: newGuard(places, m.bounds), probes: newGuard(places, m.bounds)}
 	}
 	if l.system, err = k.open(o, items); err != nil {
 		return nil, err

@@ -45,6 +45,8 @@ type Options struct {
 	ContinuationRows bool `yaml:"continuation_rows,omitempty"`
 	// Contract says what the data means. Without one, every row is in force.
 	Contract *Contract `yaml:"contract,omitempty"`
+	// Concurrency bounds the item's lookups.
+	Concurrency *Concurrency `yaml:"concurrency,omitempty"`
 }
 
 // Literal is a YAML scalar as it is written. Decoded as a plain string, the code 010 would become 8.
@@ -79,6 +81,7 @@ type mapping struct {
 	allowEmpty      bool
 	maxUnidentified float64 // percent
 	documents       *Documents
+	bounds          bounds
 
 	otherSubjects, notSubjects []string
 	continuationRows           bool

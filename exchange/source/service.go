@@ -200,8 +200,8 @@ func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	}
 	// No proxy of the environment. readBody decompresses, within its limit.
 	w.client = http.Client{Transport: &http.Transport{TLSClientConfig: conf, DisableCompression: true,
-		MaxIdleConnsPerHost: atOnce, IdleConnTimeout: idleWithin, TLSHandshakeTimeout: maxWithin,
-		MaxResponseHeaderBytes: 64 << 10},
+		MaxIdleConnsPerHost: max(running(items), defaultRunning), IdleConnTimeout: idleWithin,
+		TLSHandshakeTimeout: maxWithin, MaxResponseHeaderBytes: 64 << 10},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	return w, nil
 }

@@ -846,6 +846,22 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: An export's row with a blank identifier or a ditto mark belongs to the subject above.
         zh: 导出文件中号码为空或为“同上”的行属于上一行的当事人。
+      - key: concurrency
+        default: *none
+        en: Bounds on the item's lookups; see [concurrency](../integrate/sources.md#concurrency).
+        zh: 该目录项的查询并发上限，见[并发](../integrate/sources.zh-CN.md#并发)。
+      - key: concurrency.running
+        default: {en: "`4`", zh: "`4`"}
+        en: Lookups that the source gets at once, from 1 to 256.
+        zh: 同时发往数据源的查询数，取 1 至 256。
+      - key: concurrency.waiting
+        default: {en: three times `running`, zh: "`running` 的三倍"}
+        en: Further lookups that may wait, from 0 to 4,096.
+        zh: 另可排队的查询数，取 0 至 4,096。
+      - key: concurrency.per_requester
+        default: {en: half of both together, zh: 两者之和的一半}
+        en: Running and waiting lookups of one department, from 1 to their sum.
+        zh: 一个部门执行中和排队的查询数，取 1 至两者之和。
       - key: contract
         default: *none
         en: What the data means; see [data contracts](../integrate/completeness.md#data-contracts).

@@ -120,6 +120,16 @@ func (s *Set) mappings() map[exchange.Item]mapping {
 // Contract returns the hash of an item's settings in use.
 func (s *Set) Contract(item exchange.Item) gm.Digest { return s.mappings()[item].contract }
 
+// withoutConcurrency leaves out the setting that says nothing about the data.
+func withoutConcurrency(o *source.Options) *source.Options {
+	if o == nil {
+		return nil
+	}
+	rest := *o
+	rest.Concurrency = nil
+	return &rest
+}
+
 func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchange.Item]mapping, err error) {
 	all = map[exchange.Item]mapping{}
 	paths := ExportPaths(host.Config{Sources: configs})
@@ -131,12 +141,15 @@ func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchan
 	}
 	for _, c := range configs {
 		for item, table := range cmp.Or(c.Tables, &source.Tables{}).Items {
+			table.Options = withoutConcurrency(table.Options)
 			add(item, table)
 		}
 		for item, query := range cmp.Or(c.Database, &source.Database{}).Queries {
+			query.Options = withoutConcurrency(query.Options)
 			add(item, query)
 		}
 		for item, question := range cmp.Or(c.Service, &source.Service{}).Items {
+			question.Options = withoutConcurrency(question.Options)
 			add(item, question)
 		}
 	}

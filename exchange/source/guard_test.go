@@ -1,0 +1,71 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+func TestConcurrencyBoundsLookups(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct {
+		config *Concurrency
+		want   bounds
+	}{
+		{nil, bounds{4, 12, 8}},
+		{&Concurrency{Running: new(32)}, bounds{32, 96, 64}},
+		{&Concurrency{Running: new(1), Waiting: new(0)}, bounds{1, 0, 1}},
+		{&Concurrency{Running: new(256), Waiting: new(4096), PerRequester: new(4352)}, bounds{256, 4096, 4352}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b, err := tc.config.bounds()
+			if err != nil {
+				t.Fatal(err)
+			}
+			g := newGuard(make(chan struct{}, b.running), b)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var running, refused atomic.Int32
+			admitted := func(n int, by func(i int) string) int {
+				refused.Store(0)
+				for i := range n {
+					go func() {
+						err := g.pass(ctx, exchange.Dept(by(i)), time.Second, time.Now, func(ctx context.Context) error {
+							running.Add(1)
+							<-ctx.Done()
+							return nil
+						})
+						if errors.Is(err, ErrResting) {
+							refused.Add(1)
+						}
+					}()
+				}
+				synctest.Wait()
+				return n - int(refused.Load())
+			}
+			more := tc.want.running + tc.want.waiting + 1
+			own := admitted(more, func(int) string { return "one" })
+			all := own + admitted(more, func(i int) string { return fmt.Sprint(i) })
+			if got := (bounds{int(running.Load()), all - int(running.Load()), own}); got != tc.want {
+				t.Errorf("got %+v, want %+v", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestConcurrencyIsValidated(t *testing.T) {
+	t.Parallel()
+	for i, c := range []Concurrency{{Running: new(0)}, {Running: new(257)}, {Waiting: new(-1)}, {Waiting: new(4097)},
+		{PerRequester: new(0)}, {PerRequester: new(17)}} {
+		items := map[exchange.Item]Question{"a/b": {Options: &Options{Concurrency: &c}}}
+		if (Config{Service: &Service{Items: items}}).Check() == nil {
+			t.Errorf("setting %d is accepted", i)
+		}
+	}
+}
