@@ -112,6 +112,12 @@ func (h *handmade) operators(t *testing.T) {
 	writeFile(t, file, strings.Replace(other, "op-2", `"op 2"`, 1))
 	h.refused(cli.ExitFailed, verb("sign")...)
 	writeFile(t, file, other)
+	staff := filepath.Join(h.dir, "staff.csv")
+	writeFile(t, staff, "工号,姓名\nop-3,王五\n")
+	h.refused(cli.ExitFailed, verb("import", staff)...) // it would remove the others
+	if out := h.run(verb("import", staff, "--keep-others")...); !strings.Contains(out, "0 removed, 1 changed") {
+		t.Errorf("imported:\n%s", out)
+	}
 	if out := h.run(verb("publish")...); strings.Contains(out, "now") {
 		t.Errorf("who nobody has signed is published:\n%s", out)
 	}

@@ -109,3 +109,6 @@ func atoi(s string) (n int) {
 	}
 	return n
 }
+
+// Fold gives full-width letters, digits and signs their usual form, and removes padding and invisible characters.
+func Fold(s string) string { return fold(s) }

@@ -79,11 +79,14 @@ func readOperators(c Config, readKey func(path string) (gm.PublicKey, error)) (_
 func rosterSigned(e gm.Engine, c Config) bool {
 	people, err := ReadOperators(c)
 	tickets, signedErr := governance.SignedTickets(e, c.Rules)
+	if err != nil || signedErr != nil || len(people) != len(tickets) {
+		return false
+	}
 	byID := map[exchange.Operator][]authority.Ticket{}
 	for _, t := range tickets {
 		byID[t.Operator] = append(byID[t.Operator], t)
 	}
-	return err == nil && signedErr == nil && len(people) == len(tickets) && !slices.ContainsFunc(people, func(o authority.Operator) bool {
+	return !slices.ContainsFunc(people, func(o authority.Operator) bool {
 		return !slices.ContainsFunc(byID[o.ID], func(t authority.Ticket) bool { return t.Of(o) })
 	})
 }

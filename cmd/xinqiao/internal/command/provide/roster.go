@@ -38,7 +38,7 @@ is a draft until the owner and the security administrator sign it and it is publ
 
 xinqiao roster suspend removes access immediately and needs no signed roster.`,
 	}, rulesFlags)
-	return cli.Parent(cmd, newRosterSign(), newRosterPublish(), newRosterSuspend(), newRosterTag())
+	return cli.Parent(cmd, newRosterImport(), newRosterSign(), newRosterPublish(), newRosterSuspend(), newRosterTag())
 }
 
 func newRosterPublish() *cobra.Command {

@@ -48,11 +48,11 @@ func editList(text []byte, key string, remove func(Entry) bool, add []Mapping,
 		margin = strings.Repeat(" ", list.Start.Position.Column-1)
 	}
 	var want []any
-	var body string
+	var entries strings.Builder
 	flush := func() {
 		for _, m := range add {
 			want = append(want, decoded(m))
-			body += margin + "- " + encode(m, len(margin)+2)
+			entries.WriteString(margin + "- " + encode(m, len(margin)+2))
 		}
 		add = nil
 	}
@@ -63,20 +63,21 @@ func editList(text []byte, key string, remove func(Entry) bool, add []Mapping,
 		if block {
 			e.FirstLine = min(max(list.Entries[i].Start.Position.Line, end+1), len(lines))
 			e.LastLine = lastLine(lines, e.FirstLine, margin+" ")
-			body += strings.Join(lines[min(end, e.FirstLine-1):e.FirstLine-1], "")
+			entries.WriteString(strings.Join(lines[min(end, e.FirstLine-1):e.FirstLine-1], ""))
 			source, end = strings.Join(lines[e.FirstLine-1:e.LastLine], ""), e.LastLine
 		}
 		if remove == nil || !remove(e) {
-			want, body = append(want, value), body+source
+			want = append(want, value)
+			entries.WriteString(source)
 			continue
 		}
-		body += comments(source, margin)
+		entries.WriteString(comments(source, margin))
 		flush()
 	}
 	if flush(); len(want) == 0 {
 		return Set(text, []string{key}, Encoded("[]"))
 	}
-	body = strings.ReplaceAll(body, "\r\n", "\n")
+	body := strings.ReplaceAll(entries.String(), "\r\n", "\n")
 	edited := MatchLineEndings(body, string(text)) + strings.Join(lines[end:], "")
 	if !block {
 		const placeholder = "xinqiao-list-placeholder"

@@ -152,15 +152,14 @@ func rewriteOperator(path string, config fileedit.File, listed []authority.Opera
 		files = append(files, file)
 	}
 	var entries []fileedit.Mapping
-	for _, role := range p.Roles {
-		entries = append(entries, fileedit.Mapping{}.With("id", string(p.ID)).With("name", p.Name).
-			With("role", string(role)).With("unit", string(p.Unit)).With("key", key))
-	}
-	if len(entries) > 0 {
-		entries[0] = entries[0].With("administrator", p.Administrator).With("self", p.Self)
-		if len(p.Relatives) > 0 {
-			entries[0] = append(entries[0], fileedit.Pair{Key: "relatives", Value: p.Relatives})
+	for i, role := range p.Roles {
+		o := host.Operator{ID: p.ID, Name: p.Name, Role: role, Unit: p.Unit, Key: key}
+		if i == 0 {
+			o.Administrator = p.Administrator
+			o.Self = p.Self
+			o.Relatives = &p.Relatives
 		}
+		entries = append(entries, operatorEntry(o))
 	}
 	config.Content, err = fileedit.EditList(config.Old, "operators",
 		func(e fileedit.Entry) bool { return listed[e.Index].ID == p.ID }, entries...)
