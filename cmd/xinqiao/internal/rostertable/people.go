@@ -78,6 +78,10 @@ func (im Import) read(cmd *cobra.Command, data []byte, current people) (listed p
 	bad := map[int]error{}
 	refuse := func(line int, err error) { bad[line] = cli.Errorf("line %d: %w", line, err) }
 	for _, r := range rows {
+		if r.err != nil { // it names its line
+			bad[r.line] = r.err
+			continue
+		}
 		p, err := im.person(r, current)
 		if err != nil {
 			refuse(r.line, err)
@@ -118,9 +122,6 @@ func badLines(byLine map[int]error) error {
 func loosely(id exchange.Operator) string { return strings.ToLower(strings.TrimLeft(string(id), "0")) }
 
 func (im Import) person(r row, current people) (p Person, err error) {
-	if r.err != nil {
-		return p, r.err
-	}
 	for i := range r.cells {
 		if normalize.IsDitto(r.cell(i)) {
 			return p, cli.Errorf("%q refers to another line: write out the value", r.cell(i))
