@@ -529,10 +529,10 @@ tests:
               summary: "Node renshe:8443: 80% of the quota bulk-records is used"
               summary_zh: "节点 renshe:8443：配额 bulk-records 已用 80%"
               runbook: deploy/runbooks/XinqiaoQuota.md
-          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, quota: counter-records}
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, quota: case-records}
             exp_annotations:
-              summary: "Node zhujian:8443: 87.5% of the quota counter-records is used"
-              summary_zh: "节点 zhujian:8443：配额 counter-records 已用 87.5%"
+              summary: "Node zhujian:8443: 87.5% of the quota case-records is used"
+              summary_zh: "节点 zhujian:8443：配额 case-records 已用 87.5%"
               runbook: deploy/runbooks/XinqiaoQuota.md
 
   - interval: 1m

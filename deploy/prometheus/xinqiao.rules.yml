@@ -447,7 +447,7 @@ groups:
         expr: >-
           xinqiao_quota_used / xinqiao_quota_limit >= 0.8
           or label_replace(1 - xinqiao_ledger_records_left / 131072 >= 0.8
-          unless on (job, instance) xinqiao_quota_limit, "quota", "counter-records", "", "")
+          unless on (job, instance) xinqiao_quota_limit, "quota", "case-records", "", "")
         labels:
           severity: warning
         annotations:

@@ -53,7 +53,7 @@ const (
 func (w work) share(records ledger.Quota) ledger.Quota {
 	raised := records.Limit > ledger.MaxDaily
 	q := records
-	q.Name = [...]string{"bulk-records", "counter-records", "emergency-records"}[w]
+	q.Name = [...]string{"bulk-records", "case-records", "emergency-records"}[w]
 	switch {
 	case w == emergencyWork:
 		q.Limit -= lastReserve
@@ -69,7 +69,7 @@ func (w work) share(records ledger.Quota) ledger.Quota {
 
 // unitQuota returns the counter of a kind of work by units, and the quota of each.
 func (m *Manager) unitQuota(w work, records ledger.Quota) (*party.DailyQuota, ledger.Quota) {
-	counter, q := &m.UnitQuota, ledger.Quota{Name: "unit-counter-bases", Limit: maxUnitCounter}
+	counter, q := &m.UnitQuota, ledger.Quota{Name: "unit-case-bases", Limit: maxUnitCounter}
 	if w == bulkWork {
 		counter, q = &m.unitBulk, ledger.Quota{Name: "unit-bulk-bases", Limit: maxUnitBulk}
 	}
@@ -134,7 +134,7 @@ func quotaError(op string, q ledger.Quota) error {
 	case "bulk-records":
 		cause = "today's remaining records are kept for counters, cases and emergencies, not for statutory duties in bulk"
 		hint = "pause the batch; " + tomorrow
-	case "unit-counter-bases", "unit-bulk-bases":
+	case "unit-case-bases", "unit-bulk-bases":
 		cause = "this unit has reached today's limit of legal bases"
 	case "daily-emergency":
 		cause = "this department has reached today's limit of emergencies"

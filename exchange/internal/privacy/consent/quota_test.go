@@ -46,15 +46,15 @@ func TestBulkWorkLeavesRoom(t *testing.T) {
 	d.exhaust(exchange.DutyForm{}, "hall", 262_144, "unit-bulk-bases (hall)")
 	d.exhaust(exchange.DutyForm{}, "", 1_048_576-262_144, "bulk-records")
 	// Twice 20,000 families with 24 records each are 960,000.
-	d.exhaust(caseDuty{}, "hall", 983_040, "unit-counter-bases (hall)")
-	d.exhaust(exchange.ConsentForm{}, "town", 49_152, "counter-records")
+	d.exhaust(caseDuty{}, "hall", 983_040, "unit-case-bases (hall)")
+	d.exhaust(exchange.ConsentForm{}, "town", 49_152, "case-records")
 	d.exhaust(exchange.EmergencyForm{}, "hall", 16_284, "emergency-records")
 }
 
 func TestQuotasBeforeLiveLimits(t *testing.T) {
 	t.Parallel()
 	d := newDay(t, ledger.MaxDaily)
-	d.exhaust(exchange.ConsentForm{}, "hall", 16_384, "unit-counter-bases")
+	d.exhaust(exchange.ConsentForm{}, "hall", 16_384, "unit-case-bases")
 	d.exhaust(exchange.DutyForm{}, "", 130_072-16_384, "bulk-records")
 	d.exhaust(exchange.EmergencyForm{}, "hall", 900, "emergency-records")
 }
