@@ -84,5 +84,6 @@ func TestAdministration(t *testing.T) {
 		{"exported as a range", exportsRanges},
 		{"past decisions", pastDecisions},
 		{"every operation attacked", everyOperationAttacked},
+		{"flood of share steps", floodOfShareSteps},
 	})
 }

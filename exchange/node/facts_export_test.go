@@ -1,0 +1,20 @@
+package node
+
+import (
+	"context"
+
+	"xinqiao/ledger"
+)
+
+// AppendFacts records changes in a node's name, without the checks of their domain.
+func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) error {
+	var entries []ledger.Entry
+	for _, c := range changes {
+		e, err := n.broker.Party().FactEntry(c)
+		if err != nil {
+			return err
+		}
+		entries = append(entries, e)
+	}
+	return n.broker.Party().Append(ctx, "test", entries...)
+}
