@@ -182,7 +182,7 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	case slices.ContainsFunc(needs, takenOn):
 		scope := r.scope(b)
 		var info exchange.AuthorityInfo
-		info, err = s.cfg.Consents.RegisterDuty(ctx, r.System,
+		info, err = s.cfg.Consents.RegisterCaseDuty(ctx, r.System,
 			"case\x00"+b.ID, exchange.DutyForm{Statutes: scope.Statute,
 				Covered: exchange.Covered{Provider: b.Provider, Subject: scope.Subject, Matter: scope.Matter,
 					Case:     scope.Case,

@@ -114,7 +114,8 @@ func Reasons() []Reason {
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
 		ReasonSourceContract,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
-		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance}
+		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
+		ReasonQuota}
 }
 
 // When a look is not well.

@@ -36,6 +36,7 @@ func (d *doctor) runningHealth() {
 		d.expiries(s.Expiries)
 		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
 	}
+	d.quotas(s.Quotas)
 	for _, m := range s.Members {
 		d.activePeers[m.Department] = m.Peer
 	}
