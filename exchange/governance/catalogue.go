@@ -40,6 +40,7 @@ func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchang
 		return nil, nil, errors.Join(f.found...)
 	}
 	seen := map[exchange.Item]bool{}
+	var places []string // of the published items
 	for i := range raw {
 		at, item := fmt.Sprintf("/%d", i), fileItem{}
 		dec := json.NewDecoder(bytes.NewReader(raw[i]))
@@ -68,9 +69,26 @@ func ReadCatalogue(path string, dept exchange.Dept) (published, drafts []exchang
 			drafts = append(drafts, item.CatalogueItem)
 		} else {
 			published = append(published, item.CatalogueItem)
+			places = append(places, at)
 		}
 	}
+	f.checkSizes(published, places)
 	return published, drafts, errors.Join(f.found...)
+}
+
+// checkSizes reports the items that the ledger has no room for.
+func (f *catalogueFile) checkSizes(items []exchange.CatalogueItem, places []string) {
+	total := 0
+	for i, item := range items {
+		size := ItemSize(item)
+		total += size
+		if size > MaxCataloguePart {
+			f.fail(places[i], fmt.Sprintf("%s is larger than %d bytes: shorten its texts", item.Item, MaxCataloguePart))
+		} else if total > MaxCatalogue {
+			f.fail(places[i], fmt.Sprintf("the catalogue is larger than %d bytes: remove unused items", MaxCatalogue))
+			return
+		}
+	}
 }
 
 // blankComments keeps the length, so that every offset stays what it is.

@@ -175,6 +175,26 @@ func TestRosterAtItsLimit(t *testing.T) {
 	}
 }
 
+func TestCatalogueAtItsLimits(t *testing.T) {
+	t.Parallel()
+	item := exchange.CatalogueItem{Item: "civil/marriage", Title: strings.Repeat("x", 1<<16)}
+	item.Title += strings.Repeat("x", MaxCataloguePart-ItemSize(item))
+	larger := item
+	larger.Title += "x"
+	full := slices.Repeat([]exchange.CatalogueItem{item}, ledger.MaxCatalogueParts)
+	for _, c := range []struct {
+		items            []exchange.CatalogueItem
+		errors, warnings int
+	}{{full[:1], 0, 1}, {[]exchange.CatalogueItem{larger}, 1, 1}, {full, 0, len(full) + 1},
+		{append(full, exchange.CatalogueItem{}), 1, len(full) + 1}} {
+		f := catalogueFile{src: []byte("[]")}
+		f.checkSizes(c.items, make([]string, len(c.items)))
+		if warnings := ItemsNearLimits(c.items); len(f.found) != c.errors || len(warnings) != c.warnings {
+			t.Errorf("%d items: %v, and %d warnings", len(c.items), f.found, len(warnings))
+		}
+	}
+}
+
 func FuzzSplitOrder(f *testing.F) {
 	frame := canon.MustMarshal(ledger.Frame{Body: []byte{0xa0}, Entries: [][]byte{{0xa0}}})
 	f.Add(frame)

@@ -9,6 +9,8 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/systemlog"
+	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
@@ -39,7 +41,8 @@ func (d *doctor) brokenUses(s governance.Standing) {
 		return
 	}
 	for i, u := range broken {
-		f := Finding{Check: string(u.Kind), State: FindingWarn, Reason: ReasonBrokenUse, Value: texts[i].EN, ValueZH: texts[i].ZH}
+		f := Finding{Check: string(u.Kind), State: FindingWarn, Reason: ReasonBrokenUse,
+			Value: texts[i].EN, ValueZH: texts[i].ZH}
 		if (u.Kind == impact.Rule || u.Kind == impact.Matter) && slices.ContainsFunc(u.Faults, impact.Fault.Retired) {
 			f.State = FindingFail
 		}
@@ -62,4 +65,6 @@ func (d *doctor) nearLimits(s governance.Standing) {
 	}
 	items, _ := host.ReadAllItems(d.cfg)
 	warn("catalogue", governance.ItemsNearLimits(items))
+	systems, _ := host.ReadSystems(d.cfg)
+	warn("systems", governance.NearSize("systems", systemlog.Size(systems), ledger.MaxContent))
 }

@@ -60,6 +60,12 @@ func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, err
 	return snap, nil
 }
 
+// Size returns the bytes in which the ledger records a list of systems. It has room for ledger.MaxContent.
+func Size(systems []api.System) int {
+	snap, _ := newSnapshot(systems, func(string, []byte) (gm.Digest, error) { return gm.Digest{}, nil }, time.Time{})
+	return len(canon.MustMarshal(snap))
+}
+
 // since returns the changes from an earlier snapshot, without their ledger index.
 func (s snapshot) since(earlier snapshot) (changes []admin.SystemChange) {
 	add := func(one system, change string, fields []string) {

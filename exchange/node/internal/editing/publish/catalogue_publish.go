@@ -203,9 +203,6 @@ func (p *Publisher) publishItems(ctx context.Context, items []exchange.Catalogue
 	return p.publish(ctx, then)
 }
 
-// maxCataloguePart is how much of a catalogue one fact holds, in bytes. It must fit in an entry.
-const maxCataloguePart = 90 << 10
-
 // catalogueFacts packs the items into as many facts as it takes. An item stays in the part that
 // it stands in while there is room, so that a change of one touches no others. Parts that
 // items have had to leave come last.
@@ -223,35 +220,29 @@ func catalogueFacts(dept exchange.Dept, parts [][]exchange.CatalogueItem, items 
 	}
 	packs := make([]packing, ledger.MaxCatalogueParts)
 	var homeless []exchange.CatalogueItem
-	size := func(item exchange.CatalogueItem) int {
-		b, err := canon.Marshal(item)
-		if err != nil {
-			return maxCataloguePart + 1
-		}
-		return len(b)
-	}
 	for _, item := range items {
-		n := size(item)
-		if n > maxCataloguePart {
-			return nil, nil, fmt.Errorf("the catalogue's item %s is larger than %d bytes: shorten its texts", item.Item, maxCataloguePart)
+		n := governance.ItemSize(item)
+		if n > governance.MaxCataloguePart {
+			return nil, nil, fmt.Errorf("the catalogue's item %s is larger than %d bytes: shorten its texts",
+				item.Item, governance.MaxCataloguePart)
 		}
 		at, known := where[item.Item]
 		if !known {
 			homeless = append(homeless, item)
 			continue
 		}
-		if p := &packs[at]; p.size+n <= maxCataloguePart {
+		if p := &packs[at]; p.size+n <= governance.MaxCataloguePart {
 			p.items, p.size = append(p.items, item), p.size+n
 		} else {
 			p.left, homeless = true, append(homeless, item)
 		}
 	}
 	for _, item := range homeless {
-		n := size(item)
-		i := slices.IndexFunc(packs, func(p packing) bool { return !p.left && p.size+n <= maxCataloguePart })
+		n := governance.ItemSize(item)
+		i := slices.IndexFunc(packs, func(p packing) bool { return !p.left && p.size+n <= governance.MaxCataloguePart })
 		if i < 0 {
 			return nil, nil, fmt.Errorf("the catalogue is larger than %d bytes: remove unused items",
-				ledger.MaxCatalogueParts*maxCataloguePart)
+				governance.MaxCatalogue)
 		}
 		packs[i].items, packs[i].size = append(packs[i].items, item), packs[i].size+n
 	}
