@@ -20,7 +20,8 @@ const (
 	AuditAdmin    AdminRole = "audit"    // 审计管理员: reads the ledger
 )
 
-// MaxAdministrators bounds a department's list; nobody ever leaves it.
+// MaxAdministrators bounds a department's list: those in office, and those who have left but are not retired from it
+// yet.
 const MaxAdministrators = 100
 
 // Administrator is one of the people who administer a department's part of the exchange.

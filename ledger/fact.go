@@ -50,6 +50,8 @@ const (
 	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
 	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: the data in force
 	FactPart            FactType = 28 // key PartKey; set once by anybody: a part of a baseline or a bundle
+
+	FactSuccession FactType = 30 // key department; set by the authority, never withdrawn: what has moved away from it
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -64,6 +66,7 @@ var factNames = map[FactType]string{
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
 	FactPart: "part",
+	FactSuccession: "succession",
 }
 
 // String returns the type's name.
@@ -84,7 +87,8 @@ func (t FactType) pair() bool {
 // happened reports whether facts of the type say what has happened, which nobody takes back.
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
-		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall || t == FactLoad
+		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall || t == FactLoad ||
+		t == FactSuccession
 }
 
 // Action is what happens to a fact.
@@ -260,7 +264,8 @@ func (c *FactChange) check() error {
 		return bad("the witnesses have the authority's key and no validity period")
 	case c.Type.happened() && c.Action != Set:
 		return bad("this type of fact cannot be withdrawn")
-	case (c.Type == FactMember || c.Type == FactCatalogueReview) && c.Key == string(exchange.Authority):
+	case (c.Type == FactMember || c.Type == FactCatalogueReview || c.Type == FactSuccession) &&
+		c.Key == string(exchange.Authority):
 		return bad("the authority is not a member")
 	case len(c.Content) > c.Type.room():
 		return bad("content is over the limit")
@@ -290,6 +295,10 @@ func (c *FactChange) check() error {
 			return err
 		}
 	}
+	if c.Type == FactSuccession {
+		_, err := DecodeSuccession(c.owner(), c.Content)
+		return err
+	}
 	if c.Type == FactHost {
 		return c.checkRoles()
 	}
@@ -310,7 +319,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return false
 	}
 	switch c.Type {
-	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview, FactFeature, FactWitnesses:
+	case FactBaseline, FactMember, FactRecovery, FactCatalogueReview, FactFeature, FactWitnesses, FactSuccession:
 		return author == exchange.Authority
 	case FactCert:
 		// A department renews under the certificate that it has: once withdrawn, only
@@ -420,6 +429,9 @@ type Member struct {
 	Administrators []exchange.Administrator `cbor:"7,keyasint,omitempty" json:"administrators,omitempty"`
 	// Standby has the addresses of the second host, if there is one. It needs FeatureStandby.
 	Standby Addresses `cbor:"8,keyasint,omitzero" json:"standby,omitzero"`
+	// RetiredHash commits to the former administrators who are no longer listed, in hexadecimal. Earlier versions of
+	// the fact have them. It needs FeatureLiveLimits.
+	RetiredHash string `cbor:"9,keyasint,omitempty" json:"retiredHash,omitempty"`
 }
 
 // Certs is the content of a FactCert: a department's two certificates, DER.

@@ -3,6 +3,7 @@ package catalogue
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -55,6 +56,10 @@ type Objection struct {
 	Reason  string        `json:"reason" cbor:"3,keyasint"`
 	Article string        `json:"article" cbor:"4,keyasint"` // of the law that it rests on
 }
+
+// AllVersions is the version of an objection that no new version overcomes: that to an item which has moved to another
+// department.
+const AllVersions = math.MaxUint32
 
 // Encode returns the canonical bytes that stand on the ledger.
 func (r Review) Encode() ([]byte, error) {
