@@ -55,6 +55,7 @@ type ListStatement struct {
 	Accesses  []StatedAccess  `cbor:"5,keyasint,omitempty"` // as holder and as requester
 	Inquiries []StatedInquiry `cbor:"6,keyasint,omitempty"`
 	Names     ListNames       `cbor:"7,keyasint,omitempty"` // of the codes in Accesses
+	Former    []StatedFormer  `cbor:"8,keyasint,omitempty"` // in order of name
 }
 
 // A StatedAccess names an entry. Detail is nil if the member does not have it.
@@ -91,15 +92,20 @@ type ListTag struct {
 	Tag    ledger.Tag
 }
 
-// HolderTags returns the statement's tags with their months. It fails unless there are two for each month.
-func (s ListStatement) HolderTags() ([]ListTag, error) {
+// HolderTags returns the statement's tags with their months, including those of its predecessors. It fails unless each
+// of these holders has two for each month.
+func (s ListStatement) HolderTags() (tags []ListTag, err error) {
 	epochs := s.Scope.Epochs()
-	if len(s.Tags) != 2*len(epochs) || slices.Contains(s.Tags, ledger.Tag{}) {
-		return nil, fmt.Errorf("the statement of %s lacks tags", s.Dept)
-	}
-	tags := make([]ListTag, len(s.Tags))
-	for i, tag := range s.Tags {
-		tags[i] = ListTag{s.Dept, epochs[i/2], tag}
+	for _, holder := range append([]StatedFormer{{Dept: s.Dept, Tags: s.Tags}}, s.Former...) {
+		if holder.Dept != s.Dept && holder.Tags == nil {
+			continue
+		}
+		if len(holder.Tags) != 2*len(epochs) || slices.Contains(holder.Tags, ledger.Tag{}) {
+			return nil, fmt.Errorf("the statement of %s lacks tags", s.Dept)
+		}
+		for i, tag := range holder.Tags {
+			tags = append(tags, ListTag{holder.Dept, epochs[i/2], tag})
+		}
 	}
 	return tags, nil
 }
@@ -115,6 +121,7 @@ type AccessList struct {
 	Silent    []exchange.Dept `json:"silent"`    // members that gave none
 	Omissions []Omission      `json:"omissions"`
 	Names     ListNames       `json:"names,omitempty"` // set if the list was read from a file that has them
+	Former    []FormerMember  `json:"former,omitempty"`
 }
 
 // A ListedAccess is one access about the person.
@@ -158,6 +165,9 @@ func Reconcile(
 	list := AccessList{Subject: masked(scope.Subject), Since: scope.Since(), Until: time.UnixMilli(scope.At).UTC(),
 		Accesses: []ListedAccess{}, Inquiries: mergeInquiries(statements), Omissions: []Omission{},
 		Stated: append([]exchange.Dept{}, slices.Sorted(maps.Keys(c.stated))...), Silent: []exchange.Dept{}}
+	if list.Former, err = formerMembers(statements); err != nil {
+		return AccessList{}, err
+	}
 	for _, dept := range slices.Sorted(slices.Values(members)) {
 		if c.stated[dept] == nil {
 			list.Silent = append(list.Silent, dept)

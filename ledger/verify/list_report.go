@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"xinqiao/exchange"
 )
 
 // listWords are the labels of an access list without names. Like words, they are part of the format.
@@ -40,6 +42,8 @@ func (l AccessList) sections(w words) []section {
 	for _, o := range l.Omissions {
 		summary.lines = append(summary.lines, line{lw.omitted, fmt.Sprintf("%s (%s %d)", o.Dept, w.entry, o.Index)})
 	}
+	codes := func(depts ...exchange.Dept) string { return join(depts) }
+	summary.lines = append(summary.lines, l.named(w.lang).formerLines(codes)...)
 	summary.lines = append(summary.lines, line{lw.exception, lw.deferred})
 	out := []section{summary}
 	for _, a := range l.Accesses {

@@ -53,6 +53,19 @@ sections:
         en: "File with the keyring's passphrase. If omitted, `XINQIAO_PASSPHRASE` is used. A node that uses the \
           keyring agent needs neither."
         zh: 密钥库口令文件，省略时读取 `XINQIAO_PASSPHRASE`。使用密钥代理的节点无需口令。
+      - key: predecessors
+        default: *none
+        en: "Keyrings of [withdrawn departments](../operate/members.md#withdraw-the-old-department) that this one has \
+          succeeded, by department ID. They keep access lists complete."
+        zh: "本部门所承接的[已退出部门](../operate/members.zh-CN.md#原部门退出)的密钥库，以部门 ID 为键，用于保持查询记录完整。"
+      - key: predecessors.*.keyring
+        default: *required
+        en: Its final keyring file, or `unix:PATH` for a key agent.
+        zh: 该部门最终的密钥库文件；也可用 `unix:PATH` 指定密钥代理。
+      - key: predecessors.*.passphrase_file
+        default: *none
+        en: File with that keyring's passphrase. If omitted, `XINQIAO_PASSPHRASE` is used.
+        zh: 该密钥库的口令文件，省略时读取 `XINQIAO_PASSPHRASE`。
       - key: sign_cert
         default: *required
         en: SM2 signing certificate, PEM.

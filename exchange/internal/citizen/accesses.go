@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
+	"xinqiao/ledger/verify"
 )
 
 // Accesses lists who read a person's data, across all members.
@@ -30,6 +31,8 @@ type AccessList struct {
 	Inquiries []Inquiry       `json:"inquiries"` // newest first
 	Silent    []exchange.Dept `json:"silent"`    // members that gave no valid statement
 	Omitting  []exchange.Dept `json:"omitting"`  // members that left out an access
+	// Former are the holders that were withdrawn during the period. They owe no statement.
+	Former []verify.FormerMember `json:"former,omitempty"`
 }
 
 // Complete reports whether every member answered and none left out an access.

@@ -40,6 +40,8 @@ type Config struct {
 	Deliveries func(ctx context.Context, identifiers []string) ([]uint64, error)
 	// Misused reports which of the entries have the final verdict of misuse in this department's reviews.
 	Misused func(indices []uint64) (map[uint64]bool, error)
+	// Predecessor returns the keys of a withdrawn department, or nil if this node does not keep them.
+	Predecessor func(context.Context, exchange.Dept) (party.Keys, error)
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
 }

@@ -10,7 +10,7 @@ import (
 // describe adds the names of items, fields, purposes and matters.
 func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 	out := citizen.AccessList{Since: list.Since, Until: list.Until, Silent: list.Silent, Omitting: list.Omitting(),
-		Accesses: []citizen.Access{}, Inquiries: []citizen.Inquiry{}}
+		Accesses: []citizen.Access{}, Inquiries: []citizen.Inquiry{}, Former: list.Former}
 	for _, a := range list.Accesses {
 		access := citizen.Access{ID: accessID(a.Index), Index: a.Index, Time: a.Time, Requester: a.Requester,
 			Holder: a.Holder, Outcome: a.Outcome, Erased: a.Erased, MisuseBy: a.MisuseBy}

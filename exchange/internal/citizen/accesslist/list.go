@@ -23,6 +23,7 @@ type gathered struct {
 	statements []verify.ListStatement
 	entries    entries
 	glossary   glossary.Glossary
+	former     []verify.StatedFormer // as this node's ledger has them
 }
 
 // List implements citizen.Accesses.
@@ -105,6 +106,9 @@ func (s *Service) gather(ctx context.Context, who citizen.Login) (gathered, erro
 	if g.glossary, err = glossary.Read(ctx, s.party); err != nil {
 		return g, err
 	}
+	if g.former, err = s.former(ctx, g.Scope); err != nil {
+		return g, err
+	}
 	for dept := range g.glossary.Departments {
 		addName(g.Names, g.glossary.Departments, "department", dept)
 	}
@@ -136,6 +140,9 @@ func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) er
 	if statement.Scope != g.Scope || statement.Dept != reply.Department || statement.Certificate != cert ||
 		len(statement.Accesses) > maxAccesses || len(statement.Inquiries) > maxInquiries {
 		return errors.New("the statement is too long, or belongs to another list")
+	}
+	if err := checkFormer(statement, g.former); err != nil {
+		return err
 	}
 	found := entries{}
 	if err := found.addTagged(s.party, statement); err != nil {

@@ -32,15 +32,11 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 	if err := s.checkScope(ctx, who, scope); err != nil {
 		return nil, err
 	}
-	for _, epoch := range scope.Epochs() {
-		for _, denied := range []bool{false, true} {
-			tag, err := s.party.HolderTag(epoch, who.Subject, denied)
-			if err != nil {
-				return nil, err
-			}
-			statement.Tags = append(statement.Tags, tag)
-		}
+	tags, err := holderTags(s.party.Keys, scope, who.Subject)
+	if err != nil {
+		return nil, err
 	}
+	statement.Tags = tags
 	found, err := s.accesses(ctx, who.Subject, statement)
 	if err != nil {
 		return nil, err
@@ -51,12 +47,30 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 	if statement.Inquiries, err = s.inquiries(ctx, scope); err != nil {
 		return nil, err
 	}
+	// After the accesses: a predecessor's tags lead to entries that are not this member's own.
+	if statement.Former, err = s.stateFormer(ctx, scope, who.Subject); err != nil {
+		return nil, err
+	}
 	cert, key, err := s.party.Signer("accesslist.State")
 	if err != nil {
 		return nil, err
 	}
 	statement.Certificate = cert
 	return party.Sign(key, verify.DomainListStatement, statement)
+}
+
+// holderTags returns a holder's tags of a subject, in the order of a statement.
+func holderTags(keys party.Keys, scope verify.ListScope, subject exchange.Subject) (tags []ledger.Tag, err error) {
+	for _, epoch := range scope.Epochs() {
+		for _, denied := range []bool{false, true} {
+			tag, err := party.HolderTag(keys, epoch, subject, denied)
+			if err != nil {
+				return nil, err
+			}
+			tags = append(tags, tag)
+		}
+	}
+	return tags, nil
 }
 
 func badScope() error {

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"xinqiao/ledger/verify"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
@@ -241,6 +242,18 @@ func TestPagesYieldToExchangesButWithdrawalsDoNot(t *testing.T) {
 		f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusServiceUnavailable, `"code":"busy"`)
 		requests.Wait()
 	})
+}
+
+func TestListNamesFormerMembers(t *testing.T) {
+	f := newFixture(t)
+	f.list = func() citizen.AccessList {
+		return citizen.AccessList{Former: []verify.FormerMember{{Dept: "gongan"}, {Dept: "shuiwu", TagsBy: "gongan"}}}
+	}
+	page := f.send(f.login("A"), "GET /accesses", "")
+	f.expect(page, http.StatusOK, "公安局已退出，不再答复", "税务局已退出。在公安局的协助下")
+	if strings.Contains(page.Body.String(), "没有发现遗漏") {
+		t.Error("the page claims that nothing is missing")
+	}
 }
 
 func TestIncompleteList(t *testing.T) {

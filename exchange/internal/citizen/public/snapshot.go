@@ -102,7 +102,8 @@ func (s *snapshot) add(r ledger.Recorded) {
 		return
 	}
 	switch f := r.Entry.Fact; f.Type {
-	case ledger.FactBaseline, ledger.FactMember, ledger.FactCatalogue, ledger.FactCatalogueReview, ledger.FactMatters:
+	case ledger.FactBaseline, ledger.FactMember, ledger.FactCatalogue, ledger.FactCatalogueReview, ledger.FactMatters,
+		ledger.FactSuccession:
 		s.facts[factKey{f.Type, f.Key}], s.cached = r, nil
 	case ledger.FactStep:
 		if step, err := authority.DecodeStep(f.Content); err == nil {

@@ -6,8 +6,10 @@ import (
 	"context"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
+	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -44,7 +46,11 @@ func Read(ctx context.Context, p *party.Party) (Glossary, error) {
 	if err != nil {
 		return g, err
 	}
-	for _, c := range items {
+	former, err := formerItems(ctx, p)
+	if err != nil {
+		return g, err
+	}
+	for _, c := range append(items, former...) {
 		if g.Items[c.Holder] == nil {
 			g.Items[c.Holder] = Names{}
 		}
@@ -58,6 +64,24 @@ func Read(ctx context.Context, p *party.Party) (Glossary, error) {
 	words, err := p.Words(ctx)
 	g.Departments, g.Purposes, g.Matters = termNames(words.Depts), termNames(words.Purposes), termNames(words.Matters)
 	return g, err
+}
+
+// formerItems lists the items of withdrawn members. Members compare the names in an access list with each other, so
+// these wait for a feature.
+func formerItems(ctx context.Context, p *party.Party) (items []grounds.Listed, err error) {
+	if !p.Ledger.Enabled(ledger.FeatureSuccessions) {
+		return nil, nil
+	}
+	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
+		items = nil
+		for _, m := range v.All(ledger.FactMember) {
+			if !m.Active {
+				items = append(items, p.Reader.Holdings(v, exchange.Dept(m.Key)).Items...)
+			}
+		}
+		return nil
+	})
+	return items, err
 }
 
 func termNames(terms []policy.Term) Names {

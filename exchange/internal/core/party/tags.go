@@ -8,10 +8,15 @@ import (
 // HolderTag returns this department's tag of a subject in an epoch. Denials have their own: anyone may request anyone's
 // data and be denied, and must not learn from that entry which answers were about the same person.
 func (p *Party) HolderTag(epoch string, s exchange.Subject, denied bool) (ledger.Tag, error) {
+	return HolderTag(p.Keys, epoch, s, denied)
+}
+
+// HolderTag is Party.HolderTag for the department that has these keys.
+func HolderTag(keys Keys, epoch string, s exchange.Subject, denied bool) (ledger.Tag, error) {
 	if denied {
 		epoch += " denied"
 	}
-	return p.Keys.Tag(epoch, SubjectKey(s))
+	return keys.Tag(epoch, SubjectKey(s))
 }
 
 // RequesterTag returns this department's tag of a subject in its requests to one holder. With one tag for all holders,

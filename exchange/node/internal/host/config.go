@@ -48,6 +48,8 @@ type Config struct {
 	// PassphraseFile opens the keyring file; the environment variable
 	// XINQIAO_PASSPHRASE does so when it is empty.
 	PassphraseFile string `yaml:"passphrase_file"`
+	// Predecessors are the keyrings of withdrawn departments that this one has succeeded.
+	Predecessors map[exchange.Dept]Predecessor `yaml:"predecessors,omitempty"`
 	// SignCert and EncCert are this department's SM2 certificates, PEM.
 	SignCert string `yaml:"sign_cert"`
 	EncCert  string `yaml:"enc_cert"`
@@ -265,6 +267,9 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 		s.CA, s.Cert, s.Key = relative(base, s.CA), relative(base, s.Cert), relative(base, s.Key)
 	}
 	c.Keyring = relativeKeyring(base, c.Keyring)
+	for dept, p := range c.Predecessors {
+		c.Predecessors[dept] = Predecessor{relativeKeyring(base, p.Keyring), relative(base, p.PassphraseFile)}
+	}
 	for i, s := range c.Systems {
 		c.Systems[i].Key = relative(base, s.Key)
 		if w := s.Webhook; w != nil {

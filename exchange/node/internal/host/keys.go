@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
@@ -41,6 +42,23 @@ func OpenKeyring(c Config, engine gm.Engine) (*keyring.Keyring, error) {
 	}
 	defer clear(passphrase)
 	return keyring.Open(c.Keyring, passphrase, engine)
+}
+
+// OpenCertified is OpenKeyring for a keyring that has to sign with the key of a department's certificate (DER).
+func OpenCertified(c Config, engine gm.Engine, signCert []byte) (*keyring.Keyring, error) {
+	id, err := cert.Inspect(signCert)
+	if err != nil {
+		return nil, exchange.Errorf("the department has no signing certificate: see xinqiao member list")
+	}
+	keys, err := OpenKeyring(c, engine)
+	if err != nil {
+		return nil, err
+	}
+	if keys.Use(id.Key, keys.EncPublic()) != nil {
+		return nil, errors.Join(exchange.Errorf("the keyring lacks the key of the signing certificate of %s", id.Dept),
+			keys.Close())
+	}
+	return keys, nil
 }
 
 // relativeKeyring makes a configured keyring relative to the configuration.

@@ -37,7 +37,15 @@ func (h *Host) SignedMembersSince(ctx context.Context, size uint64) (list []ledg
 		}
 		return nil
 	})
-	if err == nil && slices.Max(append(versions, 0)) > h.Ledger.Stats().Flushed {
+	if err != nil {
+		return nil, err
+	}
+	return h.SignedEntries(ctx, versions)
+}
+
+// SignedEntries returns the entries that made these versions of facts, each with its author's signature.
+func (h *Host) SignedEntries(ctx context.Context, versions []uint64) (list []ledger.Signed, err error) {
+	if slices.Max(append(versions, 0)) > h.Ledger.Stats().Flushed {
 		err = h.Ledger.AwaitFlushed(ctx, h.Ledger.AppliedIndex()) // frames are read from the disk
 	}
 	for _, version := range versions {
