@@ -41,6 +41,7 @@ func house() houseRules {
 			"github.com/cedar-policy":     {"policy/rule"},
 			"github.com/goccy/go-yaml": {"policy/profile", "policy/rule", "exchange/api", "exchange/node",
 				"exchange/source", "exchange/demo", "exchange/node/internal/editing/fileedit",
+				"exchange/node/internal/editing/inherit",
 				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
 				"cmd/xinqiao", "exchange/internal/scenario/...",
 				"exchange/node/internal/sources"},

@@ -65,7 +65,7 @@ var factNames = map[FactType]string{
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
-	FactPart: "part",
+	FactPart:       "part",
 	FactSuccession: "succession",
 }
 

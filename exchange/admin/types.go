@@ -257,13 +257,14 @@ type LapsingList struct {
 
 // StandingQuery selects an optional part of a snapshot. Only the first field that is set takes effect.
 type StandingQuery struct {
-	Shares, Catalogue, Rules bool
+	Shares, Catalogue, Rules, Estates bool
 	// Uses adds what a change could break: this department's with Catalogue or Rules, and otherwise everybody's.
 	Uses bool
 }
 
 func (q *StandingQuery) params() params {
-	return params{"shares": &q.Shares, "catalogue": &q.Catalogue, "rules": &q.Rules, "uses": &q.Uses}
+	return params{"shares": &q.Shares, "catalogue": &q.Catalogue, "rules": &q.Rules, "estates": &q.Estates,
+		"uses": &q.Uses}
 }
 
 // EraseRequest names an access, by index or id, whose detail is to be erased.

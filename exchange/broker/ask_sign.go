@@ -104,6 +104,7 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 	var holder grounds.Party
 	var item exchange.CatalogueItem
 	itemKnown := false
+	successor := q.Holder
 	err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		if err := b.party.RequireBootstrapped(opAsk, v); err != nil {
 			return err
@@ -112,11 +113,18 @@ func (b *Broker) findHolder(ctx context.Context, q exchange.Question) (grounds.P
 			return err
 		}
 		item, itemKnown = b.party.Reader.Holdings(v, q.Holder).Item(q.Item)
+		if !itemKnown {
+			successor = v.Successions().Holder(q.Holder, q.Item)
+		}
 		return nil
 	})
 	switch {
 	case err != nil:
 		return holder, party.LedgerError(opAsk, err)
+	case !itemKnown && successor != q.Holder:
+		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem, Pointer: "/holder",
+			Op: opAsk, Msg: "the item has moved to " + string(successor),
+			Hint: "send the request to that department, with a consent or other legal basis that names it"}
 	case holder.Member == nil || len(holder.Certs.Sign) == 0:
 		return holder, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownDept, Pointer: "/holder",
 			Op: opAsk, Msg: "no such department is a member of this exchange",

@@ -3,7 +3,6 @@ package governance
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -44,7 +43,8 @@ func (m StandingMember) Apply(e gm.Engine, origin string, add []exchange.Adminis
 		}
 		a.List[at].Until = since.Unix()
 	}
-	if err := errors.Join(exchange.KeepAdministrators(m.Administrators, a.List), exchange.CheckAdministrators(a.List, now)); err != nil {
+	a.List = m.retire(a.List, now)
+	if err := m.checkNext(a.List, now); err != nil {
 		return a, err
 	}
 	text, err := json.Marshal(a.List) // which is YAML as well
@@ -73,8 +73,8 @@ func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 
 // Appoint returns the administrators that the authority may sign for a department: at its
 // admission the plain list in text; later an application on this very membership, signed
-// by two present administrators (rule.Signed.CheckApplication), in which nobody of before
-// is missing and no key that has ended comes back.
+// by two present administrators (rule.Signed.CheckApplication), in which only the retired
+// are missing and no key that has ended comes back.
 func (m StandingMember) Appoint(e gm.Engine, origin string, text []byte, now time.Time) ([]exchange.Administrator, error) {
 	if m.admits() {
 		list, err := ReadAdministrators(text)
@@ -96,8 +96,8 @@ func (m StandingMember) Appoint(e gm.Engine, origin string, text []byte, now tim
 	if err != nil {
 		return nil, err
 	}
-	if err := exchange.KeepAdministrators(m.Administrators, a.List); err != nil {
-		return nil, err
+	if m.RetireBefore != 0 && len(a.List) > usualAdministrators {
+		return nil, errListFull()
 	}
-	return a.List, exchange.CheckAdministrators(a.List, now)
+	return a.List, m.checkNext(a.List, now)
 }

@@ -32,6 +32,8 @@ type CatalogueEntry struct {
 	Late      int                  `json:"late,omitempty"`   // working days
 	// Rivals are others that are said to be the source of the same data: see FindRivals.
 	Rivals []catalogue.Claim `json:"rivals,omitempty"`
+	// MovedTo is who holds the item now, if its state is ItemMoved.
+	MovedTo exchange.Dept `json:"movedTo,omitempty"`
 }
 
 // CatalogueState says whether an item counts.
@@ -42,6 +44,7 @@ const (
 	ItemInForce    CatalogueState = "in force"
 	ItemIncomplete CatalogueState = "incomplete"
 	ItemObjected   CatalogueState = "objected"
+	ItemMoved      CatalogueState = "moved"
 )
 
 // StandingReviews is what the authority has said of one department's catalogue.
@@ -49,6 +52,36 @@ type StandingReviews struct {
 	Department exchange.Dept         `json:"department"`
 	Version    uint64                `json:"version"` // of the authority's word, 0 without one
 	Objections []catalogue.Objection `json:"objections,omitempty"`
+	Seen       []gm.Digest           `json:"seen,omitempty"`
+	// Serial counts the reviews from the department's first succession on, so that none can leave its objections out.
+	Serial uint64 `json:"serial,omitempty"`
+}
+
+// reviewOf returns what the authority has said of a department's catalogue.
+func (s Standing) reviewOf(dept exchange.Dept) StandingReviews {
+	if s.Catalogue != nil {
+		for _, r := range s.Catalogue.Reviews {
+			if r.Department == dept {
+				return r
+			}
+		}
+	}
+	return StandingReviews{Department: dept}
+}
+
+// replace returns the change that puts a review in the place of r.
+func (r StandingReviews) replace(next catalogue.Review) (ledger.FactChange, error) {
+	if len(next.Objections) == 0 {
+		next.Objections = nil // as it is after a snapshot's JSON, so that both encode alike
+	}
+	slices.SortFunc(next.Objections, func(x, y catalogue.Objection) int { return cmp.Compare(x.Item, y.Item) })
+	content, err := next.Encode()
+	c := ledger.FactChange{Type: ledger.FactCatalogueReview, Key: string(r.Department), Action: ledger.Set,
+		Replaces: r.Version, Content: content}
+	if r.Serial > 0 {
+		c.Serial = r.Serial + 1
+	}
+	return c, err
 }
 
 // FindRivals fills in the entries' Rivals. Whoever reads the standing does that, and believes no
@@ -96,12 +129,15 @@ func (s Standing) ReviewCatalogue(dept exchange.Dept, lifted []exchange.Item, ob
 	if err != nil {
 		return ledger.FactChange{}, err
 	}
-	i := slices.IndexFunc(s.Catalogue.Reviews, func(r StandingReviews) bool { return r.Department == dept })
-	if i < 0 || len(seen) == 0 {
+	if len(seen) == 0 {
 		return ledger.FactChange{}, fmt.Errorf("%w: %q has published no catalogue", catalogue.ErrReview, dept)
 	}
-	was := s.Catalogue.Reviews[i]
+	was := s.reviewOf(dept)
 	for _, item := range lifted {
+		if to := s.Successions[dept].Items[item]; to != "" {
+			return ledger.FactChange{}, exchange.Errorf("%s has moved to %s: only a succession can move it back",
+				item, to)
+		}
 		if !slices.ContainsFunc(was.Objections, func(o catalogue.Objection) bool { return o.Item == item }) {
 			return ledger.FactChange{}, fmt.Errorf("%w: there is no objection to %s of %s", catalogue.ErrReview, item, dept)
 		}
@@ -124,7 +160,5 @@ func (s Standing) ReviewCatalogue(dept exchange.Dept, lifted []exchange.Item, ob
 			r.Objections = append(r.Objections, o)
 		}
 	}
-	slices.SortFunc(r.Objections, func(x, y catalogue.Objection) int { return cmp.Compare(x.Item, y.Item) })
-	content, err := r.Encode()
-	return ledger.FactChange{Type: ledger.FactCatalogueReview, Key: string(dept), Action: ledger.Set, Replaces: was.Version, Content: content}, err
+	return was.replace(r)
 }

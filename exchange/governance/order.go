@@ -58,6 +58,10 @@ type Standing struct {
 	Issuers [][]byte `json:"issuers,omitempty"`
 	// Uses is what a change could break. It is nil unless it was asked for.
 	Uses []impact.Use `json:"uses,omitzero"`
+	// Successions says what has moved between departments.
+	Successions ledger.Successions `json:"successions,omitempty"`
+	// Estates are there only for whoever signs or follows a succession.
+	Estates map[exchange.Dept]Estate `json:"estates,omitempty"`
 }
 
 // StandingMember is one department as the ledger has it.
@@ -72,6 +76,17 @@ type StandingMember struct {
 	Vote        Vote   `json:"vote"`
 	// Pending means that the department does not cosign until its node has run.
 	Pending bool `json:"pending,omitempty"`
+
+	// Only the snapshot without further parts has the next four fields.
+
+	SignCert []byte `json:"signCert,omitempty"` // in force, DER
+	// Retired are the administrators to whom RetiredHash commits.
+	Retired []exchange.Administrator `json:"retired,omitempty"`
+	// RetireBefore is when the oldest bundle in force was published, in Unix seconds. Nothing in force needs an
+	// administrator who had left by then. It is zero without ledger.FeatureLiveLimits.
+	RetireBefore int64 `json:"retireBefore,omitempty"`
+	// SignersReplaced is set if the department has got both a new owner and a new security administrator lately.
+	SignersReplaced time.Time `json:"signersReplaced,omitzero"`
 
 	withdrawn bool // by the authority's own word: see Standing.Readmit
 }
@@ -97,9 +112,13 @@ var ErrUnproven = errors.New("the snapshot contains member data that the authori
 // Proven refuses changes of memberships that build on what the authority, whose keys these
 // are, never signed: a node that lies could have its own administrators appointed, or
 // another's node moved. What the authority has signed since, the standing may hide: then
-// the ledger has had the serial of the change, and refuses it.
+// the ledger has had the serial of the change, and refuses it. The same holds for what a
+// succession has moved.
 func (s Standing) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.FactChange) error {
 	for _, c := range changes {
+		if told, builds := s.movedSoFar(c); builds && !s.signedBefore(e, keys, c, told) {
+			return fmt.Errorf("%w: %s", ErrUnproven, c.Key)
+		}
 		if c.Type != ledger.FactMember || c.Action != ledger.Set {
 			continue
 		}
@@ -107,19 +126,23 @@ func (s Standing) Proven(e gm.Engine, keys []gm.PublicKey, changes []ledger.Fact
 		if m.admits() {
 			continue
 		}
-		told := canon.MustMarshal(m.Member)
-		if !m.Active || !slices.ContainsFunc(s.Signed, func(proof ledger.Signed) bool {
-			return slices.ContainsFunc(keys, func(key gm.PublicKey) bool {
-				body, entry, err := proof.Open(e, key)
-				f := entry.Fact
-				return err == nil && body.Origin == s.Origin && f != nil && f.Type == c.Type && f.Key == c.Key && f.Action == ledger.Set &&
-					f.Serial+1 == c.Serial && bytes.Equal(f.Content, told)
-			})
-		}) {
+		if !m.Active || !s.signedBefore(e, keys, c, canon.MustMarshal(m.Member)) {
 			return fmt.Errorf("%w: %s", ErrUnproven, c.Key)
 		}
 	}
 	return nil
+}
+
+// signedBefore reports whether one of the keys has signed told as the content that c replaces.
+func (s Standing) signedBefore(e gm.Engine, keys []gm.PublicKey, c ledger.FactChange, told []byte) bool {
+	return slices.ContainsFunc(s.Signed, func(proof ledger.Signed) bool {
+		return slices.ContainsFunc(keys, func(key gm.PublicKey) bool {
+			body, entry, err := proof.Open(e, key)
+			f := entry.Fact
+			return err == nil && body.Origin == s.Origin && f != nil && f.Type == c.Type && f.Key == c.Key &&
+				f.Action == ledger.Set && f.Serial+1 == c.Serial && bytes.Equal(f.Content, told)
+		})
+	})
 }
 
 // admits reports whether the department's next membership begins with nothing that a node
@@ -180,6 +203,9 @@ func (s Standing) terms() []policy.Term {
 
 // Become is the authority's change that makes a department the member next.
 func (m StandingMember) Become(next ledger.Member) ledger.FactChange {
+	if gone := m.retiring(next.Administrators); len(gone) > 0 {
+		next.RetiredHash = retiredHash(append(gone, m.Retired...))
+	}
 	return ledger.FactChange{Type: ledger.FactMember, Key: string(m.Department), Action: ledger.Set, Replaces: m.Version, Serial: m.Serial + 1,
 		Content: canon.MustMarshal(next)}
 }

@@ -55,6 +55,7 @@ func TestAccessList(t *testing.T) {
 	c.giveOfficersKeys(t)
 	founder := c.signers(t, demo.Zhujian, "../authority")
 	founder.dropFromGenesis(ledger.FeatureListNames)
+	c.keepKeyring(t, demo.Gongan, demo.Shuiwu)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demo.Renshe])
@@ -70,6 +71,7 @@ func TestAccessList(t *testing.T) {
 	t.Run("every member checks the proof", c.membersCheck)
 	t.Run("a deferred access appears when the deferral ends", c.deferred)
 	t.Run("a silent member is named", c.silent)
+	t.Run("reorganisation", reorganisation{c, founder.keys["authority"]}.run)
 	t.Run("a login expires", c.expiry)
 }
 

@@ -4,10 +4,12 @@ import (
 	"context"
 
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/accesslist"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/delivery"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/verify"
 )
 
@@ -23,14 +25,15 @@ func Deliveries(n *Node) *delivery.Log { return n.broker.Deliveries() }
 func AlterStatements(n *Node, alter func(*verify.ListStatement)) {
 	accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(), Sync: n.cluster.SyncWithLeader,
 		Deliveries: n.broker.Deliveries().About, Network: alteringNetwork{n.domains.citizen.Network, n.broker.Party(),
-			alter}, Misused: n.domains.oversight.Misused})
+			alter}, Misused: n.domains.oversight.Misused, Predecessor: host.NewPredecessors(n.host).Keys})
 }
 
 // AlteredDownloads returns the lists of a dishonest service centre, which changes each one before it signs the file.
 func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Accesses {
 	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Network: n.domains.citizen.Network,
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
-		Deliveries: n.broker.Deliveries().About, Misused: n.domains.oversight.Misused})
+		Deliveries: n.broker.Deliveries().About, Misused: n.domains.oversight.Misused,
+		Predecessor: host.NewPredecessors(n.host).Keys})
 }
 
 type alteringIndex struct {
@@ -67,3 +70,6 @@ func (a alteringNetwork) Handle(op string, honest citizen.Handler) {
 		return party.Sign(key, verify.DomainListStatement, statement)
 	})
 }
+
+// Matters returns a node's registry of matter definitions.
+func Matters(n *Node) *definition.Registry { return n.publisher.Matters() }

@@ -21,6 +21,8 @@ type Facts struct {
 	Restrictions map[exchange.Dept]*policy.Restrictions
 	Grants       map[Pair][]policy.Grant
 	Published    []Definition // by all departments
+	// Holder returns who holds a department's item now. If it is nil, no item has moved.
+	Holder func(exchange.Dept, exchange.Item) exchange.Dept
 	// Staff has the roles of the lead's operators. If it is nil, the roster is not checked.
 	Staff map[exchange.Operator][]exchange.Role
 }
@@ -155,7 +157,10 @@ func (r *review) need(n Need) {
 		r.guard(n)
 	}
 	for _, holder := range n.Holders {
-		if r.member(n.ID, holder) {
+		if r.facts.Holder != nil && r.facts.Holder(holder, n.Item) != holder {
+			r.add(Gap, "item", n.ID, "%s has moved from %s to %s: change the holder",
+				n.Item, holder, r.facts.Holder(holder, n.Item))
+		} else if r.member(n.ID, holder) {
 			r.request(n, holder)
 		}
 	}

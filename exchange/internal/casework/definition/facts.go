@@ -78,7 +78,7 @@ func stampOf(v *ledger.View, tickets []authority.Ticket) (s stamp) {
 		}
 	}
 	s.newest = v.Newest(append(bundles, ledger.FactBaseline, ledger.FactCatalogue, ledger.FactCatalogueReview,
-		ledger.FactGrant, ledger.FactFeature)...)
+		ledger.FactGrant, ledger.FactFeature, ledger.FactSuccession)...)
 	if len(tickets) > 0 {
 		s.tickets = &tickets[0]
 	}
@@ -110,6 +110,7 @@ func (r *Registry) readRules(v *ledger.View, facts *matter.Facts) error {
 		return errors.Join(errors.New("cannot read the baseline: run xinqiao doctor"), err)
 	}
 	facts.Baseline = *words.Baseline
+	facts.Holder = v.Successions().Holder
 	facts.Members = nil
 	facts.Rules = map[exchange.Dept][]policy.Rule{}
 	facts.Restrictions = map[exchange.Dept]*policy.Restrictions{}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -43,12 +44,12 @@ func New(p *party.Party) *Registry {
 
 // Definitions lists the definitions in force, by matter and lead.
 func (r *Registry) Definitions(ctx context.Context) ([]matter.Definition, error) {
-	var bundles []published
+	var p publications
 	err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		bundles = publishedIn(v)
+		p = publishedIn(v)
 		return nil
 	})
-	return r.openAll(r.party.Ledger.PartSource(), bundles), err // outside the view: a city's take seconds to parse
+	return r.openAll(r.party.Ledger.PartSource(), p), err // outside the view: a city's take seconds to parse
 }
 
 // InForce is Definitions for any view, also one of the past.
@@ -56,22 +57,31 @@ func (r *Registry) InForce(v *ledger.View) []matter.Definition {
 	return r.openAll(v.PartSource(), publishedIn(v))
 }
 
+// publications are the leads' bundles in force, and what has moved since.
+type publications struct {
+	bundles []published
+	moved   ledger.Successions
+}
+
 // published is a lead's bundle with its membership.
 type published struct{ bundle, member *ledger.Fact }
 
-func publishedIn(v *ledger.View) (bundles []published) {
+func publishedIn(v *ledger.View) publications {
+	p := publications{moved: v.Successions()}
 	for _, f := range v.All(ledger.FactMatters) {
 		if member := v.Fact(ledger.FactMember, f.Key); f.In(v.Now()) && member.In(v.Now()) {
-			bundles = append(bundles, published{f, member})
+			p.bundles = append(p.bundles, published{f, member})
 		}
 	}
-	return bundles
+	return p
 }
 
-func (r *Registry) openAll(src parts.Source, bundles []published) (all []matter.Definition) {
-	for _, p := range bundles {
-		all = append(all, r.open(src, p.bundle, p.member)...)
+// openAll returns the definitions in the bundles. A matter that has moved ends its old lead's definition.
+func (r *Registry) openAll(src parts.Source, p publications) (all []matter.Definition) {
+	for _, b := range p.bundles {
+		all = append(all, r.open(src, b.bundle, b.member)...)
 	}
+	all = slices.DeleteFunc(all, func(d matter.Definition) bool { return p.moved.Lead(d.Lead, d.Matter) != d.Lead })
 	slices.SortFunc(all, func(a, b matter.Definition) int {
 		return cmp.Or(cmp.Compare(a.Matter, b.Matter), cmp.Compare(a.Lead, b.Lead))
 	})
@@ -91,13 +101,32 @@ func (r *Registry) Definition(ctx context.Context, m exchange.Matter) (matter.De
 	}
 	switch len(all) {
 	case 0:
-		return matter.Definition{}, notFound("no definition of this matter is in force")
+		return matter.Definition{}, r.undefined(ctx, m)
 	case 1:
 		return all[0], nil
 	}
 	return matter.Definition{}, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 		Op: "definition.Read", Msg: fmt.Sprintf("both %s and %s claim to lead this matter", all[0].Lead, all[1].Lead),
 		Hint: "one of them must remove its definition and run xinqiao matter publish"}
+}
+
+// undefined returns the error for a matter without a definition in force. It names the successor, if there is one.
+func (r *Registry) undefined(ctx context.Context, m exchange.Matter) error {
+	var moved ledger.Successions
+	if err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		moved = v.Successions()
+		return nil
+	}); err != nil {
+		return err
+	}
+	for _, from := range slices.Sorted(maps.Keys(moved)) {
+		if to := moved.Lead(from, m); to != from {
+			return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "definition.Read",
+				Pointer: "/matter", Msg: fmt.Sprintf("this matter has moved to %s, which has not published it yet", to),
+				Hint: "that department runs xinqiao member inherit, then xinqiao matter sign and publish"}
+		}
+	}
+	return notFound("no definition of this matter is in force")
 }
 
 // DefinitionAt returns one version of a definition, even if it has been replaced or has expired. It follows the
@@ -112,6 +141,9 @@ func (r *Registry) DefinitionAt(
 	})
 	if err == nil && f != nil && f.Serial > uint64(version) {
 		f, err = r.earlier(f, uint64(version))
+	}
+	if err == nil && f != nil {
+		member, err = r.party.Ledger.MemberFor(member, f.Time)
 	}
 	if err != nil && !errors.Is(err, ledger.ErrArchived) {
 		return matter.Definition{}, err

@@ -49,8 +49,7 @@ func administrators(ctx context.Context, p *party.Party, dept exchange.Dept) ([]
 	if err != nil || fact == nil {
 		return nil, err
 	}
-	member, err := ledger.DecodeMember(fact.Content)
-	return member.Administrators, err
+	return p.Ledger.Administrators(fact)
 }
 
 // checked returns a case with the opening of its commitment, compared with the ledger entry if that is possible.

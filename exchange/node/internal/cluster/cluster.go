@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
@@ -35,6 +36,8 @@ type Cluster struct {
 	current atomic.Bool   // see AwaitCurrent
 	lacking atomic.Uint64 // the ledger size that this node cannot reach without an archive
 	rounds  atomic.Uint64 // iterations of the loop that publishes checkpoints
+
+	replaced atomic.Pointer[map[exchange.Dept]time.Time] // see ReplacedSigners
 
 	rollbackMu sync.Mutex  // serializes checkRollback
 	rolledBack atomic.Bool // this node must stop; see checkRollback

@@ -35,7 +35,7 @@ func (c *Cluster) RecheckPeers(t ledger.Told) {
 // the ledger says so: a certificate that ends, a revocation list that comes.
 const recheckEvery = time.Minute
 
-// recheckLoop cuts the channels of peers that are not admitted any more.
+// recheckLoop cuts the channels of peers that are not admitted any more, and reports replaced signers.
 func (c *Cluster) recheckLoop(ctx context.Context) {
 	tick := time.NewTicker(recheckEvery)
 	defer tick.Stop()
@@ -47,6 +47,7 @@ func (c *Cluster) recheckLoop(ctx context.Context) {
 		case <-tick.C:
 		}
 		c.host.Endpoint.Recheck()
+		c.watchSigners(ctx)
 	}
 }
 

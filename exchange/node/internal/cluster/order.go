@@ -38,6 +38,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 				s.Witnesses.Named, _ = ledger.DecodeWitnesses(f.Content) // the ledger has checked the content
 			}
 		}
+		s.Successions = v.Successions()
 		s.Features = nil
 		for _, f := range v.All(ledger.FactFeature) {
 			s.Features = append(s.Features, ledger.Feature(f.Key))

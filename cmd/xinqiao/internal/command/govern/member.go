@@ -29,7 +29,7 @@ snapshot at any node, sign the change offline at the authority, then submit it a
 A signed change is bound to its snapshot. It has no effect if another change by the authority is
 recorded first.`,
 	}, newMemberList(), newMemberAdmit(), newMemberSet(), newMemberWithdraw(), newMemberRecover(),
-		newMemberWitnesses(), newMemberSubmit())
+		newMemberWitnesses(), newMemberStanding(), newMemberMove(), newMemberInherit(), newMemberSubmit())
 }
 
 func newMemberList() *cobra.Command {

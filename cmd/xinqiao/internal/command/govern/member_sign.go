@@ -25,7 +25,8 @@ type memberFlags struct {
 	ledger.Member
 	signCert, encCert, administrators string
 	keep                              []string
-	readmit                           bool
+	readmit, lostSigners              bool
+	root                              string
 }
 
 func newMemberSet() *cobra.Command {
@@ -62,6 +63,10 @@ administrators approved.`,
 	flags.BoolVar(&f.Voter, "vote", false, "make the node a voter; --vote=false removes its vote")
 	flags.StringVar(&f.administrators, "administrators", "",
 		"administrator list at admission (xinqiao admin key), or a later application (xinqiao admin apply)")
+	flags.BoolVar(&f.lostSigners, "lost-signers", false,
+		"accept an application that is signed with the department's own key; needs --root")
+	flags.StringVar(&f.root, "root", "", "root certificate, PEM, by which to verify that key")
+	cmd.MarkFlagsRequiredTogether("lost-signers", "root")
 	flags.BoolVar(&f.readmit, "readmit", false, "admit a department that your own records show as withdrawn")
 	flags.StringVar(&f.signCert, "sign-cert", "",
 		"signing certificate, PEM; with --enc-cert, replaces the recorded pair")
@@ -151,6 +156,9 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 // appoint takes over the administrators that were named, once they may be.
 func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was governance.StandingMember, next *ledger.Member) error {
 	if f.administrators == "" {
+		if f.lostSigners {
+			return cli.Usagef(cmd, "--lost-signers requires --administrators")
+		}
 		if !was.Active {
 			return cli.Usagef(cmd, "admitting %s requires --administrators", was.Department)
 		}
@@ -159,6 +167,18 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was gov
 	text, err := os.ReadFile(f.administrators)
 	if err != nil {
 		return err
+	}
+	if f.lostSigners {
+		root, err := fileio.ReadCertificate(f.root)
+		if err != nil {
+			return err
+		}
+		if next.Administrators, err = s.AppointLost(gm.Emmansun(), was.Department, root, text, cli.Now(cmd)); err != nil {
+			return cli.Errorf("%s: %w", f.administrators, err)
+		}
+		cli.Notef(cmd, "WARNING: no administrator of %s has signed this. Confirm the new fingerprints with its head "+
+			"before you submit it. Every member will be alerted.\n", was.Department)
+		return nil
 	}
 	next.Administrators, err = was.Appoint(gm.Emmansun(), s.Origin, text, cli.Now(cmd))
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,8 +17,10 @@ import (
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 	"xinqiao/policy/rule"
 )
 
@@ -82,6 +85,7 @@ type applyFlags struct {
 	keystore.Flags
 	dept, standing, add, since, out string
 	leave                           []string
+	lostSigners                     bool
 }
 
 func newAdminApply() *cobra.Command {
@@ -93,8 +97,11 @@ func newAdminApply() *cobra.Command {
 against a current snapshot (xinqiao member list -o json). A second signer, in another role, signs
 the resulting file. The application expires after 90 days, or when the membership changes.
 
-Departing administrators stay listed so that their earlier signatures remain valid. If a key was
-stolen, set --since to a past time to invalidate everything published with it after that time.`,
+The earlier signatures of departing administrators remain valid. If a key was stolen, set --since to
+a past time to invalidate everything published with it after that time.
+
+If no two administrators can sign, use --lost-signers with the node's keyring. That application
+replaces every owner and security administrator, and needs no second signer.`,
 		Example: `  xinqiao admin apply --dept renshe --standing standing.json --add new.yaml --leave owner-1 --keyring mine.xq --out change.xq
   xinqiao admin apply change.xq --keyring mine.xq`,
 	}, &f.Flags)
@@ -107,12 +114,13 @@ stolen, set --since to a past time to invalidate everything published with it af
 	flags.StringVar(&f.add, "add", "", "file with the enrolment lines of new administrators (xinqiao admin key)")
 	flags.StringArrayVar(&f.leave, "leave", nil, "ID of a departing administrator; repeatable")
 	flags.StringVar(&f.since, "since", "", "effective time, RFC 3339 (default: now)")
+	flags.BoolVar(&f.lostSigners, "lost-signers", false, "sign with the department's own key, from the node's keyring")
 	flags.StringVar(&f.out, "out", "", "output file for the application")
 	return cmd
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
-	if (path == "") == (f.standing == "" || f.dept == "" || f.out == "") {
+	if f.lostSigners && path != "" || (path == "") == (f.standing == "" || f.dept == "" || f.out == "") {
 		return cli.Usagef(cmd,
 			"the first signer must set --dept, --standing and --out; the second passes only the application file")
 	}
@@ -121,7 +129,7 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	keys, err := f.Open(engine)
+	keys, err := f.signer(cmd, engine)
 	if err != nil {
 		return err
 	}
@@ -144,7 +152,11 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	if err := render.Administrators(to, a.List); err != nil {
 		return err
 	}
-	if next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"; len(a.Signatures) < 2 {
+	if f.lostSigners {
+		cli.Printf(cmd, to, "Next: send %s to the authority, for xinqiao member set %s --lost-signers --administrators\n",
+			path, a.Department)
+	} else if len(a.Signatures) < 2 {
+		next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"
 		cli.Printf(cmd, to, "Next: %s\n", next)
 	} else {
 		cli.Printf(cmd, to, "Next: send %s to the authority, for xinqiao member set %s --administrators\n",
@@ -155,6 +167,18 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	}
 	return cli.ShowJSON(cmd, map[string]any{"file": path, "department": a.Department, "administrators": a.List,
 		"signatures": len(a.Signatures)})
+}
+
+// signer opens the keyring. The department's own may be with a key agent, and signs with the key of its certificate.
+func (f *applyFlags) signer(cmd *cobra.Command, engine gm.Engine) (*keyring.Keyring, error) {
+	if !f.lostSigners {
+		return f.Open(engine)
+	}
+	_, member, err := snapshot.Department(cmd, f.dept)
+	if err != nil {
+		return nil, err
+	}
+	return node.OpenDepartmentKeys(node.Config{Keyring: f.Keyring, PassphraseFile: f.PassphraseFile}, member.SignCert)
 }
 
 // application is what is to be signed: what the first signs is made, the second's read.
@@ -183,5 +207,9 @@ func (f *applyFlags) application(cmd *cobra.Command, engine gm.Engine, path stri
 			return a, err
 		}
 	}
-	return was.Apply(engine, s.Origin, add, f.leave, since, now)
+	leave := f.leave
+	if f.lostSigners {
+		leave = slices.Concat(leave, governance.Signers(was.Administrators, now))
+	}
+	return was.Apply(engine, s.Origin, add, leave, since, now)
 }

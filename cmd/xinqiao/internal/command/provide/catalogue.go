@@ -248,7 +248,9 @@ func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.Catalogue
 		line("  "+string(f.Name), strings.TrimSpace(note+" "+strings.Join(f.Predicates, " ")))
 	}
 	cli.Printf(cmd, w, "state\t%s\nreview by\t%s\n", e.State, reviewOf(e))
-	if e.Objection != nil {
+	if e.MovedTo != "" {
+		cli.Printf(cmd, w, "moved to\t%s (%s)\n", e.MovedTo, e.Objection.Article)
+	} else if e.Objection != nil {
 		cli.Printf(cmd, w, "objection\tto version %d: %s (%s)\n",
 			e.Objection.Version, e.Objection.Reason, e.Objection.Article)
 	}

@@ -75,6 +75,9 @@ func (s *Service) verify(
 	ctx context.Context, content []byte, holder exchange.Dept, at time.Time,
 ) (signed governance.Recall, err error) {
 	f, err := s.party.Fact(ctx, ledger.FactMember, string(holder))
+	if err == nil {
+		f, err = s.party.Ledger.MemberFor(f, at)
+	}
 	if err != nil {
 		return signed, party.LedgerError("recall.Verify", err)
 	}

@@ -131,6 +131,20 @@ func sm3(data []byte) string {
 
 // PutEntry adds or replaces an entry in the text of a catalogue, and keeps the comments and layout around it.
 func PutEntry(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
+	return putEntry(text, fileEntry{CatalogueItem: entry})
+}
+
+// PutDraft is PutEntry for an entry that is not to be published yet.
+func PutDraft(text []byte, entry exchange.CatalogueItem) ([]byte, error) {
+	return putEntry(text, fileEntry{Draft: true, CatalogueItem: entry})
+}
+
+type fileEntry struct {
+	Draft bool `json:"draft,omitempty"`
+	exchange.CatalogueItem
+}
+
+func putEntry(text []byte, entry fileEntry) ([]byte, error) {
 	var code []byte // text with comment lines blanked, so that offsets agree
 	for line := range bytes.Lines(text) {
 		if bytes.HasPrefix(bytes.TrimSpace(exchange.Typed(line)), []byte("//")) {

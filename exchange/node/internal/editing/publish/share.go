@@ -151,6 +151,10 @@ func (p *Publisher) listed(ctx context.Context, wanted *governance.CharterGrant)
 		return err
 	}
 	if !slices.ContainsFunc(items, func(c exchange.CatalogueItem) bool { return c.Holder == wanted.Provider && c.Item == wanted.Item }) {
+		s, err := p.cluster.Standing(ctx)
+		if to := s.Successions.Holder(wanted.Provider, wanted.Item); err == nil && to != wanted.Provider {
+			return fmt.Errorf("%w: %s has moved to %s: send the request there", authority.ErrStep, wanted.Item, to)
+		}
 		return fmt.Errorf("%w: the catalogue of %s has no active item %s: see xinqiao catalogue list",
 			authority.ErrStep, wanted.Provider, wanted.Item)
 	}

@@ -41,6 +41,8 @@ func (p *Publisher) wholeStanding(ctx context.Context) (governance.Standing, err
 // Snapshot returns the governance snapshot with the part that q selects.
 func (p *Publisher) Snapshot(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
 	switch {
+	case q.Estates:
+		return p.estateStanding(ctx)
 	case q.Shares:
 		return p.wholeStanding(ctx)
 	case q.Catalogue:
@@ -48,7 +50,7 @@ func (p *Publisher) Snapshot(ctx context.Context, q admin.StandingQuery) (govern
 	case q.Rules:
 		return p.RuleStanding(ctx)
 	}
-	return p.cluster.Standing(ctx)
+	return p.cluster.MemberStanding(ctx)
 }
 
 // consentAnswers lists them, oldest first.
@@ -90,32 +92,56 @@ func (p *Publisher) catalogueStanding(ctx context.Context) (governance.Standing,
 	}
 	s.Catalogue = &governance.CatalogueStanding{Items: make([]governance.CatalogueEntry, 0, len(list))}
 	for _, l := range list {
-		e := governance.CatalogueEntry{CatalogueItem: *l.CatalogueItem, State: governance.ItemInForce, Part: l.Part, Published: l.At, Objection: l.Objection}
+		e := catalogueEntry(l, s.Successions)
 		if !l.Reviewed {
 			by, late := due(l)
 			e.Review, e.Late = &by, late
 		}
-		switch {
-		case !l.Complete:
-			e.State = governance.ItemIncomplete // catalogue.Check says why
-		case l.Objection != nil:
-			e.State = governance.ItemObjected
-		}
 		s.Catalogue.Items = append(s.Catalogue.Items, e)
 	}
+	var proofs []uint64 // the authority builds on no succession that it has not signed
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		s.Catalogue.Reviews = nil
+		proofs = nil
 		for _, m := range s.Members {
 			r := governance.StandingReviews{Department: m.Department}
 			if f := v.Fact(ledger.FactCatalogueReview, string(m.Department)); f != nil {
 				said, _ := catalogue.DecodeReview(f.Content) // one that does not read is replaced
-				r.Version, r.Objections = f.Version, said.Objections
+				r = governance.StandingReviews{Department: m.Department, Version: f.Version, Serial: f.Serial,
+					Objections: said.Objections, Seen: said.Seen}
+			}
+			if r.Serial > 0 {
+				proofs = append(proofs, r.Version)
+			}
+			if f := v.Fact(ledger.FactSuccession, string(m.Department)); f != nil {
+				proofs = append(proofs, f.Version)
 			}
 			s.Catalogue.Reviews = append(s.Catalogue.Reviews, r)
 		}
 		return nil
 	})
+	if err != nil {
+		return s, err
+	}
+	signed, err := p.host.SignedEntries(ctx, proofs)
+	s.Signed = append(s.Signed, signed...)
 	return s, err
+}
+
+func catalogueEntry(l grounds.Listed, moved ledger.Successions) governance.CatalogueEntry {
+	e := governance.CatalogueEntry{CatalogueItem: *l.CatalogueItem, State: governance.ItemInForce, Part: l.Part,
+		Published: l.At, Objection: l.Objection}
+	holder := moved.Holder(l.Holder, l.Item)
+	switch {
+	case holder != l.Holder && l.Objection != nil && l.Objection.Version == catalogue.AllVersions:
+		e.State = governance.ItemMoved
+		e.MovedTo = holder
+	case !l.Complete:
+		e.State = governance.ItemIncomplete // catalogue.Check says why
+	case l.Objection != nil:
+		e.State = governance.ItemObjected
+	}
+	return e
 }
 
 // catalogueReviews returns what the members' catalogues list, and what says by when the authority
