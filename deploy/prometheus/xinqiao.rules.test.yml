@@ -491,6 +491,23 @@ tests:
               summary_zh: "节点 minzheng:8443：1 个投票节点未经主管部门签署，各节点停止会签"
               runbook: deploy/runbooks/XinqiaoUnsignedVoter.md
 
+  - name: replaced signers are an alert for three days
+    interval: 1m
+    input_series:
+      - series: xinqiao_member_signers_replaced_timestamp_seconds{instance="minzheng:8443", job="xinqiao", member="renshe"}
+        values: 0 0 120x4400
+    alert_rule_test:
+      - {eval_time: 1m, alertname: XinqiaoSignersReplaced}
+      - eval_time: 5m
+        alertname: XinqiaoSignersReplaced
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, member: renshe}
+            exp_annotations:
+              summary: "Both signers of renshe were replaced; confirm it with that department"
+              summary_zh: "renshe 的两名签署人均已更换，请向该部门核实"
+              runbook: deploy/runbooks/XinqiaoSignersReplaced.md
+      - {eval_time: 73h, alertname: XinqiaoSignersReplaced}
+
   # Another department's delay is not ours.
   - interval: 1m
     input_series:

@@ -305,6 +305,18 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：{{ $value }} 个投票节点未经主管部门签署，各节点停止会签"
           runbook: deploy/runbooks/XinqiaoUnsignedVoter.md
 
+      - alert: XinqiaoSignersReplaced
+        expr: >-
+          xinqiao_member_signers_replaced_timestamp_seconds > 0
+          and time() - xinqiao_member_signers_replaced_timestamp_seconds < 3 * 86400
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Both signers of {{ $labels.member }} were replaced; confirm it with that department"
+          summary_zh: "{{ $labels.member }} 的两名签署人均已更换，请向该部门核实"
+          runbook: deploy/runbooks/XinqiaoSignersReplaced.md
+
       # The law gives a department so many working days to answer another's request, and
       # holds it to account for being late without a reason.
       - alert: XinqiaoShareRequestLate
