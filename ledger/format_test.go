@@ -107,6 +107,10 @@ func TestFormat(t *testing.T) {
 	twoHosts := member
 	twoHosts.Standby = Addresses{"c:3", "d:4"}
 	golden.Value(t, "member-standby", twoHosts)
+	twoHosts.RetiredHash = "0a1b"
+	golden.Value(t, "member-retired", twoHosts)
+	golden.Whole(t, "succession", Succession{Items: map[exchange.Item]exchange.Dept{"civil/marriage-record": "renshe"},
+		Matters: map[exchange.Matter]exchange.Dept{"000700001000": "renshe"}, Document: "1"})
 	golden.Value(t, "roles", Roles{Active: SecondHost, Session: 7})
 	for name, v := range map[string]any{"recovery": recovery, "frame-body": body, "frame": frame,
 		"frame-record": record, "leaf": leaf, "batch": batch, "body": whole,

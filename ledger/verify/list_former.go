@@ -56,13 +56,27 @@ func formerMembers(statements []ListStatement) ([]FormerMember, error) {
 }
 
 // formerLines says what the list proves about each withdrawn holder.
-func (n namedList) formerLines(name func(...exchange.Dept) string) (lines []line) {
-	for _, f := range n.Former {
+func (l AccessList) formerLines(lang string, name func(...exchange.Dept) string) (lines []line) {
+	n := namedList{l, lang, formerTexts()}
+	for _, f := range l.Former {
 		text := n.text("former unproven", name(f.Dept))
 		if f.TagsBy != "" {
 			text = n.text("former proven", name(f.Dept), name(f.TagsBy))
 		}
-		lines = append(lines, n.line("former", text))
+		lines = append(lines, line{n.text("former"), visible(text)})
 	}
 	return lines
+}
+
+// formerTexts are part of the format, like listTexts.
+func formerTexts() map[string]phrase {
+	return map[string]phrase{
+		"former": {"已退出的部门", "Former member"},
+		"former proven": {"%s已退出。%s代其出具了查找标记，向其发起的查询已与台账核对；其回流的整表，以接收部门的答复为准。",
+			"%s has left. %s has stated its tags, so the requests to it were checked against the ledger. A table " +
+				"that it delivered appears only if the recipient states it."},
+		"former unproven": {"%s已退出，不再答复。向其发起的查询以申请部门的答复为准；已列出的均有台账为证，但无法证明没有遗漏。",
+			"%s has left and gives no statement. Requests to it appear if the department that asked states them. " +
+				"Each one shown is proven, but it cannot be proven that none is missing."},
+	}
 }

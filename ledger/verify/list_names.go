@@ -106,7 +106,7 @@ func (n namedList) summary() section {
 	for _, o := range n.Omissions {
 		lines = append(lines, n.line("omitted", n.departments(o.Dept), n.text("entry", o.Index)))
 	}
-	lines = append(lines, n.formerLines(n.departments)...)
+	lines = append(lines, n.formerLines(n.lang, n.departments)...)
 	return section{n.text("summary"), append(lines, n.line("note", n.text("deferred")))}
 }
 

@@ -43,7 +43,7 @@ func (l AccessList) sections(w words) []section {
 		summary.lines = append(summary.lines, line{lw.omitted, fmt.Sprintf("%s (%s %d)", o.Dept, w.entry, o.Index)})
 	}
 	codes := func(depts ...exchange.Dept) string { return join(depts) }
-	summary.lines = append(summary.lines, l.named(w.lang).formerLines(codes)...)
+	summary.lines = append(summary.lines, l.formerLines(w.lang, codes)...)
 	summary.lines = append(summary.lines, line{lw.exception, lw.deferred})
 	out := []section{summary}
 	for _, a := range l.Accesses {

@@ -85,7 +85,26 @@ func TestFormatOfLists(t *testing.T) {
 	statement.Accesses[0].Detail.Area = "990100"
 	golden.Value(t, "list-statement-table", statement)
 	statement.Names, statement.Accesses[0].Misuse, statement.Accesses[0].Detail.Laws = names, true, []string{"某法 第七条"}
-	golden.Whole(t, "list-statement-names", statement)
+	golden.Value(t, "list-statement-names", statement)
+	statement.Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{"minzheng"}, Tags: []ledger.Tag{{5}}}}
+	golden.Whole(t, "list-statement-former", statement)
+	list := AccessList{Names: names, Former: []FormerMember{{Dept: "shuiwu", TagsBy: "minzheng"}, {Dept: "weijian"}}}
+	golden.Value(t, "list-former-digest", gm.Emmansun().Sum(Evidence{List: &list}.html()))
+}
+
+func TestOnlyASuccessorStatesFormerTags(t *testing.T) {
+	scope, statements, entries := threeAccesses()
+	for i := range statements {
+		statements[i].Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{statements[0].Dept}}}
+	}
+	statements[0].Former[0].Tags = statements[0].Tags
+	if list, err := Reconcile(scope, nil, statements, entries); err != nil || list.Former[0].TagsBy != statements[0].Dept {
+		t.Errorf("got %v, %v", list.Former, err)
+	}
+	statements[1].Former[0].Successors = nil
+	if _, err := Reconcile(scope, nil, statements, entries); err == nil {
+		t.Error("a member has made itself the successor")
+	}
 }
 
 func FuzzListStatement(f *testing.F) {

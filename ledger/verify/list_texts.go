@@ -16,14 +16,6 @@ func listTexts() map[string]phrase {
 		"no case": {"%s申请查询您的信息 %s。", "%s asked for your data %s."},
 		"verdict": {"%s核查后认定为违规使用。", "A review by %s found this to be misuse."},
 
-		"former": {"已退出的部门", "Former member"},
-		"former proven": {"%s已退出。%s代其出具了查找标记，向其发起的查询已与台账核对；其回流的整表，以接收部门的答复为准。",
-			"%s has left. %s has stated its tags, so the requests to it were checked against the ledger. A table " +
-				"that it delivered appears only if the recipient states it."},
-		"former unproven": {"%s已退出，不再答复。向其发起的查询以申请部门的答复为准；已列出的均有台账为证，但无法证明没有遗漏。",
-			"%s has left and gives no statement. Requests to it appear if the department that asked states them. " +
-				"Each one shown is proven, but it cannot be proven that none is missing."},
-
 		"separator": {"；", "; "}, "once": {"1 次", "once"}, "times": {"%d 次", "%d times"},
 		"entry": {"记录号 %d", "Entry %d"}, "unnamed": {"%s（无公布名称）", "%s (no published name)"},
 		"summary": {"概要", "Summary"}, "subject": {"证件号码", "ID number"}, "period": {"期间", "Period"},

@@ -12,12 +12,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"xinqiao/ledger/verify"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/lang"
+	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 )
 
