@@ -129,9 +129,9 @@ func gates() []gate {
 		{feature: FeatureLoads, facts: []FactType{FactLoad}},
 		{feature: FeatureParts, facts: []FactType{FactPart}, changes: (*FactChange).hasRoot},
 		{feature: FeatureRuleIsolation},
-		{feature: FeatureLiveLimits},
+		{feature: FeatureLiveLimits, changes: (*FactChange).retiresAdministrators},
 		{feature: FeatureCaseExtensions},
-		{feature: FeatureSuccessions},
+		{feature: FeatureSuccessions, facts: []FactType{FactSuccession}},
 	}
 }
 

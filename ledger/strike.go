@@ -13,7 +13,7 @@ import (
 // It gets a record of its own on disk, so there is room for any number of them.
 
 // factStruck is the type of those records. They follow from strikes, and no entry has this type.
-const factStruck FactType = 29
+const factStruck FactType = 255
 
 func struckKey(dept string, digest gm.Digest) string {
 	return dept + " " + hex.EncodeToString(digest[:])

@@ -78,7 +78,7 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	if p.Hint == "" || (l == lang.ZH && known) {
 		p.Hint = text.Hint
 	}
-	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) {
+	if l == lang.ZH && e.Kind != exchange.Invalid && known && !exact(e.Code) && !namesSuccessor(e) {
 		p.Detail = text.Title // the exact words exist in English only
 	}
 	if e.Peer != "" {
@@ -108,6 +108,12 @@ func (s *server) aboutPeer(p Problem, e *exchange.Error, l lang.Language) Proble
 func exact(c exchange.Code) bool {
 	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived ||
 		c == exchange.CodeDocument
+}
+
+// namesSuccessor reports an error that says where an item or a matter has moved.
+func namesSuccessor(e *exchange.Error) bool {
+	return e.Code == exchange.CodeUnknownItem && e.Pointer == "/holder" ||
+		e.Code == exchange.CodeNotFound && e.Pointer == "/matter"
 }
 
 // denial writes an exchange that ended in a denial.

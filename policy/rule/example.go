@@ -104,6 +104,10 @@ func (x *example) read(n node, v Vocabulary) {
 		n.fail("the example names no item of the catalogue")
 		return
 	}
+	if v.Published && x.holder == "" && item.Holder == x.requester {
+		x.gone = true // the department has taken the item over, and no longer asks for it
+		return
+	}
 	x.holder = item.Holder
 	for _, p := range o["views"].pairs() {
 		cf, ok := field(item, exchange.Field(p.key))

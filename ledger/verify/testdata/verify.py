@@ -335,7 +335,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 29)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 30)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -356,7 +356,7 @@ BODY = {1: HASH, 2: text, 3: {1: text, 2: text, 3: Opt(text), 4: Opt(text), 5: O
         15: Opt(many(named)), 16: Opt(seen), 17: Opt(text), 18: Opt(integer), 19: Opt(NUMBER), 30: Opt(among(True))}
 
 MEMBER = {1: text, 2: text, 3: text, 4: among(True, False), 5: text, 6: text, 7: Opt(many({1: text, 2: text, 3: text, 4: Opt(integer)})),
-          8: Opt({1: text, 2: text})}
+          8: Opt({1: text, 2: text}), 9: Opt(text)}
 SIGNED = {1: blob, 2: SIGNATURE}
 PERSON = {1: text, 2: Opt(text), 3: HASH, 4: Opt(some(65)), 5: Opt(integer), 6: Opt(some(64)), 7: Opt(text)}
 REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH, 9: text, 10: BODY[3], 11: BODY[4], 12: text, 13: text,
@@ -428,17 +428,21 @@ def check_fact(fact, _):
     must(kind != 26 or fact.keys() <= {1, 2, 3, 9, 10, 11} and (fact[3], fact[10]) == (1, ZERO),
          "a host fact that is withdrawn or has more than content")
     must(13 not in fact or (kind, fact[3]) == (10, 1), "a continuation that is no set of a status list")
-    must(kind not in (4, 17) or key != "authority", "the authority as a member")
+    must(kind not in (4, 17, 29) or key != "authority", "the authority as a member")
     must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 27: 1024, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
     must(7 not in fact or fact[7] > fact.get(6, 0), "a validity that ends before it begins")
     if fact[3] == 2:
-        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
+        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27, 29) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
     elif fact[3] == 3:
         struck = fact.get(9)
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
     elif kind == 5:
         must(read(fact.get(9), CERTIFICATES)[1], "no signing certificate")
+    elif kind == 29:
+        moved = read(fact.get(9), {1: Opt(from_text(DEPT)), 2: Opt(from_text(DEPT)), 3: text})
+        successors = {*moved.get(1, {}).values(), *moved.get(2, {}).values()}
+        must(moved[3] and not successors & {key, "authority"}, "a succession without a document, or to no other department")
     elif kind == 26:
         read(fact.get(9), {1: among(1, 2), 2: Opt(NUMBER)})
     elif kind == 24:
@@ -1620,7 +1624,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load part".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load part succession".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))

@@ -165,21 +165,25 @@ func hashOf(text string) string { return fmt.Sprintf("%x", gm.Emmansun().Sum([]b
 
 func (s *simulation) writeRules(dept string) {
 	for _, it := range filter(items(), func(it item) bool { return it.holder == dept }) {
-		var views []string
-		for _, f := range it.fields() {
-			views = append(views, string(f)+": value")
-		}
-		terms := map[itemKind]string{
-			registerItem: "basis: [consent, statutory_duty, emergency]\nwatch: allowed",
-			licenceItem:  "basis: [consent, statutory_duty]",
-			depositItem:  "basis: [consent, statutory_duty]",
-			tableItem:    "basis: [statutory_duty]",
-		}
-		fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", dept, "TERMS", terms[it.kind],
-			"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "))
-		text := fill.Replace(string(must(os.ReadFile("testdata/rule.yaml"))))
-		writeFile(filepath.Join(s.config(dept).Rules, it.fileName()+".yaml"), []byte(text))
+		s.writeRule(it)
 	}
+}
+
+func (s *simulation) writeRule(it item) {
+	var views []string
+	for _, f := range it.fields() {
+		views = append(views, string(f)+": value")
+	}
+	terms := map[itemKind]string{
+		registerItem: "basis: [consent, statutory_duty, emergency]\nwatch: allowed",
+		licenceItem:  "basis: [consent, statutory_duty]",
+		depositItem:  "basis: [consent, statutory_duty]",
+		tableItem:    "basis: [statutory_duty]",
+	}
+	fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", it.holder, "TERMS", terms[it.kind],
+		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "))
+	text := fill.Replace(string(must(os.ReadFile("testdata/rule.yaml"))))
+	writeFile(filepath.Join(s.config(it.holder).Rules, it.fileName()+".yaml"), []byte(text))
 }
 
 func (s *simulation) writeConfig(dept string) {

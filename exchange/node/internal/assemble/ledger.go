@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/metrics"
 )
 
 // NewLedger wires the ledger's membership, search and archives.
@@ -13,6 +14,14 @@ func NewLedger(b Base) Part {
 	return Part{
 		Jobs:        []Job{b.Cluster.Run, b.Query.MaintainIndex, b.Query.ApproveMembership},
 		Subscribers: []host.Subscriber{{Entry: b.Cluster.RecheckPeers}},
+		Metrics: func(s metrics.Scrape) {
+			replaced := b.Cluster.ReplacedSigners()
+			for dept := range b.Host.Members() {
+				s.Gauge("member_signers_replaced_timestamp_seconds",
+					"When the member got both a new owner and a new security administrator, Unix time; 0 after 30 days.",
+					metrics.Unix(replaced[dept]), "member", string(dept))
+			}
+		},
 		Mount: func(f *Frontends) {
 			admin.SubmitOrder().Handle(f.Admin, anyCaller(b.Cluster.Submit))
 			admin.ListFeatures().Handle(f.Admin, NoInput(b.Cluster.Features))

@@ -115,7 +115,7 @@ func Reasons() []Reason {
 		ReasonSourceContract,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
-		ReasonQuota}
+		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced}
 }
 
 // When a look is not well.
@@ -189,6 +189,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
 	d.published(ctx)
+	d.memberChanges(ctx)
 	return d.found
 }
 
