@@ -64,8 +64,7 @@ var factNames = map[FactType]string{
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
-	FactPart:       "part",
-	FactSuccession: "succession",
+	FactPart: "part", FactSuccession: "succession",
 }
 
 // String returns the type's name.

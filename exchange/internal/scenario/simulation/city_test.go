@@ -22,6 +22,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/source"
+	"xinqiao/policy/rule"
 )
 
 // This file has the simulated city, and writes the model's state into the files that administrators keep.
@@ -181,8 +182,11 @@ func (s *simulation) writeRule(it item) {
 		tableItem:    "basis: [statutory_duty]",
 	}
 	fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", it.holder, "TERMS", terms[it.kind],
-		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "))
+		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "), "MATTERS", s.otherMatters)
 	text := fill.Replace(string(must(os.ReadFile("testdata/rule.yaml"))))
+	if it.holder == police { // the other holder's rules stand in one entry
+		text += padding(rule.MaxUndivided / 4)
+	}
 	writeFile(filepath.Join(s.config(it.holder).Rules, it.fileName()+".yaml"), []byte(text))
 }
 
@@ -202,6 +206,9 @@ func (s *simulation) writeConfig(dept string) {
 			}
 			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(name), Role: exchange.Role(o.role),
 				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
+		}
+		for i := 0; dept == requester && i < rule.MaxUndivided/gm.HashSize; i++ { // so that the roster stands in parts
+			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(fmt.Sprint("zz-", i)), Role: reviewer})
 		}
 	} else {
 		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: "exports", Items: exports(dept)}}}
@@ -251,7 +258,8 @@ func (s *simulation) writeFiles() {
 		}
 		writeFile(s.config(dept).Catalogue, must(json.Marshal(catalogue)))
 	}
-	s.WriteMatter(s.t, requester, "public-rental-housing.yaml", string(must(os.ReadFile("testdata/matter.yaml"))))
+	s.WriteMatter(s.t, requester, "public-rental-housing.yaml",
+		string(must(os.ReadFile("testdata/matter.yaml")))+padding(rule.MaxUndivided))
 }
 
 // setUp starts the city. One voter gets a standby; the other two get a backup and a disk snapshot.

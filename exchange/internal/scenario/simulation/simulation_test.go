@@ -56,6 +56,7 @@ type simulation struct {
 	violations   []violation
 	proposals    int            // made so far by returnChange
 	turns        map[string]int // see turn
+	otherMatters string         // that the rules name during retireMatter
 
 	idle, excused, seen, prohibited int
 }

@@ -50,6 +50,7 @@ func actions() []action {
 		{"change a rule", 3, (*s).changeRule, []string{"one officer"}},
 		{"change the roster", 3, (*s).changeRoster, []string{"one officer"}},
 		{"edit the matter", 2, (*s).editMatter, []string{"one officer"}},
+		{"retire a matter", 1, (*s).retireMatter, nil},
 		{"reorganise", 1, (*s).reorganise, nil},
 		{"return a change", 2, (*s).returnChange, nil},
 		{"suspend", 1, (*s).suspend, nil},

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
@@ -44,7 +43,7 @@ func (s *simulation) reorganise(st step) {
 		!strings.Contains(err.Error(), "has moved to "+moved.holder) {
 		s.violate(revoked, "the requester is not sent to the successor", err)
 	}
-	if !slices.Contains(s.successionTasks(moved.holder), "publish the item "+moved.name) {
+	if !slices.Contains(s.findings(moved.holder, node.ReasonSuccession), "publish the item "+moved.name) {
 		s.violate(local, "doctor does not name the successor's task", moved)
 	}
 
@@ -56,7 +55,7 @@ func (s *simulation) reorganise(st step) {
 		s.violate(entitled, "a consent has moved with its item", a)
 	}
 	s.readLicence(st, moved).doubtful = true // the model does not repair this item after a loss of data
-	for _, task := range s.successionTasks(moved.holder) {
+	for _, task := range s.findings(moved.holder, node.ReasonSuccession) {
 		if strings.Contains(task+" ", moved.name+" ") {
 			s.violate(local, "doctor names a task that is done", task)
 		}
@@ -90,15 +89,7 @@ func (s *simulation) signSuccession(it item, to string) {
 	standing := must(call(s.town, centre, admin.Standing, admin.StandingQuery{Estates: true}))
 	changes := must(standing.Succeed(governance.Move{From: exchange.Dept(it.holder), To: exchange.Dept(to),
 		Items: []exchange.Item{exchange.Item(it.name)}, Document: "1"}))
-	keys := s.keysOf("authority", "")
-	check(standing.Proven(gm.Emmansun(), keys.SignKeys(), changes))
-	order := must(standing.Order(gm.Emmansun(), keys, s.Now(), changes...))
-	for _, entry := range must(call(s.town, centre, admin.SubmitOrder, order)) {
-		if entry.Result != "committed" {
-			check(fmt.Errorf("the succession is %+v", entry))
-		}
-	}
-	s.sync()
+	s.submitOrder(standing, changes...)
 }
 
 // inherit does what the manual asks of a successor and its requester.
@@ -127,13 +118,4 @@ func (s *simulation) inherit(it item) {
 		must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "provide", Request: id}))
 	}
 	s.sync()
-}
-
-func (s *simulation) successionTasks(dept string) (tasks []string) {
-	for _, f := range node.Doctor(s.ctx, s.site(dept).Config, s.Options(s.site(dept).Dept)) {
-		if f.Reason == node.ReasonSuccession {
-			tasks = append(tasks, f.Value)
-		}
-	}
-	return tasks
 }

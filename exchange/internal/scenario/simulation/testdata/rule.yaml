@@ -2,7 +2,7 @@ rule: RULE
 item: ITEM
 provider: HOLDER
 to:
-  - {dept: zhujian, matters: [000725001000], roles: [ROLES]}
+  - {dept: zhujian, matters: [000725001000MATTERS], roles: [ROLES]}
 purposes: [housing-eligibility]
 TERMS
 statute: ["政务数据共享条例 第二十四条"]
