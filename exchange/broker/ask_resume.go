@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"context"
 
 	"xinqiao/exchange"
@@ -62,19 +63,40 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 		return exchange.Answer{}, err
 	}
 	out := a.Answer.public(eid, receipt)
-	if entry.Access.Outcome != exchange.Refused {
-		if err := b.checkStillPermitted(ctx, entry, a, &out); err != nil {
-			return exchange.Answer{}, err
-		}
+	if entry.Access.Outcome == exchange.Refused {
+		return out, nil
+	}
+	err = b.checkStillPermitted(ctx, entry, a, &out)
+	if exchange.Is(err, exchange.Denied) && b.consents.Custody != nil {
+		err = checkInCase(ctx, b, entry, a, &out, err)
+	}
+	if err != nil {
+		return exchange.Answer{}, err
 	}
 	return out, nil
+}
+
+// checkInCase returns denial, unless the response is a material that an open case may still read.
+func checkInCase(ctx context.Context, b *Broker, entry ledger.Entry, stored storedAnswer, out *exchange.Answer,
+	denial error) error {
+	kept, err := b.consents.Custody.Keeps(ctx, out.ID)
+	if err != nil || !kept {
+		return cmp.Or(err, denial)
+	}
+	q, err := sentRequest(b.party, entry)
+	if err != nil {
+		return err
+	}
+	if err := b.revalidator.delivered(ctx, entry.Access, q, stored.Answer.Retain); err != nil {
+		return err
+	}
+	return checkContent(ctx, b, entry, stored.Answer, out)
 }
 
 // checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention
 // period has ended. It updates the ledger position of the licences in out.
 func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, stored storedAnswer,
 	out *exchange.Answer) error {
-	const op = "broker.Answered"
 	q, err := sentRequest(b.party, entry)
 	if err != nil {
 		return err
@@ -87,24 +109,31 @@ func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, st
 	if !ok && slot != ledger.SlotStatus {
 		return withdrawnError(exchange.DenyWithdrawn, slot.String())
 	}
-	// A change of the holder's licence status list matters only if it concerns a licence in this answer.
-	if shown := a.licences(); slot == ledger.SlotStatus || len(shown) > 0 {
-		switch status, at, err := b.licences.StatusOfAll(ctx, a.Holder, shown); {
-		case err != nil:
-			return party.LedgerError(op, err)
-		case status == "":
-			return withdrawnError(exchange.DenyWithdrawn, slot.String())
-		case status != exchange.LicenceValid:
-			return withdrawnError(exchange.DenyMaterial, string(status))
-		default:
-			out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
-		}
+	if err := checkContent(ctx, b, entry, a, out); err != nil {
+		return err
+	}
+	return b.checkStillOffered(ctx, q)
+}
+
+// checkContent refuses a stored response whose licences or retention period have ended. A change of the holder's
+// licence status list matters only if it concerns a licence in the response.
+func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRecord, out *exchange.Answer) error {
+	const op = "broker.Answered"
+	switch status, at, err := b.licences.StatusOfAll(ctx, a.Holder, a.licences()); {
+	case err != nil:
+		return party.LedgerError(op, err)
+	case status == "":
+		return withdrawnError(exchange.DenyWithdrawn, ledger.SlotStatus.String())
+	case status != exchange.LicenceValid:
+		return withdrawnError(exchange.DenyMaterial, string(status))
+	default:
+		out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
 	}
 	if !b.cfg.Clock().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}
-	return b.checkStillOffered(ctx, q)
+	return nil
 }
 
 // sentRequest returns the request of an access from its detail, which outlives the idempotency key. Without the

@@ -3,6 +3,7 @@ package broker
 import (
 	"context"
 	"slices"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -86,14 +87,22 @@ func (r revalidator) revalidate(ctx context.Context, q request, terms responseTe
 	return party.LedgerError(op, ctx.Err())
 }
 
-// permittedBy evaluates the policy without its counters, because the access has been counted already.
 func (t responseTerms) permittedBy(r grounds.Reading) bool {
-	f, unused := r.Facts, policy.Count{Known: true}
+	d := policy.Decide(uncounted(r.Facts))
+	return d.Allow && !shortens(r.Facts.At, d.Obligations.Retain, t.Retain) && t.validIn(r.Licences)
+}
+
+// uncounted returns the facts without their counters, for an access that has been counted already.
+func uncounted(f policy.Facts) policy.Facts {
+	unused := policy.Count{Known: true}
 	f.Authority.ReadsLeft = 1
 	f.OfficerReads, f.CaseReads, f.UnitReads, f.Probes = unused, unused, unused, unused
-	d := policy.Decide(f)
-	return d.Allow && !party.AddPeriod(f.At, d.Obligations.Retain).Before(party.AddPeriod(f.At, t.Retain)) &&
-		t.validIn(r.Licences)
+	return f
+}
+
+// shortens reports whether a retention period is shorter than the one that a response was given.
+func shortens(at time.Time, period, given string) bool {
+	return party.AddPeriod(at, period).Before(party.AddPeriod(at, given))
 }
 
 // validIn reports whether every licence in the response is valid.

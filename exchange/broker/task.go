@@ -277,6 +277,15 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 			"the system's access expired before a response arrived"}
 		return b.keepTask(id, t)
 	}
+	if custody := b.consents.Custody; custody != nil {
+		if orphaned, err := custody.Orphaned(ctx, id.String()); err != nil {
+			return err
+		} else if orphaned {
+			t.Question = nil
+			t.Failed = &failed{exchange.Denied, exchange.DenyOperator, "its officers no longer serve in their posts"}
+			return b.keepTask(id, t)
+		}
+	}
 	if t.Waits {
 		heard := ""
 		if err := b.cfg.Ledger.Read(ctx, func(v *ledger.View) error {

@@ -13,6 +13,14 @@ import (
 	"xinqiao/policy/authority"
 )
 
+// Custody tells the broker what belongs to an open case, and so to the department instead of one operator.
+type Custody interface {
+	// Keeps reports whether a stored response is a material that its case's system may read.
+	Keeps(ctx context.Context, response string) (bool, error)
+	// Orphaned reports whether a queued request is a case's, and one of its officers has left their post.
+	Orphaned(ctx context.Context, task string) (bool, error)
+}
+
 // caseRecord is an open case towards one holder. Cases are per pair and per subject, so that the ledger links neither
 // what one case asks of several holders, nor its people.
 type caseRecord struct {

@@ -31,6 +31,8 @@ type Manager struct {
 	unitBulk  party.DailyQuota // bulk work, by unit
 	// Admit, if set, reports whether a request under a case number may rest on a case fact. Set it before any request.
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
+	// Custody, if set, relates responses and queued requests to their cases. Set it before any request.
+	Custody Custody
 
 	party *party.Party
 	cfg   Config
