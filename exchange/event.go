@@ -59,6 +59,7 @@ const (
 	EventCaseReferred EventType = "case.referred"
 	EventCaseProgress EventType = "case.progress"
 	EventCaseOverdue  EventType = "case.overdue"
+	EventCaseEnding   EventType = "case.ending" // a legal basis or a material of the case ends within seven days
 )
 
 // Events whose reference is the id of a watch.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
@@ -43,6 +44,19 @@ type Need struct {
 type CasePage struct {
 	Cases []cases.Summary `json:"cases"`
 	Next  string          `json:"next,omitempty"`
+}
+
+// Plan is the body of POST /api/v1/cases/plan: a cases.Plan whose fields are all optional, as an extension omits most.
+type Plan struct {
+	Matter    exchange.Matter   `json:"matter,omitempty"`
+	Case      exchange.Case     `json:"case,omitempty"`
+	Parties   []cases.Person    `json:"parties,omitempty"`
+	Lang      string            `json:"lang,omitempty"`
+	NotAfter  time.Time         `json:"notAfter,omitzero"`
+	Deposits  []cases.Deposited `json:"deposits,omitempty"`
+	Materials []cases.Material  `json:"materials,omitempty"`
+	Without   []string          `json:"without,omitempty"`
+	Extends   string            `json:"extends,omitempty"`
 }
 
 // Application is the body of POST /api/v1/cases.
@@ -122,8 +136,8 @@ func toCase(c cases.Case) Case {
 	return out
 }
 
-func (s *server) planCase(r call, in cases.Plan) (any, error) {
-	c, err := s.cfg.Cases.Plan(r.Context(), caseCaller(r.Request, r.sys), in)
+func (s *server) planCase(r call, in Plan) (any, error) {
+	c, err := s.cfg.Cases.Plan(r.Context(), caseCaller(r.Request, r.sys), cases.Plan(in))
 	return created{"/api/v1/cases/" + c.ID, toCase(c)}, err
 }
 

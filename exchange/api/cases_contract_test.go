@@ -57,7 +57,7 @@ func TestContractHasEveryField(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, v := range map[string]any{
-		"CasePlan": cases.Plan{}, "CaseApplication": api.Application{}, "CaseUpdate": cases.Update{},
+		"CasePlan": api.Plan{}, "CaseApplication": api.Application{}, "CaseUpdate": cases.Update{},
 		"LineWithdrawal": cases.Withdrawal{}, "StepReport": cases.Report{}, "CaseClosing": cases.Closing{},
 		"CaseLookup": cases.Lookup{}, "CaseReport": api.Case{}, "CasePage": api.CasePage{},
 		"CaseProgress": cases.Progress{}, "DepositForm": exchange.DepositForm{}, "Deposit": exchange.Deposit{},

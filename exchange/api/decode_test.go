@@ -20,7 +20,7 @@ import (
 func requestTypes() map[string]any {
 	return map[string]any{
 		"exchanges": api.Question{}, "watches": api.Question{}, "changes": api.ChangeReport{},
-		"cases": api.Application{}, "cases/plan": cases.Plan{}, "cases/search": cases.Lookup{},
+		"cases": api.Application{}, "cases/plan": api.Plan{}, "cases/search": cases.Lookup{},
 		"cases/{id}/updates": cases.Update{}, "cases/{id}/withdrawal": cases.Withdrawal{},
 		"cases/{id}/progress": cases.Report{}, "cases/{id}/closing": cases.Closing{},
 		"authorities": api.Consent{}, "authorities/statement": api.Consent{}, "authorities/notice": api.ToShow{},

@@ -283,7 +283,8 @@ paths:
       operationId: updateCase
       summary: 补充材料 / Add to a case
       description: >-
-        Scope `exchange`. Records materials and form values, and retries failed needs. It is idempotent.
+        Scope `exchange`. Records materials and form values, retries failed needs, and hands the case to a colleague
+        if its officers have left. It is idempotent.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -2175,8 +2176,13 @@ components:
     CasePlan:
       type: object
       additionalProperties: false
-      required: [matter, case, parties]
+      description: A new case needs `matter`, `case` and `parties`. An extension needs `extends` instead.
       properties:
+        extends:
+          allOf: [{$ref: '#/components/schemas/ID'}]
+          description: >-
+            An open case to extend. Only `lang`, `notAfter` and `deposits` go with it. Submitting the draft returns that
+            case, with its materials requested again.
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
         parties: {type: array, items: {$ref: '#/components/schemas/CasePerson'}, description: 'The parties, starting with the applicant.'}
@@ -2302,7 +2308,9 @@ components:
         signatures: {$ref: '#/components/schemas/BatchSignatures'}
         operator:
           allOf: [{$ref: '#/components/schemas/Reference'}]
-          description: The operator for the retry. Defaults to the case's officers. Required with `signatures`.
+          description: >-
+            The operator for the retry. Defaults to the case's officers. Required with `signatures`. With or without a
+            retry, this operator takes over from officers who have left their posts or are suspended.
         supervisor: {$ref: '#/components/schemas/Reference'}
     LineWithdrawal:
       type: object
@@ -2373,6 +2381,8 @@ components:
         case: {$ref: '#/components/schemas/CaseNumber'}
         lead: {$ref: '#/components/schemas/Dept'}
         created: {type: string, format: date-time}
+        ends: {type: string, format: date-time, description: "The earliest end of an open case's legal bases and materials."}
+        ending: {type: boolean, description: 'True from seven days before `ends`. Extend the case, or decide it.'}
         ready:
           type: boolean
           description: >-
@@ -2399,6 +2409,11 @@ components:
         case: {$ref: '#/components/schemas/CaseNumber'}
         lead: {$ref: '#/components/schemas/Dept'}
         created: {type: string, format: date-time}
+        ends: {type: string, format: date-time, description: "The earliest end of an open case's legal bases and materials."}
+        ending: {type: boolean, description: 'True from seven days before `ends`. Extend the case, or decide it.'}
+        extends:
+          allOf: [{$ref: '#/components/schemas/ID'}]
+          description: The case that a draft extends.
         ready:
           type: boolean
           description: >-
@@ -2519,6 +2534,7 @@ components:
           description: An error code, a denial code, or a cause listed in `xinqiao manual integrate/cases`.
         remedy: {type: string, description: 'The suggested next step, in the language of the request.'}
         reason: {type: string, description: 'The reason for accepting paper.'}
+        ends: {type: string, format: date-time, description: "The end of its legal basis, or of its response's retention period if that is earlier."}
         exchange: {$ref: '#/components/schemas/ID'}
         answer: {$ref: '#/components/schemas/Answer'}
     ToBring:

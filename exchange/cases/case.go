@@ -28,6 +28,10 @@ type Summary struct {
 	Created time.Time       `json:"created"`
 	// Ready is true when this department has every required material and form value, and none has become invalid.
 	Ready bool `json:"ready"`
+	// Ends is the earliest end of an open case's legal bases and materials. Ending is true from seven days before it,
+	// until the case is extended or needs nothing that ends.
+	Ends   time.Time `json:"ends,omitzero"`
+	Ending bool      `json:"ending,omitempty"`
 }
 
 // A Case is an application as one department sees it.
@@ -35,6 +39,8 @@ type Case struct {
 	Summary
 	// Expires is when a draft can no longer be submitted, or when the consents of an open case expire.
 	Expires time.Time `json:"expires"`
+	// Extends is the id of the case that a draft extends.
+	Extends string `json:"extends,omitempty"`
 	// Spared counts the materials that nobody had to bring, including the department's own records.
 	Spared  int         `json:"spared"`
 	Parties []Party     `json:"parties"`
@@ -167,6 +173,8 @@ type Need struct {
 	Remedy string `json:"remedy,omitempty"`
 	// Reason is why paper was taken instead of a material that can be shared.
 	Reason string `json:"reason,omitempty"`
+	// Ends is the end of its legal basis, or of its response's retention period if that is earlier.
+	Ends time.Time `json:"ends,omitzero"`
 	// Exchange is the id of the response, also of one that is no longer valid.
 	Exchange string           `json:"exchange,omitempty"`
 	Answer   *exchange.Answer `json:"-"` // nil unless it is valid, or a denial

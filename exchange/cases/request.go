@@ -17,7 +17,7 @@ type Caller struct {
 	Language lang.Language
 }
 
-// A Plan asks for the consent sheets of an application.
+// A Plan asks for the consent sheets of an application, or of an extension.
 type Plan struct {
 	Matter  exchange.Matter `json:"matter"`
 	Case    exchange.Case   `json:"case"`
@@ -32,6 +32,8 @@ type Plan struct {
 	Materials []Material `json:"materials,omitempty"`
 	// Without lists the optional steps that the applicant does not want.
 	Without []string `json:"without,omitempty"`
+	// Extends is the id of an open case to extend. Only Lang, NotAfter and Deposits go with it.
+	Extends string `json:"extends,omitempty"`
 }
 
 // A Person is one party to an application.
@@ -112,7 +114,8 @@ type Update struct {
 	Names []NameConfirmation `json:"names,omitempty"`
 	// Retry lists needs to request again after a denial, a correction or a revocation.
 	Retry []Ref `json:"retry,omitempty"`
-	// Signatures cover the batch for a retry. Operator and Supervisor, if given, replace the case's in it.
+	// Signatures cover the batch for a retry. Operator and Supervisor, if given, replace the case's in it. With
+	// or without a retry, they take over from officers who have left their posts.
 	Signatures []Signature       `json:"signatures,omitempty"`
 	Operator   exchange.Operator `json:"operator,omitempty"`
 	Supervisor exchange.Operator `json:"supervisor,omitempty"`

@@ -16,9 +16,10 @@ import (
 
 const casesPath = "/api/v1/cases"
 
-// PlanCase stores a draft, and returns it with a consent sheet for each person and the list of what to bring.
+// PlanCase stores a draft, and returns it with a consent sheet for each person and the list of what to bring. With
+// Plan.Extends, the sheets are for extending an open case, which SubmitCase then does.
 func (c *Client) PlanCase(ctx context.Context, p cases.Plan) (cases.Case, error) {
-	return c.callCase(ctx, call{method: http.MethodPost, path: casesPath + "/plan", body: p})
+	return c.callCase(ctx, call{method: http.MethodPost, path: casesPath + "/plan", body: api.Plan(p)})
 }
 
 // SubmitCase opens a planned case with its signed sheets, and returns it with every material that could be fetched.

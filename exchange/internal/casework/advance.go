@@ -65,7 +65,10 @@ func (r *record) ownBases() (list []*basis) {
 // idempotency key that follows from the stored case, so an interrupted call can be repeated. The caller holds the lock.
 func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	before, got := slices.Clone(r.Needs), &answers{}
-	failure := s.pursue(ctx, r, got)
+	failure := s.stopUnsendable(ctx, r)
+	if failure == nil {
+		failure = s.pursue(ctx, r, got)
+	}
 	s.party.Crash("case-after-requests")
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
@@ -78,15 +81,14 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 		if unread == nil {
 			r.noteReady(got)
 		}
+		r.noteEnding(s.party.Clock())
 	} else {
 		failure = errors.Join(failure, s.releaseNoted(ctx, r))
 	}
-	due := r.nextDeadline()
+	due := earlier(r.nextDeadline(), r.nextWarning(s.party.Clock()))
 	if failure != nil || find(r.Needs, func(n *need) bool { return n.Task != "" }) != nil {
 		r.Pause = int64(jobs.Backoff(time.Duration(r.Pause), firstPause, longestPause))
-		if retry := s.party.Clock().Add(time.Duration(r.Pause)); due.IsZero() || retry.Before(due) {
-			due = retry
-		}
+		due = earlier(due, s.party.Clock().Add(time.Duration(r.Pause)))
 	} else {
 		r.Pause = 0
 	}
@@ -139,7 +141,7 @@ func (s *Service) pursueParty(ctx context.Context, r *record, party string, base
 
 // sendable reports whether a need is waiting, still wanted, and has an officer.
 func (r *record) sendable(n *need) bool {
-	return n.requested() && !r.stepEnded(n) && r.staffFor(n).Operator != ""
+	return n.requested() && !r.stepEnded(n) && r.staffFor(n).Operator != "" && n.Cause != noClerk
 }
 
 // waitsFor reports whether a basis stays off the ledger because it may be about somebody else. A digital signature
@@ -187,7 +189,7 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 				Covered: exchange.Covered{Provider: b.Provider, Subject: scope.Subject, Matter: scope.Matter,
 					Case:     scope.Case,
 					Purposes: scope.Purposes, Views: scope.Views, Params: scope.Params,
-					NotAfter: time.Unix(r.NotAfter, 0),
+					NotAfter: r.basisEnd(b),
 					MaxReads: b.MaxReads, Unit: r.Unit}})
 		b.Authority = info.ID
 	default:
@@ -197,7 +199,7 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	for _, n := range r.needsOn(b) {
 		if n.requested() && b.Ended {
 			n.set(cases.MustBring, cause(exchange.AsError(err).Code))
-		} else if n.requested() && err != nil {
+		} else if n.requested() && err != nil && n.Cause != noClerk {
 			n.Cause = noLedger
 		}
 	}
@@ -215,6 +217,9 @@ func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got
 	}
 	if handler.Operator == "" {
 		n.Cause = notAccepted
+		return nil
+	}
+	if n.Cause == noClerk {
 		return nil
 	}
 	key := fmt.Sprintf("case\x00%s\x00%s\x00%s\x00%d", r.ID, n.Party, n.ID, n.Attempt)

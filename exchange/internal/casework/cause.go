@@ -37,6 +37,8 @@ const (
 	nameConfirmed     cause = "name-confirmed"
 	recordMissing     cause = "record-missing"
 	dutySwitchedOff   cause = "duty-not-at-counter"
+	noClerk           cause = "no-clerk"
+	notProvided       cause = "no-longer-provided"
 )
 
 func remedies() map[cause]lang.Text {
@@ -62,6 +64,12 @@ func remedies() map[cause]lang.Text {
 			EN: "The matter requires this record, and the holder has none. Check the number, or take paper."},
 		dutySwitchedOff: {ZH: "本部门不在窗口依法定职责查询，请当事人提交。",
 			EN: "This department's counter requests nothing on a statutory duty. The person has to bring it."},
+		noClerk: {ZH: "原经办人或者负责人已调岗、离岗或者被暂停。请由在岗同事接办（更新办件并指明 operator），无需当事人提交。",
+			EN: "Its clerk or supervisor has left the post or is suspended. A colleague takes over: update the case " +
+				"with operator. The person need not bring anything."},
+		notProvided: {ZH: "原提供部门已不再提供该材料。事项定义更新后，可以请当事人重新签字为办件续期；也可以请当事人提交。",
+			EN: "Its holder no longer provides this material. Once the matter names the new source, extend the case " +
+				"with the person's new signature; or take paper."},
 		notShared: {ZH: "该材料无法共享，请当事人提交。", EN: "This material cannot be shared. The person has to bring it."},
 		toDeclare: {ZH: "请当事人作出声明。", EN: "The person has to declare it."},
 		noRule: {ZH: "提供部门尚未向本部门共享该目录项，请当事人提交，并运行 xinqiao matter check。",
@@ -87,8 +95,9 @@ func remedies() map[cause]lang.Text {
 			EN: "The holder has corrected or recalled this record. Stop, and retry the request before you decide."},
 		revoked: {ZH: "该证照已失效。请暂停办理，重新查询或者请当事人提交有效证照。",
 			EN: "The licence is no longer valid. Stop, and retry the request or ask for a valid one."},
-		unavailable: {ZH: "答复的依据或者保存期限已终止，或者详情已删除。请重新查询，或者请当事人提交。",
-			EN: "The response has expired or was erased, or its legal basis has ended. Retry, or take paper."},
+		unavailable: {ZH: "答复的依据或者保存期限已终止，或者详情已删除。请重新查询；同意已到期的，请为办件续期；也可以请当事人提交。",
+			EN: "The response has expired or was erased, or its legal basis has ended. Retry, extend the case if the " +
+				"consent has expired, or take paper."},
 	}
 }
 

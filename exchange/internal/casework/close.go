@@ -103,7 +103,7 @@ func (s *Service) release(ctx context.Context, r *record, b *basis) error {
 	return errors.Join(append(errs, err)...)
 }
 
-// unwanted reports whether a basis serves only steps that were cancelled or left out.
+// unwanted reports whether a basis serves only steps that were cancelled or left out, or an extension has replaced it.
 func (r *record) unwanted(b *basis) bool {
 	return !slices.ContainsFunc(r.needsOn(b), func(n *need) bool {
 		st := r.step(r.spec(n.ID).Step)
@@ -116,7 +116,11 @@ func (s *Service) dropUnwanted(ctx context.Context, r *record, b *basis) error {
 	if !b.Registered || !r.unwanted(b) {
 		return nil
 	}
-	_, err := s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, "step-cancelled")
+	reason := "step-cancelled"
+	if len(r.needsOn(b)) == 0 {
+		reason = "case-extended"
+	}
+	_, err := s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, reason)
 	return err
 }
 
@@ -191,7 +195,7 @@ func (s *Service) endConsent(ctx context.Context, r *record, b *basis, kind case
 		}
 		// One that has ended, at the holder for example, cannot be narrowed, and the lead would ask for that forever.
 		if state := policy.AuthorityState(info.State); state == policy.StateWithdrawn || state == policy.StateInvalid ||
-			s.party.Clock().Unix() >= r.NotAfter {
+			!s.party.Clock().Before(r.basisEnd(b)) {
 			kind = cases.MainLine
 		}
 	}

@@ -77,7 +77,14 @@ func (d Desk) Check(ctx context.Context, a cases.Application) error {
 	if err != nil {
 		return err
 	}
-	if _, err := d.unusedNumber(r.Number); err != nil {
+	if r.Extends == nil {
+		_, err = d.unusedNumber(r.Number)
+	} else if c, missing := d.owned(d.Caller, r.Extends.ID); missing != nil {
+		err = missing
+	} else {
+		err = d.checkUnchanged(ctx, c, r)
+	}
+	if err != nil {
 		return err
 	}
 	law, err := d.party.Law(ctx)

@@ -134,7 +134,7 @@ func (d Desk) audited(ctx context.Context, ids []ledger.ID, read exchange.Viewin
 }
 
 func (d Desk) listed(r *record) Listed {
-	return Listed{r.summary(d.Caller.Language), r.applicant().Name, r.Staff.Operator}
+	return Listed{r.summary(d.party.Clock(), d.Caller.Language), r.applicant().Name, r.Staff.Operator}
 }
 
 func (d Desk) searchViewing(results int) exchange.Viewing {

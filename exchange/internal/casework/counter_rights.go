@@ -3,11 +3,9 @@ package casework
 import (
 	"context"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -41,6 +39,7 @@ func (s *Service) checkCounterDuties(r *record, by cases.Caller, started func(*n
 		return nil
 	}
 	_, witnessed, err := s.index.Get(witnessKey(r.ID))
+	witnessed = witnessed || slices.ContainsFunc(r.Extensions, func(e extension) bool { return e.Witness != nil })
 	if err == nil && (!witnessed || !by.Duties) {
 		return dutyRefused()
 	}
@@ -52,50 +51,6 @@ func dutyRefused() error {
 		"statutory duties are switched off at the counter, or this case has no witness")
 }
 
-// mayRead reports whether the clerk's own role could have requested a need: a rule of the holder must permit it, and no
-// restriction of this department forbid it.
-func (d Desk) mayRead(ctx context.Context, r *record, n *need) (ok bool, err error) {
-	err = d.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		words, err := d.party.Reader.Words(v)
-		if err != nil {
-			return err
-		}
-		// A bundle that does not open permits nothing.
-		rules, _ := d.party.Reader.RulesOf(v, n.Holder, r.spec(n.ID).Item, words)
-		own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), words)
-		excludes := func(l policy.Restriction) bool {
-			return (l.Item == "" || l.Item == r.spec(n.ID).Item) && (l.Unit == "" || l.Unit == d.Clerk.Unit) &&
-				len(l.Roles) > 0 && !slices.Contains(l.Roles, d.Clerk.Role)
-		}
-		ok = own.Restrictions != nil && !slices.ContainsFunc(own.Restrictions.Limit, excludes) &&
-			slices.ContainsFunc(rules, func(rule policy.Rule) bool { return d.opens(rule, r, n) })
-		return nil
-	})
-	return ok, err
-}
-
-// opens reports whether one rule gives the clerk's role everything that a need requests.
-func (d Desk) opens(rule policy.Rule, r *record, n *need) bool {
-	q := r.content(n)
-	now := d.party.Clock()
-	to := find(rule.To, func(to *policy.Recipient) bool { return to.Dept == r.Self })
-	if rule.Item != q.Item || to == nil || now.Before(rule.NotBefore) || !now.Before(rule.NotAfter) {
-		return false
-	}
-	for _, v := range q.Views {
-		if !slices.ContainsFunc(rule.Fields[v.Field], func(p exchange.View) bool { return p.Covers(v) }) {
-			return false
-		}
-	}
-	for name, value := range q.Params {
-		if !rule.PermitsParam(name, value, time.Unix(r.Created, 0)) {
-			return false
-		}
-	}
-	return slices.Contains(to.Roles, d.Clerk.Role) && slices.Contains(to.Matters, q.Matter) &&
-		slices.Contains(rule.Purposes, q.Purpose) && slices.Contains(rule.Basis, r.spec(n.ID).Basis)
-}
-
 // withhold removes from got the responses that the clerk may not read, and returns their needs. Their statuses must be
 // hidden too, also in a closed case: "no record" is the whole material.
 func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []cases.Ref, err error) {
@@ -104,7 +59,7 @@ func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []c
 		if !n.answered() {
 			continue
 		}
-		ok, err := d.mayRead(ctx, r, n)
+		ok, err := d.mayRead(ctx, r, n, got.of(n))
 		if err != nil {
 			return nil, err
 		}
@@ -118,12 +73,13 @@ func (d Desk) withhold(ctx context.Context, r *record, got *answers) (hidden []c
 
 // permittedFields leaves out the fields that were prefilled from a response that the clerk may not read. An amended
 // value reveals that response, even after it has become invalid.
-func (d Desk) permittedFields(ctx context.Context, r *record, form []cases.FormField) ([]cases.FormField, error) {
+func (d Desk) permittedFields(ctx context.Context, r *record, got *answers, form []cases.FormField) (
+	[]cases.FormField, error) {
 	var list []cases.FormField
 	for _, f := range form {
 		n := r.need(cases.Ref{Party: f.Party, Need: r.field(f.Party, f.Field).Need})
 		if n != nil && n.Exchange != "" && n.Status != cases.Denied {
-			ok, err := d.mayRead(ctx, r, n)
+			ok, err := d.mayRead(ctx, r, n, got.of(n))
 			if err != nil {
 				return nil, err
 			}

@@ -3,7 +3,6 @@ package casework
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
@@ -69,7 +68,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		out := PersonView{Party: v.Parties[i], Title: title(role.Title, r.Lang), Lines: map[int]string{},
 			Minor: policy.AgeOf(law, p.Subject, v.Created) != policy.Adult}
 		for n := 1; p.Sheet != nil && n <= len(p.Sheet.Lines); n++ {
-			out.Lines[n] = strings.TrimPrefix(p.Sheet.Blocks[n].Text, "□ ")
+			out.Lines[n] = p.Sheet.lineText(n)
 		}
 		for _, n := range r.Needs {
 			if n.Party == p.Party && r.onDuty(&n) {
@@ -82,7 +81,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		for _, n := range v.Needs {
 			if n.Party == p.Party {
 				m := MaterialView{Need: n}
-				m.Retriable = r.retriable(r.need(n.Ref)) && out.NameCheck.State != cases.NameDiffers
+				m.Retriable = r.resumable(r.need(n.Ref)) && out.NameCheck.State != cases.NameDiffers
 				q := r.content(r.need(n.Ref))
 				m.Labels, m.Period = w.Labels(q)
 				out.Materials, v.Names[n.Ref] = append(out.Materials, m), w.Names(q)
@@ -114,6 +113,6 @@ func (d Desk) permitted(ctx context.Context, r *record) (cases.Case, error) {
 				Holder: n.Holder, Item: n.Item, Status: withheld}
 		}
 	}
-	c.Form, err = d.permittedFields(ctx, r, c.Form)
+	c.Form, err = d.permittedFields(ctx, r, got, c.Form)
 	return c, err
 }

@@ -22,6 +22,7 @@ const (
 	factPrefix     = "f" // a case's id, and a case fact that it did not register; the value is the fact's holder
 	counterPrefix  = "c" // a counter, and the inverted id of one of its cases
 	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
+	planPrefix     = "x" // the id of a submitted extension's draft
 	scanPrefix     = "s" // a keyed digest of the hash of a sheet's scan, and the id of a submitted case
 )
 
@@ -60,6 +61,9 @@ func (s *Service) reindex(r *record) (changes []records.Change) {
 	}
 	if r.NumberKey != nil {
 		keys = append(keys, r.NumberKey)
+	}
+	for _, e := range r.Extensions {
+		add(planPrefix, string(e.Plan[:]))
 	}
 	if r.leads() {
 		for _, p := range r.Peers {
@@ -127,7 +131,7 @@ func (s *Service) Open(_ context.Context, by cases.Caller, p exchange.Page) ([]c
 	list := []cases.Summary{}
 	for _, id := range ids {
 		if r, err := s.owned(by, id); err == nil {
-			list = append(list, r.summary(by.Language))
+			list = append(list, r.summary(s.party.Clock(), by.Language))
 		} else if !exchange.Is(err, exchange.NotFound) {
 			return nil, "", err
 		}
@@ -148,6 +152,15 @@ func (s *Service) Expire(ctx context.Context) error {
 }
 
 func (s *Service) delete(r *record) error {
+	changes, err := s.deletion(r)
+	if err != nil {
+		return err
+	}
+	return s.cfg.DB.Commit(changes...)
+}
+
+// deletion returns the changes that delete a case.
+func (s *Service) deletion(r *record) ([]records.Change, error) {
 	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:])}
 	if IsCounter(r.System) {
 		changes = append(changes, s.index.Unset(counterKey(r.System, r.ID[:])), s.index.Unset(witnessKey(r.ID)))
@@ -157,14 +170,14 @@ func (s *Service) delete(r *record) error {
 	}
 	derived, err := s.derive(*r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, c := range derived {
 		changes = append(changes, s.index.Unset(c.Key))
 	}
 	noted, err := s.notedFacts(r.ID)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for fact := range noted {
 		changes = append(changes, s.index.Unset(factKey(r.ID, fact)))
@@ -172,5 +185,5 @@ func (s *Service) delete(r *record) error {
 	for _, p := range r.Peers {
 		changes = append(changes, s.unsent.Done(unsentKey(r.ID, p.Dept)))
 	}
-	return s.cfg.DB.Commit(changes...)
+	return changes, nil
 }

@@ -9,11 +9,15 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/policy/matter"
 )
 
 // inUse reports whether a need is met by a response.
 func (n *need) inUse() bool { return n.Status.Satisfied() && n.Status != cases.Supplied }
+
+// readable reports whether a need's response is read again. A suspended licence is, since it can be reinstated.
+func (n *need) readable() bool { return n.inUse() || n.Cause == revoked }
 
 // answered reports whether a need's status tells something about the holder's record.
 func (n *need) answered() bool {
@@ -23,6 +27,7 @@ func (n *need) answered() bool {
 // take judges whether a response meets a need.
 func (r *record) take(n *need, a exchange.Answer, got *answers) {
 	spec := r.spec(n.ID)
+	n.Retained = party.AddPeriod(a.Receipt.Time, a.Retain).Unix()
 	switch {
 	case spec.Origin == matter.Deposit && r.deposit(spec, &a) == nil:
 		n.set(cases.MustBring, unsuitableDeposit)
@@ -79,12 +84,20 @@ func valueOf(fields []exchange.Disclosed, field exchange.Field) (string, bool) {
 }
 
 // reread reads from the broker every response that got lacks, and updates the needs whose response is no longer
-// available. A suspended licence is read again too, since it can be reinstated. Responses that are held back are
-// removed from got.
+// available. Responses that are held back are removed from got, and those of a suspended clerk are not read.
 func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 	var stored []*need
+	r.locked = nil
 	for i := range r.Needs {
-		if n := &r.Needs[i]; r.State == cases.Open && got.of(n) == nil && (n.inUse() || n.Cause == revoked) {
+		n := &r.Needs[i]
+		if r.State != cases.Open || got.of(n) != nil || !n.answered() {
+			continue
+		}
+		if locked, err := s.lockedOut(ctx, r, n); err != nil {
+			return err
+		} else if locked {
+			r.locked = append(r.locked, n.ref())
+		} else if n.readable() {
 			stored = append(stored, n)
 		}
 	}

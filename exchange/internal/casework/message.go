@@ -54,6 +54,8 @@ type message struct {
 	Names map[string]nameResult `cbor:"11,keyasint,omitempty"` // by party; needs ledger.FeatureNameChecks
 	// Mismatches tells the lead which holder has another name for a party. It needs the same feature.
 	Mismatches map[string]exchange.Dept `cbor:"12,keyasint,omitempty"`
+	// Extend has the needs and legal bases that an extension replaces. It needs ledger.FeatureCaseExtensions.
+	Extend *referral `cbor:"13,keyasint,omitempty"`
 }
 
 func (m message) forLead() bool { return m.News != nil || len(m.Mismatches) > 0 }
@@ -184,6 +186,9 @@ func (s *Service) delivered(id ledger.ID, sent message, refusal error) error {
 		return s.commit(r)
 	}
 	s.party.Log.Warn("a joint case message was refused", "id", id.String(), "to", string(sent.To), "err", refusal)
+	if sent.Extend != nil {
+		r.withdrawReplaced(sent.To)
+	}
 	if sent.Refer == nil {
 		return s.commit(r)
 	}

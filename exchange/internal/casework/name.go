@@ -130,7 +130,7 @@ func (r *record) canStillCompare(n *need) bool {
 	if n.requested() {
 		return r.State == cases.Draft || r.staffFor(n).Operator != ""
 	}
-	return r.retriable(n) && strings.HasPrefix(string(n.Cause), "XQ-")
+	return r.retriable(n) && (strings.HasPrefix(string(n.Cause), "XQ-") || n.Cause == notProvided)
 }
 
 // mayRequest is the guard of every request. Until a name is cleared, only a request that compares it goes out. Once a

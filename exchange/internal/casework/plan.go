@@ -27,13 +27,18 @@ const maxDailyPlans = 50_000
 // maxName bounds a person's name, in characters.
 const maxName = 100
 
-// Plan stores a draft and returns it with a consent sheet for each person. Nothing is requested yet.
+// Plan stores the draft of a case, or of an extension, and returns it with a consent sheet for each person. Nothing is
+// requested yet.
 func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (cases.Case, error) {
 	if !s.party.Ledger.Enabled(ledger.FeatureCases) {
 		return cases.Case{}, conflict("ask the sharing authority to enable it; see xinqiao manual operate/upgrade",
 			"the feature %s is not enabled", ledger.FeatureCases)
 	}
-	r, err := s.newDraft(ctx, by, p)
+	begin := s.newDraft
+	if p.Extends != "" {
+		begin = s.newExtension
+	}
+	r, err := begin(ctx, by, p)
 	if err != nil {
 		return cases.Case{}, err
 	}
@@ -53,7 +58,12 @@ func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (case
 	}
 	r.dropCounterDuties(by)
 	r.groupBases()
-	if err := s.planNameChecks(ctx, r); err != nil {
+	if r.Extends == nil {
+		err = s.planNameChecks(ctx, r)
+	} else {
+		err = s.finishExtension(ctx, r)
+	}
+	if err != nil {
 		return cases.Case{}, err
 	}
 	if err := r.checkDuties(by, ""); err != nil {
@@ -69,14 +79,34 @@ func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (case
 }
 
 func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (*record, error) {
-	language, known := lang.Parse(p.Lang)
 	switch {
 	case !p.Matter.Valid():
 		return nil, invalid("/matter", "see GET /api/v1/matters", "matter is not a code of 6 to 31 digits")
 	case !p.Case.Valid():
 		return nil, invalid("/case", "use your department's number, such as ZJ-2026-0012 or 住建〔2026〕12号",
 			"case is not 1 to 64 letters, digits, Chinese characters and ()〔〕·._/-, without spaces or full-width forms")
-	case !known && p.Lang != "":
+	}
+	r, err := s.emptyDraft(ctx, by, p)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.unusedNumber(p.Case); err != nil {
+		return nil, err
+	}
+	if err := r.addPeople(p.Parties, s.party.PopulationOf); err != nil {
+		return nil, err
+	}
+	if err := r.addSteps(p.Without); err != nil {
+		return nil, err
+	}
+	r.addNeeds()
+	return r, s.planEnd(ctx, r, p.NotAfter)
+}
+
+// emptyDraft returns a draft with the definition in force, and without parties.
+func (s *Service) emptyDraft(ctx context.Context, by cases.Caller, p cases.Plan) (*record, error) {
+	language, known := lang.Parse(p.Lang)
+	if !known && p.Lang != "" {
 		return nil, invalid("/lang", `use "zh-CN" or "en"`, "there are no sheets in this language")
 	}
 	def, err := s.cfg.Matters.Definition(ctx, p.Matter)
@@ -87,31 +117,22 @@ func (s *Service) newDraft(ctx context.Context, by cases.Caller, p cases.Plan) (
 		return nil, invalid("/matter", "send the application to that department's node", "this matter is led by %s",
 			def.Lead)
 	}
-	if _, err := s.unusedNumber(p.Case); err != nil {
-		return nil, err
-	}
+	id, err := ledger.NewID()
+	now := s.party.Clock()
+	return &record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.party.Self, Matter: def,
+		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}, err
+}
+
+// planEnd sets the end of a draft's legal bases.
+func (s *Service) planEnd(ctx context.Context, r *record, atMost time.Time) error {
 	law, err := s.party.Law(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return nil, err
+	if r.NotAfter = r.consentsEnd(law, atMost).Unix(); r.NotAfter <= r.Created {
+		return invalid("/notAfter", "give a later day, or omit it", "consents end at midnight, and that is over")
 	}
-	now := s.party.Clock()
-	r := &record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.party.Self, Matter: def,
-		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}
-	if err := r.addPeople(p.Parties, s.party.PopulationOf); err != nil {
-		return nil, err
-	}
-	if err := r.addSteps(p.Without); err != nil {
-		return nil, err
-	}
-	r.addNeeds()
-	if r.NotAfter = r.consentsEnd(law, p.NotAfter).Unix(); r.NotAfter <= r.Created {
-		return nil, invalid("/notAfter", "give a later day, or omit it", "consents end at midnight, and that is over")
-	}
-	return r, nil
+	return nil
 }
 
 // unusedNumber returns the index key of a case number, unless a submitted case has that number.
@@ -304,7 +325,7 @@ func (r *record) groupBases() {
 				return false
 			}
 			params, taken := r.scope(b).Params[spec.Item]
-			return !taken || maps.Equal(params, r.params(spec))
+			return !taken || maps.Equal(params, r.params(n))
 		})
 		if shared != nil {
 			n.Basis = shared.ID

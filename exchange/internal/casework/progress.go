@@ -119,7 +119,7 @@ func (st *step) allows(n news) bool {
 	if st.State == cases.Referred {
 		return n.State == cases.Accepted || n.State == cases.Overdue
 	}
-	return st.State == cases.Accepted || st.State == cases.SupplementNeeded
+	return st.accepted()
 }
 
 func (st *step) apply(n news, now time.Time) {
@@ -170,6 +170,10 @@ func (s *Service) checkApproval(ctx context.Context, r *record) error {
 	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event
 	if err := s.reread(ctx, &probe, &answers{}); err != nil {
 		return err
+	}
+	if len(probe.locked) > 0 {
+		return conflict("have a colleague take it over: send operator to POST /api/v1/cases/{id}/updates",
+			"the case is stopped: its clerk is suspended")
 	}
 	if bad := find(probe.Needs, func(n *need) bool { return n.Status == cases.Invalid }); bad != nil {
 		return conflict("retry that need or take paper for it, with POST /api/v1/cases/{id}/updates",

@@ -48,7 +48,7 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 			err = s.save(r, s.party.Clock())
 		}
 	}
-	if err != nil || m.Refer == nil && !m.Close {
+	if err != nil || m.Refer == nil && m.Extend == nil && !m.Close {
 		return err
 	}
 	// Register or withdraw the consents before the lead reports that to the person.
@@ -118,6 +118,11 @@ func (s *Service) receiveOrder(ctx context.Context, r *record, m message) error 
 			return err
 		}
 		r.emit(exchange.EventCaseChanged)
+	}
+	if m.Extend != nil {
+		if err := s.receiveExtension(ctx, r, m.Extend); err != nil {
+			return err
+		}
 	}
 	if w := m.Withdraw; w != nil && r.basis(w.Basis) != nil {
 		// The lead has checked the officer or the login.

@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -52,7 +53,15 @@ type record struct {
 
 	Decision *decision `cbor:"42,keyasint,omitempty"`
 
+	Posts []post `cbor:"43,keyasint,omitempty"` // earlier releases noted none
+
+	Extends    *extended   `cbor:"44,keyasint,omitempty"` // in the draft of an extension
+	Extensions []extension `cbor:"45,keyasint,omitempty"`
+	Warned     int64       `cbor:"46,keyasint,omitempty"` // the end that the last warning was about
+
 	pending pending
+	// locked lists the needs whose clerk is suspended, so that the calling system may not read them. See reread.
+	locked []cases.Ref
 }
 
 // pending is what the next commit writes beside the record.
@@ -68,6 +77,7 @@ type person struct {
 	Name    string           `cbor:"3,keyasint"`
 	Subject exchange.Subject `cbor:"4,keyasint"`
 	Sheet   *sheet           `cbor:"5,keyasint,omitempty"`
+	Earlier []sheet          `cbor:"6,keyasint,omitempty"` // that extensions have replaced, oldest first
 }
 
 type sheet struct {
@@ -96,6 +106,8 @@ type line struct {
 	Recipient exchange.Dept  `cbor:"3,keyasint"`
 	Basis     string         `cbor:"4,keyasint,omitempty"`
 	State     string         `cbor:"5,keyasint"`
+	// Carried is the text of a line that is still in force from an earlier sheet. Such lines follow the sheet's own.
+	Carried string `cbor:"6,keyasint,omitempty"`
 }
 
 // A basis is one consent or statutory duty: one person, provider and grantee.
@@ -111,6 +123,8 @@ type basis struct {
 	Authority  string            `cbor:"8,keyasint,omitempty"` // its id on the ledger
 	Registered bool              `cbor:"9,keyasint,omitempty"`
 	Ended      bool              `cbor:"10,keyasint,omitempty"` // it was refused, or closed with the case
+	// NotAfter is the end of a basis that an extension has not replaced. Otherwise the case's NotAfter applies.
+	NotAfter int64 `cbor:"11,keyasint,omitempty"`
 }
 
 type need struct {
@@ -127,6 +141,8 @@ type need struct {
 	Attempt  uint32 `cbor:"9,keyasint,omitempty"`  // part of the idempotency key
 	Task     string `cbor:"10,keyasint,omitempty"` // the broker's, while it retries
 	Exchange string `cbor:"11,keyasint,omitempty"`
+	Retained int64  `cbor:"12,keyasint,omitempty"` // until when that response may be kept
+	Renewed  int64  `cbor:"13,keyasint,omitempty"` // when its last extension was planned
 
 	verdict cases.NameState // of a response that has just arrived, until noteName applies it
 }
@@ -235,7 +251,7 @@ func (r *record) scope(b *basis) authority.Record {
 		for _, v := range spec.Views {
 			rec.Views = union(rec.Views, exchange.ItemView{Item: spec.Item, View: v})
 		}
-		if params := r.params(spec); len(params) > 0 {
+		if params := r.params(n); len(params) > 0 {
 			if rec.Params == nil {
 				rec.Params = map[exchange.Item]exchange.Params{}
 			}
@@ -245,9 +261,11 @@ func (r *record) scope(b *basis) authority.Record {
 	return rec
 }
 
-func (r *record) params(spec *matter.Need) exchange.Params {
-	return spec.ParamsAt(time.Unix(r.Created, 0))
-}
+// askedOn returns the day to which a need's periods are relative. Holders' rules permit only recent periods, so an
+// extension moves it.
+func (r *record) askedOn(n *need) time.Time { return time.Unix(cmp.Or(n.Renewed, r.Created), 0) }
+
+func (r *record) params(n *need) exchange.Params { return r.spec(n.ID).ParamsAt(r.askedOn(n)) }
 
 // union appends the values that list lacks.
 func union[T comparable](list []T, values ...T) []T {

@@ -197,12 +197,9 @@ func (s *Service) acceptReferral(ctx context.Context, lead exchange.Dept, id led
 	if err := r.enterForwarded(f.Form); err != nil {
 		return nil, err
 	}
-	for i := range r.Bases {
-		if err := s.checkReferredConsent(ctx, r, &r.Bases[i], f.Witnesses); err != nil {
-			return nil, err
-		}
+	if err := s.checkReferredConsents(ctx, r, f.Witnesses); err != nil {
+		return nil, err
 	}
-	r.declineUncovered()
 	if find(r.Steps, func(st *step) bool { return st.State == cases.Referred }) != nil {
 		r.emit(exchange.EventCaseReferred)
 	}
@@ -228,6 +225,11 @@ func (r *record) adopt(f *referral, population func(exchange.Subject) exchange.P
 		}
 		r.Steps = append(r.Steps, step{ID: st.ID, State: st.State, Changed: st.Changed, Due: st.Due})
 	}
+	return r.adoptNeeds(f)
+}
+
+// adoptNeeds copies the needs and legal bases of a referral or an extension.
+func (r *record) adoptNeeds(f *referral) error {
 	for _, b := range f.Bases {
 		if !exchange.ValidID(b.ID) || r.basis(b.ID) != nil || r.person(b.Party) == nil || b.Grantee != r.Self {
 			return badReferral("a legal basis is not this department's")
@@ -263,6 +265,16 @@ func (r *record) fits(n *need) bool {
 	return (spec.Origin == matter.Exchange || spec.Origin == matter.Deposit) && slices.Contains(spec.Holders,
 		n.Holder) &&
 		b.Kind == spec.Basis && b.Party == n.Party && b.Provider == n.Holder && n.Cause != revoked
+}
+
+func (s *Service) checkReferredConsents(ctx context.Context, r *record, witnesses []authority.Ticket) error {
+	for i := range r.Bases {
+		if err := s.checkReferredConsent(ctx, r, &r.Bases[i], witnesses); err != nil {
+			return err
+		}
+	}
+	r.declineUncovered()
+	return nil
 }
 
 // checkReferredConsent checks a consent before this department registers it in its own name. One that has expired on

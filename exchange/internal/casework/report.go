@@ -15,6 +15,9 @@ func (s *Service) get(by cases.Caller, id string) (*record, error) {
 	if err != nil {
 		return nil, noCase()
 	}
+	if parsed, err = s.resolve(parsed); err != nil {
+		return nil, err
+	}
 	return s.owned(by, parsed)
 }
 
@@ -35,6 +38,9 @@ func (s *Service) Case(ctx context.Context, by cases.Caller, id string) (cases.C
 // read brings r up to date without saving it, and returns its responses.
 func (s *Service) read(ctx context.Context, r *record) (*answers, error) {
 	if err := s.planNameChecks(ctx, r); err != nil {
+		return nil, err
+	}
+	if err := s.survey(ctx, r); err != nil {
 		return nil, err
 	}
 	got := &answers{}
@@ -76,15 +82,18 @@ func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Lan
 		Bring: slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })}, err
 }
 
-func (r *record) summary(l lang.Language) cases.Summary {
+func (r *record) summary(now time.Time, l lang.Language) cases.Summary {
 	return cases.Summary{ID: r.ID.String(), State: r.State, Matter: r.Matter.Matter, Version: r.Matter.Version,
 		Title: title(r.Matter.Title, l), Case: r.Number, Lead: r.Matter.Lead, Created: time.Unix(r.Created, 0).UTC(),
-		Ready: r.Ready}
+		Ready: r.Ready, Ends: r.end(), Ending: r.ending(now)}
 }
 
 func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.Language) (cases.Case, error) {
-	c := cases.Case{Summary: r.summary(l), Expires: time.Unix(r.NotAfter, 0).UTC(), Needs: []cases.Need{},
-		Bring: r.toBring(l), Form: r.form(got, l), Decision: r.Decision.report()}
+	c := cases.Case{Summary: r.summary(s.party.Clock(), l), Expires: time.Unix(r.NotAfter, 0).UTC(),
+		Needs: []cases.Need{}, Bring: r.toBring(l), Form: r.form(got, l), Decision: r.Decision.report()}
+	if r.Extends != nil {
+		c.Extends = r.Extends.ID.String()
+	}
 	if r.State == cases.Draft {
 		c.Expires = r.expiry().UTC()
 	}
@@ -101,11 +110,13 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 		}
 		if r.heldBack(n) {
 			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: awaitsName}
+		} else if slices.Contains(r.locked, n.ref()) {
+			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: noClerk}
 		}
 		out := cases.Need{Ref: n.ref(), Title: title(spec.Title, l), Origin: string(spec.Origin),
 			Required: !spec.Optional,
 			Step:     spec.Step, Holder: n.Holder, Item: spec.Item, Status: n.Status, Cause: string(n.Cause),
-			Reason: n.Reason, Exchange: n.Exchange, Answer: got.of(n)}
+			Reason: n.Reason, Exchange: n.Exchange, Answer: got.of(n), Ends: r.needEnd(&r.Needs[i])}
 		if r.State != cases.Closed {
 			out.Remedy = n.Cause.remedy(texts, law, l)
 		}
@@ -194,7 +205,7 @@ func (r *record) lacks(n *need) bool {
 
 // ready reports whether this department can decide.
 func (r *record) ready(got *answers) bool {
-	if r.doubtedParty() != nil {
+	if r.doubtedParty() != nil || len(r.locked) > 0 {
 		return false
 	}
 	if !r.leads() && find(r.Steps, func(st *step) bool { return st.Staff.Operator != "" }) == nil {

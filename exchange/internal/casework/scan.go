@@ -83,6 +83,11 @@ func (r *record) scans() (hashes []string) {
 		if p.Sheet != nil && len(p.Sheet.Witnesses) > 0 {
 			hashes = union(hashes, p.Sheet.Evidence...)
 		}
+		for _, sh := range p.Earlier {
+			if len(sh.Witnesses) > 0 {
+				hashes = union(hashes, sh.Evidence...)
+			}
+		}
 	}
 	slices.Sort(hashes)
 	return hashes

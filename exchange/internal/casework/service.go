@@ -88,6 +88,7 @@ func New(cfg Config) *Service {
 	s.cases.Derive("case-people", s.indexPeople)
 	s.cases.Derive("case-numbers", s.indexNumber)
 	s.cases.Derive("case-scans", s.indexScans)
+	s.cases.Derive("case-warnings", s.scheduleWarning)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
@@ -149,6 +150,12 @@ func (s *Service) change(ctx context.Context, by cases.Caller, id string,
 	}
 	unlock := sync.OnceFunc(s.lock(parsed))
 	defer unlock()
+	if target, err := s.resolve(parsed); err != nil {
+		return cases.Case{}, err
+	} else if target != parsed {
+		unlock()
+		return s.change(ctx, by, target.String(), fn)
+	}
 	r, err := s.owned(by, parsed)
 	if err == nil {
 		err = s.planNameChecks(ctx, r)

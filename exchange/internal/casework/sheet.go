@@ -44,7 +44,7 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 		sh.addText(w.Header(p.Name, p.Subject))
 		var duties []string
 		for _, dept := range r.departments() {
-			if dept != r.Self && r.involves(dept, p) {
+			if dept != r.Self && r.Extends == nil && r.involves(dept, p) {
 				steps, fields := r.referralTitles(dept, p)
 				sh.addLine(line{Kind: cases.ReferralLine, Provider: r.Self, Recipient: dept},
 					w.Referral(dept, steps, fields), nil)
@@ -140,7 +140,8 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 				shown.Authority = b.Authority
 			}
 		}
-		if block := sh.Blocks[i+1]; r.State == cases.Draft {
+		if r.State == cases.Draft {
+			block := sh.Blocks[i+1]
 			shown.Agree, shown.Decline = fmt.Sprintf("%x", [32]byte(block.Choice(e, true))),
 				fmt.Sprintf("%x", [32]byte(block.Choice(e, false)))
 			if l.Kind == cases.MainLine {
@@ -159,6 +160,14 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 	}
 	out.Text = strings.Join(sh.paragraphs(), "\n\n")
 	return out
+}
+
+// lineText returns the text of a line, without its box.
+func (sh *sheet) lineText(number int) string {
+	if text := sh.Lines[number-1].Carried; text != "" {
+		return fmt.Sprintf("%d. %s", number, text)
+	}
+	return strings.TrimPrefix(sh.Blocks[number].Text, "□ ")
 }
 
 func (sh *sheet) paragraphs() (list []string) {

@@ -33,7 +33,7 @@ func (r *record) content(n *need) exchange.Question {
 	spec := r.spec(n.ID)
 	_, purpose := r.Matter.Obtainer(*spec)
 	q := exchange.Question{Holder: n.Holder, Item: spec.Item, Subject: r.person(n.Party).Subject, Views: spec.Views,
-		Params: r.params(spec), Purpose: purpose, Matter: r.Matter.Matter, Case: r.Number, Unit: r.Unit}
+		Params: r.params(n), Purpose: purpose, Matter: r.Matter.Matter, Case: r.Number, Unit: r.Unit}
 	if r.carriesName(n) {
 		q.SubjectName = r.person(n.Party).Name
 	}
@@ -45,14 +45,20 @@ func (r *record) signedAttempt(n *need) *signedAttempt {
 	return find(r.Signed, func(a *signedAttempt) bool { return a.Need == n.ref() && a.Attempt == n.Attempt })
 }
 
+// requester returns the officers in whose names the current attempt at a need is made.
+func (r *record) requester(n *need) staff {
+	if signed := r.signedAttempt(n); signed != nil {
+		return signed.Staff
+	}
+	return r.staffFor(n)
+}
+
 // question returns the request for the current attempt at a need, with its signatures if it has any.
 func (r *record) question(n *need, b *basis) exchange.Question {
-	q, by := r.content(n), r.staffFor(n)
-	if signed := r.signedAttempt(n); signed != nil {
-		by = signed.Staff
-		if len(signed.Signatures) > 0 {
-			q.Batch, q.Signatures = &signed.Proof, signed.Signatures
-		}
+	q := r.content(n)
+	by := r.requester(n)
+	if signed := r.signedAttempt(n); signed != nil && len(signed.Signatures) > 0 {
+		q.Batch, q.Signatures = &signed.Proof, signed.Signatures
 	}
 	q.Operator, q.Supervisor, q.Authority = by.Operator, by.Supervisor, b.Authority
 	return q
@@ -66,13 +72,13 @@ func (r *record) sentBy(call cases.Call, step string, n *need) bool {
 	early := r.nameCheck(n.Party).Early == n.ID
 	switch own := r.spec(n.ID).Step; call {
 	case cases.ForApplication: // it accepts the steps that wait for no other
-		return n.requested() && (r.startsAtOnce(n.ID) || early)
+		return n.requested() && (r.startsAtOnce(n.ID) || early || r.step(own).accepted())
 	case cases.ForAcceptance:
 		return n.requested() && own == step && !early
 	}
 	// A retry that clears a name also sends the requests that have waited for it.
 	held := n.Cause == awaitsName && n.Task == ""
-	return r.retriable(n) || held && slices.ContainsFunc(r.ownNeedsOf(n.Party), r.retriable)
+	return r.resumable(n) || held && slices.ContainsFunc(r.ownNeedsOf(n.Party), r.resumable)
 }
 
 func (s *Service) batch(r *record, call cases.Call, step string) (batch, error) {
@@ -182,21 +188,25 @@ func (r *record) assign(b batch, by cases.Staff, signatures []exchange.Signature
 	for _, a := range b.attempts {
 		if n := r.need(a.Need); n.requested() && n.Attempt == a.Attempt {
 			a.Staff, a.Signatures = staff(by), signatures
-			r.Signed = append(slices.DeleteFunc(r.Signed, func(old signedAttempt) bool { return old.Need == a.Need }),
-				a)
+			r.keepAttempt(a)
 		}
 	}
 }
 
-// signRetry puts the attempts that an update has started in the names of the officers that it names.
+func (r *record) keepAttempt(a signedAttempt) {
+	r.Signed = append(slices.DeleteFunc(r.Signed, func(old signedAttempt) bool { return old.Need == a.Need }), a)
+}
+
+// signRetry puts the attempts that an update has started in the names of the officers that it names. They also take
+// over from the case's officers who have left.
 func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Update) error {
 	by := cases.Staff{Operator: u.Operator, Supervisor: u.Supervisor}
-	switch {
-	case len(u.Signatures) == 0 && by == cases.Staff{}:
+	if len(u.Signatures) == 0 && by == (cases.Staff{}) {
 		return nil
-	case len(u.Retry) == 0:
-		return invalid("/retry", "list the needs to retry, or omit the officers",
-			"operator, supervisor and signatures belong to a retry")
+	}
+	vacant, err := s.vacancies(ctx, r)
+	if err != nil {
+		return err
 	}
 	started := *r
 	started.Needs = nil
@@ -205,7 +215,12 @@ func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Upd
 			started.Needs = append(started.Needs, *n)
 		}
 	}
-	if len(started.Needs) == 0 { // the call is a repetition
+	switch {
+	case len(vacant) > 0 || slices.ContainsFunc(r.Needs, func(n need) bool { return n.Cause == noClerk }):
+	case len(u.Retry) == 0 && (len(u.Signatures) > 0 || !r.handledBy(by.Operator)):
+		return invalid("/retry", "list the needs to retry, or omit the officers",
+			"operator, supervisor and signatures belong to a retry, or to a case whose officers have left")
+	case len(u.Retry) == 0 || len(started.Needs) == 0: // the call is a repetition
 		return nil
 	}
 	law, err := s.party.Law(ctx)
@@ -215,6 +230,8 @@ func (s *Service) signRetry(ctx context.Context, r *record, b batch, u cases.Upd
 	if err != nil {
 		return err
 	}
+	r.Posts = started.Posts
+	r.takeOver(vacant, by)
 	r.assign(b, by, nil)
 	return s.keepSignatures(r, b, by, u.Signatures)
 }

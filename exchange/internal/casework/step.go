@@ -29,6 +29,11 @@ type step struct {
 // running reports whether a step's time counts.
 func (st *step) running() bool { return st.State == cases.Referred || st.State == cases.Accepted }
 
+// accepted reports whether a step's department is working on it.
+func (st *step) accepted() bool {
+	return st.State == cases.Accepted || st.State == cases.SupplementNeeded
+}
+
 func (r *record) step(id string) *step {
 	return find(r.Steps, func(st *step) bool { return st.ID == id })
 }

@@ -15,8 +15,9 @@ import (
 	"xinqiao/policy/profile"
 )
 
-// Submit opens a planned case. It checks everything first, so that an error leaves the draft as it was. Then it stores
-// the case, registers the legal bases and requests the materials. Submitting the same application again is no error.
+// Submit opens or extends a case as planned. It checks everything first, so that an error leaves the draft as it was.
+// Then it stores the case, registers the legal bases and requests the materials. Submitting the same application again
+// is no error.
 func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Application) (cases.Case, error) {
 	same := a
 	same.Signatures = nil // the officers may have signed again
@@ -27,10 +28,14 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 	return s.change(ctx, by, a.Plan, func(r *record) (cases.Case, error) {
 		if r.State == cases.Draft {
 			r.Submitted = digest
-			if err := s.open(ctx, by, r, a); err != nil {
+			if r.Extends != nil {
+				return s.extend(ctx, by, r, a)
+			}
+			open := func(law profile.Profile) error { return s.open(ctx, by, r, law, a) }
+			if err := s.admit(ctx, by, r, a, open); err != nil {
 				return cases.Case{}, err
 			}
-		} else if r.Submitted != digest {
+		} else if !r.hasSubmission(digest) {
 			return cases.Case{}, conflict("add to it with POST /api/v1/cases/{id}/updates",
 				"this plan was already submitted with other content")
 		}
@@ -56,6 +61,10 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 		}
 	}
 	r.declineUncovered()
+	if r.Extends != nil && find(r.Needs, (*need).requested) == nil {
+		return invalid("/plan", "delete the draft; the earlier consents last until their end",
+			"the sheets agree to no material, so there is nothing to extend")
+	}
 	if err := r.supply(a.Materials); err != nil {
 		return err
 	}
@@ -65,10 +74,16 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 	if err := s.checkStaff(ctx, r, law, a.Staff, ""); err != nil {
 		return err
 	}
+	if r.Extends != nil { // its requests are not those of the case's own officers
+		r.assign(planned, a.Staff, nil)
+	}
 	return s.keepSignatures(r, planned, a.Staff, a.Signatures)
 }
 
-func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.Application) error {
+// admit is the guard of a submission and of an extension. It enters the application in the draft r, and calls store
+// while no other case can take the same scans.
+func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases.Application,
+	store func(profile.Profile) error) error {
 	law, err := s.party.Law(ctx)
 	if err == nil {
 		err = s.apply(ctx, r, law, a)
@@ -86,6 +101,11 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *record, a cases.
 	if err := s.checkScans(r, a.Sheets); err != nil {
 		return err
 	}
+	return store(law)
+}
+
+func (s *Service) open(ctx context.Context, by cases.Caller, r *record, law profile.Profile,
+	a cases.Application) (err error) {
 	defer s.cfg.DB.Lock("case number\x00" + string(r.Number))()
 	if r.NumberKey, err = s.unusedNumber(r.Number); err != nil {
 		return err
@@ -283,6 +303,7 @@ func (s *Service) checkStaff(ctx context.Context, r *record, law profile.Profile
 	if r.Unit != "" && ticket.Unit != r.Unit {
 		return otherUnit("/operator")
 	}
+	r.notePost(s.postOf(ticket, false))
 	if st.Supervisor == "" {
 		minor := find(r.Needs, func(n *need) bool {
 			return n.requested() && r.obtainer(n.ID) == r.Self && (step == "" || r.spec(n.ID).Step == step) &&
@@ -298,5 +319,6 @@ func (s *Service) checkStaff(ctx context.Context, r *record, law profile.Profile
 	if err == nil && (approver.Role != policy.Supervisor || approver.SamePerson(ticket)) {
 		err = invalid("/supervisor", "name another person, who has the role supervisor", "this is not a supervisor")
 	}
+	r.notePost(s.postOf(approver, true))
 	return err
 }

@@ -11,7 +11,8 @@ import (
 	"xinqiao/policy/matter"
 )
 
-// Update adds materials and form values to an open case, confirms names, and requests needs again.
+// Update adds materials and form values to an open case, confirms names, requests needs again, and lets a colleague
+// take over from officers who have left.
 func (s *Service) Update(ctx context.Context, by cases.Caller, id string, u cases.Update) (cases.Case, error) {
 	return s.change(ctx, by, id, func(r *record) (cases.Case, error) { return s.update(ctx, by, r, u) })
 }
@@ -22,6 +23,9 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 	}
 	confirmed, err := s.checkConfirmations(ctx, r, u.Names)
 	if err != nil {
+		return cases.Case{}, err
+	}
+	if err := s.stopUnsendable(ctx, r); err != nil {
 		return cases.Case{}, err
 	}
 	if len(u.Retry) > 0 { // a revocation may not have reached the stored case yet

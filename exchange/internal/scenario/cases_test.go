@@ -180,6 +180,9 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("confirmation", c.confirmation)
 	t.Run("name quota and missing record", c.nameQuota)
 	t.Run("denied check and late mismatch", c.lateMismatch)
+	t.Run("extension", c.extension)
+	t.Run("clerks leave", c.clerksLeave)
+	t.Run("the holder leaves", c.holderLeaves)
 	findCanaries(t, cluster, demo.Wife().ID, demo.Husband().ID, demo.WifeName, canaryPhone, "ZJ-CASE-")
 }
 

@@ -45,6 +45,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("AT-9 progress", lead.progress)
 	_, err := lead.SubmitCase(t.Context(), demo.SignOnPaper(draft)) // the draft has expired meanwhile
 	wantError(t, err, exchange.CodeNotFound, "")
+	t.Run("extension", lead.jointExtension)
 	t.Run("a mismatch reaches the lead", lead.mismatchElsewhere)
 	findCanaries(t, c, demo.Wife().ID, demo.Newborn().ID, demo.NewbornName, canaryPhone, "WJ-CASE-")
 }

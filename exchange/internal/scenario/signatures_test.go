@@ -58,6 +58,20 @@ func TestSignedCases(t *testing.T) {
 	t.Run("two calls", c.signedApplication)
 	t.Run("retry", c.signedRetry)
 	t.Run("step", c.signedStep)
+	t.Run("extension", c.signedExtension)
+}
+
+func (c signingCounter) signedExtension(t *testing.T) {
+	draft := c.alone(t, "ZJ-SIGNED-3", onPaper("marriage", "contributions"))
+	for range 2 {
+		a := demo.SignOnPaper(draft)
+		a.Signatures = c.sign(t, draft, cases.ForApplication, "", a.Staff, time.Now())
+		got := must(c.SubmitCase(t.Context(), a))(t)
+		if !got.Ready {
+			t.Fatalf("with signatures: %+v", got.Needs)
+		}
+		draft = c.planExtension(t, got.ID)
+	}
 }
 
 func (c signingCounter) sign(t *testing.T, of cases.Case, call cases.Call, step string, staff cases.Staff,

@@ -71,6 +71,8 @@ func (r counter) changeCase() error {
 		return r.Redirect(after(v, "form"))
 	case action == "retry":
 		return r.retry(v, need)
+	case action == "extend":
+		return r.extend(v)
 	case action == "name":
 		return r.confirmName(v, party)
 	case action == "step":
@@ -87,6 +89,19 @@ func (r counter) changeCase() error {
 		return r.closeCase(v)
 	}
 	return web.Invalid("", "counter.error")
+}
+
+// extend plans an extension, which is then signed and submitted like a new case.
+func (r counter) extend(v casework.View) error {
+	p := cases.Plan{Extends: v.ID, NotAfter: r.Form.EndOfDay("ends")}
+	if p.NotAfter.IsZero() && r.Form.Text("ends") != "" {
+		return web.Invalid("ends", "counter.error.notAfter")
+	}
+	draft, err := r.desk.Plan(r.Context(), r.desk.Caller, p)
+	if exchange.Is(err, exchange.Conflict) || exchange.Is(err, exchange.NotFound) {
+		return web.Invalid("", "counter.cannot-extend")
+	}
+	return r.Done(caseAddress(draft.ID), r.explain(err))
 }
 
 // after returns the address of the part of a case's page that the clerk has worked on.

@@ -135,14 +135,16 @@ func (r counter) submit(v casework.View) error {
 		}
 		requests = append(requests, witness)
 	}
-	if err := r.desk.Check(r.Context(), a); exchange.Is(err, exchange.Conflict) {
+	if err := r.desk.Check(r.Context(), a); exchange.Is(err, exchange.Conflict) && v.Extends != "" {
+		return web.Invalid("", "counter.extension-outdated")
+	} else if exchange.Is(err, exchange.Conflict) {
 		return web.Invalid("", "counter.number-taken")
 	} else if err != nil {
 		return r.explain(err, places...)
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Submit(ctx, r.desk.Caller, a)
-		return caseAddress(v.ID), r.explain(err, places...)
+		return caseAddress(cmp.Or(v.Extends, v.ID)), r.explain(err, places...)
 	})
 }
 

@@ -39,6 +39,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter family", counterFamily)
 	w.job("counter name", counterName)
 	w.job("counter steps", counterSteps)
+	w.job("counter extension", counterExtension)
 	w.job("counter inquiry", counterInquiry)
 	w.job("batch", confirmBatch)
 	w.job("ties", declareTies)

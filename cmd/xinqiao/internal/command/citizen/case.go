@@ -43,12 +43,16 @@ func caseOperations() []cli.APICommand {
 			Long: `Store a draft for 24 hours. The file of --form lists the parties, so that no identity number is on the
 command line:
 
-  {"parties": [{"role": "applicant", "name": "…", "subject": {"kind": "person", "id": "…"}}]}`,
-			Example: "  xinqiao case plan --form parties.json --matter 000725001000 --case ZJ-2026-0001",
-			Method:  http.MethodPost, Path: path + "/plan", Print: cli.Decoded(printCase),
+  {"parties": [{"role": "applicant", "name": "…", "subject": {"kind": "person", "id": "…"}}]}
+
+With --extends, the sheets are for an open case and its parties. case submit then extends that case.`,
+			Example: `  xinqiao case plan --form parties.json --matter 000725001000 --case ZJ-2026-0001
+  xinqiao case plan --extends ID`,
+			Method: http.MethodPost, Path: path + "/plan", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{
 				apiform.TextField("matter", "`code` of the matter"),
 				apiform.TextField("case", "this department's case `number`"),
+				apiform.TextField("extends", "`id` of an open case to extend"),
 				material,
 				cli.NewField("deposit", "where a material was handed in before, as `PARTY/NEED=DEPARTMENT`; repeatable",
 					"deposits", apiform.Each(parseDeposited)),
@@ -74,9 +78,10 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
 		{Use: "list", Short: "List open cases and new referrals", Example: "  xinqiao case list",
 			Method: http.MethodGet, Path: path, Print: cli.Decoded(printCases),
 			Fields: []cli.Field{apiform.CursorField()}},
-		{Use: "update ID", Short: "Add materials or form values to a case, or retry a need",
-			Example: "  xinqiao case update ID --material applicant/lease --retry spouse/income",
-			Method:  http.MethodPost, Path: path + "/{id}/updates", Print: cli.Decoded(printCase),
+		{Use: "update ID", Short: "Add materials or form values to a case, retry a need, or take the case over",
+			Example: `  xinqiao case update ID --material applicant/lease --retry spouse/income
+  xinqiao case update ID --operator op-2`,
+			Method: http.MethodPost, Path: path + "/{id}/updates", Print: cli.Decoded(printCase),
 			Fields: []cli.Field{material, value,
 				cli.NewField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry",
 					apiform.Each(parseRef)),

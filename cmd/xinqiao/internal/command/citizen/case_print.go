@@ -31,10 +31,10 @@ func printCase(cmd *cobra.Command, w io.Writer, c api.Case) {
 			cli.Notef(cmd, "The scan for %s was already used in another case.\n", p.Party)
 		}
 	}
-	cli.NextHeader(cmd, w, "NEED\tHOLDER\tSTATUS\tREMEDY")
+	cli.NextHeader(cmd, w, "NEED\tHOLDER\tSTATUS\tENDS\tREMEDY")
 	for _, n := range c.Needs {
-		fmt.Fprintf(w, "%s/%s\t%s\t%s\t%s\n",
-			n.Party, n.Need.Need, cli.Dash(n.Holder), n.Status, cli.Dash(n.Remedy))
+		fmt.Fprintf(w, "%s/%s\t%s\t%s\t%s\t%s\n",
+			n.Party, n.Need.Need, cli.Dash(n.Holder), n.Status, cli.LocalTime(n.Ends), cli.Dash(n.Remedy))
 	}
 	if c.State == cases.Open && len(c.Form) > 0 {
 		cli.NextHeader(cmd, w, "FIELD\tORIGIN\tVALUE")
@@ -64,9 +64,13 @@ func printDecision(cmd *cobra.Command, w io.Writer, d *cases.Decision) {
 }
 
 func printSummaries(cmd *cobra.Command, w io.Writer, list ...cases.Summary) {
-	cli.Header(cmd, w, "ID\tCASE\tLEAD\tSTATE\tREADY\tMATTER")
+	cli.Header(cmd, w, "ID\tCASE\tLEAD\tSTATE\tREADY\tENDS\tMATTER")
 	for _, c := range list {
-		cli.Row(w, c.ID, c.Case, c.Lead, c.State, c.Ready, cli.OneCell(c.Title))
+		cli.Row(w, c.ID, c.Case, c.Lead, c.State, c.Ready, cli.LocalTime(c.Ends), cli.OneCell(c.Title))
+		if c.Ending {
+			cli.Notef(cmd, "The case %s lasts only until %s. Its lead can extend it: xinqiao case plan --extends ID\n",
+				c.Case, cli.LocalTime(c.Ends))
+		}
 	}
 }
 

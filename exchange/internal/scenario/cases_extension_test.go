@@ -1,0 +1,152 @@
+package scenario_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// threeHolders is a housing matter whose first need checks the name.
+func threeHolders() string {
+	return oneApplicant("000725001000", "zhujian", "housing-eligibility") + householdNeed + `views: {name: value}}
+  - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, views: {event: value}, basis: consent}
+  - {id: income, title: {zh: 收入, en: Income}, parties: [applicant], type: income-certificate, origin: exchange,
+     holder: shuiwu, item: tax/income-certificate, views: {year: value}, basis: consent}
+form: [{id: name, title: {zh: 姓名, en: Name}, party: applicant, required: true, from: household.name}]
+`
+}
+
+func (c counter) planExtension(t *testing.T, id string) cases.Case {
+	t.Helper()
+	return must(c.PlanCase(t.Context(), cases.Plan{Extends: id}))(t)
+}
+
+func (c counter) wantConsent(t *testing.T, id, state string) {
+	t.Helper()
+	if got := must(c.Authority(t.Context(), id))(t).State; got != state {
+		t.Errorf("the consent is %s, want %s", got, state)
+	}
+}
+
+func (c counter) extension(t *testing.T) {
+	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml", threeHolders())
+	c.PublishMatters(t, demo.Zhujian)
+	end := midnight(c.Now().Add(25 * time.Hour))
+	open := func(number exchange.Case) cases.Case {
+		draft := must(c.PlanCase(t.Context(), cases.Plan{Matter: demo.StoryMatter, Case: number, NotAfter: end,
+			Parties: []cases.Person{{Role: "applicant", Name: demo.WifeName, Subject: demo.Wife()}}}))(t)
+		return must(c.SubmitCase(t.Context(), demo.SignOnPaper(draft)))(t)
+	}
+	early, late := open("ZJ-CASE-80"), open("ZJ-CASE-81")
+	if !early.Ready || !early.Ending || !early.Ends.Equal(end) || !early.Needs[0].Ends.Equal(end) ||
+		countEvents(t, c.Client, exchange.EventCaseEnding, early.ID) != 1 {
+		t.Fatalf("want one warning of the end at %v: %+v", end, early.Summary)
+	}
+	c.extendAfterWithdrawal(t, early)
+
+	c.Skew.Add(int64(end.Sub(c.Now()) + time.Minute))
+	c.Ready(t)
+	wait.Until(t, "the case that was not extended stops", func() bool {
+		return countEvents(t, c.Client, exchange.EventCaseStopped, late.ID) == 1
+	})
+	wantNeed(t, must(c.Case(t.Context(), early.ID))(t), "applicant", "household", cases.Fetched, "")
+	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planExtension(t, late.ID))))(t)
+	if !got.Ready || got.Ending || got.ID != late.ID || !got.Expires.After(end.AddDate(0, 0, 28)) {
+		t.Fatalf("after its end, the extended case is %+v", got)
+	}
+	_, body := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/cases/"+got.ID, "", nil)
+	checkSchema(t, "CaseReport", body)
+
+	draft := c.planExtension(t, late.ID)
+	must(c.CloseCase(t.Context(), late.ID, handler))(t)
+	c.wantConsent(t, got.Parties[0].Sheet.Lines[0].Authority, "withdrawn")
+	_, err := c.SubmitCase(t.Context(), demo.SignOnPaper(draft))
+	wantError(t, err, exchange.CodeCaseState, "")
+}
+
+func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
+	id, first := got.ID, got.Parties[0]
+	line := func(of cases.Case, holder exchange.Dept) cases.Line {
+		return lineOf(t, of.Parties[0], cases.MainLine, holder, demo.Zhujian)
+	}
+	withdraw := func(number int) cases.Case {
+		return must(c.WithdrawLine(t.Context(), id,
+			cases.Withdrawal{Party: "applicant", Line: number, Officer: handler}))(t)
+	}
+	_, err := c.PlanCase(t.Context(), cases.Plan{Extends: id, Case: "ZJ-CASE-82"})
+	wantError(t, err, exchange.CodeField, "/extends")
+	signedBefore := demo.SignOnPaper(c.planExtension(t, id))
+	withdraw(line(got, demo.Minzheng).Number)
+	_, err = c.SubmitCase(t.Context(), signedBefore)
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	draft := c.planExtension(t, id)
+	for pointer, edit := range map[string]func(*cases.Application){
+		"/sheets/0/officers/1": func(a *cases.Application) { a.Sheets[0].Officers[1] = handler },
+		"/sheets/0/evidence":   func(a *cases.Application) { a.Sheets[0].Evidence = nil },
+		"/operator":            func(a *cases.Application) { a.Operator = "op-9999" },
+		"/plan":                func(a *cases.Application) { a.Sheets[0].Agreed = nil },
+	} {
+		a := demo.SignOnPaper(draft)
+		edit(&a)
+		_, err := c.SubmitCase(t.Context(), a)
+		wantError(t, err, exchange.CodeField, pointer)
+	}
+	a := demo.SignOnPaper(draft)
+	a.Sheets[0].Agreed = []int{line(draft, demo.Gongan).Number}
+	must(c.SubmitCase(t.Context(), a))(t)
+	extended := must(c.SubmitCase(t.Context(), a))(t)
+	wantNeed(t, extended, "applicant", "marriage", cases.Declined, "withdrawn")
+	if income := needOf(t, extended, "applicant", "income"); income.Answer == nil || !income.Ends.Equal(got.Ends) ||
+		len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)) != 4 {
+		t.Errorf("want one new access, and the income as it was: %+v", income)
+	}
+	c.wantConsent(t, lineOf(t, first, cases.MainLine, demo.Gongan, demo.Zhujian).Authority, "withdrawn")
+
+	lines := extended.Parties[0].Sheet.Lines
+	wantNeed(t, withdraw(lines[len(draft.Parties[0].Sheet.Lines)].Number), "applicant", "income", cases.Declined,
+		"withdrawn")
+	c.wantConsent(t, line(got, demo.Shuiwu).Authority, "withdrawn")
+	if again := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planExtension(t, id))))(t); !again.Ready {
+		t.Errorf("after signing for everything again: %+v", again.Needs)
+	}
+}
+
+func (c counter) jointExtension(t *testing.T) {
+	b, first := c.apply(t, "WJ-CASE-30", nil)
+	b.approve(t, demo.Weijian, "certificate")
+	before := b.accept(t, demo.Gongan, "registration")
+	police := counter{c.Cluster, c.Clients[demo.Gongan]}
+	_, err := police.PlanCase(t.Context(), cases.Plan{Extends: before.ID})
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	a := demo.SignOnPaper(c.planExtension(t, b.id))
+	_, err = c.SubmitCase(t.Context(), a)
+	wantError(t, err, exchange.CodeField, "/sheets/1/guardian")
+	a.Sheets[1].Guardian = &exchange.Deputy{Subject: demo.Wife(), Evidence: []string{strings.Repeat("c7", 32)}}
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	after := must(police.Case(t.Context(), before.ID))(t)
+	if !after.Ready || after.Needs[0].Exchange == before.Needs[0].Exchange {
+		t.Errorf("the police has not requested its materials again: %+v", after.Needs)
+	}
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan)
+	police.wantConsent(t, marriage.Authority, "active")
+	police.wantConsent(t, lineOf(t, first.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan).Authority, "withdrawn")
+
+	b.approve(t, demo.Gongan, "registration")
+	if later := b.accept(t, demo.Renshe, "insurance"); !later.Ready {
+		t.Errorf("a step that starts after the extension: %+v", later.Needs)
+	}
+	referral := lineOf(t, got.Parties[0], cases.ReferralLine, demo.Weijian, demo.Shuiwu)
+	must(c.WithdrawLine(t.Context(), b.id,
+		cases.Withdrawal{Party: "mother", Line: referral.Number, Officer: handler}))(t)
+	counter{c.Cluster, c.Clients[demo.Shuiwu]}.wantConsent(t,
+		lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu).Authority, "withdrawn")
+}
