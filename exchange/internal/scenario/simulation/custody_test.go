@@ -46,10 +46,11 @@ func (s *simulation) handOver(c *caseFile) bool {
 }
 
 // transferClerk moves the clerk of an open case to the other unit. The case must keep what it has.
-func (s *simulation) transferClerk(step) {
+func (s *simulation) transferClerk(st step) {
 	s.repair(requester)
+	atCounter := s.turn(st)%2 == 0
 	c := recent(s.rand, filter(s.soundCases(), func(c *caseFile) bool {
-		return slices.Contains(clerks(), c.clerk) && !s.operators[c.clerk].suspended
+		return c.atCounter == atCounter && slices.Contains(clerks(), c.clerk) && !s.operators[c.clerk].suspended
 	}))
 	before := s.readCase(c)
 	name := c.clerk
@@ -74,10 +75,11 @@ func (s *simulation) transferClerk(step) {
 
 // extendCase has the applicant sign every line of a new sheet before the two witnesses.
 func (s *simulation) extendCase(st step) {
-	s.repair(requester)
+	for _, dept := range voters() {
+		s.repair(dept)
+	}
 	c := recent(s.rand, filter(s.soundCases(), func(c *caseFile) bool {
-		healthy := !s.unrepaired[police] && !s.unrepaired[civil] && s.wrongNames[c.person] <= 2
-		return healthy && (!c.atCounter || c.unit == "" && st.slip == "")
+		return s.wrongNames[c.person] <= 2 && (!c.atCounter || c.unit == "" && st.slip == "")
 	}))
 	if c.atCounter {
 		s.extendAtCounter(st, c)
