@@ -19,7 +19,8 @@ import (
 func (s *simulation) newCase(st step) (*caseFile, string) {
 	s.dependOnRoster()
 	c := &caseFile{number: st.caseNumber(), person: st.person, clerk: st.clerk, unit: s.operators[st.clerk].unit,
-		declined: s.rand.IntN(4) == 0, withdrawn: map[string]bool{}, stored: s.step, epoch: s.epoch}
+		declined: s.rand.IntN(4) == 0, withdrawn: map[string]bool{}, stored: s.step, epoch: s.epoch,
+		roles: []string{s.operators[st.clerk].role}}
 	if st.slip != "wrong name" {
 		return c, st.person.name
 	}

@@ -79,6 +79,7 @@ type caseFile struct {
 	id, number    string
 	person        person
 	clerk, unit   string
+	roles         []string // in which its materials were requested; the first is its clerk's at that time
 	atCounter     bool
 	declined      bool            // the person has agreed to nothing
 	withdrawn     map[string]bool // by holder
@@ -200,6 +201,9 @@ func (m *model) checkCase(name string, c *caseFile, v *value, byConsent bool) *p
 		return &prohibition{revoked, "the consent is withdrawn"}
 	case c.closed:
 		return &prohibition{revoked, "the case is closed"}
+	case !c.atCounter && !m.operators[name].suspended &&
+		slices.ContainsFunc(c.roles, func(role string) bool { return slices.Contains(m.roles[v.item], role) }):
+		return nil // a system reads for the department, whatever post its clerk has now
 	}
 	return m.checkOperator(name, v.item)
 }

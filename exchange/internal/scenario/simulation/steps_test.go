@@ -30,6 +30,8 @@ func actions() []action {
 		{"counter case", 9, (*s).counterCase, []string{"wrong name", "no witness", "no document", "old scan"}},
 		{"view a case", 10, (*s).viewCase, nil},
 		{"update a case", 4, (*s).updateCase, []string{"one officer"}},
+		{"extend a case", 4, (*s).extendCase, []string{"twice", "one officer", "withdrawn meanwhile"}},
+		{"transfer a clerk", 2, (*s).transferClerk, nil},
 		{"end a case", 3, (*s).endCase, nil},
 		{"inquiry", 2, (*s).inquiry, []string{"no witness"}},
 		{"withdraw in the portal", 3, (*s).withdrawInPortal, []string{"other person"}},

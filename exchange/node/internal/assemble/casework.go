@@ -29,6 +29,7 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
 		CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
+	b.Broker.Consents().Custody = service
 	return Casework{Cases: service, Part: Part{
 		Jobs:    []Job{service.Run},
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
