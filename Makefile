@@ -45,11 +45,11 @@ FAILOVER = exchange/internal/scenario/failover
 SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/* cmd/xinqiao/internal/command/*) \
 	cmd/xqverify exchange policy \
 	$(addprefix crypto/,canon cert gm internal/armor) \
-	$(addprefix exchange/,governance grounds lang material normalize schema table node/internal/systemlog) \
-	$(addprefix exchange/internal/,core/audit privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
+	$(addprefix exchange/,governance grounds impact lang material normalize schema table node/internal/systemlog) \
+	$(addprefix exchange/internal/,core/audit core/memo privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
 		oversight/signer oversight/signing readable/stamp core/strictyaml supply/tablefile core/viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
-	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle) \
+	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle parts) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
 # The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
 # libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.

@@ -96,7 +96,7 @@ func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q request, i
 	f.MaterialsCurrent = true // the caller checks each licence
 	f.ItemKnown = !provided || catalogue.Offers(item, q.Subject.Kind, q.Purpose, listed)
 	f.Windowed = !provided || catalogue.Windowed(item, listed)
-	if !r.hasNewRules(v, a) {
+	if !r.hasNewRules(v, a, q.Item) {
 		f.Rules = nil
 		return false
 	}
@@ -113,8 +113,8 @@ func (r revalidator) excuseHolder(v *ledger.View, a *ledger.Access, q request, i
 }
 
 // hasNewRules reports whether the holder has published or withdrawn rules since an access. Rules that have expired, or
-// no longer fit their signers or the baseline, express no decision of the holder.
-func (r revalidator) hasNewRules(v *ledger.View, a *ledger.Access) bool {
+// no longer open, express no decision of the holder.
+func (r revalidator) hasNewRules(v *ledger.View, a *ledger.Access, item exchange.Item) bool {
 	rules := v.Fact(ledger.FactRules, string(a.Holder))
 	if rules.Ref() == *a.Basis.At(ledger.SlotHolderRules) {
 		return false
@@ -124,7 +124,7 @@ func (r revalidator) hasNewRules(v *ledger.View, a *ledger.Access) bool {
 	}
 	words, err := r.reader.Words(v)
 	if err == nil {
-		_, err = r.reader.Bundle(v, rules, words)
+		_, err = r.reader.RulesOf(v, a.Holder, item, words)
 	}
 	return err == nil && rules.In(v.Now())
 }

@@ -215,7 +215,13 @@ func (r reorganisation) itemMoves(t *testing.T) {
 func (r reorganisation) matterMoves(t *testing.T) {
 	matters := node.Matters(r.Nodes[demo.Zhujian])
 	was := got(matters.Definition(t.Context(), demo.StoryMatter))(t)
+	lead := r.Clients[demo.Zhujian].In("en")
+	planned := got(lead.PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-1")))(t)
 	r.move(t, governance.Move{From: demo.Zhujian, To: demo.Gongan, Matters: []exchange.Matter{was.Matter}})
+	application := demo.SignOnPaper(planned)
+	if _, err := lead.SubmitCase(t.Context(), application); !strings.Contains(fmt.Sprint(err), "moved to gongan") {
+		t.Errorf("a plan from before the succession: %v", err)
+	}
 	if _, err := matters.Definition(t.Context(), was.Matter); !strings.Contains(fmt.Sprint(err), "moved to gongan") {
 		t.Errorf("the old lead's definition: %v", err)
 	}

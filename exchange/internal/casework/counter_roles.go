@@ -81,12 +81,12 @@ func (d Desk) rulesFor(v *ledger.View, r *record, n *need) (needRules, error) {
 		return needRules{}, err
 	}
 	// A bundle that does not open permits nothing.
-	holder, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRules, string(n.Holder)), words)
+	held, _ := d.party.Reader.RulesOf(v, n.Holder, r.spec(n.ID).Item, words)
 	own, _ := d.party.Reader.Bundle(v, v.Fact(ledger.FactRestrictions, string(r.Self)), words)
 	rules := needRules{own: own.Restrictions}
-	for _, rule := range holder.Rules {
+	for _, rule := range held {
 		to := find(rule.To, func(to *policy.Recipient) bool { return to.Dept == r.Self })
-		if rule.Item != r.spec(n.ID).Item || to == nil || !slices.Contains(to.Matters, r.Matter.Matter) {
+		if to == nil || !slices.Contains(to.Matters, r.Matter.Matter) {
 			continue
 		}
 		rules.named = union(rules.named, to.Roles...)

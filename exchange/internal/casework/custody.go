@@ -84,11 +84,25 @@ func (s *Service) lockedOut(ctx context.Context, r *record, n *need) (bool, erro
 	}
 	var struck bool // a later roster without the clerk does not end the suspension
 	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		roster := v.Fact(ledger.FactRoster, string(r.Self))
-		struck = slices.ContainsFunc(roster.Struck, func(s ledger.Struck) bool { return s.Digest == then.Ticket })
+		struck = v.StruckAt(v.Fact(ledger.FactRoster, string(r.Self)), then.Ticket) != 0
 		return nil
 	})
 	return struck, party.LedgerError("casework.staff", err)
+}
+
+// checkLead refuses a plan whose matter has moved to another department since it was made.
+func (s *Service) checkLead(ctx context.Context, r *record) error {
+	lead := r.Matter.Lead
+	if err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		lead = v.Successions().Lead(r.Matter.Lead, r.Matter.Matter)
+		return nil
+	}); err != nil {
+		return party.LedgerError("casework.Submit", err)
+	}
+	if lead != r.Matter.Lead {
+		return conflict("send a new application to that department's node", "this matter has moved to %s", lead)
+	}
+	return nil
 }
 
 // Keeps implements consent.Custody.

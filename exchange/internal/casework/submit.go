@@ -84,6 +84,9 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 // while no other case can take the same scans.
 func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases.Application,
 	store func(profile.Profile) error) error {
+	if err := s.checkLead(ctx, r); err != nil {
+		return err
+	}
 	law, err := s.party.Law(ctx)
 	if err == nil {
 		err = s.apply(ctx, r, law, a)
