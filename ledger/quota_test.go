@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -184,7 +185,10 @@ func (c *countingStorage) Record(t Table, key []byte) ([]byte, error) {
 
 func (c *countingStorage) RecordsWithPrefix(t Table, prefix []byte, fn func(key, value []byte) error) error {
 	return c.Records(t, func(key, value []byte) error {
-		if key[0] == prefix[0] && slices.Contains(historyTypes(), FactType(key[0])) {
+		if !bytes.HasPrefix(key, prefix) {
+			return nil
+		}
+		if slices.Contains(historyTypes(), FactType(key[0])) {
 			c.read++
 		}
 		return fn(key, value)

@@ -55,6 +55,7 @@ func TestOutput(t *testing.T) {
 		"keyring serve":      "runs until it is ended",
 		"login":              "prints a link",
 		"manual":             "prints a page",
+		"member standing":    "prints a file that other commands read, in JSON",
 		"sandbox":            "runs until it is ended",
 		"serve":              "runs until it is ended",
 		"share standing":     "prints a file that other commands read, in JSON",

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -79,7 +80,8 @@ func TestWireFormat(t *testing.T) {
 	checkWire(t, PublishCatalogue(), None{}, "/catalogue", "")
 	checkWire(t, Renew(), true, "/certificates?forget=true", "")
 	checkWire(t, ListNotices(), "a&b", "/notices?cursor=a%26b", "")
-	checkWire(t, Standing(), StandingQuery{Rules: true}, "/standing?catalogue=false&rules=true&shares=false", "")
+	checkWire(t, Standing(), StandingQuery{Rules: true},
+		"/standing?catalogue=false&estates=false&rules=true&shares=false&uses=false", "")
 	checkWire(t, Erase(), EraseRequest{"7", ledger.EraseRetention}, "/erasures?entry=7&reason=retention", "")
 	checkWire(t, SubmitOrder(), []byte("\x00order"), "/orders", "\x00order")
 	checkWire(t, License(), LicenceAct{ID: "x"}, "/licence", `{"id":"x"}`)
@@ -154,7 +156,7 @@ func TestAccessAndBadInput(t *testing.T) {
 		{alice, "/suspensions", "{", http.StatusBadRequest},
 		{alice, "/suspensions", strings.Repeat(" ", maxBody) + "{}", http.StatusBadRequest},
 		{alice, "/erasures?entry=1&reason=unknown", "", http.StatusBadRequest},
-		{alice, "/orders", strings.Repeat("x", ledger.MaxFrame+1), http.StatusRequestEntityTooLarge},
+		{alice, "/orders", strings.Repeat("x", governance.MaxOrder+1), http.StatusRequestEntityTooLarge},
 	} {
 		if w := postPlain(s, c.by, c.target, c.body); w.Code != c.want {
 			t.Errorf("%s by %v: %d %q, want %d", c.target, c.by, w.Code, w.Body, c.want)

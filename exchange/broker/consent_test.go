@@ -328,14 +328,15 @@ func TestTooManyRecords(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.consent(1)
 		w.ok(w.sites[asker].ledger.Read(t.Context(), func(v *ledger.View) error {
-			if mine, theirs := v.RecordsLeft(asker), v.RecordsLeft(other); mine != ledger.MaxDaily-2 || theirs != ledger.MaxDaily {
+			limit := v.Records(asker).Limit
+			if mine, theirs := v.RecordsLeft(asker), v.RecordsLeft(other); mine != limit-2 || theirs != limit {
 				t.Errorf("after a consent and its case %d are left, and %d to another", mine, theirs)
 			}
 			return nil
 		}))
 		w.pass(24 * time.Hour)
 		w.ok(w.sites[asker].ledger.Read(t.Context(), func(v *ledger.View) error {
-			if left := v.RecordsLeft(asker); left != ledger.MaxDaily {
+			if left := v.RecordsLeft(asker); left != v.Records(asker).Limit {
 				t.Errorf("the next day %d are left", left)
 			}
 			return nil

@@ -55,6 +55,9 @@ func (rd *Reader) layer(v *ledger.View, f *ledger.Fact, words Words, item exchan
 	if err != nil {
 		return rule.Bundle{}, err
 	}
+	if h.inParts() && words.Baseline == nil {
+		return rule.Bundle{}, fmt.Errorf("%w: there is no baseline", rule.ErrBundle)
+	}
 	if h.inParts() {
 		return rd.rulesInParts(v.PartSource(), rulesKey{exchange.Dept(f.Key), h.root, item})
 	}
@@ -66,7 +69,7 @@ func (rd *Reader) layer(v *ledger.View, f *ledger.Fact, words Words, item exchan
 	}
 	// The feature changes nothing for a bundle that compiles as a whole, so a decision names it only here.
 	feature := v.Fact(ledger.FactFeature, string(ledger.FeatureRuleIsolation))
-	if feature == nil {
+	if feature == nil || words.Baseline == nil {
 		return rule.Bundle{}, err
 	}
 	r.beside(feature)

@@ -58,7 +58,9 @@ func testBook(t *testing.T, text string) book {
 		t.Fatal(err)
 	}
 	texts := map[string][]byte{"a.yaml": []byte(text)}
-	return book{words: words, texts: texts, rules: parseRules(texts, words)}
+	b := book{words: words, texts: texts, read: readRule}
+	b.rules = b.parse(texts)
+	return b
 }
 
 func TestRewriteChangesOnlyWhatDiffers(t *testing.T) {
