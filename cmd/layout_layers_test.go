@@ -26,7 +26,7 @@ var domains = map[string]string{
 func layers() []layer {
 	const (
 		types   = " exchange exchange/lang"
-		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/verify" // the ledger without disk or network
+		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/verify" // without disk or network
 		formats = " exchange/cases exchange/governance exchange/grounds exchange/impact exchange/material" +
 			" exchange/normalize exchange/rejudge exchange/schema exchange/table"
 		logic  = types + proofs + formats + " crypto/... policy/..."

@@ -50,7 +50,7 @@ const (
 	FactHost            FactType = 26 // key department; its own, never withdrawn: which of its two hosts is active
 	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: the data in force
 	FactPart            FactType = 28 // key PartKey; set once by anybody: a part of a baseline or a bundle
-	FactSuccession      FactType = 29 // key department; set by the authority, never withdrawn: what has moved away from it
+	FactSuccession      FactType = 29 // key department; by the authority, never withdrawn: what has moved away
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that

@@ -40,7 +40,8 @@ func (c *FactChange) hasRoot() bool {
 	return document && c.Action == Set && c.Commitment != gm.Digest{}
 }
 
-// complete reports whether the ledger has every part that c refers to, and whether a part has its own digest as its key.
+// complete reports whether the ledger has every part that c refers to, and whether a part has its own digest as its
+// key.
 func (s *State) complete(c *FactChange) bool {
 	missing := func(d gm.Digest) bool { return s.fact(FactPart, PartKey(d)) == nil }
 	if c.Type != FactPart {
@@ -84,7 +85,8 @@ func (v *View) immutable(t FactType, key string) *Fact {
 	return v.origin.state.fact(t, key)
 }
 
-// PartSource returns the ledger's parts, for a root that the caller has read from a View. It must not be used inside Read.
+// PartSource returns the ledger's parts, for a root that the caller has read from a View. It must not be used inside
+// Read.
 func (l *Ledger) PartSource() parts.Source { return (&View{origin: l}).PartSource() }
 
 // ProvingParts returns the indices of the parts that read takes from its source, in order.

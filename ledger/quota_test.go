@@ -101,7 +101,8 @@ func TestLiveGrantsAreBounded(t *testing.T) {
 
 	s.time = grant.NotAfter * 1000 // all expire
 	s.fill("gongan", between(FactGrant), 2048, "daily-grant")
-	if held := len(s.grants.slots["gongan"]); held != 8192 || len(s.grants.byKey) != held+1 || len(s.facts[FactGrant]) > 0 {
+	if held := len(s.grants.slots["gongan"]); held != 8192 || len(s.grants.byKey) != held+1 ||
+		len(s.facts[FactGrant]) > 0 {
 		t.Errorf("%d slots, %d grants held, %d unflushed", held, len(s.grants.byKey), len(s.facts[FactGrant]))
 	}
 	if f := s.fact(FactGrant, first); f == nil || f.Active || s.grants.byKey[first] != nil {

@@ -153,13 +153,17 @@ func (r *Rule) recipient(dept exchange.Dept) (Recipient, bool) {
 }
 
 // covers reports whether a request for v is within the prohibition's reach.
-func (p *Prohibition) covers(requester exchange.Dept, item exchange.Item, purpose exchange.Purpose, v exchange.View) bool {
+func (p *Prohibition) covers(
+	requester exchange.Dept, item exchange.Item, purpose exchange.Purpose, v exchange.View,
+) bool {
 	return (p.Class == "" || p.Class == item.Class()) && (p.Item == "" || p.Item == item) &&
 		within(p.To, requester) && within(p.Purposes, purpose) && within(p.Fields, v.Field) && v.Mode > p.Above
 }
 
 // Forbids reports whether one of the baseline's prohibitions covers a request for v.
-func (b *Baseline) Forbids(requester exchange.Dept, item exchange.Item, purpose exchange.Purpose, v exchange.View) bool {
+func (b *Baseline) Forbids(
+	requester exchange.Dept, item exchange.Item, purpose exchange.Purpose, v exchange.View,
+) bool {
 	for i := range b.Forbid {
 		if b.Forbid[i].covers(requester, item, purpose, v) {
 			return true

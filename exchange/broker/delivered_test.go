@@ -116,7 +116,8 @@ func TestCaseEndsWithDeliberateWithdrawal(t *testing.T) {
 			w.editItem(func(c *exchange.CatalogueItem) { c.Fields[1].Modes = []exchange.Mode{exchange.Exists} })
 		},
 		"the requester restricts itself": func(w *world, _ string) {
-			text := strings.Replace(restrictionsText(asker), "[case_handler]", "[case_handler], never: [spouse_name]", 1)
+			text := strings.Replace(restrictionsText(asker),
+				"[case_handler]", "[case_handler], never: [spouse_name]", 1)
 			w.publish(asker, w.bundle(w.t, asker, 2, rule.RestrictionsFile, text))
 		},
 		"the baseline is withdrawn": func(w *world, _ string) {

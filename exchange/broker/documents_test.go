@@ -73,7 +73,8 @@ func (w *world) rosterInParts(people ...authority.Ticket) {
 		r.Digests = append(r.Digests, p.Digest(w.engine))
 	}
 	slices.SortFunc(r.Digests, func(a, b gm.Digest) int { return bytes.Compare(a[:], b[:]) })
-	w.publish(asker, w.inParts(asker, rule.KindRoster, map[string][]byte{rule.RosterFile: must[[]byte](w.t)(r.Encode())}))
+	w.publish(asker, w.inParts(asker, rule.KindRoster,
+		map[string][]byte{rule.RosterFile: must[[]byte](w.t)(r.Encode())}))
 }
 
 // divide publishes the baseline, the holder's rules and the requester's roster in parts.

@@ -120,7 +120,8 @@ func whoSigned(c *cast) map[string]struct {
 			w.divide()
 			w.lies(saying(exchange.DenyOperator, ""))
 		}, verify.ReasonDecision},
-		"answered to nobody on a roster in parts": {answered(func(w *world) { w.rosterInParts() }), verify.ReasonDecision},
+		"answered to nobody on a roster in parts": {answered(func(w *world) { w.rosterInParts() }),
+			verify.ReasonDecision},
 		"rules whose root is not the signed one": {func(w *world) {
 			change := w.inParts(holder, rule.KindRules, map[string][]byte{"marriage.yaml": []byte(ruleText)})
 			change.Commitment = w.inParts(holder, rule.KindRules, manyRules()).Commitment

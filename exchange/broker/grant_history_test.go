@@ -17,8 +17,13 @@ func TestDenialNamesAGrantOnDisk(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		held := func() (list []*ledger.Fact) {
-			w.ok(w.sites[holder].ledger.Read(t.Context(), func(v *ledger.View) error { list = v.AllGrants(); return nil }))
-			return slices.DeleteFunc(list, func(f *ledger.Fact) bool { return f.Provider != holder || f.Grantee != asker })
+			w.ok(w.sites[holder].ledger.Read(t.Context(), func(v *ledger.View) error {
+				list = v.AllGrants()
+				return nil
+			}))
+			return slices.DeleteFunc(list, func(f *ledger.Fact) bool {
+				return f.Provider != holder || f.Grantee != asker
+			})
 		}
 		for i, f := range held() {
 			w.publish(holder, ledger.FactChange{Type: ledger.FactGrant, Key: f.Key, Action: ledger.Withdraw,
@@ -26,8 +31,10 @@ func TestDenialNamesAGrantOnDisk(t *testing.T) {
 			g := authority.Grant{Suite: gm.Suite, ID: authority.ID{1, byte(i)}, Provider: holder, Requester: other,
 				Class: marriage.Class(), Scenario: "test", Basis: "test", NotBefore: w.base.Unix(),
 				NotAfter: w.base.Add(time.Hour).Unix(), Items: []policy.GrantItem{{Item: marriage,
-					Purposes: []exchange.Purpose{purpose}, Views: []exchange.View{{Field: "photo", Mode: exchange.Exists}}}}}
-			w.publish(holder, ledger.FactChange{Type: ledger.FactGrant, Key: ledger.ID(g.ID).String(), Action: ledger.Set,
+					Purposes: []exchange.Purpose{purpose},
+					Views:    []exchange.View{{Field: "photo", Mode: exchange.Exists}}}}}
+			w.publish(holder, ledger.FactChange{Type: ledger.FactGrant, Key: ledger.ID(g.ID).String(),
+				Action:   ledger.Set,
 				Provider: holder, Grantee: other, NotBefore: g.NotBefore, NotAfter: g.NotAfter,
 				Content: must[[]byte](t)(g.Encode())})
 		}

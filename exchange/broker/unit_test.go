@@ -227,7 +227,9 @@ func TestUnitsLeaveRoom(t *testing.T) {
 		b := w.sites[asker].broker
 		w.consentFor(town, 1)
 		quotas := must[[]ledger.Quota](t)(b.consents.Quotas(t.Context()))
-		limit := quotas[slices.IndexFunc(quotas, func(q ledger.Quota) bool { return q.Name == "unit-case-bases" })].Limit
+		limit := quotas[slices.IndexFunc(quotas, func(q ledger.Quota) bool {
+			return q.Name == "unit-case-bases"
+		})].Limit
 		for b.consents.UnitQuota.TakeUpTo(limit-1, string(town), w.now()) { // leaves room for one
 		}
 		w.consentFor(town, 1)

@@ -39,7 +39,8 @@ func newOffice(t *testing.T) *office {
 }
 
 func auditor(n int) exchange.Administrator {
-	return exchange.Administrator{ID: fmt.Sprint("audit-", n), Role: exchange.AuditAdmin, Key: fmt.Sprintf("04%0128x", n)}
+	return exchange.Administrator{ID: fmt.Sprint("audit-", n), Role: exchange.AuditAdmin,
+		Key: fmt.Sprintf("04%0128x", n)}
 }
 
 // replace has all auditors leave, and enrols n new ones, as the commands and the node would.

@@ -162,7 +162,8 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 		{Type: ledger.FactCert, Key: string(exchange.Authority), Action: ledger.Set, Content: canon.MustMarshal(ledger.Certs{Sign: f.Sign, Enc: f.Enc})},
 	}
 	baseline, parts := splitBaseline(e,
-		ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Content: f.Baseline})
+		ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set,
+			Content: f.Baseline})
 	for _, part := range parts {
 		changes = append(changes, ledger.SetPart(e, part))
 	}

@@ -249,7 +249,8 @@ func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 		if err != nil {
 			return nil, err
 		}
-		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority, Origin: now.UnixMilli(), Fact: &change}.Encode()
+		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority,
+			Origin: now.UnixMilli(), Fact: &change}.Encode()
 		if err != nil {
 			return nil, err
 		}

@@ -19,14 +19,16 @@ const MaxOrder = ledger.MaxFrame + 2*rule.MaxBaseline
 
 // errNeedsParts refuses what older nodes could not read while they may be running.
 func errNeedsParts(what string, files map[string][]byte) error {
-	return exchange.Errorf("%w: %s: %d bytes need the feature parts: upgrade all nodes, then run xinqiao feature enable",
+	return exchange.Errorf(
+		"%w: %s: %d bytes need the feature parts: upgrade all nodes, then run xinqiao feature enable",
 		rule.ErrTooLarge, what, rule.TextSize(files))
 }
 
 // newBundle returns an unsigned bundle: in parts, if it is large enough for that and the ledger takes them. It refuses
 // one that could not be published with its two signatures.
 func (s Standing) newBundle(e gm.Engine, m rule.Manifest, files map[string][]byte) (rule.Signed, error) {
-	if m.Kind.Divisible() && rule.TextSize(files) > rule.MaxUndivided && slices.Contains(s.Features, ledger.FeatureParts) {
+	if m.Kind.Divisible() && rule.TextSize(files) > rule.MaxUndivided &&
+		slices.Contains(s.Features, ledger.FeatureParts) {
 		return rule.NewSignedInParts(e, m, files)
 	}
 	bundle, err := rule.NewSigned(e, m, files)
@@ -85,8 +87,8 @@ func SplitOrder(order []byte) (frame []byte, attached [][]byte, err error) {
 	return order[:len(order)-len(rest)], attached, nil
 }
 
-// BaselineTree returns the attached parts as the tree of the baseline that the entries set, or the zero tree if they set
-// none in parts. It refuses parts that are damaged or incomplete.
+// BaselineTree returns the attached parts as the tree of the baseline that the entries set, or the zero tree if they
+// set none in parts. It refuses parts that are damaged or incomplete.
 func BaselineTree(e gm.Engine, entries []ledger.Entry, attached [][]byte) (parts.Tree, error) {
 	for _, entry := range entries {
 		if c := entry.Fact; c != nil && c.Type == ledger.FactBaseline && c.Commitment != (gm.Digest{}) {

@@ -163,8 +163,9 @@ func TestRosterAtItsLimit(t *testing.T) {
 	if _, err := NextRoster(e, "zhujian", dir, people[:1927], old, now, now.Add(time.Hour)); err != nil {
 		t.Errorf("the largest roster of release 0.3.0: %v", err)
 	}
-	if _, err := NextRoster(e, "zhujian", dir, people[:1928], old, now, now.Add(time.Hour)); !errors.Is(err, rule.ErrTooLarge) {
-		t.Errorf("one more without the feature: %v", err)
+	_, refusal := NextRoster(e, "zhujian", dir, people[:1928], old, now, now.Add(time.Hour))
+	if !errors.Is(refusal, rule.ErrTooLarge) {
+		t.Errorf("one more without the feature: %v", refusal)
 	}
 	next := must(NextRoster(e, "zhujian", dir, people[1:], withParts(), now, now.Add(time.Hour)))
 	if err := next.Sign(must(keyring.Generate(e))); err != nil || len(NearLimits(next.Files)) != 1 {

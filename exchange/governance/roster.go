@@ -177,7 +177,9 @@ func rosterChange(was, now []authority.Ticket, suspended func(authority.Ticket) 
 	}
 	before, after := among(was), among(now)
 	find := func(list []Listed, id exchange.Operator) (int, bool) {
-		return slices.BinarySearchFunc(list, id, func(l Listed, id exchange.Operator) int { return cmp.Compare(l.ID, id) })
+		return slices.BinarySearchFunc(list, id, func(l Listed, id exchange.Operator) int {
+			return cmp.Compare(l.ID, id)
+		})
 	}
 	for _, a := range after {
 		i, known := find(before, a.ID)

@@ -24,7 +24,8 @@ func addRequests(t *testing.T, s *ShareStanding, requester exchange.Dept, n int,
 	t.Helper()
 	for range n {
 		g, err := wantedBy(requester).grant()
-		steps := []authority.Step{{Suite: gm.Suite, Request: g.ID, Kind: authority.StepRequest, Wanted: &g, Document: "1"}}
+		steps := []authority.Step{{Suite: gm.Suite, Request: g.ID, Kind: authority.StepRequest, Wanted: &g,
+			Document: "1"}}
 		if ended {
 			steps = append(steps, authority.Step{Suite: gm.Suite, Request: g.ID, Kind: authority.StepEnd, Text: "t",
 				Document: "2"})
@@ -97,7 +98,8 @@ func TestRepeatedSuspensionsAreShortened(t *testing.T) {
 	}
 	short := retain(t, *s)
 	list, err := short.Shares(time.Now())
-	if err != nil || len(list) != 1 || list[0].State != authority.ShareProvided || !cmp.Equal(short.Steps, s.Steps[30:]) {
+	if err != nil || len(list) != 1 || list[0].State != authority.ShareProvided ||
+		!cmp.Equal(short.Steps, s.Steps[30:]) {
 		t.Errorf("%d steps are kept: %+v, %v", len(short.Steps), list, err)
 	}
 }

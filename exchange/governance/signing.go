@@ -170,8 +170,8 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 // Bundle returns the bundle with its signatures so far, and the version that it replaces, or nil.
 func (s *Signing) Bundle() (next rule.Signed, previous *rule.Signed) { return s.next, s.last }
 
-// ChangedRules returns the rules of the files that differ between the two versions: as they were, and as they are to be.
-// It reads them as the ledger does, so also those that name a retired code.
+// ChangedRules returns the rules of the files that differ between the two versions: as they were, and as they are to
+// be. It reads them as the ledger does, so also those that name a retired code.
 func (s *Signing) ChangedRules() (before, after []policy.Rule) {
 	differing := func(files, others map[string][]byte) []policy.Rule {
 		var rules []policy.Rule
@@ -208,7 +208,8 @@ func (s *Signing) Sign(by rule.Signer) error {
 		return err
 	}
 	if m := s.Manifest; s.Second && len(s.known) > 0 {
-		if err := next.Check(s.engine, rule.Terms{Origin: m.Origin, Publisher: m.Publisher, Kind: m.Kind, Version: m.Version, NotBefore: m.NotBefore,
+		if err := next.Check(s.engine, rule.Terms{Origin: m.Origin, Publisher: m.Publisher, Kind: m.Kind,
+			Version: m.Version, NotBefore: m.NotBefore,
 			NotAfter: m.NotAfter, Published: s.now, Now: s.now, Administrators: s.known}); err != nil {
 			return fmt.Errorf("%s: %w", filepath.Base(halfFile(s.dir, s.Kind)), err)
 		}

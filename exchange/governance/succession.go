@@ -213,7 +213,8 @@ func (s Standing) Affected(m Move, now time.Time) (grants []ShareInfo, matters [
 	whole := len(m.Items) == len(items) && len(m.Matters) == len(led)
 	for _, lead := range slices.Sorted(maps.Keys(s.Estates)) {
 		for _, d := range s.ledBy(lead) {
-			if slices.ContainsFunc(d.Needs, needed) || whole && lead != m.From && slices.ContainsFunc(d.Steps, decided) {
+			if slices.ContainsFunc(d.Needs, needed) ||
+				whole && lead != m.From && slices.ContainsFunc(d.Steps, decided) {
 				matters = append(matters, d)
 			}
 		}

@@ -18,7 +18,8 @@ func BundleTerms(origin string, f, member *ledger.Fact, now time.Time) (rule.Ter
 	kind := map[ledger.FactType]rule.Kind{ledger.FactRules: rule.KindRules,
 		ledger.FactRestrictions: rule.KindRestrictions,
 		ledger.FactRoster:       rule.KindRoster, ledger.FactMatters: rule.KindMatters}[f.Type]
-	t := rule.Terms{Origin: origin, Publisher: exchange.Dept(f.Key), Kind: kind, Version: f.Serial, NotBefore: f.NotBefore, NotAfter: f.NotAfter,
+	t := rule.Terms{Origin: origin, Publisher: exchange.Dept(f.Key), Kind: kind, Version: f.Serial,
+		NotBefore: f.NotBefore, NotAfter: f.NotAfter,
 		Published: f.Time, Now: now}
 	if member == nil {
 		return t, nil
@@ -61,8 +62,8 @@ func decodeHead(f *ledger.Fact) (rule.Signed, rule.Manifest, error) {
 	return s, m, err
 }
 
-// SignedBundle returns the bundle in a fact with all its files, whether or not it stands in parts. The caller checks its
-// signatures.
+// SignedBundle returns the bundle in a fact with all its files, whether or not it stands in parts. The caller checks
+// its signatures.
 func SignedBundle(src parts.Source, f *ledger.Fact) (rule.Signed, error) {
 	s, m, err := decodeHead(f)
 	if err != nil || !m.InParts() {

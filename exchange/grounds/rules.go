@@ -41,13 +41,17 @@ func (rd *Reader) Bundle(v *ledger.View, f *ledger.Fact, words Words) (rule.Bund
 }
 
 // RulesOf returns a holder's rules for one item. Its time does not grow with the holder's other rules.
-func (rd *Reader) RulesOf(v *ledger.View, holder exchange.Dept, item exchange.Item, words Words) ([]policy.Rule, error) {
+func (rd *Reader) RulesOf(
+	v *ledger.View, holder exchange.Dept, item exchange.Item, words Words,
+) ([]policy.Rule, error) {
 	b, err := rd.layer(v, v.Fact(ledger.FactRules, string(holder)), words, item, &Reading{})
 	return b.Of(item), err
 }
 
 // layer is Bundle, which may leave out the rules of other items unless item is empty.
-func (rd *Reader) layer(v *ledger.View, f *ledger.Fact, words Words, item exchange.Item, r *Reading) (rule.Bundle, error) {
+func (rd *Reader) layer(
+	v *ledger.View, f *ledger.Fact, words Words, item exchange.Item, r *Reading,
+) (rule.Bundle, error) {
 	if !f.In(v.Now()) {
 		return rule.Bundle{}, nil
 	}
@@ -135,7 +139,8 @@ func (rd *Reader) PreloadRules(ctx context.Context, l *ledger.Ledger) error {
 	})
 	for _, f := range all {
 		if f.Active && f.Commitment != (gm.Digest{}) {
-			_, _ = rd.rulesInParts(l.PartSource(), rulesKey{holder: exchange.Dept(f.Key), root: f.Commitment}) // Bundle reports it
+			key := rulesKey{holder: exchange.Dept(f.Key), root: f.Commitment}
+			_, _ = rd.rulesInParts(l.PartSource(), key) // Bundle reports it
 		}
 	}
 	return err

@@ -100,13 +100,16 @@ func Baseline(b policy.Baseline) Check {
 		bases[string(basis)] = true
 	}
 	return func(u Use) []Fault {
-		faults := slices.Concat(missing(RetiredMatter, u.Matters, matters), missing(RetiredPurpose, u.Purposes, purposes),
+		faults := slices.Concat(missing(RetiredMatter, u.Matters, matters),
+			missing(RetiredPurpose, u.Purposes, purposes),
 			missing(RetiredRole, u.Roles, roles), missing(RetiredMaterial, u.Materials, materials))
 		if u.Kind == Matter { // a rule may accept bases that are not in use
 			faults = append(faults, missing(RetiredBasis, u.Bases, bases)...)
 		}
 		for _, v := range u.Views {
-			if slices.ContainsFunc(u.Purposes, func(p exchange.Purpose) bool { return b.Forbids(u.Requester, u.Item, p, v) }) {
+			if slices.ContainsFunc(u.Purposes, func(p exchange.Purpose) bool {
+				return b.Forbids(u.Requester, u.Item, p, v)
+			}) {
 				faults = append(faults, Fault{Prohibited, string(v.Field)})
 			}
 		}
@@ -197,7 +200,9 @@ func (u Use) AcceptedRoles(rules []policy.Rule, at time.Time) (roles []exchange.
 }
 
 // opening returns the rules that open the use's item for a purpose, and the roles that they accept.
-func (u Use) opening(rules []policy.Rule, p exchange.Purpose, at time.Time) (open []policy.Rule, roles []exchange.Role) {
+func (u Use) opening(
+	rules []policy.Rule, p exchange.Purpose, at time.Time,
+) (open []policy.Rule, roles []exchange.Role) {
 	for _, r := range rules {
 		i := slices.IndexFunc(r.To, func(to policy.Recipient) bool { return to.Dept == u.Requester })
 		valid := !at.Before(r.NotBefore) && at.Before(r.NotAfter)
@@ -224,7 +229,9 @@ func Restrictions(own policy.Restrictions) Check {
 			if l.Unit != "" || l.Item != "" && l.Item != u.Item {
 				continue
 			}
-			field := slices.ContainsFunc(u.Views, func(v exchange.View) bool { return slices.Contains(l.Never, v.Field) })
+			field := slices.ContainsFunc(u.Views, func(v exchange.View) bool {
+				return slices.Contains(l.Never, v.Field)
+			})
 			purpose := len(l.Purposes) > 0 && !containsAll(l.Purposes, u.Purposes)
 			role := len(l.Roles) > 0 && len(u.Accepted) > 0 && !containsAny(l.Roles, u.Accepted)
 			if field || purpose || role {

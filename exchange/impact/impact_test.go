@@ -41,7 +41,8 @@ func newCity(now time.Time) city {
 			Conditions: &exchange.Conditions{Purposes: purposes},
 			Fields:     []exchange.CatalogueField{{Name: "status", Modes: []exchange.Mode{exchange.Value}}}},
 		rule: policy.Rule{ID: "r1", Provider: holder, Item: marriage, Purposes: purposes,
-			To:     []policy.Recipient{{Dept: requester, Matters: []exchange.Matter{"m1"}, Roles: []exchange.Role{"clerk"}}},
+			To: []policy.Recipient{{Dept: requester, Matters: []exchange.Matter{"m1"},
+				Roles: []exchange.Role{"clerk"}}},
 			Basis:  []policy.BasisKind{policy.Consent},
 			Fields: map[exchange.Field][]exchange.View{"status": {status()}}, NotAfter: now.Add(time.Hour)},
 		own:     policy.Restrictions{Dept: requester},
@@ -53,7 +54,8 @@ func (c city) uses(now time.Time) []Use {
 	views := []exchange.View{status()}
 	uses := slices.Concat([]Use{OfRule(c.rule)},
 		OfGrant("g1", holder, requester, []policy.GrantItem{{Item: marriage, Views: views, Purposes: c.rule.Purposes}}),
-		OfMatter(matter.Definition{Matter: "m1", Lead: requester, Purpose: "housing", Title: matter.Text{ZH: "住房", EN: "Housing"},
+		OfMatter(matter.Definition{Matter: "m1", Lead: requester, Purpose: "housing",
+			Title: matter.Text{ZH: "住房", EN: "Housing"},
 			Needs: []matter.Need{{Type: "certificate", Holders: []exchange.Dept{holder}, Item: marriage, Views: views,
 				Basis: policy.Consent}}}))
 	for i, u := range uses {
@@ -92,7 +94,8 @@ func TestChangeBreaksOnlyItsUses(t *testing.T) {
 		{func(*city) {}, ""},
 		{func(c *city) { c.baseline.Matters = c.baseline.Matters[:1] }, ""},
 		{func(c *city) { c.baseline.Matters = nil }, "rule:retired-matter matter:retired-matter"},
-		{func(c *city) { c.baseline.Purposes = nil }, "rule:retired-purpose grant:retired-purpose matter:retired-purpose"},
+		{func(c *city) { c.baseline.Purposes = nil },
+			"rule:retired-purpose grant:retired-purpose matter:retired-purpose"},
 		{func(c *city) { c.baseline.Roles = nil }, "rule:retired-role"},
 		{func(c *city) { c.baseline.Bases = nil }, "matter:retired-basis"},
 		{func(c *city) { c.baseline.Materials = nil }, "matter:retired-material"},

@@ -1,6 +1,6 @@
 // Package impact finds what a change of the baseline, a catalogue, rules or a roster breaks. A node lists the uses that
-// are in force, each with the faults that it has now. Anybody with that list can check a draft against it, also offline.
-// The result is advice for people: it decides no request.
+// are in force, each with the faults that it has now. Anybody with that list can check a draft against it, also
+// offline. The result is advice for people: it decides no request.
 package impact
 
 import (
@@ -58,7 +58,8 @@ func (u Use) Concerns(dept exchange.Dept) bool {
 
 // OfRule returns the use that a rule is.
 func OfRule(r policy.Rule) Use {
-	u := Use{Kind: Rule, Owner: r.Provider, ID: r.ID, Holder: r.Provider, Item: r.Item, Purposes: r.Purposes, Bases: r.Basis}
+	u := Use{Kind: Rule, Owner: r.Provider, ID: r.ID, Holder: r.Provider, Item: r.Item, Purposes: r.Purposes,
+		Bases: r.Basis}
 	for _, to := range r.To {
 		u.Matters = append(u.Matters, to.Matters...)
 		u.Roles = append(u.Roles, to.Roles...)

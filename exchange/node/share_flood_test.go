@@ -20,15 +20,18 @@ import (
 // endedRequests returns the steps of share requests that their requester ends at once.
 func endedRequests(t *testing.T, provider, requester exchange.Dept, n int) (changes []ledger.FactChange) {
 	for range n {
-		wanted := statutory.Grant{Suite: gm.Suite, ID: newID(t), Provider: provider, Requester: requester, Class: "flood",
+		wanted := statutory.Grant{Suite: gm.Suite, ID: newID(t), Provider: provider, Requester: requester,
+			Class:    "flood",
 			Scenario: "flood", Basis: "b", NotBefore: time.Now().Unix(), NotAfter: time.Now().Add(time.Hour).Unix(),
-			Items: []policy.GrantItem{{Item: "flood/item", Views: []exchange.View{{Field: "name", Mode: exchange.Value}},
+			Items: []policy.GrantItem{{Item: "flood/item",
+				Views:    []exchange.View{{Field: "name", Mode: exchange.Value}},
 				Purposes: []exchange.Purpose{"flood"}}}}
 		for _, step := range []statutory.Step{{Kind: statutory.StepRequest, Wanted: &wanted, Document: "1"},
 			{Kind: statutory.StepEnd, Text: "t", Document: "2"}} {
 			step.Suite = gm.Suite
 			step.Request = wanted.ID
-			changes = append(changes, ledger.FactChange{Type: ledger.FactStep, Key: newID(t).String(), Action: ledger.Set,
+			changes = append(changes, ledger.FactChange{Type: ledger.FactStep, Key: newID(t).String(),
+				Action:   ledger.Set,
 				Provider: provider, Grantee: requester, Content: got(step.Encode())(t)})
 		}
 	}
@@ -51,7 +54,8 @@ func floodOfShareSteps(t *testing.T, n *network) {
 	}
 	n.Sync(t)
 	_, before := listed()
-	for provider, requester := range map[exchange.Dept]exchange.Dept{demo.Weijian: demo.Shuiwu, demo.Shuiwu: demo.Weijian} {
+	for provider, requester := range map[exchange.Dept]exchange.Dept{demo.Weijian: demo.Shuiwu,
+		demo.Shuiwu: demo.Weijian} {
 		var appending sync.WaitGroup
 		for together := range slices.Chunk(endedRequests(t, provider, requester, 1024), 4) {
 			appending.Go(func() {
@@ -75,7 +79,8 @@ func floodOfShareSteps(t *testing.T, n *network) {
 	}
 	n.Sync(t)
 	// The steps of earlier scenarios bring the compaction forward, so a few requests come after it.
-	if flood, others := listed(); flood < 2*256 || flood > 2*256+50 || len(others) == 0 || !slices.Equal(others, before) {
+	if flood, others := listed(); flood < 2*256 || flood > 2*256+50 || len(others) == 0 ||
+		!slices.Equal(others, before) {
 		t.Errorf("%d requests of the flood are listed, and %d of %d others", flood, len(others), len(before))
 	}
 }

@@ -138,7 +138,8 @@ func (r reorganisation) lostSigners(t *testing.T) {
 		}
 	}
 	proofs := s.Signed
-	recertified := got(ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.ID{1}, Author: exchange.Authority,
+	recertified := got(ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.ID{1},
+		Author: exchange.Authority,
 		Origin: r.Now().UnixMilli(), Fact: new(m.Certify(ledger.Certs{Sign: m.SignCert}))}.Encode())(t)
 	s.Signed = []ledger.Signed{{Entry: recertified}}
 	if err := refusal(appoint(own, s.Origin, m, all)); !strings.Contains(err, "has replaced the certificates") {
@@ -227,12 +228,15 @@ func (r reorganisation) matterMoves(t *testing.T) {
 	}
 	got(matters.DefinitionAt(t.Context(), was.Matter, was.Lead, was.Version))(t) // open cases need it
 	paths, _ := r.draft(t, demo.Gongan)
-	if !slices.ContainsFunc(paths, func(path string) bool { return strings.HasPrefix(filepath.Base(path), "gongan-") }) {
+	if !slices.ContainsFunc(paths, func(path string) bool {
+		return strings.HasPrefix(filepath.Base(path), "gongan-")
+	}) {
 		t.Errorf("no share request for the matter's needs: %v", paths)
 	}
 	r.PublishMatters(t, demo.Gongan)
 	r.Sync(t, demo.Zhujian)
-	if d := got(matters.Definition(t.Context(), was.Matter))(t); d.Lead != demo.Gongan || len(d.Needs) != len(was.Needs) {
+	if d := got(matters.Definition(t.Context(), was.Matter))(t); d.Lead != demo.Gongan ||
+		len(d.Needs) != len(was.Needs) {
 		t.Errorf("the successor's definition: %+v", d)
 	}
 }
@@ -283,7 +287,9 @@ func (r reorganisation) listsSurvive(t *testing.T) {
 func (r reorganisation) retirement(t *testing.T) {
 	s := r.standing(t, demo.Gongan, admin.StandingQuery{})
 	m := s.Member(demo.Zhujian)
-	lost := slices.DeleteFunc(slices.Clone(m.Administrators), func(a exchange.Administrator) bool { return a.Until == 0 })
+	lost := slices.DeleteFunc(slices.Clone(m.Administrators), func(a exchange.Administrator) bool {
+		return a.Until == 0
+	})
 	if m.RetireBefore == 0 || m.RetireBefore >= lost[0].Until {
 		t.Fatalf("the signers of the bundles in force left at %d, and may be retired up to %d", lost[0].Until,
 			m.RetireBefore)

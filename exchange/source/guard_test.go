@@ -36,11 +36,12 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 				refused.Store(0)
 				for i := range n {
 					go func() {
-						err := g.pass(ctx, exchange.Dept(by(i)), time.Second, time.Now, func(ctx context.Context) error {
-							running.Add(1)
-							<-ctx.Done()
-							return nil
-						})
+						err := g.pass(ctx, exchange.Dept(by(i)), time.Second, time.Now,
+							func(ctx context.Context) error {
+								running.Add(1)
+								<-ctx.Done()
+								return nil
+							})
 						if errors.Is(err, ErrResting) {
 							refused.Add(1)
 						}

@@ -174,7 +174,8 @@ func grounds(a *ledger.Access, b ledger.Body, at uint64, leaves []ledger.Recorde
 		}
 	}
 	for _, r := range leaves { // which parts a decision reads is for the judge, and their digests prove them
-		if c := r.Entry.Fact; c != nil && c.Type == ledger.FactPart && r.Leaf.Result == ledger.Committed && r.Index < at {
+		if c := r.Entry.Fact; c != nil && c.Type == ledger.FactPart && r.Leaf.Result == ledger.Committed &&
+			r.Index < at {
 			needed[r.Index] = true
 		}
 	}

@@ -86,7 +86,8 @@ func TestFormatOfLists(t *testing.T) {
 	golden.Value(t, "list-statement-table", statement)
 	statement.Names, statement.Accesses[0].Misuse, statement.Accesses[0].Detail.Laws = names, true, []string{"某法 第七条"}
 	golden.Value(t, "list-statement-names", statement)
-	statement.Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{"minzheng"}, Tags: []ledger.Tag{{5}}}}
+	statement.Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{"minzheng"},
+		Tags: []ledger.Tag{{5}}}}
 	golden.Whole(t, "list-statement-former", statement)
 	list := AccessList{Names: names, Former: []FormerMember{{Dept: "shuiwu", TagsBy: "minzheng"}, {Dept: "weijian"}}}
 	golden.Value(t, "list-former-digest", gm.Emmansun().Sum(Evidence{List: &list}.html()))
@@ -98,7 +99,8 @@ func TestOnlyASuccessorStatesFormerTags(t *testing.T) {
 		statements[i].Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{statements[0].Dept}}}
 	}
 	statements[0].Former[0].Tags = statements[0].Tags
-	if list, err := Reconcile(scope, nil, statements, entries); err != nil || list.Former[0].TagsBy != statements[0].Dept {
+	if list, err := Reconcile(scope, nil, statements, entries); err != nil ||
+		list.Former[0].TagsBy != statements[0].Dept {
 		t.Errorf("got %v, %v", list.Former, err)
 	}
 	statements[1].Former[0].Successors = nil

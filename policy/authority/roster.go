@@ -96,7 +96,8 @@ func checkEntries(entries []Operator) error {
 		}
 		byID[entry.ID] = append(byID[entry.ID], i)
 		if other, used := byKey[entry.Key]; used && other != entry.ID {
-			return fmt.Errorf("%w: operators %s and %s have one key: each person has their own", ErrRoster, other, entry.ID)
+			return fmt.Errorf("%w: operators %s and %s have one key: each person has their own", ErrRoster, other,
+				entry.ID)
 		}
 		if !entry.Key.IsZero() {
 			byKey[entry.Key] = entry.ID

@@ -57,8 +57,8 @@ func ParseBundle(files map[string][]byte, v Vocabulary) (Bundle, error) {
 	return ParseChanges(files, nil, v)
 }
 
-// ParseChanges is ParseBundle, but takes the rules in kept, by file name, as they are. Those are in force already, so one
-// that names a retired code does not hold up a change of another.
+// ParseChanges is ParseBundle, but takes the rules in kept, by file name, as they are. Those are in force already, so
+// one that names a retired code does not hold up a change of another.
 func ParseChanges(files map[string][]byte, kept map[string]policy.Rule, v Vocabulary) (Bundle, error) {
 	if err := checkFiles(files); err != nil {
 		return Bundle{}, err

@@ -12,8 +12,9 @@ import (
 // answer.
 func TestHostileFilesAreCheap(t *testing.T) {
 	t.Parallel()
-	for name, src := range map[string]string{"lists in a line": strings.Repeat("- ", MaxFile/2), "mappings in a line": strings.Repeat("a: ", MaxFile/3),
-		"brackets": strings.Repeat("[", MaxFile)} {
+	for name, src := range map[string]string{"lists in a line": strings.Repeat("- ", MaxFile/2),
+		"mappings in a line": strings.Repeat("a: ", MaxFile/3),
+		"brackets":           strings.Repeat("[", MaxFile)} {
 		if _, err := parse("a.yaml", []byte(src)); err == nil || len(err.Error()) > 200 {
 			t.Errorf("%s: %.300v", name, err)
 		}

@@ -16,7 +16,9 @@ func Isolated(holder exchange.Dept, rules []policy.Rule) Bundle {
 	slices.SortStableFunc(rules, compareRules)
 	var b Bundle
 	for _, r := range rules {
-		clashes := slices.ContainsFunc(b.Of(r.Item), func(earlier policy.Rule) bool { return clash(&earlier, &r) != nil })
+		clashes := slices.ContainsFunc(b.Of(r.Item), func(earlier policy.Rule) bool {
+			return clash(&earlier, &r) != nil
+		})
 		if r.Provider == holder && !clashes {
 			b.Rules = append(b.Rules, r)
 		}

@@ -14,8 +14,9 @@ import (
 	authorities "xinqiao/policy/authority"
 )
 
-// A bundle in parts has the root of a tree in its manifest instead of its files' hashes. Signers and the rules directory
-// have it whole, like any other. The ledger has its head, which is the bundle without its files, and the tree.
+// A bundle in parts has the root of a tree in its manifest instead of its files' hashes. Signers and the rules
+// directory have it whole, like any other. The ledger has its head, which is the bundle without its files, and the
+// tree.
 
 // MaxUndivided is the size of a baseline or of a bundle's files above which it should stand in parts, in bytes.
 const MaxUndivided = 12 << 10
@@ -107,7 +108,8 @@ func (k Kind) tree(e gm.Engine, files map[string][]byte) (parts.Tree, error) {
 		if k == KindRules {
 			key = ItemKey(e, itemOf(name, files[name]))
 		}
-		records = append(records, parts.Record{Key: key, Data: canon.MustMarshal(fileRecord{Name: name, Text: files[name]})})
+		records = append(records, parts.Record{Key: key,
+			Data: canon.MustMarshal(fileRecord{Name: name, Text: files[name]})})
 	}
 	return parts.OfRecords(e, records), nil
 }

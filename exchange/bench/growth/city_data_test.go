@@ -45,7 +45,8 @@ type cityData struct {
 }
 
 func newCityData(n *network) cityData {
-	c := cityData{depts: []exchange.Dept{requester, holder}, names: mathrand.New(mathrand.NewPCG(1, 2)), needs: map[int][]int{}}
+	c := cityData{depts: []exchange.Dept{requester, holder}, names: mathrand.New(mathrand.NewPCG(1, 2)),
+		needs: map[int][]int{}}
 	for _, site := range n.Sites {
 		if !slices.Contains(c.depts, site.Dept) {
 			c.depts = append(c.depts, site.Dept)
@@ -144,7 +145,8 @@ func (c cityData) rule(i int) string {
 	}
 	var to strings.Builder
 	for _, dept := range slices.Sorted(maps.Keys(matters)) {
-		fmt.Fprintf(&to, "  - {dept: %s, matters: [%s], roles: [case_handler]}\n", dept, strings.Join(matters[dept], ", "))
+		fmt.Fprintf(&to, "  - {dept: %s, matters: [%s], roles: [case_handler]}\n", dept,
+			strings.Join(matters[dept], ", "))
 	}
 	return fmt.Sprintf(`rule: rule-%04d
 item: %s
@@ -204,7 +206,8 @@ func (c cityData) matter(m int) string {
 }
 
 func (c cityData) grants(b *testing.B) (changes []ledger.FactChange) {
-	views := []exchange.View{{Field: "marital_status", Mode: exchange.Value}, {Field: "spouse_name", Mode: exchange.Value}}
+	views := []exchange.View{{Field: "marital_status", Mode: exchange.Value},
+		{Field: "spouse_name", Mode: exchange.Value}}
 	for m := range cityMatters {
 		for _, item := range c.itemsOf(m) {
 			id, err := ledger.NewID()
@@ -212,11 +215,13 @@ func (c cityData) grants(b *testing.B) (changes []ledger.FactChange) {
 			g := authority.Grant{Suite: gm.Suite, ID: id, Provider: c.holderOf(item), Requester: c.leadOf(m),
 				Class: cityItem(item).Class(), Scenario: "资格审核", Basis: "政务数据共享条例 第二十条",
 				NotBefore: time.Now().Add(-time.Hour).Unix(), NotAfter: time.Now().AddDate(0, 10, 0).Unix(),
-				Items: []policy.GrantItem{{Item: cityItem(item), Views: views, Purposes: []exchange.Purpose{cityPurpose(m)}}}}
+				Items: []policy.GrantItem{{Item: cityItem(item), Views: views,
+					Purposes: []exchange.Purpose{cityPurpose(m)}}}}
 			content, err := g.Encode()
 			check(b, err)
 			changes = append(changes, ledger.FactChange{Type: ledger.FactGrant, Key: id.String(), Action: ledger.Set,
-				Provider: g.Provider, Grantee: g.Requester, NotBefore: g.NotBefore, NotAfter: g.NotAfter, Content: content})
+				Provider: g.Provider, Grantee: g.Requester, NotBefore: g.NotBefore, NotAfter: g.NotAfter,
+				Content: content})
 		}
 	}
 	return changes

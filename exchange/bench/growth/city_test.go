@@ -54,7 +54,8 @@ func BenchmarkCity(b *testing.B) {
 	b.ReportMetric((is.evidence-was.evidence)/1024, "more-evidence-KiB")
 	b.ReportMetric(slices.Max(is.operatorChange)/1024, "operator-KiB")
 	for i, page := range cityPages() {
-		b.Logf("%-32s %4.0f ms; first %4.0f ms; with the demo's data %3.0f ms", page, is.pages[i], is.first[i], was.pages[i])
+		b.Logf("%-32s %4.0f ms; first %4.0f ms; with the demo's data %3.0f ms", page, is.pages[i], is.first[i],
+			was.pages[i])
 	}
 	b.ReportMetric(slices.Max(is.pages), "slowest-page-ms")
 
@@ -133,8 +134,10 @@ func publishFiles(b *testing.B, w *writer, site demo.Site, items []exchange.Cata
 		ledger.FactChange{Type: ledger.FactStatus, Key: string(site.Dept), Action: ledger.Set, Content: status},
 		ledger.FactChange{Type: ledger.FactCatalogue, Key: ledger.CatalogueKey(site.Dept, 0), Action: ledger.Set,
 			Content: canon.MustMarshal(items)})
-	for kind, fact := range map[rule.Kind]ledger.FactType{rule.KindRules: ledger.FactRules, rule.KindRoster: ledger.FactRoster,
-		rule.KindRestrictions: ledger.FactRestrictions, rule.KindMatters: ledger.FactMatters} {
+	for kind, fact := range map[rule.Kind]ledger.FactType{
+		rule.KindRules: ledger.FactRules, rule.KindRoster: ledger.FactRoster,
+		rule.KindRestrictions: ledger.FactRestrictions, rule.KindMatters: ledger.FactMatters,
+	} {
 		signed, _, err := governance.ReadSigned(filepath.Join(filepath.Dir(site.Config), "rules"), kind)
 		check(b, err)
 		w.publish(b, fact, signed)
@@ -250,7 +253,8 @@ func cityPages() []string {
 		"rules/edit/zhujian-property-01", "matters", "matters/edit", "roster", "roster/edit?id=op-0502"}
 }
 
-// measurePages requests each page of the largest department's owner. The first time fills caches, and counts in the mean.
+// measurePages requests each page of the largest department's owner. The first time fills caches, and counts in the
+// mean.
 func (f *cityFigures) measurePages(b *testing.B, n *network) {
 	const requests = 20
 	site := n.Site(requester)
@@ -344,7 +348,8 @@ func (n *network) restartCPU(b *testing.B) float64 {
 }
 
 // writeYears writes days of changes at the largest department, without the time between them: each day 25 operators
-// join and 25 leave, five of them suspended, and each week a rule and a matter change. It returns the number of entries.
+// join and 25 leave, five of them suspended, and each week a rule and a matter change. It returns the number of
+// entries.
 func writeYears(b *testing.B, n *network, days int) uint64 {
 	w := &writer{}
 	defer func() { check(b, w.close()) }()
@@ -380,7 +385,8 @@ func writeYears(b *testing.B, n *network, days int) uint64 {
 			_, _ = rand.Read(leaver[:]) // a joiner
 		}
 		slices.SortFunc(roster.Digests, func(a, b gm.Digest) int { return bytes.Compare(a[:], b[:]) })
-		strike := ledger.FactChange{Type: ledger.FactRoster, Key: string(requester), Action: ledger.Strike, Content: struck}
+		strike := ledger.FactChange{Type: ledger.FactRoster, Key: string(requester), Action: ledger.Strike,
+			Content: struck}
 		check(b, w.ledger.Read(b.Context(), func(v *ledger.View) error {
 			strike.Replaces = v.Fact(strike.Type, strike.Key).Version
 			return nil
@@ -393,7 +399,8 @@ func writeYears(b *testing.B, n *network, days int) uint64 {
 			bundles[rule.KindRules].Files[name] = fmt.Appendf(bundles[rule.KindRules].Files[name], "# week %d\n", week)
 			publish(rule.KindRules, ledger.FactRules)
 			name = fmt.Sprintf("matter-%04d.yaml", week%largestMatters)
-			bundles[rule.KindMatters].Files[name] = fmt.Appendf(bundles[rule.KindMatters].Files[name], "# week %d\n", week)
+			bundles[rule.KindMatters].Files[name] = fmt.Appendf(bundles[rule.KindMatters].Files[name], "# week %d\n",
+				week)
 			publish(rule.KindMatters, ledger.FactMatters)
 		}
 	}

@@ -12,7 +12,8 @@ import (
 // maxCounted bounds the open cases that CountOpen reads, because each has to be decrypted.
 const maxCounted = 2000
 
-// CountOpen sets the number of open cases in the uses that are matters. With more than maxCounted, it counts the oldest.
+// CountOpen sets the number of open cases in the uses that are matters. With more than maxCounted, it counts the
+// oldest.
 func (s *Service) CountOpen(ctx context.Context, uses []impact.Use) error {
 	if !slices.ContainsFunc(uses, func(u impact.Use) bool { return u.Kind == impact.Matter }) {
 		return nil

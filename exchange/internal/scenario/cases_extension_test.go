@@ -138,7 +138,8 @@ func (c counter) jointExtension(t *testing.T) {
 	}
 	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan)
 	police.wantConsent(t, marriage.Authority, "active")
-	police.wantConsent(t, lineOf(t, first.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan).Authority, "withdrawn")
+	police.wantConsent(t, lineOf(t, first.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan).Authority,
+		"withdrawn")
 
 	b.approve(t, demo.Gongan, "registration")
 	if later := b.accept(t, demo.Renshe, "insurance"); !later.Ready {

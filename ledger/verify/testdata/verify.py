@@ -365,7 +365,8 @@ REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH,
            25: Opt(from_text(text)), 26: Opt({1: HASH, 2: HASH, 3: NUMBER, 4: NUMBER, 5: Opt(many(HASH, 1))}),
            27: Opt({1: text, 2: integer}), 30: Opt(among(True))}
 BUNDLE = {1: blob, 2: from_text(blob), 3: many({1: text, 2: SIGNATURE})}
-MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer, 9: among(1), 10: from_text(HASH),
+MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer,
+            9: among(1), 10: from_text(HASH),
             11: Opt(HASH)}
 TREE_PART = {1: Opt(many(HASH, 16, 16)), 2: Opt(many(HASH, 1)), 3: Opt(blob)}
 ROSTER = {1: among("SM-1"), 2: many(HASH)}
@@ -433,7 +434,8 @@ def check_fact(fact, _):
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
     must(7 not in fact or fact[7] > fact.get(6, 0), "a validity that ends before it begins")
     if fact[3] == 2:
-        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27, 29) and not fact.keys() & {6, 7, 8, 9, 11, 12}, "a withdrawal of what stays, or with more than the fact's name")
+        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27, 29) and not fact.keys() & {6, 7, 8, 9, 11, 12},
+             "a withdrawal of what stays, or with more than the fact's name")
     elif fact[3] == 3:
         struck = fact.get(9)
         must(kind == 9 and struck and len(struck) % 32 == 0 and not fact.keys() & {6, 7, 8, 12}, "a strike out of anything but a roster, or of no digests")
@@ -442,7 +444,8 @@ def check_fact(fact, _):
     elif kind == 29:
         moved = read(fact.get(9), {1: Opt(from_text(DEPT)), 2: Opt(from_text(DEPT)), 3: text})
         successors = {*moved.get(1, {}).values(), *moved.get(2, {}).values()}
-        must(moved[3] and not successors & {key, "authority"}, "a succession without a document, or to no other department")
+        must(moved[3] and not successors & {key, "authority"},
+             "a succession without a document, or to no other department")
     elif kind == 26:
         read(fact.get(9), {1: among(1, 2), 2: Opt(NUMBER)})
     elif kind == 24:
@@ -1421,8 +1424,10 @@ def named_by(access, body):
     last = 0, 0
     for kind, key, version in body.get(15, []):
         part = kind in (11, 19) and re.fullmatch(re.escape(holder) + "-" + PART[kind], key, re.ASCII)
-        own = {4: key not in (holder, requester), 9: key == requester, 20: True, 16: key == access[5][8][0]}.get(kind, part)
-        need(version and own and (kind, version if kind in (9, 20) else 0) > last, "basis", "a fact beside the basis that is none of this access")
+        own = {4: key not in (holder, requester), 9: key == requester, 20: True,
+               16: key == access[5][8][0]}.get(kind, part)
+        need(version and own and (kind, version if kind in (9, 20) else 0) > last,
+             "basis", "a fact beside the basis that is none of this access")
         yield kind, key, version
         last = kind, version if kind in (9, 20) else 1 << 64
 
@@ -1486,7 +1491,7 @@ class Decision:
         return q
 
     def check_bundle(self, number, kind, dept, at, origin):
-        """The files, or the root, of a bundle in force that two administrators have signed; None where none is in force."""
+        """The files, or the root, of a bundle in force that two administrators have signed; else None."""
         fact, published = self.fact(number)
         if not fact or not fact.get(6, 0) <= at // 1000 < fact.get(7, YEAR_10000):
             return None

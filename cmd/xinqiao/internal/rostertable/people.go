@@ -179,7 +179,8 @@ func operatorID(cell string, current people) (exchange.Operator, error) {
 	case text == "":
 		return "", cli.Errorf("the ID is empty")
 	case damagedID.MatchString(text):
-		return "", cli.Errorf("the ID %q looks changed by a spreadsheet: format the column as text, and export it again",
+		return "", cli.Errorf(
+			"the ID %q looks changed by a spreadsheet: format the column as text, and export it again",
 			cell)
 	case !id.Valid():
 		return "", cli.Errorf("the ID %q is malformed: want up to 64 letters, digits and . _ / -", cell)
@@ -206,7 +207,8 @@ func (im Import) unit(cell string) (exchange.Unit, error) {
 	}
 	if !exchange.Unit(text).Valid() {
 		return "", cli.Errorf(
-			"the unit %q is malformed: want 2 to 40 letters and digits, separated by single spaces, hyphens or dots", cell)
+			"the unit %q is malformed: want 2 to 40 letters and digits, separated by single spaces, hyphens or dots",
+			cell)
 	}
 	return exchange.Unit(text), nil
 }

@@ -46,7 +46,8 @@ func (c column) names() []string {
 func (c Columns) list() [cellsPerRow]column {
 	return [...]column{
 		{"--id-column", c.ID, "工号,员工编号,职工编号,人员编号,员工号,职工号,经办人编号,账号,帐号,登录名,用户名," +
-			"id,operator,operator id,operator_id,employee id,employee_id,employee no,employee number,staff id,username"},
+			"id,operator,operator id,operator_id,employee id,employee_id," +
+			"employee no,employee number,staff id,username"},
 		{"--name-column", c.Name, "姓名,人员姓名,员工姓名,职工姓名,name,full name"},
 		{"--role-column", c.Role, "角色,系统角色,业务角色,role,roles"},
 		{"--unit-column", c.Unit, "单位,所属单位,所在单位,单位名称,工作单位,unit"},

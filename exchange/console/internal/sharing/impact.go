@@ -57,7 +57,9 @@ func (c *pages) brokenTasks(r *web.Request) (tasks []web.Task, err error) {
 }
 
 func describeUses(r *web.Request, uses []impact.Use) (lines []string, err error) {
-	texts, err := impact.Describe(uses, func(d exchange.Dept) lang.Text { return lang.Text{ZH: r.Name(d), EN: r.Name(d)} })
+	texts, err := impact.Describe(uses, func(d exchange.Dept) lang.Text {
+		return lang.Text{ZH: r.Name(d), EN: r.Name(d)}
+	})
 	for _, text := range texts {
 		lines = append(lines, text.In(r.Lang))
 	}

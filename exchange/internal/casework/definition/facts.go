@@ -154,7 +154,9 @@ func (r *Registry) readGrants(ctx context.Context, s *survey) error {
 const ticketsAtOnce = 256
 
 // staff returns the roles of those who serve.
-func (r *Registry) staff(ctx context.Context, tickets []authority.Ticket) (map[exchange.Operator][]exchange.Role, error) {
+func (r *Registry) staff(
+	ctx context.Context, tickets []authority.Ticket,
+) (map[exchange.Operator][]exchange.Role, error) {
 	staff := map[exchange.Operator][]exchange.Role{}
 	for batch := range slices.Chunk(tickets, ticketsAtOnce) {
 		var serving []authority.Ticket

@@ -131,8 +131,8 @@ func (v *Viewer) differences(view *View, kind rule.Kind, previous map[string][]b
 	return before, after
 }
 
-// dropCommonDigests rewrites the files of two rosters without the digests that are on both and have no ticket. It leaves
-// malformed ones as they are.
+// dropCommonDigests rewrites the files of two rosters without the digests that are on both and have no ticket. It
+// leaves malformed ones as they are.
 func (v *Viewer) dropCommonDigests(before, after map[string][]byte, tickets []authority.Ticket) (dropped int) {
 	last, lastErr := authority.DecodeRoster(before[rule.RosterFile])
 	next, nextErr := authority.DecodeRoster(after[rule.RosterFile])
@@ -216,7 +216,9 @@ func (v *Viewer) rosters(view *View, oldFiles, newFiles map[string][]byte, ticke
 	oldLines, newLines := slices.Sorted(maps.Values(was)), slices.Sorted(maps.Values(is))
 	// A suspension strikes a digest, so the same line under a new digest lifts it.
 	warned := map[exchange.Operator]bool{}
-	off := slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool { return is[t.Digest(v.engine)] != "" })
+	off := slices.DeleteFunc(slices.Clone(tickets), func(t authority.Ticket) bool {
+		return is[t.Digest(v.engine)] != ""
+	})
 	for _, t := range tickets {
 		digest := t.Digest(v.engine)
 		if is[digest] == "" || was[digest] != "" || warned[t.Operator] {

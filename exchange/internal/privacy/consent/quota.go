@@ -132,7 +132,8 @@ func quotaError(op string, q ledger.Quota) error {
 	hint := "find the system that causes this; " + tomorrow
 	switch q.Name {
 	case "bulk-records":
-		cause = "today's remaining records are kept for counters, cases and emergencies, not for statutory duties in bulk"
+		cause = "today's remaining records are kept for counters, cases and emergencies, " +
+			"not for statutory duties in bulk"
 		hint = "pause the batch; " + tomorrow
 	case "unit-case-bases", "unit-bulk-bases":
 		cause = "this unit has reached today's limit of legal bases"

@@ -83,7 +83,8 @@ func (s *Service) names(ctx context.Context, cursor string, limit int) (names []
 	own := []ledger.Selection{{Type: ledger.FactCorrection, Grantee: s.party.Self},
 		{Type: ledger.FactCorrection, Provider: s.party.Self, Grantee: exchange.Authority}}
 	for _, m := range members {
-		own = append(own, ledger.Selection{Type: ledger.FactCorrection, Provider: s.party.Self, Grantee: exchange.Dept(m.Key)})
+		own = append(own, ledger.Selection{Type: ledger.FactCorrection, Provider: s.party.Self,
+			Grantee: exchange.Dept(m.Key)})
 	}
 	for _, sel := range own {
 		for f, err := range s.party.Ledger.After(ctx, sel, 0) {

@@ -87,7 +87,9 @@ func (s *simulation) submitOrder(standing governance.Standing, changes ...ledger
 
 // brokenUses returns what doctor says about a code.
 func (s *simulation) brokenUses(dept, code string) []string {
-	return filter(s.findings(dept, node.ReasonBrokenUse), func(text string) bool { return strings.Contains(text, code) })
+	return filter(s.findings(dept, node.ReasonBrokenUse), func(text string) bool {
+		return strings.Contains(text, code)
+	})
 }
 
 func (s *simulation) findings(dept string, reason node.Reason) (texts []string) {

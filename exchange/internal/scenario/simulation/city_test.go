@@ -208,7 +208,8 @@ func (s *simulation) writeConfig(dept string) {
 				Unit: exchange.Unit(o.unit), Key: filepath.Join(s.outside, name+".pub")})
 		}
 		for i := 0; dept == requester && i < rule.MaxUndivided/gm.HashSize; i++ { // so that the roster stands in parts
-			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(fmt.Sprint("zz-", i)), Role: reviewer})
+			c.Operators = append(c.Operators, node.Operator{ID: exchange.Operator(fmt.Sprint("zz-", i)),
+				Role: reviewer})
 		}
 	} else {
 		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: "exports", Items: exports(dept)}}}

@@ -45,9 +45,11 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 	}}
 }
 
-// snapshotWithUses adds the uses to a governance snapshot that asks for them. It leaves them out if they cannot be read,
-// because the snapshot is needed to repair that.
-func snapshotWithUses(b Base, cases *casework.Service) func(context.Context, admin.StandingQuery) (governance.Standing, error) {
+// snapshotWithUses adds the uses to a governance snapshot that asks for them. It leaves them out if they cannot be
+// read, because the snapshot is needed to repair that.
+func snapshotWithUses(
+	b Base, cases *casework.Service,
+) func(context.Context, admin.StandingQuery) (governance.Standing, error) {
 	return func(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
 		s, err := b.Publisher.Snapshot(ctx, q)
 		if err != nil || !q.Uses {

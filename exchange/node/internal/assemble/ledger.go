@@ -18,7 +18,8 @@ func NewLedger(b Base) Part {
 			replaced := b.Cluster.ReplacedSigners()
 			for dept := range b.Host.Members() {
 				s.Gauge("member_signers_replaced_timestamp_seconds",
-					"When the member got both a new owner and a new security administrator, Unix time; 0 after 30 days.",
+					"When the member got both a new owner and a new security administrator, "+
+						"Unix time; 0 after 30 days.",
 					metrics.Unix(replaced[dept]), "member", string(dept))
 			}
 		},

@@ -102,8 +102,8 @@ func (c *Cluster) replacedSigners(ctx context.Context) (map[exchange.Dept]time.T
 	return replaced, nil
 }
 
-// replacedAt returns the time of the last version that enrolled a signer, if the versions after the oldest have enrolled
-// both an owner and a security administrator.
+// replacedAt returns the time of the last version that enrolled a signer, if the versions after the oldest have
+// enrolled both an owner and a security administrator.
 func replacedAt(history []ledger.Membership) (at time.Time) {
 	enrolled := map[exchange.AdminRole]bool{}
 	for i := len(history) - 2; i >= 0; i-- {

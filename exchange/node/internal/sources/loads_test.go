@@ -12,7 +12,8 @@ func TestConcurrencyIsNoPartOfAContract(t *testing.T) {
 	t.Parallel()
 	contract := func(more string) gm.Digest {
 		var configs map[string]source.Config
-		if err := strictyaml.Decode([]byte("db: {database: {queries: {a/b: {about: person"+more+"}}}}"), &configs); err != nil {
+		if err := strictyaml.Decode([]byte("db: {database: {queries: {a/b: {about: person"+more+"}}}}"),
+			&configs); err != nil {
 			t.Fatal(err)
 		}
 		all, err := readMappings(gm.Emmansun(), configs)

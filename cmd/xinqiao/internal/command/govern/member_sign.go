@@ -173,7 +173,8 @@ func (f *memberFlags) appoint(cmd *cobra.Command, s governance.Standing, was gov
 		if err != nil {
 			return err
 		}
-		if next.Administrators, err = s.AppointLost(gm.Emmansun(), was.Department, root, text, cli.Now(cmd)); err != nil {
+		next.Administrators, err = s.AppointLost(gm.Emmansun(), was.Department, root, text, cli.Now(cmd))
+		if err != nil {
 			return cli.Errorf("%s: %w", f.administrators, err)
 		}
 		cli.Notef(cmd, "WARNING: no administrator of %s has signed this. Confirm the new fingerprints with its head "+

@@ -153,7 +153,8 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	if f.lostSigners {
-		cli.Printf(cmd, to, "Next: send %s to the authority, for xinqiao member set %s --lost-signers --administrators\n",
+		cli.Printf(cmd, to,
+			"Next: send %s to the authority, for xinqiao member set %s --lost-signers --administrators\n",
 			path, a.Department)
 	} else if len(a.Signatures) < 2 {
 		next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"

@@ -58,8 +58,8 @@ list the rules, grants and matters that publishing the file would break.`,
 	}, cli.OptionalNodeFlags)
 }
 
-// checkAgainstLedger refuses items that are to replace another content under the same version, or an older one. It notes
-// what the items would break.
+// checkAgainstLedger refuses items that are to replace another content under the same version, or an older one. It
+// notes what the items would break.
 func checkAgainstLedger(cmd *cobra.Command, items []exchange.CatalogueItem) error {
 	s, err := snapshot.Part(cmd, admin.StandingQuery{Catalogue: true, Uses: true})
 	if err != nil {

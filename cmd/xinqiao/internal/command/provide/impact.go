@@ -15,7 +15,8 @@ import (
 // noteBreakage lists what a change would break, before it is signed or published.
 func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check) error {
 	if s.Uses == nil {
-		cli.Notef(cmd, "What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
+		cli.Notef(cmd,
+			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
 		return nil
 	}
 	texts, err := impact.Describe(impact.Breaks(s.Uses, check), s.NameOf)

@@ -192,7 +192,8 @@ func checkRules(cmd *cobra.Command, cfg node.Config, dir string, s governance.St
 	if len(waiting) == 0 {
 		return book, can, nil, nil
 	}
-	rules, restrictions := impact.Rules(cfg.Department, book.Rules, cli.Now(cmd)), impact.Restrictions(book.Restrictions)
+	rules := impact.Rules(cfg.Department, book.Rules, cli.Now(cmd))
+	restrictions := impact.Restrictions(book.Restrictions)
 	err = noteBreakage(cmd, s, func(u impact.Use) []impact.Fault { return append(rules(u), restrictions(u)...) })
 	return book, can, waiting, err
 }
@@ -201,7 +202,8 @@ func adviseSigning(err error) error {
 	if errors.Is(err, rule.ErrTooLarge) {
 		return cli.Hint(err, "see the sizes in xinqiao manual reference/limits")
 	}
-	return cli.Advise(err, cli.On(rule.ErrBundle, cli.ExitFailed, "remove that file from the rules directory and sign again"))
+	return cli.Advise(err,
+		cli.On(rule.ErrBundle, cli.ExitFailed, "remove that file from the rules directory and sign again"))
 }
 
 func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) error {

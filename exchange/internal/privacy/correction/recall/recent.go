@@ -81,7 +81,9 @@ func (c *recent) add(r *recall, final func(*recall) bool) {
 }
 
 // first returns a recall that matches, or nil. If none in memory does, it reads the dropped ones that may.
-func (s *Service) first(ctx context.Context, may func(dropped) bool, matches func(*recall) (bool, error)) (*recall, error) {
+func (s *Service) first(
+	ctx context.Context, may func(dropped) bool, matches func(*recall) (bool, error),
+) (*recall, error) {
 	list, err := s.all(ctx)
 	if err != nil {
 		return nil, err

@@ -64,7 +64,9 @@ func (d *drafter) rewriteRule(text []byte, was policy.Rule, id string, item exch
 	next := was
 	next.ID = id
 	next.Provider = d.cfg.Department
-	next.To = slices.DeleteFunc(slices.Clone(was.To), func(to policy.Recipient) bool { return to.Dept == next.Provider })
+	next.To = slices.DeleteFunc(slices.Clone(was.To), func(to policy.Recipient) bool {
+		return to.Dept == next.Provider
+	})
 	if len(next.To) == 0 {
 		return nil, nil
 	}

@@ -12,7 +12,9 @@ import (
 // keep their text and their place.
 func EditOperators(path string, edit func([]host.Operator) ([]host.Operator, error)) (write func() error, err error) {
 	var written host.Config // with its paths as they were typed
-	file, err := fileedit.Edit(path, func(text []byte) ([]byte, error) { return text, strictyaml.Decode(text, &written) })
+	file, err := fileedit.Edit(path, func(text []byte) ([]byte, error) {
+		return text, strictyaml.Decode(text, &written)
+	})
 	if err != nil {
 		return nil, err
 	}

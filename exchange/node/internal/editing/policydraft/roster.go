@@ -127,7 +127,9 @@ func (e *Editor) Roster(ctx context.Context) (d approval.RosterDraft, err error)
 }
 
 // readOperators opens the configuration file for an edit.
-func (e *Editor) readOperators(path string) (file fileedit.File, cfg host.Config, listed []authority.Operator, err error) {
+func (e *Editor) readOperators(
+	path string,
+) (file fileedit.File, cfg host.Config, listed []authority.Operator, err error) {
 	file, err = fileedit.Edit(path, func(text []byte) (_ []byte, err error) {
 		cfg, listed, err = e.Host.Operators.Read(path, text)
 		return text, err

@@ -100,7 +100,9 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publicat
 }
 
 // placeOnLedger sets the version that a bundle's change replaces, and returns the terms that it must meet now.
-func (p *Publisher) placeOnLedger(ctx context.Context, c *ledger.FactChange) (terms rule.Terms, inForce bool, err error) {
+func (p *Publisher) placeOnLedger(
+	ctx context.Context, c *ledger.FactChange,
+) (terms rule.Terms, inForce bool, err error) {
 	err = p.host.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		old := v.Fact(c.Type, c.Key)
 		inForce = old.In(v.Now()) && bytes.Equal(old.Content, c.Content)

@@ -60,7 +60,8 @@ func (p *Publisher) Suspend(ctx context.Context, who admin.Suspension) ([]exchan
 		named[id] = true
 	}
 	return p.strike(ctx, func(t authority.Ticket) bool {
-		return named[t.Operator] || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) || who.Unit != "" && who.Unit == t.Unit
+		return named[t.Operator] || len(who.Key) > 0 && slices.Equal(who.Key, t.Key[:]) ||
+			who.Unit != "" && who.Unit == t.Unit
 	})
 }
 

@@ -73,7 +73,8 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 	s.Rules = &governance.RuleStanding{Bundles: map[rule.Kind]governance.HeldBundle{}, Parsed: words.Baseline}
 	if baseline != nil {
 		s.Rules.Baseline = p.held.get(baseline, nil, func() []byte {
-			content, _ := governance.BaselineContent(p.host.Ledger.PartSource(), baseline) // signers refuse an empty one
+			// Signers refuse the empty content that an error leaves.
+			content, _ := governance.BaselineContent(p.host.Ledger.PartSource(), baseline)
 			return content
 		})
 	}
