@@ -104,10 +104,11 @@ func (s *server) aboutPeer(p Problem, e *exchange.Error, l lang.Language) Proble
 	return p
 }
 
-// exact reports codes whose exact words matter in any language: they name a scope, entries, or a document's fault.
+// exact reports codes whose exact words matter in any language: they name a scope, entries, or the fault of a
+// document or a case.
 func exact(c exchange.Code) bool {
 	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived ||
-		c == exchange.CodeDocument
+		c == exchange.CodeDocument || c == exchange.CodeCaseState
 }
 
 // namesSuccessor reports an error that says where an item or a matter has moved.

@@ -67,8 +67,8 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 		return out, nil
 	}
 	err = b.checkStillPermitted(ctx, entry, a, &out)
-	if exchange.Is(err, exchange.Denied) && b.consents.Custody != nil {
-		err = checkInCase(ctx, b, entry, a, &out, err)
+	if exchange.Is(err, exchange.Denied) {
+		err = checkDelivered(ctx, b, entry, a, &out, err)
 	}
 	if err != nil {
 		return exchange.Answer{}, err
@@ -76,18 +76,23 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	return out, nil
 }
 
-// checkInCase returns denial, unless the response is a material that an open case may still read.
-func checkInCase(ctx context.Context, b *Broker, entry ledger.Entry, stored storedAnswer, out *exchange.Answer,
+// checkDelivered returns denial, unless the response is a material that an open case may still read, or its item has
+// moved to another holder.
+func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, stored storedAnswer, out *exchange.Answer,
 	denial error) error {
-	kept, err := b.consents.Custody.Keeps(ctx, out.ID)
-	if err != nil || !kept {
+	moved, err := b.party.Successions(ctx)
+	inCase := false
+	if err == nil && b.consents.Custody != nil {
+		inCase, err = b.consents.Custody.Keeps(ctx, out.ID)
+	}
+	if err != nil || !inCase && moved.Holder(out.Holder, out.Item) == out.Holder {
 		return cmp.Or(err, denial)
 	}
 	q, err := sentRequest(b.party, entry)
 	if err != nil {
 		return err
 	}
-	if err := b.revalidator.delivered(ctx, entry.Access, q, stored.Answer.Retain); err != nil {
+	if err := b.revalidator.delivered(ctx, entry.Access, q, stored.Answer.Retain, inCase); err != nil {
 		return err
 	}
 	return checkContent(ctx, b, entry, stored.Answer, out)

@@ -12,10 +12,10 @@ import (
 	"xinqiao/policy/catalogue"
 )
 
-// delivered checks a response that an open case has already received. Unlike current, it fails only for a deliberate
-// withdrawal, and not because a clerk, an item or its holder has gone. It must never decide a release. The argument is
-// in exchange/internal/casework/DESIGN.md.
-func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q request, retain string) error {
+// delivered checks a response that the requester already has. Unlike current, it fails only for a deliberate
+// withdrawal, and not because an item, its holder or, in a case, a clerk has gone. It must never decide a release. The
+// argument is in exchange/internal/casework/DESIGN.md.
+func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q request, retain string, inCase bool) error {
 	signing := q.Signing(r.engine)
 	var withdrawn string
 	if err := r.ledger.Read(ctx, func(v *ledger.View) error {
@@ -25,7 +25,9 @@ func (r revalidator) delivered(ctx context.Context, a *ledger.Access, q request,
 		now, _ := r.reader.Read(v, q) // what cannot be read stays zero, and denies unless it is excused below
 		f := uncounted(now.Facts)
 		f.Signing = signing
-		excuseStaff(v, q, &f)
+		if inCase {
+			excuseStaff(v, q, &f)
+		}
 		ruled := r.excuseHolder(v, a, q, now.Item, &f)
 		withdrawn = deniedBy(f, ruled, retain)
 		return nil

@@ -61,7 +61,7 @@ func (m StandingMember) Apply(e gm.Engine, origin string, add []exchange.Adminis
 func ReadApplication(e gm.Engine, content []byte) (a Application, err error) {
 	var m rule.Manifest
 	if a.Signed, m, err = rule.DecodeSigned(content); err != nil {
-		return a, err
+		return a, fmt.Errorf("%w: the file is not one that xinqiao admin apply has written", rule.ErrBundle)
 	}
 	if same, err := rule.NewSigned(e, m, a.Files); err != nil || m.Kind != rule.KindAdministrators || !bytes.Equal(same.Manifest, a.Manifest) {
 		return a, fmt.Errorf("%w: %w: the file is not an administrator application", rule.ErrBundle, rule.ErrFiles)

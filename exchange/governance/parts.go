@@ -82,7 +82,7 @@ func SplitOrder(order []byte) (frame []byte, attached [][]byte, err error) {
 		err = canon.Unmarshal(rest, &attached)
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrOrder, err)
+		return nil, nil, fmt.Errorf("%w: the file is of another kind, or damaged", ErrOrder)
 	}
 	return order[:len(order)-len(rest)], attached, nil
 }

@@ -46,7 +46,7 @@ func NextRosterReinstating(e gm.Engine, dept exchange.Dept, dir string, people [
 		return nil, err
 	}
 	// After a restore, the first signer may have remade a ticket that is in force. Both signers give the same names.
-	unsure := staff.unidentified || Outdated(dir, rule.KindRoster, s)
+	unsure := staff.unidentified || Outdated(dir, rule.KindRoster, s, now)
 	for _, id := range reinstate {
 		if !slices.ContainsFunc(people,
 			func(p authority.Operator) bool { return p.ID == id && (unsure || staff.IsSuspended(p)) }) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -24,13 +25,15 @@ func missingTickets(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket)
 	return slices.DeleteFunc(r.Digests, func(digest gm.Digest) bool { return known[digest] })
 }
 
-// Outdated reports whether dir has a signed file of a kind that is older than the ledger's version.
-func Outdated(dir string, kind rule.Kind, s Standing) bool {
+// Outdated reports whether dir has a signed file of a kind that is older than the ledger's version, or that can no
+// longer be published because a signer has left.
+func Outdated(dir string, kind rule.Kind, s Standing, now time.Time) bool {
 	if errors.Is(CheckNotReturned(dir, kind), ErrReturned) { // it has overwritten the version in force
 		return true
 	}
-	_, m, err := ReadSigned(dir, kind)
-	return err == nil && s.Rules != nil && m.Version > 0 && m.Version < s.Rules.Bundles[kind].Serial
+	b, m, err := ReadSigned(dir, kind)
+	return err == nil && s.Rules != nil && m.Version > 0 &&
+		(m.Version < s.Rules.Bundles[kind].Serial || s.disowns(b, m, now))
 }
 
 // unaccounted returns the people who could be behind an unidentified suspension.

@@ -70,7 +70,7 @@ func (s ShareStanding) trace(counts func(share, step int)) ([]authority.Share, t
 			return nil, by, err
 		}
 	}
-	var list []authority.Share
+	list := make([]authority.Share, 0, len(s.Grants))
 	// Requests and grants are indexed apart, so that neither can hide the other by taking its ID.
 	at, granted := map[authority.ID]int{}, map[authority.ID]int{}
 	for _, g := range s.Grants {

@@ -61,7 +61,7 @@ func (s ShareStanding) Shares(now time.Time) ([]ShareInfo, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := []ShareInfo{}
+	list := make([]ShareInfo, 0, len(shares))
 	inForce := map[authority.ID]bool{} // by id of the grant
 	left := map[authority.ID]bool{}    // whether a grant of the request is in force
 	selfMade := map[authority.ID]bool{}

@@ -113,7 +113,7 @@ func RuleSigning(e gm.Engine, dept exchange.Dept, dir string, files map[string][
 // last returns the newest signed bundle of a kind, zero if there is none that counts, and
 // whether its signatures prove it.
 func (d drafts) last(kind rule.Kind) (last rule.Signed, was rule.Manifest, proven bool, err error) {
-	last, was, err = newestSigned(d.dir, kind, d.standing)
+	last, was, err = newestSigned(d.dir, kind, d.standing, d.now)
 	if err != nil {
 		return last, was, false, err
 	}
@@ -134,7 +134,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		return nil, err
 	}
 	// An outdated file cannot be published, so it is signed again even if nothing differs from the ledger.
-	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.standing)
+	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.standing, d.now)
 	if same && (was.Version == 0 || d.now.Add(RenewalWindow).Before(time.Unix(was.NotAfter, 0))) {
 		return nil, nil // nothing was written, or nothing has changed
 	}
@@ -236,18 +236,25 @@ func (s *Signing) write(next rule.Signed) error {
 }
 
 // newestSigned returns the newest bundle of a kind that is there; none is zero.
-func newestSigned(dir string, kind rule.Kind, s Standing) (last rule.Signed, m rule.Manifest, err error) {
+func newestSigned(dir string, kind rule.Kind, s Standing, now time.Time) (last rule.Signed, m rule.Manifest, err error) {
 	if last, m, err = ReadSigned(dir, kind); err != nil {
 		return last, m, err
 	}
 	held := s.Rules.Bundles[kind]
 	switch {
-	case held.Serial == 0 || held.Serial < m.Version:
+	case (held.Serial == 0 || held.Serial < m.Version) && !s.disowns(last, m, now):
 		return last, m, nil
 	case held.Content == nil: // withdrawn, or put there by somebody else: it is signed anew
 		return rule.Signed{}, rule.Manifest{}, nil
 	}
 	return rule.DecodeSigned(held.Content)
+}
+
+// disowns reports whether a bundle is not published yet, and one of its signers has left. It never will be published,
+// and their key may have been stolen, so nothing is compared with it.
+func (s Standing) disowns(b rule.Signed, m rule.Manifest, now time.Time) bool {
+	left := func(a exchange.Administrator) bool { return !a.SignsAt(now) && b.SignedBy(a.Key) }
+	return m.Version > s.Rules.Bundles[m.Kind].Serial && slices.ContainsFunc(s.Member(m.Publisher).Administrators, left)
 }
 
 // signedBefore reports whether two who were administrators when its validity began have

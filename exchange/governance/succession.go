@@ -2,6 +2,7 @@ package governance
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -200,8 +201,7 @@ func (s Standing) Affected(m Move, now time.Time) (grants []ShareInfo, matters [
 	next := s
 	next.Successions = s.after(m)
 	for _, share := range shares {
-		if (share.Provider == m.From || share.Requester == m.From) && slices.ContainsFunc(next.replacements(share),
-			func(r CharterGrant) bool { return r.Provider == m.To || r.Requester == m.To }) {
+		if (share.Provider == m.From || share.Requester == m.From) && next.replacesAnew(s, share) {
 			grants = append(grants, share)
 		}
 	}
@@ -220,6 +220,14 @@ func (s Standing) Affected(m Move, now time.Time) (grants []ShareInfo, matters [
 		}
 	}
 	return grants, matters, nil
+}
+
+// replacesAnew reports whether a grant needs a replacement that it did not need before.
+func (s Standing) replacesAnew(before Standing, share ShareInfo) bool {
+	known := before.replacements(share)
+	return slices.ContainsFunc(s.replacements(share), func(g CharterGrant) bool {
+		return !slices.ContainsFunc(known, func(old CharterGrant) bool { return reflect.DeepEqual(g, old) })
+	})
 }
 
 // ledBy returns a department's definitions, except those of matters that have moved.

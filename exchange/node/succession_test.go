@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
@@ -48,9 +50,15 @@ func (r reorganisation) run(t *testing.T) {
 	r.Ready(t)
 	r.PublishMatters(t, demo.Zhujian, demo.Weijian)
 	t.Run("lost signers are replaced", r.lostSigners)
+	lead := r.Clients[demo.Zhujian]
+	plan := got(lead.PlanCase(t.Context(), demo.HousingPlan("ZJ-OPEN-1")))(t)
+	open := got(lead.SubmitCase(t.Context(), demo.SignOnPaper(plan)))(t)
 	t.Run("an item moves along a chain", r.itemMoves)
 	t.Run("a matter moves", r.matterMoves)
 	t.Run("lists survive withdrawals", r.listsSurvive)
+	if c := got(lead.Case(t.Context(), open.ID))(t); !c.Ready || !reflect.DeepEqual(c.Form, open.Form) {
+		t.Errorf("a case has not survived the successions: %+v", c.Needs)
+	}
 	t.Run("retired administrators' bundles verify", r.retirement)
 }
 
@@ -106,6 +114,11 @@ func newAdministrator(t *testing.T, id string, role exchange.AdminRole) exchange
 func (r reorganisation) lostSigners(t *testing.T) {
 	form, q := r.people.HousingAbout(10, 400)
 	earlier := r.ask(t, demo.Zhujian, &form, q)
+	operators := append(r.Config(t, demo.Zhujian).Operators, node.Operator{ID: "planted", Role: "case_handler"})
+	withRules := admin.StandingQuery{Rules: true}
+	if err := r.Site(demo.Zhujian).SignRoster(operators, r.standing(t, demo.Zhujian, withRules), r.Now()); err != nil {
+		t.Fatal(err)
+	}
 	r.Skew.Add(int64(2 * time.Second)) // an administrator's end counts in seconds
 
 	s := r.standing(t, demo.Gongan, admin.StandingQuery{})
@@ -150,6 +163,17 @@ func (r reorganisation) lostSigners(t *testing.T) {
 	next.Administrators = got(appoint(own, s.Origin, m, all))(t)
 	r.order(t, s, m.Become(next))
 
+	cfg := r.Config(t, demo.Zhujian)
+	cfg.Operators = operators
+	review := got(node.NextRoster(gm.Emmansun(), cfg, r.standing(t, demo.Zhujian, withRules), r.Now(),
+		r.Now().AddDate(1, 0, 0)))(t)
+	if review == nil || !strings.Contains(fmt.Sprint(review.Change.Added), "planted") {
+		t.Errorf("the new signers are not shown what the lost keys have signed: %+v", review)
+	}
+	if found := r.findings(t, demo.Zhujian, node.ReasonOutdated); found != "restore: roster\n" {
+		t.Errorf("doctor on a roster that cannot be published: %q", found)
+	}
+
 	got(r.Clients[demo.Zhujian].Answer(t.Context(), earlier.ID))(t)
 	r.ask(t, demo.Zhujian, &form, q)
 	got(node.Matters(r.Nodes[demo.Gongan]).Definition(t.Context(), demo.StoryMatter))(t)
@@ -165,7 +189,7 @@ func (r reorganisation) lostSigners(t *testing.T) {
 func (r reorganisation) itemMoves(t *testing.T) {
 	form, q := r.people.HousingAbout(11, 401)
 	q.Authority = got(r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form))(t).ID
-	got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
+	delivered := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
 	items := []exchange.Item{demo.MarriageRecord}
 	r.move(t, governance.Move{From: demo.Minzheng, To: demo.Shuiwu, Items: items})
 	r.move(t, governance.Move{From: demo.Shuiwu, To: demo.Gongan, Items: items})
@@ -173,6 +197,16 @@ func (r reorganisation) itemMoves(t *testing.T) {
 	_, err := r.Clients[demo.Zhujian].In("en").Ask(t.Context(), client.NewKey(), q)
 	if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), "has moved to gongan") {
 		t.Errorf("a request to the old holder: %v", err)
+	}
+	_, err = r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form)
+	if !strings.Contains(fmt.Sprint(err), "has moved to gongan") {
+		t.Errorf("a consent for the old holder: %v", err)
+	}
+	if a := got(r.Clients[demo.Zhujian].Answer(t.Context(), delivered.ID))(t); len(a.Fields) == 0 {
+		t.Errorf("a delivered response: %+v", a)
+	}
+	if found := r.findings(t, demo.Zhujian, node.ReasonBrokenUse); strings.Contains(strings.ToLower(found), "grant") {
+		t.Errorf("doctor wants the old grant repaired: %s", found)
 	}
 	found := r.findings(t, demo.Weijian, node.ReasonMatterMoved)
 	if !strings.Contains(found, "minzheng, whose successor is gongan") {
@@ -208,20 +242,31 @@ func (r reorganisation) itemMoves(t *testing.T) {
 	}
 
 	r.move(t, governance.Move{From: demo.Gongan, To: demo.Minzheng, Items: items})
-	if found := r.findings(t, demo.Minzheng, node.ReasonSuccession); !strings.Contains(found, "publish the item") {
+	if found := r.findings(t, demo.Minzheng, node.ReasonSuccession); !strings.Contains(found, "higher version") {
 		t.Errorf("an item that has moved back is in force in its old version: %s", found)
+	}
+
+	r.move(t, governance.Move{From: demo.Minzheng, To: demo.Renshe, Items: []exchange.Item{demo.MarriageHistory}})
+	plan := got(r.Clients[demo.Zhujian].PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-0")))(t)
+	if !slices.ContainsFunc(plan.Needs, func(n cases.Need) bool { return n.Cause == "no-longer-provided" }) {
+		t.Errorf("a plan that names the old holder: %+v", plan.Needs)
 	}
 }
 
 func (r reorganisation) matterMoves(t *testing.T) {
 	matters := node.Matters(r.Nodes[demo.Zhujian])
 	was := got(matters.Definition(t.Context(), demo.StoryMatter))(t)
-	lead := r.Clients[demo.Zhujian].In("en")
+	lead := r.Clients[demo.Zhujian]
 	planned := got(lead.PlanCase(t.Context(), demo.HousingPlan("ZJ-MOVED-1")))(t)
 	r.move(t, governance.Move{From: demo.Zhujian, To: demo.Gongan, Matters: []exchange.Matter{was.Matter}})
 	application := demo.SignOnPaper(planned)
 	if _, err := lead.SubmitCase(t.Context(), application); !strings.Contains(fmt.Sprint(err), "moved to gongan") {
 		t.Errorf("a plan from before the succession: %v", err)
+	}
+	form, _ := r.people.HousingAbout(11, 403)
+	_, err := lead.Register(t.Context(), client.NewKey(), form)
+	if !strings.Contains(fmt.Sprint(err), "moved to gongan") {
+		t.Errorf("a consent at the old lead: %v", err)
 	}
 	if _, err := matters.Definition(t.Context(), was.Matter); !strings.Contains(fmt.Sprint(err), "moved to gongan") {
 		t.Errorf("the old lead's definition: %v", err)

@@ -184,7 +184,11 @@ func (n *Node) departmentName(dept exchange.Dept, tag string) string {
 	if dept == exchange.Authority {
 		return lang.Text{ZH: "政务数据共享主管部门", EN: "Sharing authority"}.In(lang.Of(tag))
 	}
-	if m, ok := n.host.Members()[dept]; ok {
+	m, _ := n.host.Ledger.AppliedMember(dept)
+	if m.Name == "" { // also before the ledger has its members
+		m = n.host.Members()[dept]
+	}
+	if m.Name != "" {
 		return lang.Text{ZH: m.Name, EN: m.NameEN}.In(lang.Of(tag))
 	}
 	return string(dept)

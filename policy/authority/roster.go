@@ -107,16 +107,11 @@ func checkEntries(entries []Operator) error {
 }
 
 // Select returns the tickets that the roster holds, in their order. It takes far less time than Holds for each.
-func (r Roster) Select(e gm.Engine, tickets []Ticket) (held []Ticket) {
+func (r Roster) Select(e gm.Engine, tickets []Ticket) []Ticket {
 	if r.form() != nil {
 		return nil
 	}
-	for _, t := range tickets {
-		if r.has(e, t) {
-			held = append(held, t)
-		}
-	}
-	return held
+	return slices.DeleteFunc(slices.Clone(tickets), func(t Ticket) bool { return !r.has(e, t) })
 }
 
 // Holds reports whether the roster has the ticket's operator in its role.

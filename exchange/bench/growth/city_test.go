@@ -332,16 +332,19 @@ func (n *network) factBytes(b *testing.B, spans [][2]uint64) (sizes []float64) {
 	return sizes
 }
 
-// restartCPU returns the median CPU time in which the holder's node starts and becomes idle, once it has indexed.
+// restartCPU returns the median CPU time of all nodes from their start until each can search its ledger, and the largest
+// department's is idle. The first start, which may have much to index, does not count.
 func (n *network) restartCPU(b *testing.B) float64 {
 	var seconds []float64
-	for range 4 {
+	for start := range 4 {
 		n.startProcesses(b, n.depts...)
-		check(b, n.WaitReady(b.Context(), n.depts...))
-		n.idleCPU(b)
-		idle, err := n.awaitIdle(b.Context(), holder)
+		n.awaitIndexes(b, n.depts...)
+		_, err := n.awaitIdle(b.Context(), requester)
 		check(b, err)
-		seconds = append(seconds, idle)
+		seconds = append(seconds, n.totalCPU(b))
+		if start == 0 {
+			n.idleCPU(b)
+		}
 		n.stopProcesses(b, n.depts...)
 	}
 	return median(seconds[1:])

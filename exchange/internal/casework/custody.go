@@ -92,14 +92,11 @@ func (s *Service) lockedOut(ctx context.Context, r *record, n *need) (bool, erro
 
 // checkLead refuses a plan whose matter has moved to another department since it was made.
 func (s *Service) checkLead(ctx context.Context, r *record) error {
-	lead := r.Matter.Lead
-	if err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		lead = v.Successions().Lead(r.Matter.Lead, r.Matter.Matter)
-		return nil
-	}); err != nil {
-		return party.LedgerError("casework.Submit", err)
+	moved, err := s.party.Successions(ctx)
+	if err != nil {
+		return err
 	}
-	if lead != r.Matter.Lead {
+	if lead := moved.Lead(r.Matter.Lead, r.Matter.Matter); lead != r.Matter.Lead {
 		return conflict("send a new application to that department's node", "this matter has moved to %s", lead)
 	}
 	return nil

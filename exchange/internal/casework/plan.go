@@ -277,6 +277,10 @@ func (s *Service) dropUnobtainable(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
+	moved, err := s.party.Successions(ctx)
+	if err != nil {
+		return err
+	}
 	for i := range r.Needs {
 		n := &r.Needs[i]
 		if !n.requested() {
@@ -292,7 +296,9 @@ func (s *Service) dropUnobtainable(ctx context.Context, r *record) error {
 		}
 		spec := r.spec(n.ID)
 		item := catalogueItem(catalogue, n.Holder, spec.Item)
-		if item == nil || !offer.Items[spec.Item] {
+		if moved.Holder(n.Holder, spec.Item) != n.Holder {
+			n.set(cases.MustBring, notProvided)
+		} else if item == nil || !offer.Items[spec.Item] {
 			n.set(cases.MustBring, noRule)
 		} else if !item.FindsBy(scope.Subject) {
 			n.set(cases.MustBring, otherDocument)

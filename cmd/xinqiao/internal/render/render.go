@@ -18,7 +18,7 @@ import (
 )
 
 // Administrators prints a department's administrators with their key fingerprints.
-func Administrators(to io.Writer, list []exchange.Administrator) error {
+func Administrators(cmd *cobra.Command, to io.Writer, list []exchange.Administrator) error {
 	w := cli.NewColumnWriter(to)
 	for _, a := range list {
 		key, err := rule.ReadAdminKey(a.Key)
@@ -27,7 +27,7 @@ func Administrators(to io.Writer, list []exchange.Administrator) error {
 		}
 		until := ""
 		if a.Until != 0 {
-			until = "inactive since " + cli.LocalTime(time.Unix(a.Until, 0))
+			until = cli.Sprintf(cmd, "inactive since %s", cli.LocalTime(time.Unix(a.Until, 0)))
 		}
 		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\n", a.ID, a.Role, cert.KeyFingerprint(key), until)
 	}

@@ -34,18 +34,19 @@ type staffRow struct {
 }
 
 func (c *pages) staff(r *web.Request, d approval.RosterDraft) map[exchange.Operator]staffRow {
-	rows, serving := map[exchange.Operator]staffRow{}, map[exchange.Operator][]authority.Ticket{}
+	rows := make(map[exchange.Operator]staffRow, len(d.Listed))
+	serving := make(map[exchange.Operator][]*authority.Ticket, len(d.Serving))
 	add := func(o authority.Operator, state string) {
 		roles := append(rows[o.ID].Roles, o.Role)
 		rows[o.ID] = staffRow{approval.Person{ID: o.ID, Name: c.Roster.Name(o.ID), Roles: roles, Unit: o.Unit,
 			Key: o.Key}, state, termNames(r, d.Roles, roles)}
 	}
-	for _, t := range d.Serving {
-		serving[t.Operator] = append(serving[t.Operator], t)
+	for i, t := range d.Serving {
+		serving[t.Operator] = append(serving[t.Operator], &d.Serving[i])
 	}
 	same := map[exchange.Operator]int{}
 	for _, o := range d.Listed {
-		if slices.ContainsFunc(serving[o.ID], func(t authority.Ticket) bool { return t.Of(o) }) {
+		if slices.ContainsFunc(serving[o.ID], func(t *authority.Ticket) bool { return t.Of(o) }) {
 			same[o.ID]++
 		}
 		switch { // the person's last role decides
@@ -81,8 +82,12 @@ func (c *pages) rosterPage(r *web.Request) error {
 	if v.Change, err = c.Approvals.Change(r.Context(), rule.KindRoster); err != nil {
 		return err
 	}
-	v.People, v.Pager = web.Paginate(r,
-		slices.SortedFunc(maps.Values(c.staff(r, d)), func(a, b staffRow) int { return cmp.Compare(a.ID, b.ID) }))
+	rows := c.staff(r, d)
+	var page []exchange.Operator
+	page, v.Pager = web.Paginate(r, slices.Sorted(maps.Keys(rows)))
+	for _, id := range page {
+		v.People = append(v.People, rows[id])
+	}
 	return r.Render("roster", v, nil)
 }
 

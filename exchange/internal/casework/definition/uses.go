@@ -45,7 +45,10 @@ func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
 	for _, g := range s.grants {
 		_, member := s.facts.Rules[g.Requester]
 		if member && wanted(g.Provider, g.Requester) && g.NotBefore <= now && now < g.NotAfter {
-			uses = append(uses, impact.OfGrant(ledger.ID(g.ID).String(), g.Provider, g.Requester, g.Items)...)
+			// The grant of a moved item needs no repair. It stays for the sake of what was delivered under it.
+			uses = append(uses, slices.DeleteFunc(
+				impact.OfGrant(ledger.ID(g.ID).String(), g.Provider, g.Requester, g.Items),
+				func(u impact.Use) bool { return s.facts.Holder(u.Holder, u.Item) != u.Holder })...)
 		}
 	}
 	for _, d := range s.facts.Published {

@@ -100,6 +100,15 @@ func (p *Party) Fact(ctx context.Context, t ledger.FactType, key string) (f *led
 	return f, err
 }
 
+// Successions returns what has moved between departments.
+func (p *Party) Successions(ctx context.Context) (moved ledger.Successions, err error) {
+	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
+		moved = v.Successions()
+		return nil
+	})
+	return moved, LedgerError("party.Successions", err)
+}
+
 // EntryAt returns the entry at a ledger index, with its leaf.
 func (p *Party) EntryAt(index uint64) (ledger.Leaf, ledger.Entry, error) {
 	raw, err := p.Ledger.Leaf(index)

@@ -77,6 +77,11 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			Msg: "the idempotency key was used for another registration", Hint: "use a new key for each registration"}
 	}
 	if !known {
+		if opensNewWork(form) {
+			if err := m.checkNotMoved(ctx, op, c); err != nil {
+				return exchange.AuthorityInfo{}, err
+			}
+		}
 		if err := m.knowsProvider(ctx, c.Provider); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}

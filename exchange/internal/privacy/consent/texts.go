@@ -21,6 +21,9 @@ func (m *Manager) Notice(ctx context.Context, system string, c exchange.Covered,
 	if err := m.mayAsk(ctx, system, c); err != nil {
 		return n, "", err
 	}
+	if err := m.checkNotMoved(ctx, "broker.Notice", c); err != nil {
+		return n, "", err
+	}
 	s, err := m.cfg.Notices.Renderer(ctx)
 	if err != nil {
 		return n, "", err

@@ -120,7 +120,8 @@ func (v *Inventory) published(ctx context.Context, now time.Time) dates {
 	defer v.mu.Unlock()
 	if v.parsed == nil || err == nil && s.stamp != v.stamp {
 		v.stamp, v.parsed = s.stamp, maps.Clone(v.loaded)
-		if c, err := host.Load(host.ConfigFile(v.host.Config)); err == nil { // a reload may have added files
+		// A reload may have added files.
+		if c, err := v.host.Operators.Load(host.ConfigFile(v.host.Config)); err == nil {
 			v.parsed.addFiles(c)
 		}
 		v.addCertificates(v.parsed)

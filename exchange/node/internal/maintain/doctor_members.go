@@ -54,14 +54,18 @@ func (d *doctor) memberChanges(ctx context.Context) {
 	}
 	if slices.ContainsFunc(slices.Collect(maps.Values(s.Estates)),
 		func(e governance.Estate) bool { return d.clock().Sub(e.Moved) < remindFor }) {
-		d.successionTasks(tasks)
+		d.successionTasks(s, tasks)
 	}
 }
 
-func (d *doctor) successionTasks(tasks governance.Tasks) {
+func (d *doctor) successionTasks(s governance.Standing, tasks governance.Tasks) {
 	remind := func(task *exchange.Message) { d.addMessage("succession", FindingWarn, ReasonSuccession, task) }
 	for _, t := range tasks.Items {
-		remind(exchange.Messagef("publish the item %s", t.Name))
+		if s.Catalogue.Entry(d.cfg.Department, t.Name).Item == t.Name { // it has moved back
+			remind(exchange.Messagef("publish the item %s with a higher version", t.Name))
+		} else {
+			remind(exchange.Messagef("publish the item %s", t.Name))
+		}
 	}
 	for _, t := range tasks.Rules {
 		remind(exchange.Messagef("sign and publish rules for %s", t.Name))

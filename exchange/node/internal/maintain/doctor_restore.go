@@ -22,7 +22,7 @@ func (d *doctor) outdatedFiles(standing governance.Standing) {
 		if kind == rule.KindRoster {
 			state = FindingFail
 		}
-		if governance.Outdated(d.cfg.Rules, kind, standing) {
+		if governance.Outdated(d.cfg.Rules, kind, standing, d.clock()) {
 			d.add("restore", state, ReasonOutdated, string(kind))
 		}
 	}

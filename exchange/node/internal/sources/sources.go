@@ -47,7 +47,7 @@ type Set struct {
 func New(h *host.Host) *Set {
 	disk := newLoadHost(h)
 	disk.Activate(ExportPaths(h.Config))
-	return &Set{host: h, disk: disk, configs: sourceConfigs(h.Config), indexed: make(chan struct{}, 1),
+	return &Set{host: h, disk: disk, configs: sourceConfigs(h), indexed: make(chan struct{}, 1),
 		counts:  source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys),
 		indexes: newIndexCache(h)}
 }
@@ -355,11 +355,12 @@ func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.Sou
 	})
 }
 
-// sourceConfigs returns a function that reads the sources from c's file again. Sources that a program has set itself
+// sourceConfigs returns a function that reads the sources from the file again. Sources that a program has set itself
 // stay as they are.
-func sourceConfigs(c host.Config) func() (map[string]source.Config, error) {
+func sourceConfigs(h *host.Host) func() (map[string]source.Config, error) {
+	c := h.Config
 	read := func() (map[string]source.Config, error) {
-		now, err := host.Load(host.ConfigFile(c))
+		now, err := h.Operators.Load(host.ConfigFile(c))
 		return now.Sources, err
 	}
 	if onFile, err := read(); err == nil && reflect.DeepEqual(onFile, c.Sources) {

@@ -80,7 +80,7 @@ func (a *applicant) print(cmd *cobra.Command) error {
 	cli.Notef(cmd, "Signing for %s: %s (%s), %s, raft %s, peer %s, vote %v\n",
 		a.Dept, m.Name, m.NameEN, m.USCC, m.Raft, m.Peer, m.Voter)
 	cli.Notef(cmd, "  request hash %s\n", a.fingerprint)
-	return render.Administrators(cmd.ErrOrStderr(), m.Administrators)
+	return render.Administrators(cmd, cmd.ErrOrStderr(), m.Administrators)
 }
 
 // issuer holds the flags with which the sharing authority answers join requests.

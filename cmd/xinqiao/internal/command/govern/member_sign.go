@@ -147,7 +147,7 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 	if next.Standby.Peer != "" || was.Standby.Peer != "" {
 		cli.Notef(cmd, "  host 2: raft %s, peer %s\n", cli.Dash(next.Standby.Raft), cli.Dash(next.Standby.Peer))
 	}
-	if err := render.Administrators(cmd.ErrOrStderr(), next.Administrators); err != nil {
+	if err := render.Administrators(cmd, cmd.ErrOrStderr(), next.Administrators); err != nil {
 		return err
 	}
 	return snapshot.SignChange(cmd, s, changes...)

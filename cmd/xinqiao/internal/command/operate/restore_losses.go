@@ -58,7 +58,7 @@ func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 	}
 	if len(l.Lost) > 0 {
 		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-		cli.Header(cmd, table, "LOST\tID\tPARTY\tENTRY\tTIME")
+		cli.Header(cmd, table, "LOST\tID\tDEPARTMENT\tENTRY\tTIME")
 		for _, one := range l.Lost {
 			cli.Row(table, one.Kind, one.ID, one.Party, one.Index, cli.LocalTimestamp(one.Time))
 		}

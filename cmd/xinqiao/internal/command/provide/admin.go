@@ -149,12 +149,12 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	}
 	to := cmd.ErrOrStderr()
 	cli.Printf(cmd, to, "Signed. Proposed administrators of %s:\n", a.Department)
-	if err := render.Administrators(to, a.List); err != nil {
+	if err := render.Administrators(cmd, to, a.List); err != nil {
 		return err
 	}
 	if f.lostSigners {
 		cli.Printf(cmd, to,
-			"Next: send %s to the authority, for xinqiao member set %s --lost-signers --administrators\n",
+			"Next: send %s to the authority, for xinqiao member set %s --lost-signers --root --administrators\n",
 			path, a.Department)
 	} else if len(a.Signatures) < 2 {
 		next := "xinqiao admin apply " + path + " --keyring THEIRS, by another administrator in another role"

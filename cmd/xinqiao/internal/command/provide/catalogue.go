@@ -325,7 +325,7 @@ source refers to.`,
 		Example: "  xinqiao catalogue publish --config node.yaml",
 		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			// Here a wrong line has its place in the file.
-			items, _, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
+			items, drafts, err := governance.ReadCatalogue(cfg.Catalogue, cfg.Department)
 			if err != nil {
 				return cli.Hint(err, "nothing has changed; validate the file with xinqiao catalogue check")
 			}
@@ -335,6 +335,9 @@ source refers to.`,
 			c, err := cli.CallNode(cmd.Context(), cfg, admin.PublishCatalogue(), admin.None{})
 			if err != nil {
 				return cli.Hint(err, "fix the reported problems and publish again")
+			}
+			if len(drafts) > 0 {
+				cli.Notef(cmd, "%d entries have \"draft\": true, and are not published.\n", len(drafts))
 			}
 			return cli.Show(cmd, c, func(w io.Writer) { render.Reloaded(cmd, w, c.Added, c.Changed, c.Removed) })
 		}),
