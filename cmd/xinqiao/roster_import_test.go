@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,9 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
+	"github.com/xuri/excelize/v2"
 
 	"xinqiao/cmd/xinqiao/internal/rostertable"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/table"
 	"xinqiao/policy"
 )
 
@@ -81,6 +84,7 @@ func TestRosterTableRefusesBadLines(t *testing.T) {
 		header + "op-9,孙七,复核人,,":               "line 3: op-9 has another name, unit or status on line 2",
 		"人员名单（共3条）\n" + header:                 "states 3 rows, but has 1",
 		"工号,账号,角色\n1,a,经办人\n":                  "choose one with --id-column",
+		"工号,角色,备注\na1,经办人,\na2,经办人,退休\n":       "line 3: the column \"备注\" says that somebody has left",
 		"姓名,角色\n甲,经办人\n":                       "no column of operator IDs",
 		header[:strings.Index(header, "\n")+1]: "lists nobody",
 	} {
@@ -88,6 +92,26 @@ func TestRosterTableRefusesBadLines(t *testing.T) {
 		if got != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
+	}
+}
+
+func TestRosterTableRefusesSeveralSheets(t *testing.T) {
+	t.Parallel()
+	book := excelize.NewFile()
+	for i, sheet := range []string{"退休", "在职"} {
+		_, err := book.NewSheet(sheet)
+		err = errors.Join(err, book.SetSheetRow(sheet, "A1", &[]string{"工号", "角色"}),
+			book.SetSheetRow(sheet, "A2", &[]string{fmt.Sprint("a", i), "经办人"}))
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	data, err := book.WriteToBuffer()
+	if err == nil {
+		_, _, err = staffImport().Merge(quietCommand(), data.Bytes(), nil)
+	}
+	if !errors.Is(err, table.ErrSheets) {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -89,7 +89,7 @@ func TestOnlyAReinstatementLiftsASuspension(t *testing.T) {
 		t.Errorf("signing without the suspended person's ticket: %v", err)
 	}
 	next, err := NextRosterReinstating(e, "zhujian", dir, joined[1:], standing(), now, now.Add(time.Hour), "d")
-	if err != nil || len(next.Change.Added) != 1 || !Outdated(dir, rule.KindRoster, standing()) {
+	if err != nil || len(next.Change.Added) != 1 || !Outdated(dir, rule.KindRoster, standing(), now) {
 		t.Errorf("vouching for the other: %+v, %v", next, err)
 	}
 }

@@ -236,7 +236,9 @@ func (s *Signing) write(next rule.Signed) error {
 }
 
 // newestSigned returns the newest bundle of a kind that is there; none is zero.
-func newestSigned(dir string, kind rule.Kind, s Standing, now time.Time) (last rule.Signed, m rule.Manifest, err error) {
+func newestSigned(
+	dir string, kind rule.Kind, s Standing, now time.Time,
+) (last rule.Signed, m rule.Manifest, err error) {
 	if last, m, err = ReadSigned(dir, kind); err != nil {
 		return last, m, err
 	}

@@ -28,6 +28,7 @@ const (
 	NoRuleField     Cause = "no-rule-field"
 	Restricted      Cause = "restricted" // the restriction
 	NoStaff         Cause = "no-staff"
+	Unprotected     Cause = "unprotected" // the field that a restriction names and the item lacks
 )
 
 // A Fault is one reason why a use does not work.
@@ -147,6 +148,9 @@ func Catalogue(holder exchange.Dept, items []exchange.CatalogueItem) Check {
 			return nil
 		}
 		item := byName[u.Item]
+		if u.Kind == Restriction {
+			return unprotected(u.Withheld, item)
+		}
 		if item == nil || !catalogue.Open(*item) {
 			return []Fault{{Cause: NoItem}}
 		}
@@ -162,6 +166,19 @@ func Catalogue(holder exchange.Dept, items []exchange.CatalogueItem) Check {
 		}
 		return faults
 	}
+}
+
+// unprotected returns a fault for each withheld field that an item lacks: it may have been renamed, or misspelt.
+func unprotected(withheld []exchange.Field, item *exchange.CatalogueItem) (faults []Fault) {
+	if item == nil {
+		return nil
+	}
+	for _, name := range withheld {
+		if _, has := item.Field(name); !has {
+			faults = append(faults, Fault{Unprotected, string(name)})
+		}
+	}
+	return faults
 }
 
 // Rules checks the grants and needs at a holder against all its rules.

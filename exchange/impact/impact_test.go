@@ -146,3 +146,28 @@ func TestBrokenIsWhatADepartmentCanRepair(t *testing.T) {
 		}
 	}
 }
+
+func TestRenamedFieldLeavesARestrictionBehind(t *testing.T) {
+	for _, c := range []struct {
+		item    exchange.Item
+		granted bool
+		want    string
+	}{
+		{marriage, false, "restriction:unprotected"},
+		{"", true, "restriction:unprotected"},
+		{"", false, ""},
+		{"other/item", true, ""},
+	} {
+		town := newCity(time.Now())
+		town.own.Limit = []policy.Restriction{{ID: "x", Item: c.item, Never: []exchange.Field{"status"}}}
+		items := []exchange.CatalogueItem{town.item}
+		uses := OfWithheld(&town.own, items, func(*exchange.CatalogueItem) bool { return c.granted })
+		if got := append(Breaks(uses, Catalogue(holder, items)), Breaks(uses, Catalogue(holder, nil))...); got != nil {
+			t.Errorf("%+v: an unchanged or removed item gives %q", c, summary(got))
+		}
+		items[0].Fields[0].Name = "state"
+		if got := summary(Breaks(uses, Catalogue(holder, items))); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

@@ -40,6 +40,7 @@ type Use struct {
 	Roles     []exchange.Role    `json:"roles,omitempty"`
 	Bases     []policy.BasisKind `json:"bases,omitempty"`
 	Materials []string           `json:"materials,omitempty"`
+	Withheld  []exchange.Field   `json:"withheld,omitempty"` // by a restriction
 
 	// Accepted lists the roles to which the holder's rules open a grant's or a need's item.
 	Accepted []exchange.Role `json:"accepted,omitempty"`
@@ -81,6 +82,31 @@ func OfRestrictions(own *policy.Restrictions) (uses []Use) {
 	for _, l := range own.Limit {
 		if len(l.Roles)+len(l.Purposes) > 0 {
 			uses = append(uses, Use{Kind: Restriction, Owner: own.Dept, ID: l.ID, Roles: l.Roles, Purposes: l.Purposes})
+		}
+	}
+	return uses
+}
+
+// OfWithheld returns a use for each item of which a restriction withholds fields: every item with the name that it
+// gives, or else those of granted that have such a field.
+func OfWithheld(
+	own *policy.Restrictions, items []exchange.CatalogueItem, granted func(*exchange.CatalogueItem) bool,
+) (uses []Use) {
+	if own == nil {
+		return nil
+	}
+	for _, l := range own.Limit {
+		for i := 0; i < len(items) && len(l.Never) > 0; i++ {
+			item := &items[i]
+			u := Use{Kind: Restriction, Owner: own.Dept, ID: l.ID, Holder: item.Holder, Item: item.Item}
+			for _, name := range l.Never {
+				if _, has := item.Field(name); l.Item == item.Item || l.Item == "" && has && granted(item) {
+					u.Withheld = append(u.Withheld, name)
+				}
+			}
+			if u.Withheld != nil {
+				uses = append(uses, u)
+			}
 		}
 	}
 	return uses

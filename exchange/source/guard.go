@@ -83,46 +83,52 @@ func newGuard(places chan struct{}, b bounds) guard {
 	return guard{places: places, bounds: b, by: map[exchange.Dept]int{}}
 }
 
-// pass runs ask within the time given, unless the source rests.
+// pass runs ask within the time given, unless the source rests. It waits for its turn no longer than that time again.
 func (g *guard) pass(caller context.Context, by exchange.Dept, within time.Duration, clock func() time.Time, ask func(context.Context) error) (err error) {
-	if !g.enter(by, clock()) {
+	admitted, trial := g.enter(by, clock())
+	if !admitted {
 		return ErrResting
 	}
-	ctx, cancel := context.WithTimeout(caller, within)
-	defer cancel()
+	sent := false
 	defer func() { // a driver that panics takes no place with it
-		gone := caller.Err() != nil // then the error says nothing about the source
-		g.leave(by, clock(), !gone && answered(err), !gone && !answered(err))
+		telling := sent && caller.Err() == nil // otherwise the error says nothing about the source
+		g.leave(by, clock(), trial, telling && answered(err), telling && !answered(err))
 	}()
 	select {
 	case g.places <- struct{}{}:
 		defer func() { <-g.places }()
-		err = ask(ctx)
-	case <-ctx.Done():
-		err = ctx.Err()
+	case <-time.After(within):
+		return fmt.Errorf("waited %v behind other lookups; see concurrency: %w", within, context.DeadlineExceeded)
+	case <-caller.Done():
+		return caller.Err()
 	}
+	sent = true
+	ctx, cancel := context.WithTimeout(caller, within)
+	defer cancel()
+	err = ask(ctx)
 	if err != nil && caller.Err() == nil && ctx.Err() != nil {
 		return fmt.Errorf("no answer within %v: %w", within, err)
 	}
 	return err
 }
 
-// enter lets one question through after each rest, until one is answered.
-func (g *guard) enter(by exchange.Dept, now time.Time) bool {
+// enter lets one question through after each rest, until one is answered. That one is a trial.
+func (g *guard) enter(by exchange.Dept, now time.Time) (admitted, trial bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.asked >= g.bounds.running+g.bounds.waiting || g.by[by] >= g.bounds.perRequester || now.Before(g.until) {
-		return false
+		return false, false
 	}
-	if g.failed >= tolerated {
+	trial = g.failed >= tolerated
+	if trial {
 		g.until = now.Add(restFor)
 	}
 	g.asked++
 	g.by[by]++
-	return true
+	return true, trial
 }
 
-func (g *guard) leave(by exchange.Dept, now time.Time, answered, failed bool) {
+func (g *guard) leave(by exchange.Dept, now time.Time, trial, answered, failed bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.asked--
@@ -136,7 +142,7 @@ func (g *guard) leave(by exchange.Dept, now time.Time, answered, failed bool) {
 		if g.failed++; g.failed >= tolerated {
 			g.until = now.Add(restFor)
 		}
-	case g.failed >= tolerated:
+	case trial:
 		g.until = time.Time{} // who was let through has gone, and the next one tries
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -58,6 +59,32 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFullQueueIsNoFailureOfTheSource(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		g := newGuard(make(chan struct{}, 1), bounds{1, 30, 30})
+		var abandoned atomic.Int32
+		lookUp := func() error {
+			return g.pass(t.Context(), "one", 5*time.Second, time.Now, func(ctx context.Context) error {
+				select {
+				case <-time.After(1100 * time.Millisecond):
+				case <-ctx.Done():
+					abandoned.Add(1)
+				}
+				return ctx.Err()
+			})
+		}
+		var all sync.WaitGroup
+		for range 20 {
+			all.Go(func() { _ = lookUp() })
+		}
+		all.Wait()
+		if err := lookUp(); err != nil || abandoned.Load() > 0 {
+			t.Errorf("%d lookups were abandoned, and the next one gives %v", abandoned.Load(), err)
+		}
+	})
 }
 
 func TestConcurrencyIsValidated(t *testing.T) {

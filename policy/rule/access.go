@@ -49,7 +49,7 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 	for _, r := range rules {
 		for _, to := range r.To {
 			none := &policy.Restrictions{Dept: to.Dept}
-			rules := byItem[r.Item]
+			rules := opening(byItem[r.Item], to.Dept, r.Purposes)
 			b := narrowed(b, r, to)
 			second, err := CompileCedar(Layers{Rules: rules, Baseline: &b, Restrictions: none})
 			if err != nil {
@@ -72,6 +72,18 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 	}
 	slices.SortFunc(out, compareAccess)
 	return slices.Compact(out), nil
+}
+
+// opening returns the rules that name a department and one of the purposes. No other can permit such an access.
+func opening(rules []policy.Rule, dept exchange.Dept, purposes []exchange.Purpose) (found []policy.Rule) {
+	for i := range rules {
+		r := &rules[i]
+		if slices.ContainsFunc(r.To, func(to policy.Recipient) bool { return to.Dept == dept }) &&
+			slices.ContainsFunc(r.Purposes, func(p exchange.Purpose) bool { return slices.Contains(purposes, p) }) {
+			found = append(found, *r)
+		}
+	}
+	return found
 }
 
 // narrowed returns the baseline without the matters and purposes that a recipient's accesses under a rule cannot name.

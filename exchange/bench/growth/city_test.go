@@ -332,8 +332,8 @@ func (n *network) factBytes(b *testing.B, spans [][2]uint64) (sizes []float64) {
 	return sizes
 }
 
-// restartCPU returns the median CPU time of all nodes from their start until each can search its ledger, and the largest
-// department's is idle. The first start, which may have much to index, does not count.
+// restartCPU returns the median CPU time of all nodes from their start until each can search its ledger, and the
+// largest department's is idle. The first start, which may have much to index, does not count.
 func (n *network) restartCPU(b *testing.B) float64 {
 	var seconds []float64
 	for start := range 4 {

@@ -189,15 +189,21 @@ func operatorID(cell string, current people) (exchange.Operator, error) {
 	}
 }
 
+// saysLeft reports whether a cell says that somebody has left, whatever its column is called.
+func saysLeft(cell string) bool {
+	return slices.Contains([]string{"离职", "已离职", "辞职", "退休", "已退休", "调离", "调出", "开除", "停用", "死亡",
+		"inactive", "left", "retired"}, strings.ToLower(fold(cell)))
+}
+
 func hasLeft(status string) (bool, error) {
 	switch strings.ToLower(fold(status)) {
 	case "", "在职", "在岗", "在编", "试用", "试用期", "正常", "启用", "active":
 		return false, nil
-	case "离职", "已离职", "辞职", "退休", "已退休", "调离", "调出", "开除", "停用", "inactive", "left", "retired":
-		return true, nil
 	}
-	return false, cli.Errorf("the status %q is unknown: write 在职 or 离职 (active or left), or use --status-column -",
-		status)
+	if !saysLeft(status) {
+		return false, cli.Errorf("the status %q is unknown: write 在职 or 离职 (active or left)", status)
+	}
+	return true, nil
 }
 
 func (im Import) unit(cell string) (exchange.Unit, error) {

@@ -51,7 +51,7 @@ func (c Columns) list() [cellsPerRow]column {
 		{"--name-column", c.Name, "姓名,人员姓名,员工姓名,职工姓名,name,full name"},
 		{"--role-column", c.Role, "角色,系统角色,业务角色,role,roles"},
 		{"--unit-column", c.Unit, "单位,所属单位,所在单位,单位名称,工作单位,unit"},
-		{"--status-column", c.Status, "状态,人员状态,在职状态,在岗状态,员工状态,status"},
+		{"--status-column", c.Status, "状态,人员状态,在职状态,在岗状态,员工状态,在职情况,是否在职,status"},
 	}
 }
 
@@ -78,7 +78,15 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 			return nil, err
 		}
 	}
+	if err := checkOneSheet(data, r.Columns(), at[idCell]); err != nil {
+		return nil, err
+	}
 	err = tableinput.ForEachRow(cmd, r, func(in table.Row) error {
+		if at[statusCell] < 0 && c.Status != Ignored {
+			if err := refuseLeavers(r, in); err != nil {
+				return err
+			}
+		}
 		out := row{line: in.Line, err: in.Err}
 		for i, position := range at {
 			if position >= 0 {
@@ -92,6 +100,33 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 		return nil, err
 	}
 	return rows, checkWhole(r, len(rows))
+}
+
+// checkOneSheet refuses a workbook in which another sheet has people too. Operators' IDs have no form by which a table
+// would recognise them, so it takes a second header beside theirs.
+func checkOneSheet(data []byte, headers []string, id int) error {
+	for i, header := range headers[:min(len(headers), cellsPerRow)] {
+		if i == id || header == "" {
+			continue
+		}
+		if r, err := tableinput.Open(data, []string{headers[id], header}); errors.Is(err, table.ErrSheets) {
+			return err
+		} else if err == nil {
+			_ = r.Close() // it was only read
+		}
+	}
+	return nil
+}
+
+// refuseLeavers keeps a status under an unknown header from being ignored, which would give access to those who left.
+func refuseLeavers(r *table.Reader, in table.Row) error {
+	for i, name := range r.Columns() {
+		if i < len(in.Cells) && saysLeft(in.Cells[i]) {
+			return cli.Hint(cli.Errorf("line %d: the column %q says that somebody has left", in.Line, name),
+				"name it with --status-column, or give - there to ignore it")
+		}
+	}
+	return nil
 }
 
 // open finds the header by the column of IDs.

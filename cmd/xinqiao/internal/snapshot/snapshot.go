@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -89,6 +90,9 @@ func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err erro
 	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
+		if files, _ := os.ReadDir(cfg.Data); len(files) > 0 { // it has run before
+			cli.Notef(cmd, "The node does not respond, so this uses the first baseline. Start it, or add --standing.\n")
+		}
 		s, err = initialStanding(cfg)
 	}
 	if err == nil {

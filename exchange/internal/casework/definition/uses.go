@@ -40,6 +40,7 @@ func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
 			}
 		}
 		uses = append(uses, impact.OfRestrictions(s.facts.Restrictions[dept])...)
+		uses = append(uses, impact.OfWithheld(s.facts.Restrictions[dept], s.facts.Catalogue, s.grantedTo(dept))...)
 	}
 	now := s.facts.At.Unix()
 	for _, g := range s.grants {
@@ -59,6 +60,15 @@ func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
 		}
 	}
 	return uses
+}
+
+// grantedTo returns a function that reports whether a department has a grant for an item.
+func (s survey) grantedTo(dept exchange.Dept) func(*exchange.CatalogueItem) bool {
+	return func(item *exchange.CatalogueItem) bool {
+		same := func(i policy.GrantItem) bool { return i.Item == item.Item }
+		return slices.ContainsFunc(s.facts.Grants[matter.Pair{Holder: item.Holder, Requester: dept}],
+			func(g policy.Grant) bool { return slices.ContainsFunc(g.Items, same) })
+	}
 }
 
 func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {

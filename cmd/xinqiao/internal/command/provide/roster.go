@@ -187,6 +187,11 @@ administrators reinstate them (xinqiao roster sign --reinstate).`,
 			if err != nil {
 				return err
 			}
+			for _, id := range who.Operators {
+				if !slices.Contains(gone, id) {
+					cli.Notef(cmd, "!! WARNING: %q is not on the roster, or was suspended before.\n", id)
+				}
+			}
 			return cli.Show(cmd, gone, func(w io.Writer) {
 				for _, o := range gone {
 					cli.Printf(cmd, w, "%s: suspended, on every node\n", o)

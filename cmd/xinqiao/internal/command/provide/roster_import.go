@@ -92,6 +92,8 @@ func (f *rosterImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	switch n := len(change.Removed); {
+	case f.dryRun && unconfirmed:
+		cli.Notef(cmd, "This removes over a tenth of the operators, and needs --keep-others or --remove %d\n", n)
 	case f.dryRun:
 	case unconfirmed:
 		return cli.Hintf(cli.Errorf("nothing was changed: the table would remove over a tenth of the operators"),
