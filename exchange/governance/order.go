@@ -186,10 +186,17 @@ func (s Standing) Member(dept exchange.Dept) StandingMember {
 	return m
 }
 
-// NameOf returns a department's name, or the zero text.
-func (s Standing) NameOf(dept exchange.Dept) lang.Text {
-	m := s.Member(dept)
-	return lang.Text{ZH: m.Name, EN: m.NameEN}
+// Describe returns a sentence for each use, with the names that the standing has.
+func (s Standing) Describe(uses []impact.Use) ([]lang.Text, error) {
+	if len(uses) == 0 {
+		return nil, nil
+	}
+	var book RuleBook
+	_ = book.LoadBaseline(s.Node.Department, s) // without it, the sentences have codes alone
+	return impact.Describe(uses, impact.Names{Baseline: book.Baseline, Department: func(dept exchange.Dept) lang.Text {
+		m := s.Member(dept)
+		return lang.Text{ZH: m.Name, EN: m.NameEN}
+	}})
 }
 
 // terms are the members' names, as rules use them.

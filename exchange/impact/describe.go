@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
+	"xinqiao/policy"
 )
 
 //go:embed i18n
@@ -16,13 +18,21 @@ var i18n embed.FS
 // maxCodes is how many codes of one cause a description lists.
 const maxCodes = 5
 
-// Describe returns one sentence for each use, about its faults. name returns a department's name, or the zero text.
-func Describe(uses []Use, name func(exchange.Dept) lang.Text) ([]lang.Text, error) {
+// Names has what people call the codes in a use. A code that it lacks is shown alone.
+type Names struct {
+	Department func(exchange.Dept) lang.Text // returns the zero text for an unknown one
+	Baseline   policy.Baseline
+	Items      []exchange.CatalogueItem
+}
+
+// Describe returns one sentence for each use, about its faults.
+func Describe(uses []Use, names Names) ([]lang.Text, error) {
 	texts, err := lang.Load(i18n, "i18n")
 	if err != nil {
 		return nil, err
 	}
-	chinese, english := describer{texts, lang.ZH, name}, describer{texts, lang.EN, name}
+	chinese := describer{texts, lang.ZH, names}
+	english := describer{texts, lang.EN, names}
 	sentences := make([]lang.Text, len(uses))
 	for i, u := range uses {
 		sentences[i] = lang.Text{ZH: chinese.use(u), EN: english.use(u)}
@@ -33,7 +43,7 @@ func Describe(uses []Use, name func(exchange.Dept) lang.Text) ([]lang.Text, erro
 type describer struct {
 	texts    lang.Catalogue
 	language lang.Language
-	name     func(exchange.Dept) lang.Text
+	names    Names
 }
 
 // text fills in the placeholders of a text, which are given as pairs of name and value.
@@ -42,11 +52,55 @@ func (d describer) text(key string, pairs ...string) string {
 }
 
 func (d describer) department(dept exchange.Dept) string {
-	return cmp.Or(d.name(dept).In(d.language), d.name(dept).ZH, string(dept))
+	name := d.names.Department(dept)
+	return cmp.Or(name.In(d.language), name.ZH, string(dept))
+}
+
+// named returns a name with its code, which those who edit the files need.
+func (d describer) named(code, zh, en string) string {
+	name := cmp.Or(lang.Text{ZH: zh, EN: en}.In(d.language), zh)
+	if name == "" || name == code {
+		return code
+	}
+	return d.text("named", "{name}", name, "{code}", code)
+}
+
+// item returns the catalogue entry of a use, or the zero one.
+func (d describer) item(u Use) exchange.CatalogueItem {
+	for i := range d.names.Items {
+		if item := &d.names.Items[i]; item.Holder == u.Holder && item.Item == u.Item {
+			return *item
+		}
+	}
+	return exchange.CatalogueItem{}
+}
+
+// code names the code of a fault.
+func (d describer) code(f Fault, item exchange.CatalogueItem) string {
+	var terms []policy.Term
+	switch f.Cause {
+	case RetiredMatter:
+		terms = d.names.Baseline.Matters
+	case RetiredPurpose, NoPurpose, NoRule:
+		terms = d.names.Baseline.Purposes
+	case RetiredRole:
+		terms = d.names.Baseline.Roles
+	case RetiredMaterial:
+		terms = d.names.Baseline.Materials
+	case Prohibited, NoField, NoRuleField, Unprotected:
+		field, _ := item.Field(exchange.Field(f.Code))
+		return d.named(f.Code, field.Label(), field.LabelEN())
+	}
+	if i := slices.IndexFunc(terms, func(t policy.Term) bool { return t.Code == f.Code }); i >= 0 {
+		return d.named(f.Code, terms[i].ZH, terms[i].EN)
+	}
+	return f.Code
 }
 
 func (d describer) use(u Use) string {
-	names := []string{"{id}", u.ID, "{title}", u.Title.In(d.language), "{item}", string(u.Item),
+	item := d.item(u)
+	names := []string{"{id}", u.ID, "{title}", u.Title.In(d.language),
+		"{item}", d.named(string(u.Item), item.Title, item.TitleEN),
 		"{owner}", d.department(u.Owner), "{holder}", d.department(u.Holder), "{requester}", d.department(u.Requester)}
 	var order []Cause
 	codes := map[Cause][]string{}
@@ -54,7 +108,7 @@ func (d describer) use(u Use) string {
 		if codes[f.Cause] == nil {
 			order = append(order, f.Cause)
 		}
-		codes[f.Cause] = append(codes[f.Cause], f.Code)
+		codes[f.Cause] = append(codes[f.Cause], d.code(f, item))
 	}
 	var clauses []string
 	for _, cause := range order {

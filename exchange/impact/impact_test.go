@@ -31,7 +31,7 @@ type city struct {
 func status() exchange.View { return exchange.View{Field: "status", Mode: exchange.Value} }
 
 func newCity(now time.Time) city {
-	terms := func(code string) []policy.Term { return []policy.Term{{Code: code}, {Code: "spare"}} }
+	terms := func(code string) []policy.Term { return []policy.Term{{Code: code, ZH: "名"}, {Code: "spare"}} }
 	purposes := []exchange.Purpose{"housing"}
 	return city{
 		baseline: policy.Baseline{Matters: terms("m1"), Purposes: terms("housing"), Roles: terms("clerk"),
@@ -116,10 +116,14 @@ func TestChangeBreaksOnlyItsUses(t *testing.T) {
 		if got := summary(broken); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
-		sentences, err := Describe(broken, func(d exchange.Dept) lang.Text { return lang.Text{ZH: "某局", EN: "Bureau"} })
+		sentences, err := Describe(broken, Names{Baseline: newCity(now).baseline,
+			Department: func(exchange.Dept) lang.Text { return lang.Text{ZH: "某局", EN: "Bureau"} }})
 		text := fmt.Sprint(sentences)
 		if err != nil || len(broken) > 0 && !strings.Contains(text, "某局") || strings.Contains(text, string(holder)) {
 			t.Errorf("%s is described as %s, %v", c.want, text, err)
+		}
+		if strings.Contains(c.want, "retired-matter") && !strings.Contains(text, "“名”（m1）") {
+			t.Errorf("the matter is not named: %s", text)
 		}
 		for i := range uses {
 			uses[i].Faults = changed.check(now)(uses[i])

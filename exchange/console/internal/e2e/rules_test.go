@@ -137,6 +137,34 @@ func editRules(w workbench) {
 	b.lacks("age&gt;=18")
 }
 
+// breakAndRepair has a holder drop a purpose that another department is granted, and permit it again.
+func breakAndRepair(w workbench) {
+	const fault = "没有规则允许为用途 “住房保障资格核定”"
+	b := w.b
+	replacePurpose := func(from, to string) {
+		w.as(demo.Minzheng, exchange.OwnerAdmin)
+		b.open("/console/rules/edit/minzheng-marriage-01")
+		b.press(`#purposes [value=` + from + `]`)
+		b.fill(`#purposes [value=`+to+`]`, "")
+		b.click("#preview")
+	}
+	replacePurpose("housing-eligibility", "social-subsidy")
+	b.wants(fault)
+	b.inspect("rule-breaks")
+	w.signPreview()
+	w.countersign(demo.Minzheng, exchange.SecurityAdmin, rulesPage, fault)
+	b.open("/console/")
+	b.wants(fault)
+	b.inspectBoth("today-broken")
+
+	replacePurpose("social-subsidy", "housing-eligibility")
+	b.lacks(`id="breaks"`)
+	w.signPreview()
+	w.countersign(demo.Minzheng, exchange.SecurityAdmin, rulesPage)
+	b.open("/console/")
+	b.lacks(fault)
+}
+
 // refusedRules submits the open form with one fault at a time.
 func (w workbench) refusedRules(address string) {
 	valid := must(url.ParseQuery(eval[string](w.b,

@@ -45,6 +45,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("ties", declareTies)
 	w.job("apply", applyAndWithdraw)
 	w.job("rules", editRules)
+	w.job("breakage", breakAndRepair)
 	w.job("roster", editRoster)
 	w.job("matters", editMatters)
 	w.job("return", returnChanges)

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/lang"
+	"xinqiao/policy"
 )
 
 // maxBroken is how many broken uses a page lists.
@@ -35,7 +36,7 @@ func (c *pages) breakageOf(r *web.Request, change approval.Change) (*breakage, e
 		return nil, err
 	}
 	shown := uses[:min(len(uses), maxBroken)]
-	lines, err := describeUses(r, shown)
+	lines, err := c.describeUses(r, shown)
 	return &breakage{Lines: lines, More: len(uses) - len(shown)}, err
 }
 
@@ -49,16 +50,25 @@ func (c *pages) brokenTasks(r *web.Request) (tasks []web.Task, err error) {
 	if err != nil {
 		return nil, err
 	}
-	lines, err := describeUses(r, uses)
+	lines, err := c.describeUses(r, uses)
 	for i, line := range lines {
 		tasks = append(tasks, web.Task{Kind: r.T("approvals.task.broken"), Title: line, Address: useAddress(uses[i])})
 	}
 	return tasks, err
 }
 
-func describeUses(r *web.Request, uses []impact.Use) (lines []string, err error) {
-	texts, err := impact.Describe(uses, func(d exchange.Dept) lang.Text {
-		return lang.Text{ZH: r.Name(d), EN: r.Name(d)}
+func (c *pages) describeUses(r *web.Request, uses []impact.Use) (lines []string, err error) {
+	if len(uses) == 0 {
+		return nil, nil
+	}
+	directory, err := c.Directory(r)
+	if err != nil {
+		return nil, err
+	}
+	texts, err := impact.Describe(uses, impact.Names{
+		Department: func(d exchange.Dept) lang.Text { return lang.Text{ZH: r.Name(d), EN: r.Name(d)} },
+		Baseline:   policy.Baseline{Purposes: directory.Purposes},
+		Items:      directory.Catalogue,
 	})
 	for _, text := range texts {
 		lines = append(lines, text.In(r.Lang))

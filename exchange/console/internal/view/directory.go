@@ -18,7 +18,7 @@ import (
 // A Directory has the names that officers know for the codes that the ledger holds.
 type Directory struct {
 	departments, Items, Purposes []policy.Term
-	catalogue                    []exchange.CatalogueItem
+	Catalogue                    []exchange.CatalogueItem
 	IssuedCodes                  []string
 }
 
@@ -36,7 +36,7 @@ func (c *Reader) Directory(r *web.Request) (d Directory, err error) {
 		if err != nil {
 			return d, fmt.Errorf("read the catalogue: %w", err)
 		}
-		d.catalogue = items
+		d.Catalogue = items
 		for _, i := range items {
 			d.Items = append(d.Items, policy.Term{Code: string(i.Item), ZH: i.Title, EN: i.TitleEN})
 			d.IssuedCodes = append(d.IssuedCodes, i.IssuedCodes...)
@@ -171,8 +171,8 @@ func OperatorOf(r *web.Request, name string) (string, error) {
 func (d Directory) Everyday(text string) string {
 	words := everyday.Parse(text)
 	var codes []string
-	for i, item := range d.catalogue {
-		if len(words) > 0 && len(words.WithoutItem(&d.catalogue[i])) == 0 {
+	for i, item := range d.Catalogue {
+		if len(words) > 0 && len(words.WithoutItem(&d.Catalogue[i])) == 0 {
 			codes = append(codes, string(item.Item))
 		}
 	}

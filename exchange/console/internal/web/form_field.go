@@ -47,6 +47,7 @@ type Field struct {
 	Min, Max                         string
 	Required                         bool
 	Options                          []Option
+	More                             string // the label of the folded options
 
 	form   *Form
 	values []string
@@ -58,7 +59,7 @@ type Field struct {
 // required. private is a text that the browser must not remember.
 func (r *Request) Field(key, kind string, options ...[]Option) Field {
 	f := Field{Label: r.T(key), Hint: r.Optional(key + ".hint"), Example: r.Optional(key + ".example"),
-		Options: slices.Concat(options...), form: r.Form}
+		Options: slices.Concat(options...), More: r.T("form.more"), form: r.Form}
 	f.Type, f.Required = strings.CutSuffix(kind, "*")
 	return f.Named(key[strings.LastIndex(key, ".")+1:])
 }
@@ -79,6 +80,24 @@ func (r *Request) Numbered(n int, key, kind string, options ...[]Option) Field {
 func (f Field) Named(name string) Field {
 	f.Name = name
 	f.values = f.form.Values[name]
+	return f
+}
+
+// maxShown is how many check boxes a field shows at once. A city has 1,500 matters.
+const maxShown = 40
+
+// IsLong reports whether the options that are not chosen are folded away.
+func (f Field) IsLong() bool { return len(f.Options) > maxShown }
+
+// Shown returns the field without its folded options.
+func (f Field) Shown() Field {
+	f.Options = slices.DeleteFunc(slices.Clone(f.Options), func(o Option) bool { return f.IsLong() && !f.Has(o.Value) })
+	return f
+}
+
+// Folded returns a long field with only the options that are not chosen.
+func (f Field) Folded() Field {
+	f.Options = slices.DeleteFunc(slices.Clone(f.Options), func(o Option) bool { return f.Has(o.Value) })
 	return f
 }
 

@@ -410,3 +410,18 @@ func TestFieldsAfterATooLargeFileAreKept(t *testing.T) {
 	b.get(notePage).shows(http.StatusBadRequest, "before", "after", "the limit of 1 MB")
 	b.wantsSaved()
 }
+
+func TestLongFieldShowsOnlyItsChoices(t *testing.T) {
+	t.Parallel()
+	f := Field{values: []string{"7"}}
+	for i := range maxShown {
+		f.Options = append(f.Options, Option{Value: fmt.Sprint(i)})
+	}
+	if f.IsLong() || len(f.Shown().Options) != maxShown {
+		t.Errorf("of %d options, %d are shown", maxShown, len(f.Shown().Options))
+	}
+	f.Options = append(f.Options, Option{Value: "last"})
+	if shown := f.Shown().Options; len(shown) != 1 || shown[0].Value != "7" || len(f.Folded().Options) != maxShown {
+		t.Errorf("shown: %v; folded: %d", shown, len(f.Folded().Options))
+	}
+}

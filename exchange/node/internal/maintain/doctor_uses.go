@@ -35,7 +35,7 @@ func (d *doctor) published(ctx context.Context) {
 // because nobody else can repair that. The rest may be a step in a change that several departments make.
 func (d *doctor) brokenUses(s governance.Standing) {
 	broken := impact.Broken(s.Uses, d.cfg.Department)
-	texts, err := impact.Describe(broken, s.NameOf)
+	texts, err := s.Describe(broken)
 	if err != nil {
 		d.add("uses", FindingWarn, ReasonBrokenUse, err.Error())
 		return

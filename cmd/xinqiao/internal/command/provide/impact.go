@@ -19,7 +19,7 @@ func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check)
 			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
 		return nil
 	}
-	texts, err := impact.Describe(impact.Breaks(s.Uses, check), s.NameOf)
+	texts, err := s.Describe(impact.Breaks(s.Uses, check))
 	if err != nil || len(texts) == 0 {
 		return err
 	}
