@@ -33,13 +33,13 @@ type staffRow struct {
 	State, RoleNames string
 }
 
-func (c *pages) staff(r *web.Request, d approval.RosterDraft) map[exchange.Operator]staffRow {
+// staffRows returns everybody, without the names that withNames adds.
+func staffRows(d approval.RosterDraft) map[exchange.Operator]staffRow {
 	rows := make(map[exchange.Operator]staffRow, len(d.Listed))
 	serving := make(map[exchange.Operator][]*authority.Ticket, len(d.Serving))
 	add := func(o authority.Operator, state string) {
 		roles := append(rows[o.ID].Roles, o.Role)
-		rows[o.ID] = staffRow{approval.Person{ID: o.ID, Name: c.Roster.Name(o.ID), Roles: roles, Unit: o.Unit,
-			Key: o.Key}, state, termNames(r, d.Roles, roles)}
+		rows[o.ID] = staffRow{Person: approval.Person{ID: o.ID, Roles: roles, Unit: o.Unit, Key: o.Key}, State: state}
 	}
 	for i, t := range d.Serving {
 		serving[t.Operator] = append(serving[t.Operator], &d.Serving[i])
@@ -69,6 +69,12 @@ func (c *pages) staff(r *web.Request, d approval.RosterDraft) map[exchange.Opera
 	return rows
 }
 
+func (c *pages) withNames(r *web.Request, d approval.RosterDraft, row staffRow) staffRow {
+	row.Name = c.Roster.Name(row.ID)
+	row.RoleNames = termNames(r, d.Roles, row.Roles)
+	return row
+}
+
 func (c *pages) rosterPage(r *web.Request) error {
 	d, err := c.Roster.Roster(r.Context())
 	if err != nil {
@@ -82,11 +88,11 @@ func (c *pages) rosterPage(r *web.Request) error {
 	if v.Change, err = c.Approvals.Change(r.Context(), rule.KindRoster); err != nil {
 		return err
 	}
-	rows := c.staff(r, d)
+	rows := staffRows(d)
 	var page []exchange.Operator
 	page, v.Pager = web.Paginate(r, slices.Sorted(maps.Keys(rows)))
 	for _, id := range page {
-		v.People = append(v.People, rows[id])
+		v.People = append(v.People, c.withNames(r, d, rows[id]))
 	}
 	return r.Render("roster", v, nil)
 }
@@ -119,8 +125,8 @@ func (c *pages) editPerson(r *web.Request) error {
 	if err := receiveKey(r); err != nil && !r.Form.Refuse(err) {
 		return err
 	}
-	staff := c.staff(r, d)
-	row := staff[exchange.Operator(r.Query("id"))]
+	staff := staffRows(d)
+	row := c.withNames(r, d, staff[exchange.Operator(r.Query("id"))])
 	revision := beginEdit(r, d.Revision, []any{row.Person, row.Key.Bytes(), d.Ties[row.ID]})
 	p := row.Person
 	if p.ID == "" {
