@@ -11,6 +11,7 @@ import (
 	"net/http/cookiejar"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,10 +38,10 @@ var cityDays = flag.Int("city.days", 3650, "days of changes that BenchmarkCity w
 // governance data, and the other the reference city's. Run it with -benchtime 1x -timeout 1h.
 func BenchmarkCity(b *testing.B) {
 	program := buildProgram(b)
-	b.Setenv("GOGC", "100") // the nodes' default, whatever builds use
+	b.Setenv("GOGC", "") // the nodes' default, whatever builds use
 	small, city := newCityNetwork(b, program), newCityNetwork(b, program)
 	fillCity(b, city)
-	const rounds, exchanges = 3, 200
+	const rounds, exchanges, startRounds = 3, 200, 5
 	var measured [2]cityFigures
 	for round := range rounds {
 		for i, n := range []*network{small, city} {
@@ -50,6 +51,7 @@ func BenchmarkCity(b *testing.B) {
 	was, is := measured[0], measured[1]
 	b.ReportMetric(median(is.cpu)/median(was.cpu), "cpu-ratio")
 	b.ReportMetric(1000*median(is.cpu), "cpu-ms/exchange")
+	b.ReportMetric(is.memory/1e6, "MB")
 	b.ReportMetric((is.memory-was.memory)/1e6, "more-MB")
 	b.ReportMetric((is.evidence-was.evidence)/1024, "more-evidence-KiB")
 	b.ReportMetric(slices.Max(is.operatorChange)/1024, "operator-KiB")
@@ -59,11 +61,25 @@ func BenchmarkCity(b *testing.B) {
 	}
 	b.ReportMetric(slices.Max(is.pages), "slowest-page-ms")
 
-	before := city.restartCPU(b)
-	entries := writeYears(b, city, *cityDays)
-	b.ReportMetric(float64(entries), "history-entries")
-	b.ReportMetric(city.restartCPU(b)/before, "start-ratio")
-	b.ReportMetric(before, "start-cpu-s")
+	young := city.Dir + ".young"
+	b.Cleanup(func() { _ = os.RemoveAll(young) })
+	check(b, exec.Command("cp", "-a", city.Dir, young).Run())
+	b.ReportMetric(float64(writeYears(b, city, *cityDays)), "history-entries")
+	var before, after []float64
+	for range 1 + startRounds { // the first start has the history to index
+		after = append(after, city.startCPU(b))
+		swapDirectories(b, city.Dir, young)
+		before = append(before, city.startCPU(b))
+		swapDirectories(b, city.Dir, young)
+	}
+	b.ReportMetric(median(after[1:])/median(before[1:]), "start-ratio")
+	b.ReportMetric(median(before[1:]), "start-cpu-s")
+}
+
+func swapDirectories(b *testing.B, one, other string) {
+	check(b, os.Rename(one, one+".swap"))
+	check(b, os.Rename(other, one))
+	check(b, os.Rename(one+".swap", other))
 }
 
 func newCityNetwork(b *testing.B, program string) *network {
@@ -332,22 +348,15 @@ func (n *network) factBytes(b *testing.B, spans [][2]uint64) (sizes []float64) {
 	return sizes
 }
 
-// restartCPU returns the median CPU time of all nodes from their start until each can search its ledger, and the
-// largest department's is idle. The first start, which may have much to index, does not count.
-func (n *network) restartCPU(b *testing.B) float64 {
-	var seconds []float64
-	for start := range 4 {
-		n.startProcesses(b, n.depts...)
-		n.awaitIndexes(b, n.depts...)
-		_, err := n.awaitIdle(b.Context(), requester)
-		check(b, err)
-		seconds = append(seconds, n.totalCPU(b))
-		if start == 0 {
-			n.idleCPU(b)
-		}
-		n.stopProcesses(b, n.depts...)
-	}
-	return median(seconds[1:])
+// startCPU returns the CPU time of all nodes from their start until each can search its ledger, and the largest
+// department's is idle.
+func (n *network) startCPU(b *testing.B) float64 {
+	n.startProcesses(b, n.depts...)
+	defer n.stopProcesses(b, n.depts...)
+	n.awaitIndexes(b, n.depts...)
+	_, err := n.awaitIdle(b.Context(), requester)
+	check(b, err)
+	return n.totalCPU(b)
 }
 
 // writeYears writes days of changes at the largest department, without the time between them: each day 25 operators

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -31,6 +32,8 @@ func RecoverError(err error) error {
 
 // Serve runs the node that a configuration file describes until ctx ends or the node fails.
 func Serve(ctx context.Context, path string) error {
+	// First: a large configuration leaves garbage, and the runtime would reuse its pages for this and clear them.
+	defer runtime.KeepAlive(tuneCollector())
 	cfg, err := cli.LoadNode(path)
 	if err != nil {
 		return err
@@ -44,7 +47,6 @@ func Serve(ctx context.Context, path string) error {
 		return cli.Exit(cli.ExitUsage, err)
 	}
 	relaxTimers()
-	defer runtime.KeepAlive(make([]byte, heapRoom))
 	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash}
 	return node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
 		log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
@@ -52,10 +54,16 @@ func Serve(ctx context.Context, path string) error {
 	})
 }
 
-// heapRoom is memory that is never touched, so no page of it is ever taken. The garbage
-// collector begins its rounds when the heap has doubled, which a small one does many times a
-// second under load; it counts this with the rest, and lets that much pile up in between.
-const heapRoom = 64 << 20
+// tuneCollector has the garbage collector wait for 80 MiB of garbage and half the live heap. By default it waits for
+// the whole live heap, which is too soon for a small node under load, and doubles the memory of a large one. The result
+// counts as live, but is never touched and so takes no page. The operator's own settings come first.
+func tuneCollector() (ballast []byte) {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return make([]byte, 64<<20)
+	}
+	debug.SetGCPercent(50)
+	return make([]byte, 160<<20)
+}
 
 func newLog(level string) (*slog.Logger, error) {
 	var l slog.Level
