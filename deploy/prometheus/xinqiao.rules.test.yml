@@ -495,10 +495,10 @@ tests:
     interval: 1m
     input_series:
       - series: xinqiao_member_signers_replaced_timestamp_seconds{instance="minzheng:8443", job="xinqiao", member="renshe"}
-        values: 0 0 120x4400
+        values: -259000x5 # three days are over after 200 seconds
     alert_rule_test:
-      - {eval_time: 1m, alertname: XinqiaoSignersReplaced}
-      - eval_time: 5m
+      - {eval_time: 0m, alertname: XinqiaoSignersReplaced}
+      - eval_time: 2m
         alertname: XinqiaoSignersReplaced
         exp_alerts:
           - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, member: renshe}
@@ -506,7 +506,7 @@ tests:
               summary: "Both signers of renshe were replaced; confirm it with that department"
               summary_zh: "renshe 的两名签署人均已更换，请向该部门核实"
               runbook: deploy/runbooks/XinqiaoSignersReplaced.md
-      - {eval_time: 73h, alertname: XinqiaoSignersReplaced}
+      - {eval_time: 4m, alertname: XinqiaoSignersReplaced}
 
   # Another department's delay is not ours.
   - interval: 1m

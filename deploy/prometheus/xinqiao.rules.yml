@@ -306,9 +306,7 @@ groups:
           runbook: deploy/runbooks/XinqiaoUnsignedVoter.md
 
       - alert: XinqiaoSignersReplaced
-        expr: >-
-          xinqiao_member_signers_replaced_timestamp_seconds > 0
-          and time() - xinqiao_member_signers_replaced_timestamp_seconds < 3 * 86400
+        expr: time() - xinqiao_member_signers_replaced_timestamp_seconds < 3 * 86400
         for: 1m
         labels:
           severity: warning

@@ -164,6 +164,7 @@ func (p *pair) passiveAdmin() *admin.Server {
 	})
 	admin.Standing().Handle(s,
 		func(ctx context.Context, _ admin.Principal, q admin.StandingQuery) (governance.Standing, error) {
+			q.Uses = false // they are optional, and only the active host has them
 			if q != (admin.StandingQuery{}) {
 				return governance.Standing{}, p.elsewhere()
 			}

@@ -54,15 +54,15 @@ func Serve(ctx context.Context, path string) error {
 	})
 }
 
-// tuneCollector has the garbage collector wait for 80 MiB of garbage and half the live heap. By default it waits for
+// tuneCollector has the garbage collector wait for 80 MiB of garbage and 40 % of the live heap. By default it waits for
 // the whole live heap, which is too soon for a small node under load, and doubles the memory of a large one. The result
 // counts as live, but is never touched and so takes no page. The operator's own settings come first.
 func tuneCollector() (ballast []byte) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return make([]byte, 64<<20)
 	}
-	debug.SetGCPercent(50)
-	return make([]byte, 160<<20)
+	debug.SetGCPercent(40)
+	return make([]byte, 200<<20)
 }
 
 func newLog(level string) (*slog.Logger, error) {

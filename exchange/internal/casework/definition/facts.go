@@ -33,6 +33,7 @@ type stamp struct {
 type lastSurvey struct {
 	mu sync.Mutex // held while a survey is read, so that it is read once
 	survey
+	own ownUses
 }
 
 // Facts returns what the ledger has that this department's definitions depend on. Its maps and lists are shared.

@@ -3,6 +3,7 @@ package definition
 import (
 	"context"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/impact"
@@ -18,14 +19,34 @@ func (r *Registry) Uses(ctx context.Context, all bool) ([]impact.Use, error) {
 	if err != nil {
 		return nil, err
 	}
-	self := r.party.Self
+	if all {
+		return s.checkedUses(r.party.Self, all), nil
+	}
+	// Today shows these, so they are kept. Only their periods depend on the time.
+	r.last.mu.Lock()
+	defer r.last.mu.Unlock()
+	minute := s.facts.At.Truncate(time.Minute)
+	if own := &r.last.own; own.uses == nil || own.stamp != s.stamp || !own.minute.Equal(minute) {
+		*own = ownUses{s.stamp, minute, s.checkedUses(r.party.Self, all)}
+	}
+	return slices.Clone(r.last.own.uses), nil
+}
+
+// ownUses are the uses that concerned this department in one minute.
+type ownUses struct {
+	stamp  stamp
+	minute time.Time
+	uses   []impact.Use
+}
+
+func (s survey) checkedUses(self exchange.Dept, all bool) []impact.Use {
 	roles := s.facts.StaffedRoles()
 	uses := s.uses(func(depts ...exchange.Dept) bool { return all || slices.Contains(depts, self) })
 	for _, role := range roles {
 		uses = append(uses, impact.Use{Kind: impact.Role, Owner: self, ID: string(role), Roles: []exchange.Role{role}})
 	}
 	addFaults(uses, s.facts, impact.Roster(self, roles))
-	return uses, nil
+	return uses
 }
 
 // uses returns the uses whose departments are wanted, without their faults.

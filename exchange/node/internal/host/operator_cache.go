@@ -63,6 +63,9 @@ func (c *OperatorCache) Read(path string, text []byte) (Config, []authority.Oper
 	known := c.keys
 	c.keys = make(map[string]cachedKey, len(known))
 	people, err := readOperators(c.config, func(path string) (gm.PublicKey, error) {
+		if k, seen := c.keys[path]; seen { // for another of the operator's roles
+			return k.key, nil
+		}
 		info, err := os.Stat(path)
 		if err != nil {
 			return gm.PublicKey{}, err
