@@ -22,7 +22,7 @@ statute: [Act 7]
 fields: {status: value}
 retain: P30D
 onward: deny
-valid: {from: 2026-01-01, to: 2027-01-01}
+valid: {from: 2026-01-01, to: 2126-01-01}
 examples: []
 `
 
