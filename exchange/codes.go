@@ -105,3 +105,12 @@ const (
 	DenyDocument     Code = "XQ-DENY-DATA-DOCUMENT"     // the holder cannot find people by this kind of document
 	DenyIncomparable Code = "XQ-DENY-DATA-INCOMPARABLE" // a value cannot be compared; the detail names the field
 )
+
+// Codes of a denied match.
+const (
+	DenyRollUnlisted Code = "XQ-DENY-ROLL-UNLISTED" // the requester's restrictions do not list the item under rolls
+	DenyRollSize     Code = "XQ-DENY-ROLL-SIZE"     // the roll has more people than the rule permits
+	DenyRollNames    Code = "XQ-DENY-ROLL-NAMES"    // too many numbers that the holder knows come with another name
+	DenyRollUnknown  Code = "XQ-DENY-ROLL-UNKNOWN"  // the holder has no complete roll under this admission
+	DenyMatches      Code = "XQ-DENY-MATCHES"       // the rule's matches in 30 days are used up
+)

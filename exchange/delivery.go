@@ -49,6 +49,9 @@ type Manifest struct {
 	UnassignedRows int `json:"unassignedRows"`
 	// Previous is the ledger entry of the item's last delivery to the same recipient.
 	Previous string `json:"previous,omitempty"`
+	// Absent counts the people on a match's roll who are not in the file. The holder certifies that it has no record
+	// of them.
+	Absent int `json:"absent,omitempty"`
 }
 
 // ValidDivision reports whether code is a division code of a county or above (GB/T 2260), a township or a village.
@@ -67,9 +70,12 @@ func InArea(division, area string) bool {
 
 func validArea(code string) bool { return len(code) == 6 && ValidDivision(code) }
 
-// CheckAskable is Check for the subject of a request, which may also be an area.
+// CheckAskable is Check for the subject of a request, which may also be an area or a roll.
 func (s Subject) CheckAskable(p Population) *Error {
 	switch {
+	case s.Kind == Roll && s.RollSize() == 0:
+		return badSubject("a roll is identified by its size and its hash", "see xinqiao manual integrate/matches")
+	case s.Kind == Roll:
 	case s.Kind != Area:
 		return s.Check(p)
 	case s != (Subject{Kind: Area, ID: s.ID}) || !validArea(s.ID):

@@ -38,6 +38,9 @@ type Question struct {
 	Batch *BatchProof `cbor:",omitempty" json:",omitempty"`
 	// Deferral withholds the notice, and keeps the access off the subject's list, until a date. It needs a Supervisor.
 	Deferral *RequestDeferral `cbor:",omitempty" json:",omitempty"`
+	// Admission makes this the request for a match's result: it is the entry that admitted the roll. Only a node sets
+	// it.
+	Admission string `cbor:",omitempty" json:",omitempty"`
 }
 
 // MaxViews bounds the fields of one question, and MaxExpect a value to compare with,
@@ -120,7 +123,7 @@ func (q Question) Check(p Population) *Error {
 		err.Pointer = "/subject/id"
 		return err
 	}
-	return nil
+	return q.checkRoll()
 }
 
 // ValidID reports whether s is an identifier in the form of this exchange: 32

@@ -81,6 +81,8 @@ const (
 	FeatureCaseExtensions Feature = "case-extensions"
 	// FeatureSuccessions lets the sharing authority move items and matters to another department.
 	FeatureSuccessions Feature = "successions"
+	// FeatureMatches adds rolls as subjects, and the items, rules and restrictions for matching them.
+	FeatureMatches Feature = "matches"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -132,6 +134,7 @@ func gates() []gate {
 		{feature: FeatureLiveLimits, changes: (*FactChange).retiresAdministrators},
 		{feature: FeatureCaseExtensions},
 		{feature: FeatureSuccessions, facts: []FactType{FactSuccession}},
+		{feature: FeatureMatches},
 	}
 }
 

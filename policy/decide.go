@@ -12,7 +12,7 @@ import (
 // Decide judges one request. It allows only if every guard holds, and otherwise
 // names every guard that does not. The order of the reasons is fixed: form,
 // parties, item, case, baseline, holder's rule, requester's restrictions, share
-// grant, authority record.
+// grant, authority record, roll.
 func Decide(f Facts) Decision {
 	failed := findings{articles: f.articles()}
 	f.checkForm(&failed)
@@ -22,6 +22,7 @@ func Decide(f Facts) Decision {
 	f.checkRestrictions(&failed)
 	f.checkGrant(&failed)
 	f.checkAuthority(&failed)
+	f.checkRoll(&failed)
 
 	d := Decision{Reasons: failed.list}
 	if rule != nil {

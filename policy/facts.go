@@ -89,6 +89,11 @@ type Facts struct {
 	Named bool
 	// Watch is whether the request asks to be told of changes instead of for values.
 	Watch bool
+	// Roll is the number of people in a match, and 0 for any other request.
+	Roll uint32
+	// Matches is how many other matches of this item the holder has admitted for the requester in
+	// exchange.MatchPeriod. It matters only to a match; unknown then denies.
+	Matches Count
 	// EmergencyRight is whether the requester may still use emergencies as a basis. It
 	// matters only to an access that does.
 	EmergencyRight bool

@@ -113,7 +113,7 @@ func (f *Facts) checkRule(rule *Rule, to Recipient, r *findings) {
 		r.unless(f.Probes.Known, exchange.DenyUndetermined, "probes")
 		r.unless(f.Baseline == nil || f.Probes.N <= rule.Limits.MostProbes(f.Baseline.Law), exchange.DenyProbes, "")
 	}
-	r.unless(rule.Limits.Batch <= 1, exchange.DenyUndetermined, "batch")
+	f.checkBatch(rule, r)
 }
 
 func (f *Facts) checkRestrictions(r *findings) {

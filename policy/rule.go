@@ -46,8 +46,9 @@ type Recipient struct {
 type Limits struct {
 	PerCase       uint32 // reads of the item about one person in one case, whatever records they rest on
 	PerOfficerDay uint32 // reads of the item by one operator on one day of Beijing time
-	Batch         uint32 // subjects in one request; a request has one, so only 1 has a meaning
+	Batch         uint32 // people on the roll of a match; any other request has one subject
 	Probes        uint32 // guesses about one record, where fewer than the law's are wanted
+	Matches       uint32 // admissions for one requester in exchange.MatchPeriod; zero permits no match
 }
 
 // MostProbes returns how many guesses the limits leave: never more than the law.
@@ -111,6 +112,7 @@ type Restrictions struct {
 	ID    string
 	Dept  exchange.Dept // whose they are
 	Limit []Restriction
+	Rolls []exchange.Item // the department sends rolls for these items, and for no others
 }
 
 // Restriction is one rule of a department for its own staff. Item and Unit select what

@@ -58,6 +58,10 @@ func (rd *Reader) Past(v *ledger.View, a *ledger.Access, body ledger.Body) (poli
 	if denied(exchange.DenyExhausted, "per_day") {
 		f.UnitReads.N = math.MaxUint32
 	}
+	f.Matches = policy.Count{Known: true}
+	if denied(exchange.DenyMatches, "") {
+		f.Matches.N = math.MaxUint32
+	}
 	if denied(exchange.DenyProbes, "") {
 		f.Probes.N = math.MaxUint32
 	}

@@ -143,6 +143,7 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	*r.Basis.At(ledger.SlotHolderMember), *r.Basis.At(ledger.SlotHolderCert) = holder.Member.Ref(), holder.Cert.Ref()
 	*r.Basis.At(ledger.SlotRequesterMember), *r.Basis.At(ledger.SlotRequesterCert) = requester.Member.Ref(), requester.Cert.Ref()
 	r.Facts.Watch = q.Watch
+	r.Facts.Roll = uint32(q.Subject.RollSize())
 	rd.readGrant(v, q, &r)
 	err = errors.Join(rd.readCaseAndOperator(v, q, &r), rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
 		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r))
@@ -259,6 +260,9 @@ func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
 // holder's catalogue calls sensitive until a quorum of departments has cosigned
 // its record; a lying leader alone must not get at those.
 func gateOf(item exchange.CatalogueItem, views []exchange.View) ledger.Gate {
+	if item.IsMatch() { // being on record is itself the information, and about many people
+		return ledger.Cosigned
+	}
 	for _, v := range views {
 		named := slices.ContainsFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Name == v.Field && !f.Sensitive })
 		if v.Mode == exchange.Value && !named {

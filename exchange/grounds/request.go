@@ -63,6 +63,8 @@ type Request struct {
 	Batch *exchange.BatchProof `cbor:"26,keyasint,omitempty"`
 
 	Deferral *Deferral `cbor:"27,keyasint,omitempty"` // sent only once ledger.FeatureCitizens is enabled
+
+	Admission *Admission `cbor:"31,keyasint,omitempty"` // sent only once ledger.FeatureMatches is enabled
 }
 
 // A Deferral keeps an access from its subject until a time. The request's supervisor has approved it.
@@ -147,7 +149,7 @@ func (q *Request) Detail() ledger.Body {
 	if q.Supervisor != nil {
 		d.Supervisor = q.Supervisor.Operator
 	}
-	for _, p := range q.People() {
+	for _, p := range q.Signers().People() {
 		if p.Signs() {
 			d.Signed = append(d.Signed, p.Operator)
 		}
@@ -174,6 +176,9 @@ func (q *Request) Question() exchange.Question {
 	}
 	if q.Authority != nil {
 		out.Authority = q.Authority.Key
+	}
+	if q.Admission != nil {
+		out.Admission = q.Admission.Entry.String()
 	}
 	if d := q.Deferral; d != nil {
 		out.Deferral = &exchange.RequestDeferral{Reason: d.Reason, Until: millis(d.Until)}

@@ -63,6 +63,9 @@ func (p *OperatorProof) Fault(e gm.Engine, message []byte, issued time.Time) str
 // Signing tells what shows that those whom the request names have asked. Whether a
 // signature was used before is for the holder to say.
 func (q *Request) Signing(e gm.Engine) policy.Signing {
+	if q.Admission != nil {
+		return q.signingOfResult(e)
+	}
 	how := policy.Signed
 	for _, p := range q.People() {
 		if !p.Signs() {

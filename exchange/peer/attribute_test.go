@@ -31,7 +31,7 @@ func TestErrorsNameTheOtherNode(t *testing.T) {
 			}
 		})
 		for _, path := range []string{pathAsk, pathPiece, pathCorrection, pathDetails, pathJoint, pathVerdict,
-			pathBatch, pathEmergency, pathCitizen, pathWatch} {
+			pathBatch, pathEmergency, pathCitizen, pathWatch, pathRoll} {
 			_, err := h.client.call(t.Context(), "test", "minzheng", path, nil)
 			e := exchange.AsError(err)
 			if e.Kind != c.wantKind || e.Code != c.wantCode || e.Peer != "minzheng" ||

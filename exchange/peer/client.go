@@ -225,6 +225,11 @@ func (c *Client) Watch(ctx context.Context, dept exchange.Dept, message []byte) 
 	return c.call(ctx, "peer.Watch", dept, pathWatch, message)
 }
 
+// Roll sends an encrypted chunk of an admitted roll. The route needs ledger.FeatureMatches.
+func (c *Client) Roll(ctx context.Context, holder exchange.Dept, chunk []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Roll", holder, pathRoll, chunk)
+}
+
 // Heads asks dept's node for the tree heads that it knows to be signed, as notes. The
 // caller believes none of them.
 func (c *Client) Heads(ctx context.Context, dept exchange.Dept) ([][]byte, error) {

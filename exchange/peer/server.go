@@ -97,8 +97,10 @@ type ServerConfig struct {
 	Batch func(ctx context.Context, from exchange.Dept, notice []byte) error
 	// Citizen answers a request of the citizen portal or the public site.
 	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
-	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch and
-	// Citizen for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
+	// Roll receives an encrypted chunk of a roll that this department has admitted.
+	Roll func(ctx context.Context, from exchange.Dept, chunk []byte) ([]byte, error)
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch, Citizen
+	// and Roll for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
@@ -351,6 +353,8 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return c.Emergencies.Emergency(ctx, from, body)
 	case path == pathCitizen && c.Citizen != nil:
 		return c.Citizen(ctx, from, body)
+	case path == pathRoll && c.Roll != nil:
+		return c.Roll(ctx, from, body)
 	case path == pathWatch && c.Watches != nil:
 		return c.Watches.Watch(ctx, from, body)
 	}

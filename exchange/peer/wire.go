@@ -35,6 +35,7 @@ const (
 	pathRound      = "/peer/v1/round"
 	pathStandby    = "/peer/v1/standby"
 	pathHealth     = "/peer/v1/health"
+	pathRoll       = "/peer/v1/roll"
 )
 
 const contentType = "application/cbor"
@@ -81,6 +82,8 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxWord, maxSmall, 5 * time.Second}, true
 	case pathPiece:
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
+	case pathRoll:
+		return limits{maxPiece, maxSmall, 30 * time.Second}, true
 	case pathJoint, pathVerdict, pathBatch:
 		return limits{maxAsk, maxSmall, 20 * time.Second}, true
 	case pathEmergency:

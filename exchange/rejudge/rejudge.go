@@ -235,7 +235,7 @@ func withheld(reasons []exchange.Reason) bool {
 	case exchange.DenyBadValue, exchange.DenyIncomparable:
 		return exchange.Field(r.Detail).Valid()
 	case exchange.DenyField, exchange.DenyMember, exchange.DenyQuarantined, exchange.DenyIncomplete,
-		exchange.DenyDocument:
+		exchange.DenyDocument, exchange.DenyRollNames, exchange.DenyRollUnknown:
 		details = []string{""}
 	}
 	return slices.Contains(details, reasons[0].Detail)

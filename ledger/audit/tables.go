@@ -39,7 +39,7 @@ func (a *Audit) readTable(d reader, by exchange.Dept, x *access, parts uint32) e
 }
 
 func (x *access) deliveredTable() bool {
-	return x.detail != nil && x.detail.Subject.Kind == exchange.Area && x.Outcome == exchange.Allowed &&
+	return x.detail != nil && x.detail.Subject.Kind.IsGroup() && x.Outcome == exchange.Allowed &&
 		x.row.Result == ledger.Committed.String()
 }
 

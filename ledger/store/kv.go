@@ -84,6 +84,10 @@ const (
 	KindRecall         = "recall"         // who received how many of the responses in each recall
 	KindRestore        = "restore"        // the last restore, and what it has turned off
 	KindStandby        = "standby"        // how far the records are replicated between the department's hosts
+	KindMatch          = "match"          // this department's matches
+	KindMatchDue       = "matchdue"       // when the node next works on them
+	KindAdmission      = "admission"      // other departments' matches that it has admitted
+	KindMatchFile      = "matchfile"      // the rolls and results of both, in chunks
 )
 
 // Kinds lists them.
@@ -98,7 +102,8 @@ func Kinds() []string {
 		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
-		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby}
+		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
+		KindMatch, KindMatchDue, KindAdmission, KindMatchFile}
 }
 
 // Limits of a record, in bytes.

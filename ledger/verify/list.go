@@ -63,6 +63,8 @@ type StatedAccess struct {
 	Index  uint64        `cbor:"1,keyasint"`
 	Detail *StatedDetail `cbor:"2,keyasint,omitempty"`
 	Misuse bool          `cbor:"3,keyasint,omitempty"` // the final verdict of a review at this member
+	// Unsent is set by the requester of a match until the holder has acknowledged the whole roll.
+	Unsent bool `cbor:"4,keyasint,omitempty"`
 }
 
 // A StatedDetail is the part of an access's detail that the person sees.
@@ -76,6 +78,10 @@ type StatedDetail struct {
 	// Area is set if the person's row was part of a table that was delivered for this area.
 	Area string   `json:"area,omitempty" cbor:"7,keyasint,omitempty"`
 	Laws []string `json:"laws,omitempty" cbor:"8,keyasint,omitempty"` // that a statutory duty cites
+	// Roll is the number of people in a match that included the person. Hit marks its result, which the person is in
+	// only if they were found, or could not be ruled out.
+	Roll uint32 `json:"roll,omitempty" cbor:"9,keyasint,omitempty"`
+	Hit  bool   `json:"hit,omitempty" cbor:"10,keyasint,omitempty"`
 }
 
 // A StatedInquiry is a login with which the service centre asked about the person.
@@ -240,8 +246,10 @@ func (c claims) add(list *AccessList, r ledger.Recorded, tagged bool) {
 		return
 	}
 	erased := c.erased[accessName{a.Holder, r.Entry.ID}]
-	// A requester learns who is in a table only if it downloads the file.
-	delivered := holder.Detail != nil && holder.Detail.Area != ""
+	// A requester learns who is in a table, or in a match's result, only if it downloads the file.
+	delivered := holder.Detail != nil && (holder.Detail.Area != "" || holder.Detail.Hit)
+	// A holder learns who is on a roll only once all of it has arrived.
+	unsent := requester.Unsent && requester.Detail != nil && requester.Detail.Roll > 0
 	var misuseBy exchange.Dept
 	if requester.Misuse {
 		misuseBy = a.Requester
@@ -255,7 +263,7 @@ func (c claims) add(list *AccessList, r ledger.Recorded, tagged bool) {
 	list.Accesses = append(list.Accesses, ListedAccess{Index: r.Index, Time: r.Leaf.At(), Requester: a.Requester,
 		Holder: a.Holder, Outcome: a.Outcome, Erased: erased, Detail: detail, MisuseBy: misuseBy})
 	// After an erasure only the holder's tag leads to the entry.
-	if !byHolder && c.stated[a.Holder] != nil && (tagged || !erased) {
+	if !byHolder && c.stated[a.Holder] != nil && (tagged || !erased && !unsent) {
 		list.Omissions = append(list.Omissions, Omission{a.Holder, r.Index})
 	}
 	if !byRequester && c.stated[a.Requester] != nil && !erased && !delivered {

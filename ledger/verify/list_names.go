@@ -137,6 +137,9 @@ func (n namedList) access(a ListedAccess) (lines []line) {
 			fields = append(fields,
 				n.name("field", string(a.Holder), string(d.Item), string(v.Field))+n.text("mode "+v.Mode.String()))
 		}
+		if d.Roll > 0 {
+			fields = []string{n.match(d)}
+		}
 		lines = append(lines, n.line("item", n.name("item", string(a.Holder), string(d.Item))),
 			n.line("fields", fields...), n.line("purpose", n.name("purpose", string(d.Purpose))),
 			n.line("area", d.Area))
@@ -144,8 +147,20 @@ func (n namedList) access(a ListedAccess) (lines []line) {
 			lines = append(lines, n.line("basis", n.text("basis "+d.Basis)), n.line("laws", d.Laws...))
 		}
 	}
-	lines = append(lines, n.line("holder", n.departments(a.Holder)), n.line("outcome", n.text(a.Outcome.String())))
+	outcome := a.Outcome.String()
+	if d := a.Detail; d != nil && d.Roll > 0 && !d.Hit {
+		outcome = "admitted"
+	}
+	lines = append(lines, n.line("holder", n.departments(a.Holder)), n.line("outcome", n.text(outcome)))
 	return slices.DeleteFunc(lines, func(l line) bool { return l.value == "" })
+}
+
+// match describes a person's part in a match.
+func (n namedList) match(d *StatedDetail) string {
+	if d.Hit {
+		return n.text("hit")
+	}
+	return n.text("roll", d.Roll-1)
 }
 
 // proof names who vouches for the list.

@@ -86,5 +86,9 @@ func (a ListedAccess) lines(w words, lw listWords) []line {
 	if d.Area != "" {
 		lines = append(lines, line{lw.area, d.Area})
 	}
+	if d.Roll > 0 {
+		n := AccessList{}.named(w.lang)
+		lines = append(lines, n.line("match", n.match(d)))
+	}
 	return lines
 }

@@ -179,7 +179,7 @@ func (d *Detail) named(who exchange.Operator, w words) string {
 
 func detailOf(b ledger.Body) *Detail {
 	d := &Detail{Item: b.Item, Subject: cmp.Or(string(b.Subject.Document),
-		string(b.Subject.Kind)) + " " + masked(b.Subject.ID), Purpose: b.Purpose, Matter: b.Matter,
+		string(b.Subject.Kind)) + " " + shownID(b.Subject), Purpose: b.Purpose, Matter: b.Matter,
 		Case: b.Case, Operator: b.Operator, Unit: b.Unit, Supervisor: b.Supervisor, Signed: b.Signed, Rule: b.Rule}
 	for _, v := range b.Views {
 		s := string(v.Field) + ":" + v.Mode.String()
@@ -204,6 +204,14 @@ func masked(id string) string {
 		return strings.Repeat("*", len(r))
 	}
 	return strings.Repeat("*", len(r)-4) + string(r[len(r)-4:])
+}
+
+// shownID masks an identifier, except a roll's, which has its size and names nobody.
+func shownID(s exchange.Subject) string {
+	if s.Kind == exchange.Roll {
+		return s.ID
+	}
+	return masked(s.ID)
 }
 
 // line is one labelled value of the readable report.

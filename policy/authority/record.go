@@ -166,7 +166,7 @@ func (r *Record) lawful(law profile.Profile) error {
 // form holds what every record satisfies at any time, whatever the law.
 func (r *Record) form() error {
 	bad := func(what string) error { return fmt.Errorf("%w: %s", ErrRecord, what) }
-	area := r.Subject.Kind == exchange.Area
+	group := r.Subject.Kind.IsGroup()
 	switch {
 	case r.Suite != gm.Suite:
 		return bad("unknown suite")
@@ -174,9 +174,9 @@ func (r *Record) form() error {
 		return bad("unknown schema")
 	case r.ID == [16]byte{}:
 		return bad("it has no id")
-	case area && r.Basis != policy.StatutoryDuty:
-		return bad("only a statutory duty covers an area")
-	case area && r.Subject.CheckAskable(exchange.Real) != nil, !area && !named(r.Subject):
+	case group && r.Basis != policy.StatutoryDuty:
+		return bad("only a statutory duty covers an area or a roll")
+	case group && r.Subject.CheckAskable(exchange.Real) != nil, !group && !named(r.Subject):
 		return bad("the subject is malformed")
 	case !r.Provider.Valid() || !r.Grantee.Valid() || r.Provider == r.Grantee:
 		return bad("provider and grantee must be two departments")

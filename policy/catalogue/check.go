@@ -112,7 +112,7 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c.list("/about", len(c.About))
 	for i, a := range first(c.About) {
 		c.among(fmt.Sprintf("/about/%d", i), string(a), string(exchange.Person), string(exchange.Organisation),
-			string(exchange.Area))
+			string(exchange.Area), string(exchange.Roll))
 	}
 	c.unless(c.MaterialType == "" || exchange.Field(c.MaterialType).Valid(), "/materialType", "not a code",
 		"use a code from materials in the baseline")
@@ -134,6 +134,7 @@ func Check(of exchange.CatalogueItem) []*exchange.Error {
 	c.params()
 	c.deposit()
 	c.table()
+	c.match()
 	c.sharing()
 	c.safety()
 	return c.found
@@ -272,7 +273,7 @@ func (c *item) safety() {
 		c.among("/grade", c.Grade, "general", "important")
 	}
 	sensitive := func(f exchange.CatalogueField) bool { return f.Sensitive }
-	personal := slices.Contains(c.About, exchange.Person) || c.Table != nil && c.Table.Person != ""
+	personal := slices.Contains(c.About, exchange.Person) || c.IsMatch() || c.Table != nil && c.Table.Person != ""
 	c.assessed("/privacyAssessment", c.Privacy, personal || slices.ContainsFunc(c.Fields, sensitive),
 		"its fields are personal information, and no impact assessment is named", "make the assessment first (PIPL, Art. 55), then state its number and the SM3 of the report")
 	c.assessed("/riskAssessment", c.Risk, c.Grade == "important",
@@ -291,7 +292,7 @@ func (c *item) assessed(pointer string, a *exchange.Assessment, needed bool, mis
 // Open reports whether an item can be asked for through an exchange at all.
 func Open(c exchange.CatalogueItem) bool {
 	return (c.Sharing == exchange.Unconditional || c.Sharing == exchange.Conditional) &&
-		(slices.Contains(c.Methods, "interface") || c.Table != nil)
+		(slices.Contains(c.Methods, "interface") || c.Table != nil || c.IsMatch())
 }
 
 // Windowed reports whether a consent that was given at a window opens the views: the value of

@@ -91,7 +91,8 @@ func compile(guards []guard) (p part) {
 // they are refused.
 func CompileCedar(l Layers) (*Cedar, error) {
 	c := &Cedar{rules: map[exchange.Item][]compiled{}, known: newRecords(l)}
-	c.common = compile(slices.Concat(commonGuards(), baselineGuards(l.Baseline), restrictionGuards(l.Restrictions)))
+	c.common = compile(slices.Concat(commonGuards(), baselineGuards(l.Baseline), restrictionGuards(l.Restrictions),
+		rollGuards(l.Restrictions)))
 	for i := range l.Rules {
 		r := &l.Rules[i]
 		own := compile(ruleGuards(r, l.Baseline))

@@ -102,6 +102,12 @@ func (q *question) request(name types.String) (cedar.Record, bool) {
 		return q.truth(q.UnitReads.Known)
 	case "unit_reads":
 		return q.number(int(q.UnitReads.N))
+	case "roll":
+		return q.number(int(q.Roll))
+	case "matches_known":
+		return q.truth(q.Matches.Known)
+	case "matches":
+		return q.number(int(q.Matches.N))
 	}
 	return cedar.Record{}, false
 }

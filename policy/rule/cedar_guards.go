@@ -308,10 +308,7 @@ func ruleGuards(r *policy.Rule, b *policy.Baseline) []guard {
 		tooMany := request("probes").GreaterThan(ast.Long(int64(most)))
 		g = append(g, whenView(exchange.DenyProbes, probing.And(tooMany)), when(exchange.DenyProbes, request("named").And(tooMany)))
 	}
-	if r.Limits.Batch > 1 {
-		g = append(g, unless(exchange.DenyUndetermined, ast.False()))
-	}
-	return g
+	return append(g, batchGuards(r.Limits)...)
 }
 
 func constants(values []types.Value) ast.Node {

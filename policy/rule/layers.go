@@ -205,8 +205,8 @@ func ReadRestrictions(name string, src []byte) (policy.Restrictions, error) {
 }
 
 func readRestrictions(root node, v Vocabulary) (policy.Restrictions, map[string]node) {
-	o := root.object("restrictions!", "dept!", "limit", "examples")
-	r := policy.Restrictions{ID: o["restrictions"].id(), Dept: v.dept(o["dept"])}
+	o := root.object("restrictions!", "dept!", "limit", "rolls", "examples")
+	r := policy.Restrictions{ID: o["restrictions"].id(), Dept: v.dept(o["dept"]), Rolls: rolls(o["rolls"], v)}
 	for _, e := range o["limit"].list() {
 		l := restriction(e, v)
 		for _, other := range r.Limit {

@@ -37,7 +37,11 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	if len(r.Statute) > 0 {
 		fmt.Fprintf(&b, w.statute, strings.Join(r.Statute, w.comma))
 	}
-	w.fields(&b, r, c)
+	if r.IsMatch() {
+		fmt.Fprintf(&b, w.match, r.Limits.Batch, r.Limits.Matches)
+	} else {
+		w.fields(&b, r, c)
+	}
 	w.params(&b, r, c)
 	if r.Limits.PerCase > 0 {
 		fmt.Fprintf(&b, w.perCase, r.Limits.PerCase)
@@ -45,7 +49,7 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	if r.Limits.PerOfficerDay > 0 {
 		fmt.Fprintf(&b, w.perDay, r.Limits.PerOfficerDay)
 	}
-	if guesses(r, c) {
+	if guesses(r, c) && !r.IsMatch() {
 		fmt.Fprintf(&b, w.probes, r.Limits.MostProbes(v.Law), w.period(v.Law.GuessesCount))
 	}
 	if c.Table == nil { // a table is about an area, which has no age
@@ -95,7 +99,7 @@ type wording struct {
 	language                    lang.Language
 	comma                       string
 	title, who, why, statute    string
-	signed                      string
+	signed, match               string
 	perCase, perDay, probes     string
 	yearsBack, maxMonths        string
 	minors, guardian            string
@@ -112,6 +116,7 @@ func wordsZH() wording {
 	return wording{
 		comma: "、", title: "%s 的“%s”（规则 %s）\n", who: "谁：%s 的%s，在办理%s时\n", why: "用途：%s；依据：%s\n",
 		signed:  "    每次查询须由经办人本人签名（有负责人批准的，负责人也须签名）\n",
+		match:   "数据比对：只能得知名册上的人是否在册；每份名册最多 %d 人，三十天内最多 %d 次，须经办人和负责人签名\n",
 		probes:  "对同一人的同一材料，%[2]s内最多回答 %[1]d 个不同的核对、判断或者与登记不符的姓名\n",
 		statute: "法律依据：%s\n", perCase: "每个办件中，对同一人最多可读 %d 次\n", perDay: "每名经办人每天最多可读 %d 次\n",
 		yearsBack: "%s：最早可查至本年之前第 %d 年的年初\n", maxMonths: "%s：每次最多 %d 个月\n",
@@ -134,6 +139,8 @@ func wordsEN() wording {
 	return wording{
 		language: lang.EN, comma: ", ", title: "%s: %s (rule %s)\n", who: "Who: %s, %s, while handling %s\n",
 		signed: "    Everybody named in a question, operator and supervisor, signs it\n",
+		match: "Matches: may learn who on a roll is on record; at most %d people a roll and %d matches in 30 days, " +
+			"each signed by the operator and a supervisor\n",
 		probes: "At most %d different comparisons, predicates and wrong names about one person's record are answered in %s\n",
 		why:    "Purpose: %s; basis: %s\n", statute: "Law: %s\n", perCase: "At most %d reads about one person in one case\n",
 		perDay: "At most %d reads a day for each operator\n", minors: "Minors: a supervisor approves each access\n",

@@ -104,6 +104,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	r.Watch = o["watch"].at != nil && word[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
 	r.NotBefore, r.NotAfter = o["valid"].period()
 	checkTable(o, r, item)
+	checkMatch(o, r, item, v.Published)
 	return r, o
 }
 
@@ -248,9 +249,13 @@ func oneMode(n node, cf exchange.CatalogueField) []exchange.View {
 }
 
 func limits(n node, v Vocabulary) policy.Limits {
-	o := n.object("per_case", "per_officer_day", "batch", "probes")
+	o := n.object("per_case", "per_officer_day", "batch", "probes", "matches")
 	l := policy.Limits{PerCase: o["per_case"].number(1000), PerOfficerDay: o["per_officer_day"].number(1000)}
-	l.Batch = o["batch"].number(1)
+	l.Matches = o["matches"].number(exchange.MaxMatches)
+	l.Batch = o["batch"].number(exchange.MaxRoll)
+	if l.Batch > 1 && o["matches"].at == nil {
+		o["batch"].fail("want 1, or add matches for an item about rolls")
+	}
 	most := uint32(v.Law.Guesses)
 	if v.Published {
 		most = math.MaxUint32 // the law may have become stricter since, and decides anyhow

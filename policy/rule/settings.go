@@ -76,6 +76,7 @@ func (s settings) addRule(r policy.Rule) {
 		"limits.per_case":        formatNonZero(r.Limits.PerCase),
 		"limits.per_officer_day": formatNonZero(r.Limits.PerOfficerDay),
 		"limits.batch":           formatNonZero(r.Limits.Batch),
+		"limits.matches":         formatNonZero(r.Limits.Matches),
 		"limits.probes":          formatNonZero(r.Limits.Probes),
 		"minor.guardian":         formatNonZero(r.GuardianOfYouth),
 		"assurance":              formatSet(r.Assurance),
@@ -110,7 +111,7 @@ func (s settings) addRule(r policy.Rule) {
 
 func (s settings) addRestrictions(r policy.Restrictions) {
 	const source = "restrictions"
-	s.add(source, "", map[string]string{"id": r.ID, "dept": string(r.Dept)})
+	s.add(source, "", map[string]string{"id": r.ID, "dept": string(r.Dept), "rolls": formatSet(r.Rolls)})
 	for _, l := range r.Limit {
 		s.add(source, "limit."+l.ID+".", map[string]string{
 			"item":     string(l.Item),

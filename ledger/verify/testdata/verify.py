@@ -1692,6 +1692,11 @@ def clock(ms):
     return t.strftime("%Y-%m-%d %H:%M:%S").rjust(19, "0") + " +08:00"
 
 
+def shown_id(subject: dict) -> str:
+    """A roll's identifier names nobody, and is not masked."""
+    return subject[2] if subject[1] == "roll" else masked(subject[2])
+
+
 def masked(identifier):
     return "*" * max(len(identifier) - 4, 0) + identifier[-4:] if len(identifier) > 4 else "*" * len(identifier)
 
@@ -1759,7 +1764,7 @@ class Report:
             return name + (" (%s)" % w["with their signature"] if b[key] in (b.get(14) or []) else "")
         views = [":".join([v[1], MODES[v[2]] if v[2] < 6 else "mode(%d)" % v[2]] + [v.get(3)] * (3 in v)) for v in b[4] or []]
         views = [v[1] + ":changed" for v in b[4] or []] if 30 in b else views
-        lines = [("item", b[2]), ("about", b[3].get(3, b[3][1]) + " " + masked(b[3][2])), ("fields", ", ".join(views)), ("purpose", b[5]),
+        lines = [("item", b[2]), ("about", b[3].get(3, b[3][1]) + " " + shown_id(b[3])), ("fields", ", ".join(views)), ("purpose", b[5]),
                  ("matter", b[6]), ("case", b[7]), ("operator", named(8))]
         lines += [("of the unit", b[17])] if 17 in b else []
         lines += [("approved by", named(13))] if 13 in b else []

@@ -37,13 +37,17 @@ func (p *Party) CheckSubject(s exchange.Subject) *exchange.Error {
 	return nil
 }
 
-// CheckRequested is CheckSubject for the subject of a request or a legal basis, which may be this department's area.
+// CheckRequested is CheckSubject for the subject of a request or a legal basis, which may be a roll or this
+// department's area.
 func (p *Party) CheckRequested(ctx context.Context, s exchange.Subject) *exchange.Error {
-	if s.Kind != exchange.Area {
+	if !s.Kind.IsGroup() {
 		return p.CheckSubject(s)
 	}
 	if err := s.CheckAskable(p.Population); err != nil {
 		return err
+	}
+	if s.Kind == exchange.Roll {
+		return p.CheckMatches()
 	}
 	if !p.Ledger.Enabled(ledger.FeatureDeliveries) {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject, Pointer: "/subject/kind",
@@ -58,6 +62,18 @@ func (p *Party) CheckRequested(ctx context.Context, s exchange.Subject) *exchang
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject, Pointer: "/subject/id",
 			Msg:  "a department can request tables only for its own area, which is " + own,
 			Hint: "use the division code in this department's unified social credit code"}
+	}
+	return nil
+}
+
+// CheckMatches fails until rolls can be matched. A roll is indexed like a table, and so needs those features too.
+func (p *Party) CheckMatches() *exchange.Error {
+	for _, f := range []ledger.Feature{ledger.FeatureMatches, ledger.FeatureDeliveries, ledger.FeatureTableIndexes} {
+		if !p.Ledger.Enabled(f) {
+			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeSubject,
+				Msg:  "this exchange does not match rolls yet",
+				Hint: "the sharing authority enables the feature " + string(f) + " once all nodes are upgraded"}
+		}
 	}
 	return nil
 }

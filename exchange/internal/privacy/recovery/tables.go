@@ -29,16 +29,16 @@ func (s *Service) tablePart(from exchange.Dept, index uint64, n uint32) ([]byte,
 	return s.cfg.Tables.Part(e.Author, e.ID, n)
 }
 
-// isTable reports whether the stored detail of an access is that of a table.
+// isTable reports whether the stored detail of an access is that of a table or a match.
 func (s *Service) isTable(e ledger.Entry) bool {
 	raw, _, _ := s.party.Body(e.Author, e.ID) // an unreadable detail must not stop the recovery of others
 	body, err := ledger.ReadBody(raw)
-	return err == nil && body.Subject.Kind == exchange.Area
+	return err == nil && body.Subject.Kind.IsGroup()
 }
 
-// recoverTable fetches the index of an access, if that has delivered a table.
+// recoverTable fetches the index of an access, if that has delivered a table or is part of a match.
 func (r *run) recoverTable(ctx context.Context, index uint64, e ledger.Entry, body ledger.Body) error {
-	if body.Subject.Kind != exchange.Area || !r.party.Ledger.Enabled(ledger.FeatureTableIndexes) {
+	if !body.Subject.Kind.IsGroup() || !r.party.Ledger.Enabled(ledger.FeatureTableIndexes) {
 		return nil
 	}
 	other, _ := otherParty(r.party.Self, e)

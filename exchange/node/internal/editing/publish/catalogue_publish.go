@@ -137,6 +137,9 @@ func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChan
 		case !reflect.DeepEqual(old.Table, item.Table): // it would change what the signed rules and grants open
 			problems = append(problems, fmt.Errorf("%s: table: it cannot change once the item is published: "+
 				"add an item with another name", item.Item))
+		case old.IsMatch() != item.IsMatch():
+			problems = append(problems, fmt.Errorf("%s: about: a published item cannot become or cease to be a "+
+				"match: add an item with another name", item.Item))
 		default:
 			c.Changed = append(c.Changed, item.Item)
 		}

@@ -23,6 +23,7 @@ func (p *Publisher) checkFeatures(items []exchange.CatalogueItem) error {
 			{c.MaterialType != "", "materialType", ledger.FeatureMatters},
 			{len(c.Documents) > 0, "documents", ledger.FeatureDocuments},
 			{c.Table != nil, "table", ledger.FeatureDeliveries},
+			{c.IsMatch(), "about roll", ledger.FeatureMatches},
 			{len(c.IssuedCodes) > 0, "issuedCodes", ledger.FeatureIssuedCodes},
 			{len(c.Keywords) > 0, "keywords", ledger.FeatureKeywords},
 			{slices.ContainsFunc(c.Fields, NeedsContracts), "unit or keyPart", ledger.FeatureContracts},
@@ -41,12 +42,17 @@ func NeedsContracts(f exchange.CatalogueField) bool { return f.Unit != "" || f.K
 
 // checkRuleFeatures refuses rules with keys that older nodes do not know: they would read none of the bundle.
 func (p *Publisher) checkRuleFeatures(b rule.Bundle) error {
+	if own := b.Restrictions; own != nil && len(own.Rolls) > 0 && !p.host.Ledger.Enabled(ledger.FeatureMatches) {
+		return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("restrictions: rolls", ledger.FeatureMatches))
+	}
 	for _, r := range b.Rules {
 		switch {
 		case len(r.Params) > 0 && !p.host.Ledger.Enabled(ledger.FeatureLists):
 			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": params", ledger.FeatureLists))
 		case r.Watch && !p.host.Ledger.Enabled(ledger.FeatureWatches):
 			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": watch", ledger.FeatureWatches))
+		case r.IsMatch() && !p.host.Ledger.Enabled(ledger.FeatureMatches):
+			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": matches", ledger.FeatureMatches))
 		}
 	}
 	return nil
