@@ -104,7 +104,7 @@ func (r row) cell(name string) (string, bool) {
 // recordsInForce returns those of a subject's records that count, or why that is not known.
 func (m *mapping) recordsInForce(records []record) ([]record, error) {
 	records = slices.DeleteFunc(records, func(r record) bool { return r.status == notInForce })
-	if len(records) > 1 && !m.NeedsLists() {
+	if len(records) > 1 && !m.allowsSeveralRows() {
 		if records[0].line > 0 {
 			return nil, fmt.Errorf("line %d: %w", records[0].line, ErrAmbiguous)
 		}

@@ -32,14 +32,14 @@ type Database struct {
 
 // Query finds the records of one item.
 type Query struct {
-	About exchange.SubjectKind `yaml:"about"` // person or organisation
+	About exchange.SubjectKind `yaml:"about"` // person, organisation, area or roll
 	// SQL is a SELECT that gives one row, or all rows of a list, for the subject's identifier, which is $1 for
 	// PostgreSQL and openGauss, ? for MariaDB, :1 for Oracle and @p1 for SQL Server. Its columns are subject_id, the
 	// identifier as it stands in the row, and the item's fields, named as in the catalogue, all of them.
 	SQL string `yaml:"sql"`
 	// Scan is a SELECT without parameters that returns the same columns, and any others, for all rows. It counts the
 	// rows and finds the identifiers that SQL would miss. Left out, it is derived from SQL if that is simple enough.
-	// With State it can be "none".
+	// With State it can be "none". An item about rolls has Scan and no SQL.
 	Scan string `yaml:"scan,omitempty"`
 	// State is an optional SELECT of one row that describes the last load, in one or more of the columns ready,
 	// as_of and row_count.

@@ -20,6 +20,9 @@ func (t *tables) findAll(ctx context.Context, item exchange.CatalogueItem, id st
 	if probe {
 		q.passed.forget()
 	}
+	if q.item.IsMatch() {
+		return recordSet{}, t.probeState(ctx, q)
+	}
 	found, outdated, err := t.lookup(ctx, q, id)
 	if q.scanned.Load() == nil && (probe || found.certify(q.item.claimOf(found.records)) == nil) {
 		return found, err // neither a probe nor a stored row waits for the first scan

@@ -20,7 +20,7 @@ import (
 const sampleTimeout = 2 * time.Second
 
 // scan is what a lookup cannot find out by itself: who has which rows, and the irregular identifiers. It holds no
-// subject's values, and is immutable.
+// subject's values, except the names that a match compares, and is immutable.
 type scan struct {
 	index     *index
 	spellings map[string][]string // stored identifiers that are not canonical, by key
@@ -51,7 +51,7 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 	for _, f := range q.item.Fields {
 		columns = append(columns, string(f.Name))
 	}
-	if s.index, err = newIndex(q.item, subjectColumn, columns, t.office, false); err != nil {
+	if s.index, err = newIndex(q.item, subjectColumn, columns, t.office, q.item.IsMatch()); err != nil {
 		return nil, err
 	}
 	defer s.index.endBuild()
@@ -108,13 +108,16 @@ func (s *scan) add(q *query, r row) error {
 }
 
 func (s *scan) addSpelling(id normalize.ID, stored string) {
-	if id.Key != stored && !slices.Contains(s.spellings[id.Key], stored) {
+	if id.Key != stored && !s.index.item.IsMatch() && !slices.Contains(s.spellings[id.Key], stored) {
 		s.spellings[id.Key] = append(s.spellings[id.Key], stored)
 	}
 }
 
 // countSample looks up this scan's sample and the previous one. It drops the subjects that the lookup does not find.
 func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err error) {
+	if q.item.IsMatch() { // it has no lookup
+		return nil
+	}
 	err = q.eachOf(ctx, tx, nobody(q.item.about), func(r row) error {
 		s.defaults = append(s.defaults, q.record(r))
 		return nil

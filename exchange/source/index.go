@@ -36,6 +36,7 @@ type index struct {
 	lastLine int
 
 	rows       *diskmap.Map // the rows with a valid identifier, by group
+	retained   atomic.Int32 // users of rows besides the first
 	damaged    atomic.Bool  // a lookup in rows has failed
 	quarantine suspects     // rows that block every response about the subjects they could belong to
 	doubtful   suspects     // rows that only block "no record"
@@ -96,7 +97,9 @@ const (
 
 func newIndex(item *mapping, subject string, columns []string, o Office, keepValues bool) (*index, error) {
 	pageSize := 2 << 10 // about 40 rows
-	if keepValues {
+	if item.IsMatch() {
+		pageSize = 1 << 10 // a match decrypts a page for each person
+	} else if keepValues {
 		pageSize = 8 << 10
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
@@ -115,7 +118,17 @@ func (x *index) endBuild() {
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
 
-func (x *index) close() { _ = x.rows.Close() } // its file is temporary or read-only
+// retain keeps an open index open until one more call of close, so that a long reader needs no lock.
+func (x *index) retain() *index {
+	x.retained.Add(1)
+	return x
+}
+
+func (x *index) close() {
+	if x.retained.Add(-1) < 0 {
+		_ = x.rows.Close() // its file is temporary or read-only
+	}
+}
 
 // add indexes the next row, and leaves its identifiers in x.owners. After an error the index must be discarded.
 func (x *index) add(r row) error {
@@ -223,7 +236,7 @@ func (x *index) addMalformed(r row) (err error) {
 		kind = Quarantined
 		x.quarantine.add(ids...)
 		clear(x.above)
-	} else if x.item.NeedsLists() {
+	} else if x.item.allowsSeveralRows() {
 		err = x.note(continued, r.line, x.subjects[0], x.above...)
 	}
 	x.report.add(newFinding(kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",

@@ -57,7 +57,7 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	if s.rows++; s.rows == 1 {
 		s.firstLine = line
 	}
-	if !d.index.item.NeedsLists() {
+	if !d.index.item.allowsSeveralRows() {
 		if s.rows > 1 {
 			d.repeated.add(d.sameSubject(s.firstLine, line))
 		}
@@ -108,7 +108,7 @@ func (d *duplicates) endGroup() {
 			exchange.Messagef("the subject has more than %d rows", limit),
 			"raise rows.max in the catalogue, or declare a parameter that selects fewer"))
 	}
-	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.NeedsLists() {
+	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.allowsSeveralRows() {
 		for _, long := range d.spellings {
 			if long != short {
 				d.twins.add(d.sameSubject(long.firstLine, short.firstLine))
@@ -116,7 +116,8 @@ func (d *duplicates) endGroup() {
 		}
 	}
 	for _, n := range d.notes {
-		if n.kind != mentioned || x.item.NeedsLists() || d.first.rows == 0 { // otherwise the own row is the answer
+		ownRowSuffices := n.kind == mentioned && !x.item.NeedsLists() || n.kind == continued && x.item.IsMatch()
+		if !ownRowSuffices || d.first.rows == 0 {
 			d.doubtful.add(n.finding)
 		}
 	}

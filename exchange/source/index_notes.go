@@ -75,7 +75,7 @@ func (x *index) resolveContinuation(r row) error {
 		case above.State != normalize.Valid:
 		case x.item.continuationRows && (ditto || cell == "" && i == 0):
 			x.owners[i], r.subjects[i] = above, above.Key
-		case ditto || x.item.NeedsLists():
+		case ditto || x.item.allowsSeveralRows():
 			if err := x.note(continued, r.line, x.subjects[i], above); err != nil {
 				return err
 			}

@@ -32,6 +32,9 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 		if id.State != normalize.Valid || x.among(owners[:i], id) {
 			continue
 		}
+		if i > 0 && x.item.IsMatch() {
+			r.values = nil // the name is the first subject's
+		}
 		if err := x.put(kind, listKey, r.line, id.Key, r.values...); err != nil {
 			return err
 		}
@@ -98,7 +101,12 @@ func (x *index) keyColumn() string {
 // lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
 // returns enough to show that. doubt is for indexEvidence.
 func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
-	if err := x.quarantine.check(keys); err != nil {
+	return x.lookupWith(&x.quarantine, &x.doubtful, keys)
+}
+
+// lookupWith is lookup, given the index's suspects or indexed copies of them.
+func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string) (rows []indexed, doubt, err error) {
+	if err := quarantine.check(keys); err != nil {
 		return nil, nil, err
 	}
 	byKey, ambiguous := make([][]indexed, len(keys)), false
@@ -109,7 +117,7 @@ func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
 		case e.isNote():
 			f := e.finding()
 			doubt = fmt.Errorf("%w: line %d, column %s: %s", ErrIncomplete, f.Line, f.Column, f.Cause)
-			ambiguous = ambiguous || e.kind >= unknownStatus || e.kind == continued && !x.item.NeedsLists()
+			ambiguous = ambiguous || e.kind >= unknownStatus || e.kind == continued && !x.item.allowsSeveralRows()
 		default:
 			found := indexed{line: e.line}
 			if e.kind == deletedRow {
@@ -132,8 +140,13 @@ func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
 	for _, rows := range byKey {
 		slices.SortFunc(rows, func(a, b indexed) int { return a.line - b.line })
 	}
-	if doubt == nil && x.report.Incomplete != "" {
-		doubt = fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
+	return slices.Concat(byKey...), cmp.Or(x.item.hold(x.size), doubtful.check(keys), doubt, x.incomplete()), nil
+}
+
+// incomplete returns ErrIncomplete if the rows certify nobody's absence.
+func (x *index) incomplete() error {
+	if x.report.Incomplete == "" {
+		return nil
 	}
-	return slices.Concat(byKey...), cmp.Or(x.item.hold(x.size), x.doubtful.check(keys), doubt), nil
+	return fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
 }

@@ -128,12 +128,17 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		case (about == exchange.Area) != (o.Items[i].Table != nil):
 			return nil, fmt.Errorf("%w: %s: about must be area if the catalogue declares a table, and only then",
 				ErrMapping, item)
+		case (about == exchange.Roll) != o.Items[i].IsMatch():
+			return nil, fmt.Errorf("%w: %s: about must be roll if the catalogue says so, and only then",
+				ErrMapping, item)
+		case about == exchange.Roll:
+			about = exchange.Person // whose identifiers the rows have
 		case about != exchange.Person && about != exchange.Organisation && about != exchange.Area:
 			return nil, fmt.Errorf("%w: %s is about neither person nor organisation", ErrMapping, item)
 		}
 		m, err := newMapping(o.Items[i], about, k.options(item), o)
 		if err == nil {
-			err = errors.Join(m.documents.check(c.Tables != nil), m.checkSubjectOptions(c),
+			err = errors.Join(m.documents.check(c.Tables != nil), m.checkSubjectOptions(c), m.checkMatch(c),
 				m.bindContract(cmp.Or(k.options(item), &Options{}).Contract, c))
 		}
 		if err != nil {
@@ -192,7 +197,7 @@ func (l *live) fetch(
 		return m, asOf, ErrNoRecord
 	case item.Holder != permit.Holder():
 		return m, asOf, ErrPermit
-	case item.NeedsLists() || item.table != nil:
+	case item.NeedsLists() || item.IsMatch() || item.table != nil:
 		return m, asOf, ErrResting // a new version of the catalogue is being published
 	case item.about != subject.Kind || subject.ID == "":
 		return m, asOf, ErrNoRecord

@@ -275,6 +275,9 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	return value, nil
 }
 
+// allowsSeveralRows reports whether a subject may have more than one row.
+func (m *mapping) allowsSeveralRows() bool { return m.NeedsLists() || m.IsMatch() }
+
 func (m *mapping) isKey(f exchange.CatalogueField) bool {
 	return m.Rows != nil && (f.Name == m.Rows.Key || f.KeyPart)
 }

@@ -51,7 +51,7 @@ func (d *Department) FetchRows(ctx context.Context, permit policy.Permit, item e
 func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published exchange.CatalogueItem,
 	subject exchange.Subject) (rows []material.Row, asOf time.Time, err error) {
 	item := l.items[permit.Item()]
-	if item.table != nil || (item.Rows == nil) != (published.Rows == nil) ||
+	if item.table != nil || item.IsMatch() || (item.Rows == nil) != (published.Rows == nil) ||
 		!slices.EqualFunc(item.Params, published.Params, sameSelection) {
 		return nil, asOf, ErrResting // a new version of the catalogue is being published
 	}

@@ -3,12 +3,13 @@ package source
 import (
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange/normalize"
 )
 
-// maxSuspects bounds a list of suspects. Every request is compared with the whole list.
+// maxSuspects bounds a list of suspects. A single lookup is compared with the whole list.
 const maxSuspects = 100_000
 
 type suspect struct {
@@ -20,6 +21,8 @@ type suspect struct {
 type suspects struct {
 	List     []suspect
 	Overflow int // the first line that did not fit
+
+	index *normalize.IDIndex // of List; see indexed
 
 	seed maphash.Seed
 	seen map[uint64]int32 // positions in List by the hash of the identifier; only while the index is built
@@ -50,13 +53,27 @@ func (s *suspects) addAll(other suspects) {
 
 // check returns ErrQuarantined if a row could belong to the subject with these keys.
 func (s *suspects) check(keys []string) error {
-	for i := range s.List {
-		if s.List[i].ID.CouldBe(keys) {
-			return fmt.Errorf("line %d: %w", s.List[i].Line, ErrQuarantined)
-		}
+	if i := s.find(keys); i >= 0 {
+		return fmt.Errorf("line %d: %w", s.List[i].Line, ErrQuarantined)
 	}
 	if s.Overflow > 0 {
 		return fmt.Errorf("line %d: more than %d irregular identifiers: %w", s.Overflow, maxSuspects, ErrQuarantined)
 	}
 	return nil
+}
+
+func (s *suspects) find(keys []string) int {
+	if s.index != nil {
+		return s.index.Find(keys)
+	}
+	return slices.IndexFunc(s.List, func(row suspect) bool { return row.ID.CouldBe(keys) })
+}
+
+// indexed returns a read-only copy for checking many citizens.
+func (s *suspects) indexed() *suspects {
+	index := &normalize.IDIndex{}
+	for _, row := range s.List {
+		index.Add(row.ID)
+	}
+	return &suspects{List: s.List, Overflow: s.Overflow, index: index}
 }

@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // Tables is a directory into which a department exports its records: a CSV file or workbook
@@ -25,7 +27,7 @@ type Tables struct {
 // Table is the file with the records of one item. Columns that it does not name are left
 // alone.
 type Table struct {
-	About exchange.SubjectKind `yaml:"about"` // person, organisation, or area for a delivered table
+	About exchange.SubjectKind `yaml:"about"` // person, organisation, area (a delivered table) or roll (a match)
 	File  string               `yaml:"file"`
 	// Encoding of a text file is utf-8, utf-16 or gb18030, which includes GBK. It is detected when left out.
 	Encoding string                    `yaml:"encoding,omitempty"`
@@ -141,6 +143,17 @@ func (d directory) findAll(ctx context.Context, item exchange.CatalogueItem, id 
 		return recordSet{}, err
 	}
 	return d.exports[item.Item].findAll(ctx, id)
+}
+
+func (d directory) currentIndex(ctx context.Context, item exchange.Item) (x *index, asOf time.Time, err error) {
+	d.exports[item].await(ctx) // a result from the previous version would be overtaken
+	err = d.exports[item].read(func(s *snapshot) error {
+		lookup.OriginOf(ctx).Version = s.version.String()
+		x = s.index.retain()
+		asOf = s.modified
+		return nil
+	})
+	return x, asOf, err
 }
 
 func (d directory) report(item exchange.Item) Report { return d.exports[item].report() }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"iter"
 	"time"
 
 	"xinqiao/exchange"
@@ -50,6 +51,27 @@ func (s *Set) FetchTable(ctx context.Context, permit policy.Permit, item exchang
 	return file, m, err
 }
 
+// Match returns what the source of an item about rolls says about each person, and the time of the data. If the sources
+// or the export are replaced meanwhile, it starts again, and so iterates people again.
+func (s *Set) Match(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
+	people iter.Seq2[string, string]) (found []exchange.Presence, asOf time.Time, err error) {
+	err = s.read(ctx, item.Item, &asOf, func(ctx context.Context, d *asked) (err error) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		stop := context.AfterFunc(d.inUse, cancel) // neither a reload nor a shutdown waits for a match
+		defer stop()
+		found, asOf, err = d.Match(ctx, permit, item, people)
+		if d.inUse.Err() != nil {
+			return errOvertaken
+		}
+		return err
+	})
+	if err != nil {
+		return nil, asOf, err
+	}
+	return found, asOf, nil
+}
+
 type fetcher func(context.Context, *asked) error
 
 var errOvertaken = errors.New("the data was replaced while it was read")
@@ -80,7 +102,7 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 	}
 	var origin lookup.Origin
 	result := fetch(lookup.WithOrigin(ctx, &origin), now)
-	if mapping.path != "" && origin.Version == "" { // the export was not read
+	if result == errOvertaken || mapping.path != "" && origin.Version == "" { // the data was not read
 		return result
 	}
 	data := loads.Data{Version: origin.Version, Contract: mapping.contract}

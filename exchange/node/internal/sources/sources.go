@@ -149,6 +149,8 @@ type asked struct {
 	configs   map[string]source.Config
 	mappings  map[exchange.Item]mapping
 	questions sync.WaitGroup
+	inUse     context.Context // ends when they are replaced
+	retire    context.CancelFunc
 }
 
 // take returns them for one question, and what to call when it is answered.
@@ -260,6 +262,7 @@ func (s *Set) Use(next *source.Department) error {
 	before := s.now
 	if s.now = nil; next != nil {
 		s.now = &asked{Department: next, configs: s.opened.configs, mappings: s.opened.mappings}
+		s.now.inUse, s.now.retire = context.WithCancel(context.Background())
 	}
 	s.mu.Unlock()
 	if next != nil {
@@ -268,6 +271,7 @@ func (s *Set) Use(next *source.Department) error {
 	if before == nil {
 		return nil
 	}
+	before.retire()
 	before.questions.Wait()
 	return before.Close()
 }

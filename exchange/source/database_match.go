@@ -1,0 +1,53 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// currentIndex waits for a scan that begins after the call. It is an ordinary scan: it is paced, compared with the
+// reference and reported, and concurrent matches share it.
+func (t *tables) currentIndex(ctx context.Context, item exchange.Item) (*index, time.Time, error) {
+	q := t.queries[item]
+	if err := awaitScan(ctx, q.currentStatus().running); err != nil {
+		return nil, time.Time{}, err
+	}
+	previous := q.scanned.Load()
+	if err := awaitScan(ctx, t.rescan(q)); err != nil {
+		return nil, time.Time{}, err
+	}
+	status := q.currentStatus()
+	q.reading.RLock()
+	defer q.reading.RUnlock()
+	s := q.scanned.Load()
+	if s == nil || s == previous {
+		return nil, time.Time{}, cmp.Or(status.err, status.held, heldf("the scan query has not completed yet"))
+	}
+	return s.index.retain(), s.index.report.AsOf, nil
+}
+
+// awaitScan waits for the end of a scan, if there is one.
+func awaitScan(ctx context.Context, done <-chan struct{}) error {
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err()
+}
+
+// probeState is the probe of an item about rolls, which has no lookup.
+func (t *tables) probeState(ctx context.Context, q *query) error {
+	tx, err := t.begin(ctx, q.Query, q.item.format.Zone, sql.LevelDefault, &q.passed)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = tx.Rollback() }() // there is nothing to commit
+	_, err = q.readState(ctx, tx)
+	return err
+}
