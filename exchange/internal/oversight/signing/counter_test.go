@@ -95,10 +95,12 @@ func TestCounterPayloadsAreShownInFull(t *testing.T) {
 
 func FuzzCounterPayloads(f *testing.F) {
 	f.Add(sampleQuestion().BatchLeaf())
+	f.Add(sampleMatch().Statement("op-1", time.Now()))
 	f.Add([]byte(sampleLogin + "subject: 1\n"))
 	viewer := must(NewViewer(gm.Emmansun()))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		for _, p := range []Payload{batchOf(raw), {InquiryDomain, raw, nil, nil}, {exchange.DomainBatch, nil, raw, nil}} {
+		for _, p := range []Payload{batchOf(raw), {InquiryDomain, raw, nil, nil}, {exchange.DomainBatch, nil, raw, nil},
+			{exchange.DomainStatement, raw, nil, nil}} {
 			if v, err := viewer.View(p, ""); err == nil && Visible(english(v)) != english(v) {
 				t.Fatalf("the view hides characters: %q", english(v))
 			}

@@ -31,8 +31,12 @@ func (g Glossary) Names(p Payload) Names {
 	if err != nil {
 		return nil
 	}
+	return g.namesIn(p.Body, c)
+}
+
+func (g Glossary) namesIn(body []byte, c Change) Names {
 	words := c.words()
-	mentions := func(code string) bool { return words[code] || bytes.Contains(p.Body, []byte(code)) }
+	mentions := func(code string) bool { return words[code] || bytes.Contains(body, []byte(code)) }
 	names := Names{}
 	for kind, terms := range map[string][]policy.Term{"dept": g.Words.Depts, "matter": g.Words.Matters,
 		"purpose": g.Words.Purposes, "role": g.Words.Roles, "material": g.Materials} {
@@ -53,11 +57,15 @@ func (g Glossary) Names(p Payload) Names {
 		}
 	}
 	for _, t := range c.Tickets {
-		if g.Operator != nil {
-			names["operator "+string(t.Operator)] = lang.Text{ZH: g.Operator(t.Operator)}
-		}
+		g.addOperator(names, t.Operator)
 	}
 	return names
+}
+
+func (g Glossary) addOperator(names Names, o exchange.Operator) {
+	if g.Operator != nil {
+		names["operator "+string(o)] = lang.Text{ZH: g.Operator(o)}
+	}
 }
 
 // words returns everything in a change that could be a code.

@@ -128,9 +128,14 @@ func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 	// A request has one subject whatever Batch says, and the parser copies a view's field from its key.
 	wantsEveryField(t, wording.rule, must(rule.ReadRule("a.yaml", ruleWith("column_4: value, ", ""))),
 		".Limits.Batch", ".Fields.Field")
+	// A match discloses no field, and its names are no guesses.
+	match := must(rule.ReadRule("a.yaml", []byte(sampleRule)))
+	match.Limits = policy.Limits{Batch: 500, Matches: 4}
+	wantsEveryField(t, wording.rule, match, ".Fields", ".Fields.Field", ".Fields.Mode", ".Fields.Predicate", ".Limits.Probes")
 	wantsEveryField(t, wording.restrictions, policy.Restrictions{Limit: []policy.Restriction{{Item: "a/bc", Unit: "u",
 		Units: []exchange.Unit{"u"}, Roles: []exchange.Role{"r"}, Purposes: []exchange.Purpose{"p"}, PerDay: 2,
-		Never: []exchange.Field{"f"}, Hours: &policy.Hours{}}}}, ".Limit.Hours.Offset") // always Beijing
+		Never: []exchange.Field{"f"}, Hours: &policy.Hours{}}}, Rolls: []exchange.Item{"a/de"}},
+		".Limit.Hours.Offset") // always Beijing
 	// A new salt can reinstate somebody: see TestRosterNamesEverybody.
 	wantsEveryField(t, wording.person, []authority.Ticket{{Salt: [32]byte{1}, Key: authority.Key{4}}}, ".Salt")
 	wantsEveryField(t, wording.matter, matter.Definition{

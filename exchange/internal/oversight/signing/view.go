@@ -69,6 +69,8 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 		return v.bundle(p, key)
 	case exchange.DomainBatch:
 		return v.batch(p)
+	case exchange.DomainStatement:
+		return v.match(p)
 	case InquiryDomain:
 		return v.inquiry(p.Body)
 	}

@@ -122,6 +122,9 @@ func (w wording) predicate(v exchange.View) string {
 
 func (w wording) restrictions(r policy.Restrictions) []string {
 	lines := []string{w.text("own.title", named(w, "dept", r.Dept), r.ID)}
+	for _, item := range r.Rolls {
+		lines = append(lines, w.text("own.rolls", named(w, "item", item)))
+	}
 	if len(r.Limit) == 0 {
 		return append(lines, w.text("own.none"))
 	}
