@@ -94,7 +94,7 @@ func caseRoutes() []route {
 		{"POST", "/api/v1/cases/{id}/updates", ScopeExchange, false, changeCase(Cases.Update)},
 		{"POST", "/api/v1/cases/{id}/progress", ScopeExchange, false, changeCase(Cases.Report)},
 		{"POST", "/api/v1/cases/{id}/closing", ScopeExchange, false, changeCase(Cases.Close)},
-	}, guarded(mayReadCases, []route{
+	}, guarded(mayExchange, []route{
 		{"POST", "/api/v1/cases/plan", ScopeConsent, false, withBody((*server).planCase)},
 		{"POST", "/api/v1/cases", ScopeConsent, false, withBody((*server).submitCase)},
 		{"POST", "/api/v1/cases/{id}/withdrawal", ScopeConsent, false, changeCase(Cases.Withdraw)},
@@ -107,8 +107,8 @@ func caseCaller(r *http.Request, sys System) cases.Caller {
 		Language: language(r)}
 }
 
-// mayReadCases refuses a system that may not see materials, on a route whose own scope is consent.
-func mayReadCases(_ *server, sys System) error {
+// mayExchange refuses a system that may not see materials, on a route that has another scope of its own.
+func mayExchange(_ *server, sys System) error {
 	if sys.permits(ScopeExchange) {
 		return nil
 	}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/matches"
 )
 
 // jsonFields returns the types of a struct's JSON fields. A later field hides an embedded one.
@@ -62,6 +63,7 @@ func TestContractHasEveryField(t *testing.T) {
 		"CaseLookup": cases.Lookup{}, "CaseReport": api.Case{}, "CasePage": api.CasePage{},
 		"CaseProgress": cases.Progress{}, "DepositForm": exchange.DepositForm{}, "Deposit": exchange.Deposit{},
 		"Question": api.Question{}, "Consent": api.Consent{}, "Duty": api.Duty{}, "OwedNotice": api.OwedNotice{},
+		"Manifest": exchange.Manifest{}, "MatchForm": matches.Form{}, "MatchConfirmForm": matches.ConfirmForm{},
 	} {
 		compareFields(t, name, reflect.TypeOf(v), doc.Components.Schemas[name].Value)
 	}

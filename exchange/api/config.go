@@ -197,6 +197,8 @@ type Config struct {
 	ReadableCopies ReadableCopies
 	// Recalls is optional in the same way.
 	Recalls Recalls
+	// Matches is optional in the same way.
+	Matches Matches
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
 	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a

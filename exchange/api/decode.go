@@ -56,6 +56,9 @@ func read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	limit := int64(maxBody)
 	if r.Pattern == pieces {
 		limit = exchange.PieceSize
+	} else if carriesRoll(r) {
+		limit = maxRollBody
+		awaitRoll(w)
 	}
 	raw, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/matches"
 )
 
 // requestTypes returns the type of each route's JSON body.
@@ -34,6 +35,7 @@ func requestTypes() map[string]any {
 		"licences/search": api.LicenceSearch{}, "files": exchange.FileForm{},
 		"deposits": exchange.DepositForm{}, "deposits/search": api.GivenSearch{},
 		"disposals": exchange.DisposalForm{}, "ledger/entries/search": api.LedgerSearch{},
+		"matches/{id}/signatures": api.MatchSignatures{}, "matches/{id}/confirmation": matches.ConfirmForm{},
 	}
 }
 

@@ -47,6 +47,7 @@ tags:
   - {name: notices, description: '告知 / Notices to data subjects'}
   - {name: events, description: '事件 / Node events'}
   - {name: watches, description: '变更订阅 / Change subscriptions'}
+  - {name: matches, description: '数据比对 / Matches of a roll against a register'}
   - {name: corrections, description: '校核纠错 / Data corrections'}
   - {name: disposals, description: '数据处置 / Data disposal'}
   - {name: licences, description: '电子证照 / Electronic licences'}
@@ -1388,6 +1389,137 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/LicenceResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matches:
+    post:
+      tags: [matches]
+      operationId: prepareMatch
+      summary: 上传名册，准备比对 / Upload a roll and prepare its match
+      description: >-
+        Scopes `duty` and `exchange`. Send the part `form`, then the part `file`, within ten minutes. The node stores
+        the roll encrypted and registers its statutory duty. Nothing reaches the holder until the operator and the
+        supervisor have signed. The people on bad lines are not checked.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [form, file]
+              properties:
+                form: {$ref: '#/components/schemas/MatchForm'}
+                file:
+                  type: string
+                  format: binary
+                  description: A CSV file or .xlsx workbook with citizen numbers and names. At most 128 MiB and 1,000,000 people.
+      responses:
+        '201': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    get:
+      tags: [matches]
+      operationId: matches
+      summary: 本系统的比对 / List this system's matches
+      description: Scope `exchange`. Newest first.
+      responses:
+        '200':
+          description: The matches.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [matches]
+                properties:
+                  matches: {type: array, items: {$ref: '#/components/schemas/Match'}}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matches/{id}:
+    get:
+      tags: [matches]
+      operationId: match
+      summary: 查看比对进度 / Get the state of a match
+      description: >-
+        Scope `exchange`; only the system that prepared it. Poll while `state` is `admitting`, `sending` or `matching`,
+        or `confirmation.running` is true. The node resumes both after a restart.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    delete:
+      tags: [matches]
+      operationId: cancelMatch
+      summary: 取消比对 / Cancel a match
+      description: Scope `exchange`. Stops a match and deletes its roll, or stops a running confirmation.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matches/{id}/signatures:
+    post:
+      tags: [matches]
+      operationId: signMatch
+      summary: 提交比对的签名 / Submit the officers' signatures
+      description: >-
+        Scope `exchange`. The operator and the supervisor sign as for an ordinary request, together or within an hour
+        of each other. That request has the form's `holder`, `item`, `purpose`, `matter`, `case`, `operator` and
+        `supervisor`, the match's `authority`, the subject `{"id":ROLL,"kind":"roll"}` and the fields
+        `[{"field":"name","mode":"exists"}]`. The match starts with the second signature.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [signatures]
+              properties:
+                signatures: {type: array, minItems: 1, maxItems: 2, items: {$ref: '#/components/schemas/QuestionSignature'}}
+      responses:
+        '200': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matches/{id}/confirmation:
+    post:
+      tags: [matches]
+      operationId: confirmMatch
+      summary: 逐人核实命中人员 / Confirm the hits by ordinary requests
+      description: >-
+        Scopes `duty` and `exchange`. A hit is only a lead: no benefit may stop on a match alone. In the background, the
+        node registers one statutory duty and sends one request for each hit. Repeat the call to resume.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/MatchConfirmForm'}
+      responses:
+        '200': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matches/{id}/reports/{report}:
+    get:
+      tags: [matches]
+      operationId: matchReport
+      summary: 下载比对报告 / Download a report of a match
+      description: >-
+        Scope `exchange`. `hits` has the columns `id`, `name`, `result` (`found` or `unsure`) and `line`. `confirmed`
+        adds `outcome`, `reasons`, `exchange`, `entry` and the requested fields. `not-sent` lists every bad line with
+        its cause. A cell that could be a formula, or that starts with an apostrophe, has an apostrophe in front. If a
+        report fails midway, the node breaks the connection; discard what has arrived.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - {name: report, in: path, required: true, schema: {type: string, enum: [hits, not-sent, confirmed]}}
+      responses:
+        '200':
+          description: UTF-8 text with a header row.
+          content:
+            text/csv:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/deposits:
     post:
       tags: [licences]
@@ -1697,6 +1829,11 @@ components:
       content:
         application/zip:
           schema: {type: string, format: binary}
+    MatchResult:
+      description: The match.
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Match'}
     DepositResult:
       description: The deposit, without its fields and consent.
       content:
@@ -1936,6 +2073,7 @@ components:
         rows: {type: integer, minimum: 0, description: 'The number of rows for the area, both in the source and in the file.'}
         invalidRows: {type: integer, minimum: 0, description: 'The number of delivered rows with an unreadable value.'}
         unassignedRows: {type: integer, minimum: 0, description: 'The number of source rows with an unreadable area.'}
+        absent: {type: integer, minimum: 0, description: 'In the result of a match, the number of people of whom the holder has no record.'}
         previous:
           description: The ledger entry of the last delivery of this item to this department.
           allOf: [{$ref: '#/components/schemas/ID'}]
@@ -1985,6 +2123,130 @@ components:
         replaces:
           description: The current version, which this one replaces.
           allOf: [{$ref: '#/components/schemas/ECertID'}]
+    MatchForm:
+      type: object
+      additionalProperties: false
+      required: [holder, item, purpose, matter, case, operator, supervisor, statutes, notAfter]
+      properties:
+        holder: {$ref: '#/components/schemas/Dept'}
+        item: {$ref: '#/components/schemas/Item'}
+        purpose: {$ref: '#/components/schemas/Name'}
+        matter: {$ref: '#/components/schemas/Matter'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
+        operator: {$ref: '#/components/schemas/Reference'}
+        supervisor: {$ref: '#/components/schemas/Reference'}
+        statutes:
+          type: array
+          minItems: 1
+          maxItems: 16
+          items:
+            type: object
+            additionalProperties: false
+            required: [act, article, duty]
+            properties:
+              act: {type: string, minLength: 1, examples: [社会保险经办条例]}
+              article: {type: string, minLength: 1, examples: [第二十六条]}
+              duty: {type: string, minLength: 1, examples: [核验社会保险待遇享受资格]}
+        notAfter: {type: string, format: date-time, description: 'The end of the statutory duty. The hits cannot be read after it.'}
+        layout:
+          type: object
+          description: How to read the file. What is absent is detected.
+          additionalProperties: false
+          properties:
+            idColumn: {type: string}
+            nameColumn: {type: string}
+            sheet: {type: string}
+            encoding: {type: string, examples: [utf-8, utf-16, gb18030]}
+    Match:
+      type: object
+      additionalProperties: false
+      required: [id, state, form, created, expires, ledger, requester, roll, authority, signed, people, repeats, notSent, badLines, chunks, chunksSent]
+      properties:
+        id: {$ref: '#/components/schemas/ID'}
+        state:
+          type: string
+          enum: [prepared, admitting, sending, matching, done, denied, failed, cancelled]
+          description: A match returns to `prepared` if its signatures expire before the holder admits it.
+        form: {$ref: '#/components/schemas/MatchForm'}
+        created: {type: string, format: date-time}
+        expires: {type: string, format: date-time, description: When the match fails unless it is done.}
+        ledger: {type: string, description: 'The ledger''s origin, for the officers'' statement.'}
+        requester: {$ref: '#/components/schemas/Dept'}
+        roll: {type: string, description: 'The roll''s size and salted hash, which the officers sign.'}
+        authority: {$ref: '#/components/schemas/ID'}
+        signed: {type: array, items: {$ref: '#/components/schemas/Reference'}, description: Whose valid signatures the node has.}
+        people: {type: integer, description: The number of people on the roll.}
+        repeats: {type: integer, description: The number of lines that repeat a person.}
+        notSent: {type: integer, description: The number of bad lines. Their people are not checked.}
+        badLines:
+          type: array
+          description: The first 100 bad lines. The report `not-sent` has them all.
+          items:
+            type: object
+            additionalProperties: false
+            required: [line, cause]
+            properties:
+              line: {type: integer}
+              cause:
+                type: string
+                examples: [malformed, struck, no_id, damaged_id, rounded_id, other_document, real_id, no_name, damaged_name, names_differ]
+        chunks: {$ref: '#/components/schemas/Count'}
+        chunksSent: {$ref: '#/components/schemas/Count'}
+        admission: {$ref: '#/components/schemas/MatchAccess'}
+        result: {$ref: '#/components/schemas/MatchAccess'}
+        counts:
+          type: object
+          description: Present once the match is done. The three counts add up to `people`.
+          additionalProperties: false
+          required: [found, unsure, absent, asOf]
+          properties:
+            found: {$ref: '#/components/schemas/Count'}
+            unsure: {$ref: '#/components/schemas/Count'}
+            absent: {$ref: '#/components/schemas/Count'}
+            asOf: {type: string, format: date-time, description: 'The time of the holder''s data.'}
+        confirmation:
+          type: object
+          additionalProperties: false
+          required: [form, running, allowed, noRecord, denied]
+          properties:
+            form: {$ref: '#/components/schemas/MatchConfirmForm'}
+            running: {type: boolean}
+            allowed: {$ref: '#/components/schemas/Count'}
+            noRecord: {$ref: '#/components/schemas/Count'}
+            denied: {$ref: '#/components/schemas/Count'}
+            problem: {$ref: '#/components/schemas/MatchProblem'}
+        problem: {$ref: '#/components/schemas/MatchProblem'}
+    MatchAccess:
+      type: object
+      description: One of a match's two exchanges, with its ledger entry.
+      additionalProperties: false
+      required: [exchange, entry, index]
+      properties:
+        exchange: {$ref: '#/components/schemas/ID'}
+        entry: {$ref: '#/components/schemas/ID'}
+        index: {$ref: '#/components/schemas/Count'}
+    MatchProblem:
+      type: object
+      description: Why the work has stopped, or is waiting.
+      additionalProperties: false
+      required: [code, message]
+      properties:
+        code: {$ref: '#/components/schemas/Code'}
+        message: {type: string}
+        hint: {type: string}
+        reasons: {type: array, items: {$ref: '#/components/schemas/Reason'}}
+    MatchConfirmForm:
+      type: object
+      description: >-
+        The request to send about each hit. Its holder, purpose, matter, case, operator and statutes are those of the
+        match. A request about a minor needs `supervisor`.
+      additionalProperties: false
+      required: [item, fields]
+      properties:
+        item: {$ref: '#/components/schemas/Item'}
+        fields: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/Field'}}
+        params: {$ref: '#/components/schemas/Params'}
+        supervisor: {$ref: '#/components/schemas/Reference'}
     DepositForm:
       type: object
       additionalProperties: false
@@ -3291,7 +3553,8 @@ components:
           description: >-
             The department where the data originates (数源部门). It differs from the holder if the holder has a copy.
           allOf: [{$ref: '#/components/schemas/Dept'}]
-        about: {type: array, items: {type: string, enum: [person, organisation, area]}, description: 'The kinds of subject that the item covers.'}
+        about: {type: array, items: {type: string, enum: [person, organisation, area]}, description: 'The kinds of subject that the item covers. Empty if `match` is true.'}
+        match: {type: boolean, description: 'The item is about rolls, and is used only through POST /api/v1/matches.'}
         table:
           description: The item is delivered as one file. Every request includes the fields that are named here.
           type: object

@@ -39,6 +39,7 @@ type server struct {
 	inFlight chan struct{}   // one token per request that is being served
 	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
 	readable chan struct{}   // one token per readable copy in memory
+	rolls    chan struct{}   // one token per roll that is being uploaded
 	pace     *pace
 	replays  *httpsig.Replays
 	places   chan struct{} // one token per request of the unit's; nil of the department's
@@ -59,6 +60,8 @@ func (rt route) readsReplica() bool {
 	switch resource {
 	case "catalogue", "schemas", "matters", "ledger", "flags", "corrections", "recalls", "disposals":
 		return rest != "checkpoint" // it states its own size
+	case "matches":
+		return rest == "{id}/reports/{report}"
 	case "authorities", "licences", "confirmations", "cases":
 		return rt.method == http.MethodGet && resource != "cases" ||
 			slices.Contains([]string{"search", "notice", "statement", "plan"}, rest)
@@ -66,13 +69,13 @@ func (rt route) readsReplica() bool {
 	return false
 }
 
-// pieces is where files come in, piece by piece: the one address that takes long bodies.
+// pieces is where files come in, piece by piece.
 const pieces = "/api/v1/files/{id}/pieces/{number}"
 
 // routes lists everything the API answers. A test holds it against openapi.yaml.
 func routes() []route {
 	domains := slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(),
-		oversightRoutes())
+		oversightRoutes(), matchRoutes())
 	return slices.Concat(domains, []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},
@@ -135,7 +138,7 @@ func New(cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
-		readable: make(chan struct{}, maxReadable), pace: newPace(),
+		readable: make(chan struct{}, maxReadable), rolls: make(chan struct{}, maxRolls), pace: newPace(),
 		replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
 	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
@@ -223,7 +226,9 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 	}
 	defer s.finish(r, in, start)
 	defer func() {
-		if p := recover(); p != nil {
+		if p := recover(); p == http.ErrAbortHandler {
+			panic(p) // for net/http, which breaks the connection
+		} else if p != nil {
 			// The value is left out: it could quote what was being handled.
 			in.err = fmt.Errorf("panic of type %T\n%s", p, debug.Stack())
 			if in.status == 0 {
@@ -301,14 +306,12 @@ func (s *server) dispatch(
 			Msg: "the route does not accept this method"})
 		return
 	}
-	if pattern == pieces { // before its body is read, which a signature asks for
-		done, err := s.atFiles()
-		if err != nil {
-			s.problem(w, r, exchange.AsError(err))
-			return
-		}
-		defer done()
+	done, err := s.admitUpload(r)
+	if err != nil {
+		s.problem(w, r, exchange.AsError(err))
+		return
 	}
+	defer done()
 	if rt.scope != "" && s.cfg.Unavailable != nil {
 		if err := s.cfg.Unavailable(); err != nil {
 			s.problem(w, r, err)
@@ -345,7 +348,6 @@ func (s *server) dispatch(
 			return
 		}
 	}
-	var err error
 	if !rt.query {
 		_, err = query(r, "")
 	}

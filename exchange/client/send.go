@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -34,6 +35,7 @@ type call struct {
 	key          string // idempotency key
 	body         any
 	piece        []byte // sent as it is, in place of body
+	pieceType    string // its Content-Type; empty means application/octet-stream
 	media        string // of a successful response; empty means JSON
 	limit        int64  // of a successful response; 0 means maxJSON
 	writes       bool   // a call that broke off may have had its effect
@@ -120,7 +122,7 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 		req.Header.Set("Content-Type", "application/json")
 	}
 	if in.piece != nil {
-		req.Header.Set("Content-Type", "application/octet-stream")
+		req.Header.Set("Content-Type", cmp.Or(in.pieceType, "application/octet-stream"))
 	}
 	if in.key != "" {
 		req.Header.Set("Idempotency-Key", in.key)
