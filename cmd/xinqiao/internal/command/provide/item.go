@@ -2,6 +2,7 @@ package provide
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"maps"
@@ -44,7 +45,8 @@ flag and exits with code 2. Separate list values with commas, or repeat the flag
 The drafts are checked before any file changes. No data is shared until two administrators
 have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
 		Example: `  xinqiao item add civil/marriage-record --config node.yaml --file marriages.xlsx
-  xinqiao item add civil/marriage-record --config node.yaml --query 'SELECT * FROM marriage' --url-file db.url`,
+  xinqiao item add civil/marriage-record --config node.yaml --query 'SELECT * FROM marriage' --url-file db.url
+  xinqiao item add civil/deaths-match --config node.yaml --match --file deaths.xlsx`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Item = exchange.Item(args[0])
@@ -66,6 +68,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 		"`intended`, if rows that row-level security hides do not count")
 	flags.StringVar(&r.Response, "response", "", "a `file` with a configured service's JSON or XML response")
 	flags.BoolVar(&r.Replace, "replace", false, "redraft an existing item, and show every line that changes")
+	flags.BoolVar(&r.Match, "match", false, "draft an item that says only who on a roll is in the data (数据比对)")
 	for _, q := range r.Questions() {
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}
@@ -129,14 +132,21 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 			"  xinqiao trial share%s %s\n", render.TrialDirFlag(t), r.Item)
 		return err
 	}
+	limits := cli.Sprintf(cmd, "10 reads per case")
+	if result.Entry.IsMatch() {
+		limits = cli.Sprintf(cmd, "the limits of --batch and --matches")
+	}
 	cli.Notef(cmd, `
 Review the files. Defaults: %[2]s is the source department; sharing is conditional on the rule's
-purposes; the rule is valid for one year, with 10 reads per case and 30 days' retention. Then:
+purposes; the rule is valid for one year, with %[3]s and 30 days' retention. Then:
   xinqiao policy sign --config %[1]s --keyring OWNER.xq
   xinqiao policy sign --config %[1]s --keyring SECURITY.xq
   xinqiao item publish --config %[1]s
 Each requester also needs a share grant for the item (xinqiao share request).
-`, cli.Visible(r.ConfigPath), cfg.Department)
+`, cli.Visible(r.ConfigPath), cfg.Department, limits)
+	if result.Entry.IsMatch() {
+		cli.Notef(cmd, "It must also list the item under rolls in its restrictions (xinqiao manual integrate/matches).\n")
+	}
 	return err
 }
 
@@ -151,12 +161,14 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 			note = cli.Sprintf(cmd, " (nameField: requesters can check a subjectName against it)")
 		} else if rows := r.Entry.Rows; rows != nil && rows.Key == f.Name {
 			note = cli.Sprintf(cmd, " (key of the list; at most %d rows per response)", rows.Max)
+		} else if r.Entry.IsMatch() {
+			note = cli.Sprintf(cmd, " (compared with the names on a roll, and never disclosed)")
 		} else if f.KeyPart {
 			note = cli.Sprintf(cmd, " (part of the key)")
 		} else if f.Values != nil {
 			note = " (" + strings.Join(f.Values, ", ") + ")"
 		}
-		cli.Row(w, f.Name, f.Type, cli.Visible(f.Label()+note))
+		cli.Row(w, f.Name, f.Type, cli.Visible(cmp.Or(r.NameColumn, f.Label())+note))
 	}
 	if r.NamesUnchecked {
 		cli.Printf(cmd, w, "This item cannot check names: it has no nameField. See xinqiao manual govern/catalogue.\n")

@@ -30,6 +30,7 @@ type Request struct {
 	RowSecurity           string // as in source.Query
 	Response              string // a file with a service's response
 	Replace               bool   // redraft an existing item
+	Match                 bool   // the item is matched against rolls
 
 	// Answers holds the values given for Questions, by flag.
 	Answers map[string][]string
@@ -53,6 +54,8 @@ type Result struct {
 	Diff          string                 `json:"diff,omitempty"` // of the files, after Replace
 	// NamesUnchecked is true if the source has names, and the entry has no nameField.
 	NamesUnchecked bool `json:"namesUnchecked,omitempty"`
+	// NameColumn has the names that a match compares.
+	NameColumn string `json:"nameColumn,omitempty"`
 	// ProposedRows is an answer to the question rows whose key tells apart the rows that the given one does not.
 	ProposedRows string `json:"proposedRows,omitempty"`
 }
@@ -87,6 +90,9 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if err := d.findOld(); err != nil {
 		return Result{}, err
 	}
+	if err := d.checkMatchFlags(); err != nil {
+		return Result{}, err
+	}
 	fmt.Fprintln(r.Progress, "reading the data")
 	if err := d.read(ctx); err != nil {
 		return Result{}, err
@@ -94,11 +100,15 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if err := d.askSubject(); err != nil {
 		return Result{}, err
 	}
-	if d.inTrial() {
-		d.assumeFields()
+	if d.Match {
+		d.askMatch()
+	} else {
+		if d.inTrial() {
+			d.assumeFields()
+		}
+		d.askFields()
+		d.askRows()
 	}
-	d.askFields()
-	d.askRows()
 	if s, ok := d.origin.(*service); ok {
 		s.askPaging(d)
 	}

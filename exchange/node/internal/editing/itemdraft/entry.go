@@ -21,7 +21,7 @@ func (d *draft) startEntry() {
 	d.entry = exchange.CatalogueItem{Item: d.Item, Version: d.old.Version + 1, Holder: d.Config.Department,
 		TitleEN: cmp.Or(d.old.TitleEN, englishTitle(path.Base(string(d.Item)))), Format: d.origin.format(),
 		Source: cmp.Or(d.old.Source, d.Config.Department), Provider: cmp.Or(d.old.Provider, d.Provider),
-		About: []exchange.SubjectKind{d.subject.kind()}, Methods: []string{"interface"}, Sharing: exchange.Conditional,
+		About: []exchange.SubjectKind{d.about()}, Methods: []string{"interface"}, Sharing: exchange.Conditional,
 		Rows: d.rows, Params: d.params, MaterialType: d.old.MaterialType, IssuedCodes: d.old.IssuedCodes,
 		Keywords: d.old.Keywords}
 }
@@ -67,7 +67,7 @@ func (d *draft) askEntry() {
 	personal := d.subject.kind() == exchange.Person
 	for _, f := range d.fields {
 		f.Modes = []exchange.Mode{exchange.Compare, exchange.Value}
-		if f.Sensitive {
+		if f.Sensitive || d.Match {
 			personal, f.Modes = true, []exchange.Mode{cmp.Or(f.allowed, exchange.Compare)}
 		}
 		if f.Sensitive && f.allowed == exchange.Never && len(f.Predicates) > 0 {

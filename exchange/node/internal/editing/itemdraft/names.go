@@ -12,7 +12,7 @@ import (
 var (
 	nameTitle       = regexp.MustCompile(`(?i)^(.*?)(?:姓名|名字|^xm|^(?:full_?)?name)$`)
 	identifierTitle = regexp.MustCompile(`^(.*?)(?:公民|居民)?(?:身份|证件|社会保障)`)
-	ownRole         = regexp.MustCompile(`^(?:本人|人员|居民|职工|员工|学生|患者|(?:参保|申请|持证|缴存|纳税|当事|权利)人员?)$`)
+	ownRole         = regexp.MustCompile(`^(?:本人|人员|居民|职工|员工|学生|患者|死者|逝者|车主|(?:参保|申请|持证|缴存|纳税|当事|权利|死亡|服刑|所有)人员?)$`)
 	companyTitle    = regexp.MustCompile(`^(?:企业|单位|机构|公司|纳税人)名称$`)
 )
 
@@ -51,5 +51,6 @@ func (d *draft) isOwnName(c *column) bool {
 
 // namesUnchecked reports whether the source has names, and the entry cannot check them.
 func (d *draft) namesUnchecked() bool {
-	return d.entry.NameField == "" && slices.ContainsFunc(d.columns, func(c *column) bool { return d.nameRank(c) >= 0 })
+	return !d.Match && d.entry.NameField == "" &&
+		slices.ContainsFunc(d.columns, func(c *column) bool { return d.nameRank(c) >= 0 })
 }

@@ -39,7 +39,7 @@ type location struct {
 
 // insertMapping adds the item to the text of the node's configuration.
 func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
-	item := append(mapping{pair("about", string(d.subject.kind()))}, d.origin.mapping(d)...)
+	item := append(mapping{pair("about", string(d.about()))}, d.origin.mapping(d)...)
 	var coded mapping
 	for _, f := range d.fields {
 		var codes mapping

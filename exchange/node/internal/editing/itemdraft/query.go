@@ -151,6 +151,9 @@ func (q *query) mapping(d *draft) mapping {
 		return err == nil && (d.declares(c) || c.mentions[d.subject.kind()] || !c.binary)
 	})
 	queries := mapping{pair("sql", lookup+" WHERE "+where), pair("scan", scan)}
+	if d.Match {
+		queries = mapping{pair("scan", scan)}
+	}
 	if q.rowSecurity != "" {
 		queries = append(queries, pair("row_security", q.rowSecurity))
 	}

@@ -29,6 +29,10 @@ func (d *draft) findOld() error {
 	if d.old = d.Book.Words.Items[i]; d.old.Table != nil || d.old.Denial != nil {
 		return fmt.Errorf("%s is a delivered table or is not shared: edit it in %s", d.Item, d.Config.Catalogue)
 	}
+	if d.Match && !d.old.IsMatch() { // its grants were given for single lookups
+		return fmt.Errorf("%s is looked up by subject: add the match under another name", d.Item)
+	}
+	d.Match = d.old.IsMatch()
 	d.assume("title", d.old.Title)
 	d.assume("class", d.old.Class)
 	d.assume("updated", d.old.Updated)

@@ -14,7 +14,10 @@ import (
 )
 
 // ruleTerms says who may request the item, and why.
-type ruleTerms struct{ departments, purposes, matters, roles, bases, statutes []string }
+type ruleTerms struct {
+	departments, purposes, matters, roles, bases, statutes []string
+	limits                                                 policy.Limits // of a match
+}
 
 // otherDepartments returns the members that could request the item.
 func (d *draft) otherDepartments() []policy.Term {
@@ -33,6 +36,9 @@ func (d *draft) askRule() {
 	var bases []policy.Term
 	for _, basis := range d.Book.Baseline.Bases {
 		bases = append(bases, policy.Term{Code: string(basis)})
+	}
+	if d.Match {
+		bases = []policy.Term{{Code: string(policy.StatutoryDuty)}}
 	}
 	t.bases, t.statutes = d.someOf("basis", bases), d.answers["statute"]
 	if slices.Contains(t.bases, string(policy.StatutoryDuty)) && len(t.statutes) == 0 {
@@ -91,6 +97,9 @@ func (d *draft) ruleText(id string) ([]byte, error) {
 	r.Basis = typed[policy.BasisKind](d.terms.bases)
 	r.Statute = d.terms.statutes
 	r.Limits.Batch = 1
+	if d.Match {
+		r.Limits = d.terms.limits
+	}
 	for _, dept := range d.terms.departments {
 		r.To = append(r.To, policy.Recipient{Dept: exchange.Dept(dept),
 			Matters: typed[exchange.Matter](d.terms.matters), Roles: typed[exchange.Role](d.terms.roles)})

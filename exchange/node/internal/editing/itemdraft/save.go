@@ -38,6 +38,9 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 		result.Report, err = d.completeContract(ctx, d.askOwner)
 	}
 	result.Entry = d.entry
+	if d.Match {
+		result.NameColumn = d.fields[0].column.title()
+	}
 	if result.Report.Duplicates > 0 && d.rows != nil {
 		result.ProposedRows = d.proposeRows(d.countRepeats())
 	}

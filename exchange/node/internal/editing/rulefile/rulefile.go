@@ -39,7 +39,9 @@ examples: []
 func Default(item exchange.CatalogueItem, from, to time.Time) policy.Rule {
 	r := policy.Rule{Item: item.Item, Provider: item.Holder, Retain: "P30D", NotBefore: from, NotAfter: to,
 		Fields: map[exchange.Field][]exchange.View{}, Params: map[string]policy.ParamLimit{}}
-	if item.Table == nil {
+	if item.IsMatch() {
+		r.Limits = policy.Limits{Batch: exchange.MaxRoll, Matches: exchange.MaxMatches}
+	} else if item.Table == nil {
 		r.Limits.PerCase = 10
 	}
 	for _, p := range item.Params {
@@ -85,7 +87,7 @@ func Rewrite(text []byte, was, r policy.Rule, words rule.Vocabulary, order ...ex
 // settings returns a rule's values in YAML, by their paths. It omits those that the rule does not have.
 func settings(r policy.Rule) map[string]any {
 	s := map[string]any{"purposes": fileedit.Sorted(r.Purposes), "basis": fileedit.Sorted(r.Basis),
-		"statute": fileedit.Sorted(r.Statute), "limits batch": r.Limits.Batch,
+		"statute": fileedit.Sorted(r.Statute), "limits batch": r.Limits.Batch, "limits matches": r.Limits.Matches,
 		"limits per_case": r.Limits.PerCase, "limits per_officer_day": r.Limits.PerOfficerDay, "retain": r.Retain,
 		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter)}
 	if slices.Contains(r.Basis, policy.Consent) { // never edited, but removed together with that basis
