@@ -69,6 +69,9 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 	if err := req.Question().Check(x.party.PopulationOf(req.Subject)); err != nil {
 		return req, malformed(err.Code)
 	}
+	if req.Subject.Kind == exchange.Roll && x.party.CheckMatches() != nil {
+		return req, malformed(exchange.CodeSubject)
+	}
 	if req.Deferral != nil && x.party.CheckDeferral(ctx, req.Question(), party.FromMillis(req.Issued)) != nil {
 		return req, malformed(exchange.CodeField)
 	}

@@ -40,6 +40,8 @@ type reader interface {
 
 func readerFor(q *sourceQuery) reader {
 	switch {
+	case q.item.IsMatch():
+		return matchReader{q}
 	case q.item.Table != nil:
 		return tableReader{q}
 	case q.item.Rows != nil:

@@ -59,7 +59,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 	c := r.content
 	resp := response{Suite: gm.Suite, Request: x.digest, Entry: entry, Holder: x.cfg.Self, Requester: x.from,
 		Outcome: r.outcome, Reasons: r.reasons, Retain: r.retain, AsOf: d.at.UnixMilli(), DataTime: r.dataTime,
-		Presentation: c.record, List: c.list}
+		Presentation: c.record, List: c.list, Admitted: c.admitted}
 	if c.table != nil {
 		resp.Table = c.table.File.String()
 	}
@@ -142,7 +142,13 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []Change) e
 	changes = append(changes, x.tables.outbox.Set(x.outboxKey(), canon.MustMarshal(p)),
 		x.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: x.outboxKey()}),
 		x.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
-	if r.outcome == exchange.Allowed {
+	if r.content.admitted {
+		upload, err := x.rolls.Admit(p.entry.ID, x.from, x.digest, x.req.Subject)
+		if err != nil {
+			return err
+		}
+		changes = append(changes, upload...)
+	} else if r.outcome == exchange.Allowed {
 		downloads, err := x.allowDownloads(p, r.content.files)
 		if err != nil {
 			return err

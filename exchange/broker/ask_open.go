@@ -30,8 +30,9 @@ func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecor
 		return none, err
 	}
 	answer := answerRecord{Outcome: resp.Outcome, Holder: r.req.Holder, Item: r.req.Item,
-		AsOf: cmp.Or(resp.DataTime, resp.AsOf), Reasons: resp.Reasons, Retain: resp.Retain}
-	if resp.Outcome != exchange.Allowed {
+		AsOf: cmp.Or(resp.DataTime, resp.AsOf), Reasons: resp.Reasons, Retain: resp.Retain,
+		Admitted: resp.Admitted}
+	if !answer.hasData() {
 		return answer, nil
 	}
 	if err := x.takeContent(&answer, holder, r.req, resp); err != nil {
@@ -66,7 +67,7 @@ func (r *recordedReply) checkResponse(resp response) error {
 	switch {
 	case resp.Suite != gm.Suite || resp.Request != r.digest || resp.Entry != r.entry.ID ||
 		resp.Holder != r.req.Holder || resp.Requester != r.req.Requester ||
-		resp.Outcome != r.entry.Access.Outcome || !resp.hasContentOfOutcome():
+		resp.Outcome != r.entry.Access.Outcome || !resp.hasContentOfOutcome() || !resp.fitsRequest(r.req):
 		return mismatch("the signed response belongs to another exchange")
 	case !denied && (resp.AsOf < r.req.Issued-skew || resp.AsOf > r.req.Expires+skew):
 		return mismatch("the signed response has the wrong time")

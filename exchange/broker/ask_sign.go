@@ -66,6 +66,9 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 	if err != nil {
 		return storedRequest{}, err
 	}
+	if r.Admission, err = RollsOf(b).admissionOf(q); err != nil {
+		return storedRequest{}, err
+	}
 	if err := b.attachProofs(ctx, &r, q); err != nil {
 		return storedRequest{}, err
 	}

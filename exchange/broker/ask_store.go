@@ -38,7 +38,7 @@ func (b *Broker) obligations(ctx context.Context, req request, entry ledger.Entr
 		return nil, nil
 	}
 	changes, err := b.notices.Prepare(ctx, req, entry, a.Outcome, a.Retain)
-	if a.Outcome == exchange.Allowed {
+	if a.hasData() {
 		changes = append(changes, b.retention.start(entry, a.Retain)...)
 	}
 	for _, l := range a.licences() {

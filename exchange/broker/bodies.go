@@ -97,4 +97,10 @@ func (b *Broker) detailRecovered(holder exchange.Dept, entry ledger.ID) {
 		return
 	}
 	b.Reopen(holder, entry)
+	if holder != b.cfg.Self {
+		return
+	}
+	if err := RollsOf(b).recount(entry); err != nil {
+		b.cfg.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
+	}
 }

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/internal/supply/licence"
+	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -84,6 +85,8 @@ type Config struct {
 	MayAsk func(system string) bool
 	// LogsKept returns when the record of an audited read expires.
 	LogsKept func(law profile.Profile, at time.Time) time.Time
+	// Yield is optional. Long work calls it between its steps, to let exchanges go first.
+	Yield func(context.Context)
 }
 
 // Detail is what this node may read of an access that it is a party to.
@@ -125,6 +128,7 @@ type Broker struct {
 	consents    *consent.Manager
 	recovery    *recovery.Service
 	deliveries  *delivery.Log
+	rolls       *match.Holder
 
 	revalidator  revalidator
 	earlierReads *earlierReads
@@ -157,6 +161,8 @@ func New(cfg Config) *Broker {
 	b.expiry = newExpiry(p, b.tables)
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.deliveries = delivery.New(p)
+	b.rolls = match.NewHolder(match.HolderConfig{Party: p, Index: b.deliveries, Permitted: RollsOf(b).mayReceive,
+		Yield: cfg.Yield})
 	b.views = viewlog.New(p, cfg.LogsKept, cfg.BodyErased)
 	b.licences = licence.New(p, cfg.Vault, cfg.Stage, cfg.KeepFiles,
 		func() error { return b.recovery.CheckHold(recovery.HoldIssuing) })

@@ -185,7 +185,7 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 	if err := b.forgetAnswer(id, e.Access, body.Request, false); err != nil {
 		return err
 	}
-	return b.corrections.Erase(holder, id)
+	return errors.Join(b.corrections.Erase(holder, id), b.rolls.Erase(holder, id))
 }
 
 // Disposed tells of a verified certificate about this department's data. It counts for what

@@ -162,7 +162,7 @@ func (e *expiry) expireKey(t records.Timer) ([]Change, error) {
 		return []Change{e.keys.Set(t)}, nil
 	}
 	changes := []Change{e.tables.requests.Unset(t.Key)}
-	if answered && a.Answer.Outcome != exchange.Allowed {
+	if answered && !a.Answer.hasData() {
 		changes = append(changes, e.tables.answers.Unset(sent.ID[:]))
 	}
 	return changes, nil

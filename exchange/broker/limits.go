@@ -62,11 +62,13 @@ type accounts struct {
 	inCase        *account // reads about the subject in the case
 	unit          *account // reads by the operator's part of the department
 	incident      *account // of an emergency: the tags under which it was read on
+	matches       *account // admissions of the item for the requester
 	signatures    []*account
 }
 
 func (a accounts) all() (list []*account) {
-	for _, one := range append([]*account{a.reads, a.inCase, a.unit, a.probes, a.names, a.incident}, a.signatures...) {
+	single := []*account{a.reads, a.inCase, a.unit, a.probes, a.names, a.incident, a.matches}
+	for _, one := range append(single, a.signatures...) {
 		if one != nil {
 			list = append(list, one)
 		}
@@ -91,6 +93,11 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 	}
 	if f.Authority.Basis == policy.Emergency && f.Baseline != nil {
 		if a.incident, err = b.incident(q, f.Baseline.Law.GuessesCount.From(f.At)); err != nil {
+			return a, err
+		}
+	}
+	if q.IsAdmission() {
+		if a.matches, err = RollsOf(b).account(q, f.At); err != nil {
 			return a, err
 		}
 	}
@@ -207,6 +214,9 @@ func (b *Broker) count(a accounts, f *policy.Facts) error {
 	}
 	if a.unit != nil {
 		f.UnitReads = policy.Count{Known: true, N: a.unit.withDraws() - 1}
+	}
+	if a.matches != nil {
+		f.Matches = policy.Count{Known: true, N: a.matches.withDraws() - 1}
 	}
 	if a.probes != nil {
 		f.Probes = policy.Count{Known: true, N: a.probes.withDraws()}
@@ -325,14 +335,19 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 		if len(a.uses) == 0 {
 			continue // the name was right, and nothing else was guessed
 		}
-		last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
-		c, err := x.tables.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
+		c, err := a.stored(x.tables)
 		if err != nil {
 			return nil, done, err
 		}
 		changes = append(changes, c)
 	}
 	return changes, done, nil
+}
+
+// stored returns the change that keeps the account's uses until the last of them expires.
+func (a *account) stored(t tables) (Change, error) {
+	last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
+	return t.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
 }
 
 // forgetEvery bounds how long a record outlives its expiry, by the node's clock.
@@ -349,5 +364,5 @@ func (b *Broker) ForgetLoop(ctx context.Context) {
 func (b *Broker) forget(ctx context.Context) error {
 	accountLock := func(key []byte) (string, error) { return string(key), nil }
 	return errors.Join(b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete),
-		b.expiry.run(ctx), b.consents.Expire(ctx), b.deliveries.Expire(ctx))
+		b.expiry.run(ctx), b.consents.Expire(ctx), b.deliveries.Expire(ctx), b.rolls.Expire(ctx))
 }

@@ -133,7 +133,11 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, party.LedgerError("broker.Piece", err)
 	}
-	piece, err := b.cfg.Vault.Piece(n.Subject, n.Item, file, int(q.Number))
+	req, terms, err := servedRequest(b, q.Entry)
+	if err != nil {
+		return nil, err
+	}
+	piece, err := readPiece(b, req, file, int(q.Number))
 	if exchange.Is(err, exchange.Expired) {
 		return nil, err
 	} else if err != nil {
@@ -153,10 +157,6 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, err
 	}
-	req, terms, err := servedRequest(b, q.Entry)
-	if err != nil {
-		return nil, err
-	}
 	if err := b.checkStillOffered(ctx, req); err != nil {
 		return nil, err
 	}
@@ -165,6 +165,14 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 		return nil, err
 	}
 	return sealed, nil
+}
+
+// readPiece reads a piece of a file that the response to a request names.
+func readPiece(b *Broker, q request, file exchange.Part, n int) ([]byte, error) {
+	if q.Admission != nil {
+		return b.rolls.Piece(q.Admission.Entry, n)
+	}
+	return b.cfg.Vault.Piece(q.Subject, q.Item, file, n)
 }
 
 // filesExpired reports whether an entry is a response to the requester whose list of attachments has expired.

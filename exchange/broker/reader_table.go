@@ -28,11 +28,18 @@ func (r tableReader) read(ctx context.Context) (result, error) {
 	if err != nil {
 		return r.resultOfError(ctx, err)
 	}
-	if r.noteDataTime(manifest.AsOf); r.dataTime == 0 { // an export with a time in the future
-		manifest.AsOf = r.decision.at
+	return r.deliver(file, manifest), nil
+}
+
+// deliver returns the result that names a table's file.
+func (q *sourceQuery) deliver(file exchange.Part, manifest exchange.Manifest) result {
+	q.noteDataTime(manifest.AsOf)
+	if q.dataTime == 0 { // an export with a time in the future
+		manifest.AsOf = q.decision.at
 	}
 	manifest.AsOf = manifest.AsOf.Truncate(time.Millisecond).UTC()
-	table := &delivery.Table{Spec: *r.item.Table, Manifest: manifest, File: file, Operator: r.req.Operator.Operator,
-		Piece: func(n int) ([]byte, error) { return r.cfg.Vault.Piece(r.req.Subject, r.item.Item, file, n) }}
-	return r.decision.allowed(content{table: table, files: []attachment{{exchange.TableField, file}}}), nil
+	table := &delivery.Table{Spec: *tableSpec(q.item), Manifest: manifest, File: file,
+		Operator: q.req.Operator.Operator,
+		Piece:    func(n int) ([]byte, error) { return readPiece(q.Broker, q.req, file, n) }}
+	return q.decision.allowed(content{table: table, files: []attachment{{exchange.TableField, file}}})
 }

@@ -24,11 +24,12 @@ type result struct {
 	revealsExistence bool     // the requester learns whether the subject has a record
 }
 
-// content is the disclosed data: a record, a list or a table.
+// content is the disclosed data: a record, a list or a table. The admission of a roll discloses nothing.
 type content struct {
-	record *material.Presentation
-	list   *material.List
-	table  *delivery.Table
+	record   *material.Presentation
+	list     *material.List
+	table    *delivery.Table
+	admitted bool
 
 	files    []attachment // which the requester may download afterwards
 	material [16]byte     // the record's ID, for checking its revocation before the release

@@ -94,8 +94,14 @@ func (t responseTerms) permittedBy(r grounds.Reading) bool {
 
 // uncounted returns the facts without their counters, for an access that has been counted already.
 func uncounted(f policy.Facts) policy.Facts {
-	unused := policy.Count{Known: true}
 	f.Authority.ReadsLeft = 1
+	return withoutQuotas(f)
+}
+
+// withoutQuotas returns the facts with none of the holder's quotas used.
+func withoutQuotas(f policy.Facts) policy.Facts {
+	unused := policy.Count{Known: true}
+	f.Matches = unused
 	f.OfficerReads, f.CaseReads, f.UnitReads, f.Probes = unused, unused, unused, unused
 	return f
 }

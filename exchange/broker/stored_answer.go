@@ -33,9 +33,13 @@ type answerRecord struct {
 	// Annotations are what the holder has signed about the files that Fields name.
 	Annotations [][]byte `cbor:"10,keyasint,omitempty"`
 	// Listed is set if the rows of a list were requested, even if there are none.
-	Listed bool        `cbor:"11,keyasint,omitempty"`
-	Rows   []rowRecord `cbor:"12,keyasint,omitempty"`
+	Listed   bool        `cbor:"11,keyasint,omitempty"`
+	Rows     []rowRecord `cbor:"12,keyasint,omitempty"`
+	Admitted bool        `cbor:"13,keyasint,omitempty"` // see response
 }
+
+// hasData reports whether the answer has anything that the requester must dispose of.
+func (a answerRecord) hasData() bool { return a.Outcome == exchange.Allowed && !a.Admitted }
 
 func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
 	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item,

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/supply/delivery"
+	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/ledger"
 )
 
@@ -19,17 +20,34 @@ import (
 // signature of the annotation that has the manifest.
 func (a *answerRecord) takeTable(q request, r response) error {
 	file, ok := exchange.ParsePart(r.Table)
-	if !ok || file.Type != exchange.TableType || q.Subject.Kind != exchange.Area || len(r.Annotations) != 1 {
+	if !ok || file.Type != exchange.TableType || !q.Subject.Kind.IsGroup() || len(r.Annotations) != 1 {
 		return errors.New("the table's file is malformed or was not requested")
 	}
-	m := manifestIn(r.Annotations)
-	requested := func(f exchange.Field, v exchange.View) bool { return f == v.Field }
-	if m == nil || m.Area != "" && m.Area != q.Subject.ID || !slices.EqualFunc(m.Columns, q.Views, requested) {
-		return errors.New("the table's manifest is missing, or has another area or other columns")
+	if m := manifestIn(r.Annotations); m == nil || !answersRequest(*m, file, q) {
+		return errors.New("the table's manifest is missing, or has another area, other columns or wrong counts")
 	}
 	a.Fields = []exchange.Disclosed{{View: exchange.View{Field: exchange.TableField, Mode: exchange.Value},
 		Value: r.Table}}
 	return nil
+}
+
+// answersRequest reports whether a table is the requested one. The counts of a match must add up to its roll.
+func answersRequest(m exchange.Manifest, file exchange.Part, q request) bool {
+	if people := q.Subject.RollSize(); people > 0 {
+		const rowSize = 32 // bytes, at most
+		return slices.Equal(m.Columns, match.ResultColumns()) && m.Rows >= 0 && m.Rows <= people &&
+			m.Absent == people-m.Rows && file.Size <= int64(m.Rows+1)*rowSize
+	}
+	requested := func(f exchange.Field, v exchange.View) bool { return f == v.Field }
+	return (m.Area == "" || m.Area == q.Subject.ID) && slices.EqualFunc(m.Columns, q.Views, requested)
+}
+
+// tableSpec describes the table that an item delivers, or is nil if it delivers none.
+func tableSpec(item exchange.CatalogueItem) *exchange.TableSpec {
+	if item.IsMatch() {
+		return new(match.ResultSpec())
+	}
+	return item.Table
 }
 
 // manifestIn returns the manifest in a response's annotations, or nil.
@@ -58,12 +76,13 @@ func (c *Copy) acceptTable(ctx context.Context) error {
 	}); err != nil {
 		return party.LedgerError("broker.Copy", err)
 	}
-	if item.Table == nil {
+	spec := tableSpec(item)
+	if spec == nil {
 		return withdrawnError(exchange.DenyUnknownItem, "catalogue")
 	}
 	ctx = context.WithoutCancel(ctx) // if the caller times out, its retry finds the work done
 	piece := func(n int) ([]byte, error) { return c.verifiedPiece(ctx, n) }
-	return c.b.deliveries.Accept(delivery.Table{Spec: *item.Table, Manifest: *m, File: c.file, Piece: piece},
+	return c.b.deliveries.Accept(delivery.Table{Spec: *spec, Manifest: *m, File: c.file, Piece: piece},
 		c.answer.Author, c.answer.Entry)
 }
 
@@ -89,6 +108,9 @@ func checkTableRequest(item exchange.CatalogueItem, q exchange.Question) error {
 	}
 	const manual = "see xinqiao manual integrate/tables"
 	switch isArea := q.Subject.Kind == exchange.Area; {
+	case item.IsMatch() && q.Subject.Kind != exchange.Roll:
+		return invalid("/subject/kind", "the item is matched against rolls, and has no single lookups",
+			"see xinqiao manual integrate/matches")
 	case item.Table == nil && isArea:
 		return invalid("/subject/kind", "the item is not a table, so it cannot be requested for an area", manual)
 	case item.Table == nil:

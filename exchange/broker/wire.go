@@ -46,6 +46,8 @@ type response struct {
 	// Table takes the place of Presentation if the item is a table: its file, as exchange.Part. The one annotation has
 	// the manifest. It needs ledger.FeatureDeliveries.
 	Table string `cbor:"14,keyasint,omitempty"`
+	// Admitted takes the place of Presentation if the holder accepts a roll, which needs ledger.FeatureMatches.
+	Admitted bool `cbor:"15,keyasint,omitempty"`
 }
 
 // reply is what travels back: exactly one of Sealed and Denial, and the sealed
@@ -65,10 +67,15 @@ func sealContext(request gm.Digest, entry ledger.ID) []byte {
 // hasContentOfOutcome reports whether an allowed response has exactly one kind of content, and any other none.
 func (r response) hasContentOfOutcome() bool {
 	kinds := 0
-	for _, has := range []bool{r.Presentation != nil, r.List != nil, r.Table != ""} {
+	for _, has := range []bool{r.Presentation != nil, r.List != nil, r.Table != "", r.Admitted} {
 		if has {
 			kinds++
 		}
 	}
 	return kinds <= 1 && (kinds == 1) == (r.Outcome == exchange.Allowed)
+}
+
+// fitsRequest reports whether exactly the two requests of a match get an admission and a result, unless denied.
+func (r response) fitsRequest(q request) bool {
+	return r.Outcome == exchange.Refused || r.Admitted == q.IsAdmission() && (q.Admission == nil || r.Table != "")
 }

@@ -38,6 +38,8 @@ type Config struct {
 	Index   Index
 	// Deliveries returns the indices of the delivered tables that had a row under one of a person's identifiers.
 	Deliveries func(ctx context.Context, identifiers []string) ([]uint64, error)
+	// Unsent reports whether an access has admitted a roll that this department has not sent in full.
+	Unsent func(holder exchange.Dept, entry ledger.ID) (bool, error)
 	// Misused reports which of the entries have the final verdict of misuse in this department's reviews.
 	Misused func(indices []uint64) (map[uint64]bool, error)
 	// Predecessor returns the keys of a withdrawn department, or nil if this node does not keep them.

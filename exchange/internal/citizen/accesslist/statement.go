@@ -153,8 +153,13 @@ func (s *Service) addAccesses(ctx context.Context, statement *verify.ListStateme
 		if err != nil {
 			return err
 		}
-		statement.Accesses = append(statement.Accesses,
-			verify.StatedAccess{Index: index, Detail: detail, Misuse: enabled && misused[index]})
+		stated := verify.StatedAccess{Index: index, Detail: detail, Misuse: enabled && misused[index]}
+		if detail != nil && detail.Roll > 0 {
+			if stated.Unsent, err = s.cfg.Unsent(found[index].Entry.Author, found[index].Entry.ID); err != nil {
+				return err
+			}
+		}
+		statement.Accesses = append(statement.Accesses, stated)
 	}
 	if !enabled || len(found) == 0 {
 		return nil
@@ -208,9 +213,11 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	if body.Subject.Kind == exchange.Area {
 		d.Area = body.Subject.ID
 	}
+	q, err := party.ReadUnverified(body.Request)
+	d.Roll = uint32(body.Subject.RollSize())
+	d.Hit = d.Roll > 0 && q.Admission != nil
 	// Only an answered request has a basis that the holder accepted.
-	if q, err := party.ReadUnverified(body.Request); err == nil && q.Authority != nil &&
-		e.Access.Outcome != exchange.Refused {
+	if err == nil && q.Authority != nil && e.Access.Outcome != exchange.Refused {
 		if record, err := authority.Decode(q.Authority.Record); err == nil {
 			d.Basis = string(record.Basis)
 			for _, statute := range record.Statute {

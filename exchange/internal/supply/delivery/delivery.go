@@ -2,6 +2,7 @@
 //
 // A delivery is one access about an area, so no person's tag leads to its entry. Both parties therefore keep an
 // encrypted index of the people in it, from which they answer for a person's access list and officers' searches.
+// The roll of a match and its result are indexed in the same way.
 package delivery
 
 import (
@@ -123,6 +124,11 @@ func (l *Log) check(t Table, requester exchange.Dept, key []byte) ([]records.Cha
 		return nil, err
 	}
 	// An index of the person column alone has no more buckets than this one, which therefore overwrites it.
+	return l.store(key, people)
+}
+
+// store returns the changes that keep an index, and have Report pass on its summary.
+func (l *Log) store(key []byte, people *set) ([]records.Change, error) {
 	now := l.party.Clock()
 	changes, err := l.index.store(key, people, now)
 	return append(changes, l.unreported.Set(records.Timer{At: now, Key: key})), err

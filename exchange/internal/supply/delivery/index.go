@@ -38,6 +38,8 @@ type header struct {
 	Summary misuse.Table `cbor:"4,keyasint,omitzero"`
 	// Recovered is true if the index is the other party's. This node has then not checked the file.
 	Recovered bool `cbor:"5,keyasint,omitempty"`
+	// Unsent is true at the requester of a match until the holder has acknowledged the roll.
+	Unsent bool `cbor:"6,keyasint,omitempty"`
 }
 
 // expires returns when no access list needs the index any more. A list covers the current month and the 36 before it.
@@ -63,6 +65,7 @@ type set struct {
 	summary misuse.Table
 
 	recovered bool
+	unsent    bool
 	partial   bool // only the person column was indexed
 }
 
@@ -78,7 +81,7 @@ func (x *index) store(key []byte, s *set, now time.Time) ([]records.Change, erro
 	slices.Sort(s.hashes)
 	hashes := slices.Compact(s.hashes)
 	h := header{Salt: s.salt, Buckets: uint32((len(hashes) + bucketSize - 1) / bucketSize),
-		Indexed: now.UnixMilli(), Summary: s.summary, Recovered: s.recovered}
+		Indexed: now.UnixMilli(), Summary: s.summary, Recovered: s.recovered, Unsent: s.unsent}
 	expires := h.expires()
 	if s.partial {
 		h.Indexed = 0

@@ -33,7 +33,7 @@ func (l *Log) Part(holder exchange.Dept, entry ledger.ID, n uint32) ([]byte, err
 		return nil, err
 	}
 	h, _, err := l.index.headers.Get(key)
-	if err != nil {
+	if err != nil || h.Unsent { // the index would reveal a roll that has not passed the gate
 		return nil, err
 	}
 	return canon.Marshal(sentPart{TablePart: *part, Rows: uint32(h.Summary.Rows), Children: uint32(h.Summary.Children)})

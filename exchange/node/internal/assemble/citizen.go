@@ -36,7 +36,8 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
 		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue()})
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
-		Deliveries: b.Broker.Deliveries().About, Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
+		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
+		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
 		Predecessor: host.NewPredecessors(h).Keys})
 	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})

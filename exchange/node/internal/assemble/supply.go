@@ -2,19 +2,24 @@ package assemble
 
 import (
 	"context"
+	"time"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/supply/deposit"
+	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/sources"
 )
 
-// Supply is the department's sources, licences, deposits and watches.
+// Supply is the department's sources, licences, deposits, matches and watches.
 type Supply struct {
 	Part
 	Deposits *deposit.Keeper
+	Matches  *match.Service
 	Watches  *watch.Service
 }
 
@@ -29,14 +34,26 @@ func NewSupply(b Base, core Core, src *sources.Set, mayAsk func(system string) b
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
 		KeptUntil: b.Host.Config.Retention.RecordsUntil})
 	b.Service.OnCopy(deposits.NoteFetched)
-	return Supply{Deposits: deposits, Watches: watches, Part: Part{
+	rolls := broker.RollsOf(b.Broker)
+	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,
+		Send: b.Host.Peers.Roll, MayAsk: mayAsk, Yield: b.Host.Priority.Yield})
+	expireMatches := func(ctx context.Context) {
+		jobs.EveryBy(ctx, p.Log, p.Clock, time.Minute, "failed to delete expired matches", matches.Expire)
+	}
+	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Part: Part{
 		Jobs: []Job{src.Watch, b.Broker.LicenceLoop, b.whenCurrent(deposits.Run),
-			b.whenReconciled(b.whenCurrent(watches.Run))},
+			b.whenReconciled(b.whenCurrent(watches.Run)),
+			rolls.Run, b.whenReconciled(b.whenCurrent(matches.Run)), expireMatches},
 		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
-		Metrics:     func(s metrics.Scrape) { s.Sources(src.Reports(), src.Silent()) },
+		Metrics: func(s metrics.Scrape) {
+			s.Sources(src.Reports(), src.Silent())
+			s.Queues([]jobs.Stats{matches.QueueStats()})
+		},
 		Mount: func(f *Frontends) {
 			f.API.Deposits, f.API.Events = deposits, core.Events.API(watches)
 			f.Peer.Watches = watches
+			f.Peer.Roll = rolls.Receive
+			f.API.Matches = matches
 			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
 			admin.ReloadSources().Handle(f.Admin, NoInput(b.Publisher.ReloadSources))
 			admin.AcceptSource().Handle(f.Admin, src.Accept)

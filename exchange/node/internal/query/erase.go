@@ -36,6 +36,9 @@ func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseRe
 				return list, err
 			}
 		}
+		if err := l.checkShared(index, e, reason); err != nil {
+			return list, err
+		}
 		done, err := l.eraseOne(ctx, e, reason)
 		if err != nil {
 			return list, err
@@ -62,6 +65,19 @@ func (l *Ledger) retained(ctx context.Context, index uint64, leaf ledger.Leaf) e
 		return fmt.Errorf("the detail of entry %d must be retained until %s", index, until.Format(time.DateOnly))
 	}
 	return nil
+}
+
+// checkShared refuses one person's request to erase a match, which would take it off everybody else's list too.
+func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.EraseReason) error {
+	if reason != ledger.EraseRequest {
+		return nil
+	}
+	body, _, err := l.broker.Party().BodyOf(access)
+	if err == nil && body.Subject.RollSize() > 1 {
+		return fmt.Errorf("entry %d is part of a match of %d people, and cannot be erased at one person's request",
+			index, body.Subject.RollSize())
+	}
+	return err
 }
 
 func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {

@@ -1,0 +1,84 @@
+package match
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/matches"
+	"xinqiao/ledger"
+)
+
+// recordLife is how long the counts and bad lines of a match outlast its roll and its hits. They name nobody.
+const recordLife = 30 * 24 * time.Hour
+
+// Cancel stops a match and deletes its roll, or stops a confirmation. What has ended stays as it is.
+func (s *Service) Cancel(ctx context.Context, by matches.Caller, id string) (matches.Match, error) {
+	return s.update(by, id, func(r *record) error {
+		switch {
+		case r.confirming():
+			r.Confirmation.Running = false
+			r.note(nil)
+		case isOpen(r.State):
+			r.State = matches.Cancelled
+			r.note(nil)
+			return s.withdrawDuty(ctx, r)
+		}
+		return nil
+	})
+}
+
+// withdrawDuty puts a cancellation on the ledger, so that no restore revives the match.
+func (s *Service) withdrawDuty(ctx context.Context, r *record) error {
+	const op = "match.Cancel"
+	if err := s.party.Sync(ctx); err != nil {
+		return err
+	}
+	duty, err := s.party.Fact(ctx, ledger.FactAuthority, r.Authority)
+	if err != nil || duty == nil || !duty.Active {
+		return party.LedgerError(op, err)
+	}
+	entry, err := s.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority,
+		Action: ledger.Withdraw, Provider: r.Form.Holder, Grantee: s.party.Self})
+	if err != nil {
+		return err
+	}
+	return s.party.Append(ctx, op, entry)
+}
+
+// Expire deletes a match in three stages: its roll after a day, its hits once they may not be read, and then the rest.
+func (s *Service) Expire(ctx context.Context) error {
+	lockName := func(key []byte) string { return matchFolder(key).lockName() }
+	return s.ends.Fire(ctx, s.party.Clock(), lockName, s.expire)
+}
+
+func (s *Service) expire(t records.Timer) ([]records.Change, error) {
+	r, err := s.load(t.Key)
+	if err == errNoMatch { // the node stopped while it prepared the match
+		return s.files.remove(matchFolder(t.Key).all())
+	} else if err != nil {
+		return nil, err
+	}
+	now := s.party.Clock()
+	end := party.Later(r.Expires, r.HitsUntil)
+	if now.Before(end) {
+		return []records.Change{s.ends.Set(records.Timer{At: end, Key: r.key})}, nil
+	}
+	var hits []records.Change
+	if r.Result != nil {
+		if hits, err = s.files.remove(r.hitFolder().all()); err != nil {
+			return nil, err
+		}
+	}
+	if !now.Before(end.Add(recordLife)) {
+		rest, err := s.files.remove(r.folder().all())
+		return append(append(hits, rest...), s.matches.Unset(r.key), s.due.Done(r.key)), err
+	}
+	if isOpen(r.State) {
+		r.stop(errTooLate)
+		r.note(errTooLate)
+	}
+	stored, err := s.changesOf(r, 0)
+	return append(append(hits, stored...), s.ends.Set(records.Timer{At: end.Add(recordLife), Key: r.key})), err
+}

@@ -1,0 +1,129 @@
+package match
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/matches"
+	"xinqiao/policy"
+)
+
+// The outcomes of a confirmed hit, beside those of an exchange.
+const (
+	outcomePending    = "pending"    // no request was sent
+	outcomeUnreadable = "unreadable" // the response may no longer be read
+)
+
+// Report calls row with the header of a report, and then with each row. The cells are not escaped.
+func (s *Service) Report(ctx context.Context, by matches.Caller, id string, which matches.Report,
+	row func([]string) error) error {
+	r, err := s.find(by, id)
+	switch {
+	case err != nil:
+		return err
+	case which == matches.NotSent:
+		return s.reportBadLines(r, row)
+	case which != matches.Hits && which != matches.Confirmed:
+		return invalid("", "a match has the reports hits, not-sent and confirmed")
+	}
+	if err := s.mayRead(ctx, r); err != nil {
+		return err
+	}
+	if which == matches.Confirmed {
+		return s.reportConfirmed(ctx, r, row)
+	}
+	if err := row(hitHeader()); err != nil {
+		return err
+	}
+	return s.eachHit(r, func(_ int, h hit) error { return row(h.cells()) })
+}
+
+func hitHeader() []string { return []string{"id", "name", "result", "line"} }
+
+func (h hit) cells() []string {
+	result := matches.Unsure
+	if h.Found {
+		result = matches.Found
+	}
+	return []string{h.ID, h.Name, result, fmt.Sprint(h.Line)}
+}
+
+func (s *Service) reportBadLines(r *record, row func([]string) error) error {
+	data, err := s.files.read(r.folder().badLines(), r.BadSize)
+	if err != nil {
+		return err
+	}
+	if err := row([]string{"line", "cause", "description"}); err != nil {
+		return err
+	}
+	for text := range strings.Lines(string(data)) {
+		line, cause, _ := strings.Cut(strings.TrimSpace(text), " ")
+		if err := row([]string{line, cause, matches.Cause(cause).Text().EN}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) reportConfirmed(ctx context.Context, r *record, row func([]string) error) error {
+	if r.Confirmation == nil {
+		return conflict("the hits have not been confirmed")
+	}
+	header := append(hitHeader(), "outcome", "reasons", "exchange", "entry")
+	for _, v := range r.Confirmation.Form.Fields {
+		header = append(header, strings.TrimSpace(fmt.Sprint(v.Field, " ", v.Mode, " ", v.Predicate)))
+	}
+	if err := row(header); err != nil {
+		return err
+	}
+	return s.eachHit(r, func(position int, h hit) error {
+		a, outcome, err := s.outcomeOf(ctx, r, position, h)
+		if err != nil {
+			return err
+		}
+		if len(a.Rows) == 0 {
+			a.Rows = []exchange.Row{{}}
+		}
+		for _, listed := range a.Rows {
+			values := valuesOf(r.Confirmation.Form.Fields, slices.Concat(a.Fields, listed.Fields))
+			if err := row(slices.Concat(h.cells(), outcome, values)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// outcomeOf returns the response that confirms a hit, and the four cells that describe it.
+func (s *Service) outcomeOf(ctx context.Context, r *record, position int, h hit) (exchange.Answer, []string, error) {
+	if position >= r.Confirmation.Answered() {
+		return exchange.Answer{}, []string{outcomePending, "", "", ""}, nil
+	}
+	a, err := s.cfg.Exchange.Answered(ctx, r.System, h.Exchange)
+	if isFinal(err) {
+		return exchange.Answer{}, []string{outcomeUnreadable, string(exchange.AsError(err).Code), h.Exchange, ""}, nil
+	}
+	var codes []string
+	for _, code := range policy.Codes(a.Reasons) {
+		codes = append(codes, string(code))
+	}
+	return a, []string{a.Outcome.String(), strings.Join(codes, " "), a.ID, fmt.Sprint(a.Receipt.Index)}, err
+}
+
+func valuesOf(views []exchange.View, shown []exchange.Disclosed) []string {
+	values := make([]string, len(views))
+	for _, d := range shown {
+		switch i := slices.Index(views, d.View); {
+		case i < 0:
+		case d.View.Mode >= exchange.Mask:
+			values[i] = d.Value
+		default:
+			values[i] = strconv.FormatBool(d.Holds)
+		}
+	}
+	return values
+}

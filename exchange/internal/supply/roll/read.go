@@ -1,0 +1,217 @@
+package roll
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/matches"
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/table"
+)
+
+// A Roll is what was read from a table. Each data row is a person, a repeat or a bad line.
+type Roll struct {
+	File    File
+	Lines   []uint32 // on which each person of File first appears
+	Repeats int
+	Bad     []matches.BadLine // in order
+	Layout  matches.Layout    // with the columns that were read
+}
+
+// entry is a row with a usable number and name.
+type entry struct {
+	text      string // the number, then the name
+	line      uint32
+	zeroEnded bool // the number is valid, but looks rounded
+}
+
+func (e entry) id() string   { return e.text[:idSize] }
+func (e entry) name() string { return e.text[idSize:] }
+
+type reader struct {
+	Roll
+	population exchange.Population
+	entries    []entry
+	sawRounded bool // some number was certainly rounded
+	sawExact   bool // and some certainly was not
+}
+
+// Load reads a file for Read, and refuses one that is too large.
+func Load(file io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(io.LimitReader(file, matches.MaxFile+1))
+	if len(data) > matches.MaxFile {
+		return nil, tooLarge("the file is larger than %d MiB: keep only the numbers and names", matches.MaxFile>>20)
+	}
+	return data, err
+}
+
+// Read normalises and sorts the people in a CSV file or a workbook. It calls pause between rows.
+func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (Roll, error) {
+	s, err := open(data, l)
+	if err != nil {
+		return Roll{}, err
+	}
+	defer s.Close()
+	l.IDColumn = normalize.Trim(s.Columns()[s.id])
+	l.NameColumn = normalize.Trim(s.Columns()[s.name])
+	r := reader{Roll: Roll{Layout: l}, population: p}
+	if err := r.readRows(s, pause); err != nil {
+		return Roll{}, err
+	}
+	r.finish()
+	switch {
+	case len(r.File) > MaxSize:
+		return Roll{}, tooLarge("the numbers and names take more than %d MiB: split the roll", MaxSize>>20)
+	case len(r.Lines) > 0:
+		return r.Roll, nil
+	case len(r.Bad) > 0:
+		return Roll{}, invalid("/file", "none of the %d lines can be matched; line %d: %w", len(r.Bad), r.Bad[0].Line,
+			errors.New(r.Bad[0].Cause.Text().EN))
+	}
+	return Roll{}, invalid("/file", "the table has no data rows")
+}
+
+func (r *reader) readRows(s sheet, pause func()) error {
+	for rows := 0; ; rows++ {
+		row, err := s.Next()
+		switch {
+		case err == io.EOF:
+			return checkWhole(s.Layout())
+		case err != nil:
+			return invalid("/file", "%w", err)
+		case rows == exchange.MaxRoll:
+			return tooLarge("the roll has more than %d lines: split it", exchange.MaxRoll)
+		}
+		if cause := r.add(row, s); cause != "" {
+			r.Bad = append(r.Bad, matches.BadLine{Line: row.Line, Cause: cause})
+		}
+		pause()
+	}
+}
+
+// checkWhole refuses a partial export, whose missing people would pass for checked.
+func checkWhole(l table.Layout) error {
+	if l.Truncated || l.Pages < l.StatedPages {
+		return invalid("/file", "the file says that rows or pages are left out: export all of them")
+	}
+	return nil
+}
+
+// add keeps a row, or returns why it cannot be sent.
+func (r *reader) add(row table.Row, s sheet) matches.Cause {
+	switch {
+	case row.Err != nil:
+		return matches.Malformed
+	case row.Struck:
+		return matches.Struck
+	}
+	id := normalize.ParseID(exchange.Person, row.Cells[s.id], r.population)
+	r.noteRounding(id)
+	number, badNumber := citizenNumber(id, r.population)
+	name, badName := readName(row.Cells[s.name])
+	if cause := cmp.Or(badNumber, badName); cause != "" {
+		return cause
+	}
+	r.entries = append(r.entries, entry{text: number + name, line: uint32(row.Line), zeroEnded: id.Rounded()})
+	return ""
+}
+
+func (r *reader) noteRounding(id normalize.ID) {
+	switch valid := id.State == normalize.Valid; {
+	case id.Rounded():
+		r.sawRounded = r.sawRounded || !valid
+	case valid && !r.sawExact: // a number with an X is text, even in a column of rounded numbers
+		r.sawExact = len(id.Key) == idSize && !strings.HasSuffix(id.Key, "X")
+	}
+}
+
+func citizenNumber(id normalize.ID, p exchange.Population) (string, matches.Cause) {
+	switch valid := id.State == normalize.Valid; {
+	case id.Key == "":
+		return "", matches.NoID
+	case !valid && id.Rounded():
+		return "", matches.RoundedID
+	case !valid:
+		return "", matches.DamagedID
+	case exchange.PersonOf(id.Key).Document != "":
+		return "", matches.OtherDocument
+	}
+	s := exchange.Subject{Kind: exchange.Person, ID: id.Key}
+	if len(s.ID) != idSize {
+		s = normalize.Subject(s, p)
+	}
+	switch {
+	case s.Check(p) == nil:
+		return s.ID, ""
+	case p == exchange.Synthetic:
+		return "", matches.RealID
+	}
+	return "", matches.DamagedID
+}
+
+// readName keeps a name with a private-use character, as real people have them. The holder then says "unsure" at worst.
+func readName(cell string) (string, matches.Cause) {
+	name, err := normalize.Format{}.Value(exchange.CatalogueField{Type: "text"}, cell)
+	name = strings.Join(strings.Fields(name), " ")
+	isLetter := func(r rune) bool { return unicode.In(r, unicode.L, unicode.Co) }
+	switch {
+	case err != nil || len(name) > maxName || !utf8.ValidString(name) || strings.ContainsAny(name, "*＊"):
+		return "", matches.DamagedName
+	case !strings.ContainsFunc(name, isLetter) || normalize.IsDitto(name):
+		return "", matches.NoName
+	}
+	return name, ""
+}
+
+// finish keeps one entry for each number, and encodes them.
+func (r *reader) finish() {
+	slices.SortFunc(r.entries, func(a, b entry) int {
+		return cmp.Or(strings.Compare(a.id(), b.id()), cmp.Compare(a.line, b.line))
+	})
+	kept := r.entries[:0]
+	for rest := r.entries; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n].id() == rest[0].id() {
+			n++
+		}
+		if cause := r.doubt(rest[:n]); cause != "" {
+			for _, e := range rest[:n] {
+				r.Bad = append(r.Bad, matches.BadLine{Line: int(e.line), Cause: cause})
+			}
+		} else {
+			kept = append(kept, rest[0])
+			r.Lines = append(r.Lines, rest[0].line)
+			r.Repeats += n - 1
+		}
+		rest = rest[n:]
+	}
+	slices.SortFunc(r.Bad, func(a, b matches.BadLine) int { return a.Line - b.Line })
+	r.File = newFile(kept)
+}
+
+// doubt returns why the entries of one number do not identify a person. One rounded number in eleven is valid, so a
+// number that ends in 000 is trusted only in a column that has kept all digits of the others.
+func (r *reader) doubt(same []entry) matches.Cause {
+	if same[0].zeroEnded && (r.sawRounded || !r.sawExact) {
+		return matches.RoundedID
+	}
+	for _, e := range same[1:] {
+		if equal, _ := normalize.Equal("text", same[0].name(), e.name()); !equal {
+			return matches.NamesDiffer
+		}
+	}
+	return ""
+}
+
+func tooLarge(format string, args ...any) error {
+	err := invalid("/file", format, args...)
+	err.Kind = exchange.TooLarge
+	err.Code = exchange.CodeTooLarge
+	return err
+}
