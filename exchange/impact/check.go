@@ -27,6 +27,7 @@ const (
 	NoRule          Cause = "no-rule"    // the purpose
 	NoRuleField     Cause = "no-rule-field"
 	Restricted      Cause = "restricted" // the restriction
+	NoRolls         Cause = "no-rolls"
 	NoStaff         Cause = "no-staff"
 	Unprotected     Cause = "unprotected" // the field that a restriction names and the item lacks
 )
@@ -61,7 +62,8 @@ func Broken(uses []Use, dept exchange.Dept) []Use {
 			return nil
 		}
 		return slices.DeleteFunc(slices.Clone(u.Faults), func(f Fault) bool {
-			return u.Kind != Matter && slices.Contains([]Cause{Prohibited, NoRuleField, Restricted, NoStaff}, f.Cause)
+			return u.Kind != Matter &&
+				slices.Contains([]Cause{Prohibited, NoRuleField, Restricted, NoRolls, NoStaff}, f.Cause)
 		})
 	})
 }
@@ -241,6 +243,9 @@ func Restrictions(own policy.Restrictions) Check {
 	return func(u Use) (faults []Fault) {
 		if u.Requester != own.Dept || !u.requests() {
 			return nil
+		}
+		if u.Match && !slices.Contains(own.Rolls, u.Item) {
+			faults = append(faults, Fault{Cause: NoRolls})
 		}
 		for _, l := range own.Limit {
 			if l.Unit != "" || l.Item != "" && l.Item != u.Item {

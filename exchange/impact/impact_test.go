@@ -175,3 +175,12 @@ func TestRenamedFieldLeavesARestrictionBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestMatchNeedsItsItemUnderRolls(t *testing.T) {
+	uses := []Use{{Kind: Grant, Holder: holder, Requester: requester, Item: marriage, Match: true}}
+	for want, rolls := range map[string][]exchange.Item{"": {marriage}, "grant:no-rolls": nil} {
+		if got := summary(Breaks(uses, Restrictions(policy.Restrictions{Dept: requester, Rolls: rolls}))); got != want {
+			t.Errorf("rolls %v: got %q, want %q", rolls, got, want)
+		}
+	}
+}

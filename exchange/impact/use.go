@@ -44,6 +44,8 @@ type Use struct {
 
 	// Accepted lists the roles to which the holder's rules open a grant's or a need's item.
 	Accepted []exchange.Role `json:"accepted,omitempty"`
+	// Match is set if those rules are for matches.
+	Match bool `json:"match,omitempty"`
 	// OpenCases is at least how many cases of a matter are open at the node that made the list.
 	OpenCases int     `json:"openCases,omitempty"`
 	Faults    []Fault `json:"faults,omitempty"`

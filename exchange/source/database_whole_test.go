@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 )
@@ -74,6 +75,7 @@ func (r liveRegister) checkWholeData(t *testing.T) {
 		"changes":      staged.checkChanges, "state": staged.checkState, "totals in SQL": staged.checkTotalsInSQL,
 		"contract":    staged.checkContract,
 		"property":    staged.checkProperty,
+		"match":       staged.checkMatch,
 		"single rows": staged.checkSingleRows,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -215,4 +217,31 @@ func (s staged) checkContract() {
 	s.wantTotal(idA, noHome, incomplete)
 	s.db.exec("UPDATE register.staged SET co = 'D' WHERE cert = 'F1'")
 	s.wantTotal(numbered(1), noHome, held)
+}
+
+func (s staged) checkMatch() {
+	lastNight := now().Add(-9 * time.Hour)
+	s.db.exec("DELETE FROM register.loads; INSERT INTO register.loads VALUES (1, '" +
+		lastNight.Format(time.RFC3339) + "', 0)")
+	s.item = matchItem()
+	s.open("database: {url_file: %q, queries: {%s: {about: roll, scan: %q, state: %q, contract: %s}}}", s.url, marriage,
+		"SELECT id AS subject_id, cert AS name, co FROM register.staged", "SELECT ready, as_of FROM register.loads",
+		"{columns: {co: {not_in_force: [gone]}}}")
+	s.wantPresence(idX, "X1", exchange.PresenceAbsent)
+	s.load(append(hundredHomes(), homeRow{strings.ToLower(idX), "X1"}, homeRow{idX, "X2"},
+		homeRow{idOther, "B1", "", "gone"}, homeRow{"9.90305E+17", "C1"})...)
+	s.wantPresence(idX, "X1", exchange.PresenceFound)
+	s.wantPresence(idA, "X1", exchange.PresenceOtherName)
+	s.wantPresence(idOther, "B1", exchange.PresenceAbsent)
+	s.wantPresence(idNone, "C1", exchange.PresenceUnsure)
+
+	s.db.exec("UPDATE register.loads SET ready = 0")
+	s.wantMatchError(source.ErrHeld)
+	s.db.exec("UPDATE register.loads SET ready = 1")
+	s.load(hundredHomes()[:50]...)
+	s.wantMatchError(source.ErrHeld)
+	s.must(s.Accept(s.t.Context(), marriage, 50))
+	if asOf := s.wantPresence(idA, "A1", exchange.PresenceAbsent); !asOf.Equal(lastNight) || !s.Reports()[0].Reliable() {
+		s.t.Errorf("as of %v, %+v", asOf, s.Reports())
+	}
 }

@@ -54,6 +54,7 @@ func (h *homes) open(format string, args ...any) {
 		office.Population = exchange.Real
 	}
 	h.must(h.Attach("register", h.config(format, args...), office))
+	h.attachTwin(h.config(format, args...), office.Population)
 	h.must(h.Probe(h.t.Context()))
 }
 
@@ -77,6 +78,9 @@ func (h *homes) ask(id, predicate string) string {
 	var list material.List
 	if rows, h.asOf, h.err = h.FetchRows(h.t.Context(), permit, h.item, person(id)); h.err == nil {
 		h.err = material.Order(h.item, rows)
+	}
+	if h.err != nil || len(rows) > 0 {
+		h.compareWithMatch(id, h.err)
 	}
 	if h.err == nil {
 		list, h.err = material.IssueList(gm.Emmansun(), h.keys, rand.NewChaCha8([32]byte{}),

@@ -62,7 +62,9 @@ func (m *mapping) checkMatch(c Config) error {
 	return nil
 }
 
-func (x *index) match(ctx context.Context, tooOld error, people iter.Seq2[string, string]) ([]exchange.Presence, error) {
+func (x *index) match(
+	ctx context.Context, tooOld error, people iter.Seq2[string, string],
+) ([]exchange.Presence, error) {
 	if err := indexEvidence(cmp.Or(tooOld, x.item.hold(x.size), x.incomplete())).certify(allRows); err != nil {
 		return nil, err
 	}
@@ -107,8 +109,8 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	result := exchange.PresenceOtherName
 	for _, r := range records {
 		cell, named := r.values[exchange.MatchField]
-		stored, bad := m.convert(m.Fields[0], cell)
-		if !named || bad != nil {
+		stored, _ := m.convert(m.Fields[0], cell) // a bad cell is no name
+		if !named {
 			result = exchange.PresenceUnsure
 		} else if same, _ := normalize.Equal("text", stored, name); same { // an incomparable name confirms nothing
 			return exchange.PresenceFound

@@ -44,6 +44,8 @@ type holder struct {
 	dir   string
 	about exchange.SubjectKind
 
+	twin *source.Department // reads the same export as an item about rolls
+
 	indexDir string
 	cache    *source.IndexCache
 	yields   atomic.Int64
@@ -66,6 +68,7 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 	if err := yaml.UnmarshalWithOptions([]byte(config), &c, yaml.Strict()); err != nil {
 		return err
 	}
+	h.attachTwin(c, p)
 	d := &source.Department{}
 	h.Department = d
 	h.t.Cleanup(func() { _ = d.Close() })
@@ -94,6 +97,7 @@ func (h *holder) get(id string, field exchange.Field) string {
 	h.t.Helper()
 	permit := permitField(h.t, "zhujian", "minzheng", marriage, field)
 	m, err := h.Fetch(h.t.Context(), permit, exchange.Subject{Kind: h.about, ID: id})
+	h.compareWithMatch(id, err)
 	if err != nil && strings.Contains(err.Error(), id[8:14]) {
 		h.t.Errorf("the error quotes the identifier: %v", err)
 	}

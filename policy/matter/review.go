@@ -213,6 +213,8 @@ func (r *review) request(n Need, holder exchange.Dept) {
 	switch {
 	case item.Sharing == exchange.NotShared:
 		r.add(Gap, "item", n.ID, "%s does not share %s: use origin: upload", holder, n.Item)
+	case item.IsMatch():
+		r.add(Gap, "item", n.ID, "%s is matched against rolls: a case needs an item about one subject", n.Item)
 	case item.Conditions != nil && !slices.Contains(item.Conditions.Purposes, purpose):
 		r.add(Gap, "conditions", n.ID, "%s shares %s only for %q: ask it to add %s to its catalogue",
 			holder, n.Item, item.Conditions.Purposes, purpose)

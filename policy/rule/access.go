@@ -48,7 +48,7 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 	}
 	for _, r := range rules {
 		for _, to := range r.To {
-			none := &policy.Restrictions{Dept: to.Dept}
+			none := &policy.Restrictions{Dept: to.Dept, Rolls: []exchange.Item{r.Item}}
 			rules := opening(byItem[r.Item], to.Dept, r.Purposes)
 			b := narrowed(b, r, to)
 			second, err := CompileCedar(Layers{Rules: rules, Baseline: &b, Restrictions: none})
@@ -58,6 +58,11 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 			for _, a := range candidates(r, to, b.Law) {
 				x := example{law: b.Law, holder: r.Provider, requester: a.Requester, item: a.Item, matter: a.Matter, purpose: a.Purpose, role: a.Role,
 					basis: a.Basis, views: []exchange.View{a.View}, at: at, age: policy.Adult, accepted: r.Assurance}
+				if r.IsMatch() {
+					x.roll = 1
+					x.age = policy.Child // as policy.AgeOf has it
+					a.Shown = "who on a roll is on record"
+				}
 				f := x.facts()
 				f.Rules, f.Baseline, f.Restrictions, f.Authority.Statutes = rules, &b, none, r.Statute
 				d := policy.Decide(f)

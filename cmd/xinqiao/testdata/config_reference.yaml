@@ -528,13 +528,14 @@ sections:
       - key: queries.*.sql
         default: *required
         en: "SELECT that returns `subject_id` and all fields of one subject. The identifier is `$1` in PostgreSQL and \
-          openGauss, `?` in MariaDB, `:1` in Oracle and `@p1` in SQL Server."
+          openGauss, `?` in MariaDB, `:1` in Oracle and `@p1` in SQL Server. An item about rolls has only `scan`."
         zh: "返回一名当事人的 `subject_id` 和全部字段的 SELECT 语句。身份号码参数在 PostgreSQL 和 openGauss 中为 `$1`，\
-          在 MariaDB 中为 `?`，在 Oracle 中为 `:1`，在 SQL Server 中为 `@p1`。"
+          在 MariaDB 中为 `?`，在 Oracle 中为 `:1`，在 SQL Server 中为 `@p1`。数据比对目录项只写 `scan`。"
       - key: queries.*.scan
         default: {en: "derived from `sql`", zh: "由 `sql` 推导"}
-        en: SELECT of the same columns, and any others, for all rows; run hourly. With `state` it can be `none`.
-        zh: 返回全部行相同列（可含其他列）的 SELECT 语句，每小时执行。配置了 `state` 时可以设为 `none`。
+        en: SELECT of the same columns, and any others, for all rows; run hourly, and for each match.
+          With `state` it can be `none`.
+        zh: 返回全部行相同列（可含其他列）的 SELECT 语句，每小时及每次比对时执行。配置了 `state` 时可以设为 `none`。
       - key: queries.*.state
         default: *none
         en: SELECT of one row about the last load, with any of the columns `ready`, `as_of` and `row_count`.
@@ -833,8 +834,9 @@ sections:
     keys:
       - key: about
         default: *required
-        en: "Kind of subject: `person`, `organisation`, or `area` for a [table](../integrate/tables.md)."
-        zh: 当事人类型：`person`、`organisation`；[数据表](../integrate/tables.zh-CN.md)写 `area`。
+        en: "Kind of subject: `person`, `organisation`, `area` for a [table](../integrate/tables.md), or `roll` for a
+          [match](../integrate/matches.md)."
+        zh: 当事人类型：`person`、`organisation`；[数据表](../integrate/tables.zh-CN.md)写 `area`；[数据比对](../integrate/matches.zh-CN.md)写 `roll`。
       - key: codes
         default: *none
         en: Maps stored values to shared values, by field. See [data quality](../integrate/data-quality.md).

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"maps"
 	"net/url"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 )
 
 // signPreview gives the first signature from the preview of an edit. The signer page must show the texts.
@@ -135,6 +137,45 @@ func editRules(w workbench) {
 	w.login(b, demo.Gongan, exchange.OwnerAdmin).open("/console/rules")
 	b.wants("≥ 18")
 	b.lacks("age&gt;=18")
+}
+
+// draftMatchRule previews the first rule of an item about rolls.
+func draftMatchRule(w workbench) {
+	b := w.b
+	file := w.Config(w.t, demo.Minzheng).Catalogue
+	items, _, err := governance.ReadCatalogue(file, demo.Minzheng)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	item := items[0]
+	item.Item = "civil/draft-match"
+	item.About = []exchange.SubjectKind{exchange.Roll}
+	item.Version = 1
+	item.NameField = ""
+	item.MaterialType = ""
+	item.Documents = nil
+	item.Fields = []exchange.CatalogueField{{Name: exchange.MatchField, Title: "姓名", TitleEN: "Name", Type: "text",
+		Modes: []exchange.Mode{exchange.Exists}}}
+	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
+	restore := w.editFile(file, "[", "["+string(must(json.Marshal(item)))+",")
+	defer publish()
+	defer restore()
+	publish()
+
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open("/console/catalogue/minzheng/" + string(item.Item))
+	b.wants("人员名册", "只答复名册上的人是否在册")
+	b.open("/console/rules/new?item=" + string(item.Item))
+	b.wants("看不到任何数据值")
+	b.lacks(`id="per_case"`)
+	b.fill("#dept-0", string(demo.Zhujian))
+	b.fill(`#matters-0 [value="`+string(demo.StoryMatter)+`"]`, "")
+	b.fill(`#roles-0 [value=case_handler]`, "")
+	b.fill(`#purposes input`, "")
+	b.fill("#statute", "社会保险经办条例 第二十六条")
+	b.fill("#matches", "4")
+	b.click("#preview")
+	b.wants("每份名册最多 1000000 人，三十天内最多 4 次")
 }
 
 // breakAndRepair has a holder drop a purpose that another department is granted, and permit it again.

@@ -25,7 +25,7 @@ func (v *matterForm) useGrants(shares []governance.ShareInfo) {
 		}
 		for _, i := range s.Items {
 			key := heldItem{s.Provider, i.Item}
-			if item := v.items[key]; item == nil || item.Table != nil { // a case is about people
+			if item := v.items[key]; item == nil || item.Table != nil || item.IsMatch() { // a case is about people
 				continue
 			}
 			source := string(s.Provider) + " " + string(i.Item)

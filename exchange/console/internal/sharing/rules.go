@@ -58,6 +58,11 @@ func (c *pages) rulesPage(r *web.Request) error {
 	for _, limit := range book.Restrictions.Limit {
 		v.Restrictions = append(v.Restrictions, restrictionCard(r, limit, book.Words))
 	}
+	for _, item := range book.Restrictions.Rolls {
+		card := restrictionCard(r, policy.Restriction{Item: item}, book.Words)
+		card.Lines = []ruleLine{{Text: r.T("rules.own.rolls")}}
+		v.Restrictions = append(v.Restrictions, card)
+	}
 	for _, item := range book.Words.Items {
 		if item.Holder == r.Self && item.Sharing != exchange.NotShared {
 			v.Items = append(v.Items, web.Option{Value: string(item.Item), Label: r.Either(item.Title, item.TitleEN)})

@@ -82,7 +82,7 @@ func (v *ruleForm) bindWhy(r *web.Request, out *policy.Rule) {
 	out.Purposes = web.Bind(r.Field("rules.purposes", "checkbox*", r.Terms(v.Words.Purposes, func(code string) bool {
 		return v.Item.Conditions == nil || slices.Contains(v.Item.Conditions.Purposes, exchange.Purpose(code))
 	})), out.Purposes...)
-	if v.Item.Table != nil {
+	if v.Item.Table != nil || v.Item.IsMatch() {
 		v.Bases, out.Basis = []policy.BasisKind{policy.StatutoryDuty}, []policy.BasisKind{policy.StatutoryDuty}
 	} else if out.Basis == nil {
 		out.Basis = []policy.BasisKind{policy.Consent}
@@ -102,6 +102,10 @@ func (v *ruleForm) bindWhy(r *web.Request, out *policy.Rule) {
 
 func (v *ruleForm) bindFields(r *web.Request, out *policy.Rule) {
 	out.Fields = map[exchange.Field][]exchange.View{}
+	if v.Item.IsMatch() {
+		out.Fields[exchange.MatchField] = exchange.MatchViews()
+		return
+	}
 	open := false
 	for _, field := range v.Item.Fields {
 		f := r.Field("field-"+string(field.Name), "checkbox").Labelled(r.Either(field.Label(), field.LabelEN()))
@@ -147,8 +151,15 @@ func (v *ruleForm) bindLimits(r *web.Request, out *policy.Rule) {
 		periods = append(periods, web.Option{Value: out.Retain, Label: r.T("rules.retain.same")})
 	}
 	out.Retain = r.Field("rules.retain", "select*", periods).BindText(out.Retain)
-	out.Limits.PerCase = r.Field("rules.per_case", "number").BindNumber(out.Limits.PerCase, 1, 1000)
-	out.Limits.PerOfficerDay = r.Field("rules.per_day", "number").BindNumber(out.Limits.PerOfficerDay, 1, 1000)
+	if v.Item.IsMatch() {
+		out.Limits = policy.Limits{
+			Batch:   r.Field("rules.batch", "number*").BindNumber(out.Limits.Batch, 1, exchange.MaxRoll),
+			Matches: r.Field("rules.matches", "number*").BindNumber(out.Limits.Matches, 1, exchange.MaxMatches),
+		}
+	} else {
+		out.Limits.PerCase = r.Field("rules.per_case", "number").BindNumber(out.Limits.PerCase, 1, 1000)
+		out.Limits.PerOfficerDay = r.Field("rules.per_day", "number").BindNumber(out.Limits.PerOfficerDay, 1, 1000)
+	}
 	out.Params = map[string]policy.ParamLimit{}
 	for _, p := range v.Item.Params {
 		field := func(key string) web.Field {

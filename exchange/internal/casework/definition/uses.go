@@ -112,7 +112,9 @@ func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {
 				impact.Rules(u.Holder, facts.Rules[u.Holder], facts.At)}
 		}
 		if u.Requester != "" {
-			u.Accepted = u.AcceptedRoles(byItem[offer{u.Holder, u.Item}], facts.At)
+			rules := byItem[offer{u.Holder, u.Item}]
+			u.Accepted = u.AcceptedRoles(rules, facts.At)
+			u.Match = len(rules) > 0 && rules[0].IsMatch()
 		}
 		checks := append([]impact.Check{baseline, roster}, atHolder[u.Holder]...)
 		if own := facts.Restrictions[u.Requester]; own != nil {

@@ -145,7 +145,8 @@ purposes; the rule is valid for one year, with %[3]s and 30 days' retention. The
 Each requester also needs a share grant for the item (xinqiao share request).
 `, cli.Visible(r.ConfigPath), cfg.Department, limits)
 	if result.Entry.IsMatch() {
-		cli.Notef(cmd, "It must also list the item under rolls in its restrictions (xinqiao manual integrate/matches).\n")
+		cli.Notef(cmd, "It must also list the item under rolls in its restrictions, and the baseline needs the basis\n"+
+			"statutory_duty and the role supervisor (xinqiao manual integrate/matches).\n")
 	}
 	return err
 }

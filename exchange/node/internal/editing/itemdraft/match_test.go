@@ -14,6 +14,7 @@ func newMatchRequest(t *testing.T, nameTitle string) Request {
 	r := newRequest(t, "身份证号,"+nameTitle+",状态\n99010219900101001X,测一,有效\n99010219900101001X,测一,有效\n"+
 		"990102198808080037,测二,已注销\n")
 	r.Match = true
+	r.Book.Baseline.Roles = append(r.Book.Baseline.Roles, policy.Term{Code: string(policy.Supervisor)})
 	for _, flag := range []string{"field", "codes", "allow", "basis"} {
 		delete(r.Answers, flag)
 	}
@@ -37,6 +38,9 @@ func TestAddMatch(t *testing.T) {
 			t.Errorf("%+v, %v", drafted, err)
 		}
 		r.Book.Rules = []policy.Rule{drafted}
+		if can, err := rule.Accesses(r.Book.Rules, r.Book.Baseline, r.Now); err != nil || len(can) != 1 {
+			t.Errorf("the rule permits %+v, %v", can, err)
+		}
 	}
 	checkRule()
 
