@@ -65,7 +65,9 @@ func TestFormat(t *testing.T) {
 	newer.Batch = &exchange.BatchProof{Root: run(0x11), Salt: run(0x31), Index: 1, Size: 2, Path: [][32]byte{run(0x51)}}
 	golden.Value(t, "request-batch", newer)
 	newer.Deferral = &grounds.Deferral{Reason: exchange.ObstructsDuty, Until: 1811808000000}
-	golden.Whole(t, "request-deferral", newer)
+	golden.Value(t, "request-deferral", newer)
+	newer.Admission = &grounds.Admission{Entry: ledger.ID{1, 15: 3}, Request: []byte("a request")}
+	golden.Whole(t, "request-match", newer)
 	golden.Whole(t, "signed", signed{Body: []byte("a body"), Sig: gm.Signature{1, 63: 2}})
 	resp := response{Suite: gm.Suite, Request: run(1), Entry: ledger.ID{1, 15: 3}, Holder: "minzheng", Requester: "zhujian",
 		Outcome: exchange.Refused, AsOf: 1795426201000, Retain: "P30D", Annotations: [][]byte{[]byte("a note")},
@@ -81,7 +83,9 @@ func TestFormat(t *testing.T) {
 		Rows: []material.ShownRow{{Findings: findings, Licence: resp.Presentation}}}
 	golden.Value(t, "response-list", resp)
 	resp.Table = `{"sm3":"ab"}`
-	golden.Whole(t, "response-table", resp)
+	golden.Value(t, "response-table", resp)
+	resp.Admitted = true
+	golden.Whole(t, "response-match", resp)
 	golden.Whole(t, "piece", pieceAsked{Entry: ledger.ID{1, 15: 3}, Hash: strings.Repeat("ab", 32), Number: 2})
 	golden.Whole(t, "reply", reply{Entry: ledger.ID{1, 15: 3}, Sealed: []byte("an envelope"), Denial: []byte("a response"), Body: []byte("another")})
 	basis := exchange.LegalBasis{Kind: "law", Title: "中华人民共和国税收征收管理法", Number: "中华人民共和国主席令第四十九号", Article: "第八条"}

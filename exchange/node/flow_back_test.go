@@ -45,6 +45,7 @@ const (
 type flowBack struct {
 	*centre
 	exports string
+	tables  map[exchange.Item]source.Table
 	q       exchange.Question
 	first   exchange.Answer
 }
@@ -83,15 +84,14 @@ func check(t testing.TB, err error) {
 	}
 }
 
-func startFlowBack(t testing.TB) *flowBack {
+func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *flowBack {
 	f := &flowBack{centre: &centre{Cluster: nodetest.NewTLS13(t)}, exports: t.TempDir()}
 	f.export(t, flowBackRows, divisionOf)
+	f.tables = map[exchange.Item]source.Table{recipients: {About: exchange.Area, File: "recipients.csv",
+		Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名", "since": "起始日期"}}}
 	f.Configure = func(c *node.Config) {
 		if c.Department == demo.Minzheng {
-			c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: f.exports,
-				Items: map[exchange.Item]source.Table{recipients: {About: exchange.Area, File: "recipients.csv",
-					Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名",
-						"since": "起始日期"}}}}}}
+			c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: f.exports, Items: f.tables}}}
 		}
 	}
 	examples, holder := filepath.Join("..", "..", "deploy", "examples", "flow-back"), f.Config(t, demo.Minzheng)
@@ -99,6 +99,9 @@ func startFlowBack(t testing.TB) *flowBack {
 	check(t, json.Unmarshal(mustRead(t, filepath.Join(examples, "item.json")), &item))
 	catalogue := got(json.Marshal(append(demo.Catalogue(demo.Minzheng), item)))(t)
 	check(t, os.WriteFile(holder.Catalogue, catalogue, 0o600))
+	for _, configure := range beforeStart {
+		configure(t, f)
+	}
 	f.Start(t, f.All()...)
 	f.Ready(t)
 	f.logins, f.network, f.accesses = node.CitizenServices(f.Nodes[demo.Renshe])
@@ -152,15 +155,18 @@ func (f *flowBack) file(t *testing.T, a exchange.Answer) ([][]string, exchange.A
 
 func TestPrivacyFlowBack(t *testing.T) {
 	t.Parallel()
-	f := startFlowBack(t)
+	var m matching
+	f := startFlowBack(t, m.configure)
 	t.Run("AT-19: the rows of the area are delivered, and no others", f.complete)
 	t.Run("the delivery is on the list of each person in it", f.listed)
 	t.Run("the next delivery names the previous one", f.chained)
 	t.Run("an outsider can verify the access", f.rejudged)
 	t.Run("other areas and other bases are refused", f.refused)
 	t.Run("people in other columns are listed, found and flagged", f.mentioned)
+	t.Run("matches", m.all)
 	t.Run("no row is stored or logged", f.confidential)
 	t.Run("erasure deletes the index", f.erased)
+	t.Run("rolls and hits expire", m.expired)
 }
 
 func (f *flowBack) complete(t *testing.T) {
@@ -271,7 +277,7 @@ func (f *flowBack) confidential(t *testing.T) {
 	places := nodetest.Files(t, f.Dir)
 	places["log"] = f.Log.Bytes()
 	for place, content := range places {
-		for _, canary := range []string{"回流样例", recipient(1).ID} {
+		for _, canary := range []string{"回流样例", recipient(1).ID, "比对样例", pensioner(0).ID, pensioner(2001).ID} {
 			if bytes.Contains(content, []byte(canary)) {
 				t.Errorf("%s has %q", place, canary)
 			}

@@ -37,9 +37,9 @@ func TestFormatRoutes(t *testing.T) {
 		"/peer/v1/checkpoint": {262144, 4096, 5}, "/peer/v1/heads": {4096, 262144, 3}, "/peer/v1/members": {4096, 4194304, 5}, "/peer/v1/notes": {4096, 524288, 3},
 		"/peer/v1/status": {4096, 4096, 3}, "/peer/v1/leaves": {4096, 4194304, 30}, "/peer/v1/correction": {16384, 4096, 5}, "/peer/v1/piece": {4096, 1114112, 30},
 		"/peer/v1/features": {4096, 4096, 3}, "/peer/v1/emergency": {4096, 4194304, 6},
-		"/peer/v1/health": {4096, 4096, 3}}
+		"/peer/v1/health": {4096, 4096, 3}, "/peer/v1/roll": {1114112, 4096, 30}}
 	for _, path := range []string{pathAsk, pathFrame, pathCosign, pathCheckpoint, pathHeads, pathMembers, pathNotes,
-		pathStatus, pathLeaves, pathCorrection, pathPiece, pathFeatures, pathEmergency, pathHealth} {
+		pathStatus, pathLeaves, pathCorrection, pathPiece, pathFeatures, pathEmergency, pathHealth, pathRoll} {
 		l, ok := limitsOf(path)
 		if got := [3]int64{l.in, l.out, int64(l.within.Seconds())}; !ok || got != want[path] {
 			t.Errorf("%s: %v, want %v", path, got, want[path])

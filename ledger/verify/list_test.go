@@ -70,6 +70,32 @@ func TestListRefusesWhatTheExporterLeftOut(t *testing.T) {
 	}
 }
 
+func TestOnlyAPartyWithoutTheFileMayOmitAMatch(t *testing.T) {
+	const holder, requester = 0, 1
+	for name, c := range map[string]struct {
+		by        int
+		stated    StatedAccess
+		omissions int
+	}{
+		"a roll that never arrived":  {requester, StatedAccess{Detail: &StatedDetail{Roll: 9}, Unsent: true}, 0},
+		"a roll that arrived":        {requester, StatedAccess{Detail: &StatedDetail{Roll: 9}}, 1},
+		"the requester's own roll":   {holder, StatedAccess{Detail: &StatedDetail{Roll: 9}, Unsent: true}, 1},
+		"a result that was not read": {holder, StatedAccess{Detail: &StatedDetail{Roll: 9, Hit: true}}, 0},
+		"the holder's own result":    {requester, StatedAccess{Detail: &StatedDetail{Roll: 9, Hit: true}}, 1},
+		"an access that is no match": {requester, StatedAccess{Detail: &StatedDetail{}, Unsent: true}, 1},
+	} {
+		scope, statements, entries := threeAccesses()
+		entries[3].Entry.Access.HolderTag = ledger.Tag{2}
+		c.stated.Index = 3
+		statements[c.by].Accesses[2] = c.stated
+		statements[1-c.by].Accesses = statements[1-c.by].Accesses[:2]
+		list, err := Reconcile(scope, nil, statements, entries)
+		if err != nil || len(list.Accesses) != 3 || len(list.Omissions) != c.omissions {
+			t.Errorf("%s: %+v, %v", name, list, err)
+		}
+	}
+}
+
 func TestFormatOfLists(t *testing.T) {
 	scope := ListScope{Origin: "city.gov.example/ledger", Subject: "990101199001010011", Size: 10, At: 1795426200123,
 		Nonce: gm.Digest{1}}
@@ -88,7 +114,14 @@ func TestFormatOfLists(t *testing.T) {
 	golden.Value(t, "list-statement-names", statement)
 	statement.Former = []StatedFormer{{Dept: "shuiwu", Successors: []exchange.Dept{"minzheng"},
 		Tags: []ledger.Tag{{5}}}}
-	golden.Whole(t, "list-statement-former", statement)
+	golden.Value(t, "list-statement-former", statement)
+	statement.Accesses[0].Unsent = true
+	statement.Accesses[0].Detail.Roll = 500_000
+	statement.Accesses[0].Detail.Hit = true
+	golden.Whole(t, "list-statement-match", statement)
+	matched := AccessList{Names: names, Accesses: []ListedAccess{{Detail: &StatedDetail{Roll: 500_000}},
+		{Detail: statement.Accesses[0].Detail}}}
+	golden.Value(t, "list-match-digest", gm.Emmansun().Sum(Evidence{List: &matched}.html()))
 	list := AccessList{Names: names, Former: []FormerMember{{Dept: "shuiwu", TagsBy: "minzheng"}, {Dept: "weijian"}}}
 	golden.Value(t, "list-former-digest", gm.Emmansun().Sum(Evidence{List: &list}.html()))
 }

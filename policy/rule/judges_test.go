@@ -70,6 +70,7 @@ func ways(f policy.Facts, d policy.Decision) map[string]bool {
 		"within hours":                  slices.ContainsFunc(f.Restrictions.Limit, func(l policy.Restriction) bool { return l.Hours != nil }),
 		"beside a prohibition":          len(f.Baseline.Forbid) > 0,
 		"a period":                      len(f.Params) > 0,
+		"a match":                       f.Roll > 0,
 		"several views":                 len(f.Views) > 1,
 		"several rules":                 len(f.Rules) > 1,
 	}
@@ -84,8 +85,7 @@ func ways(f policy.Facts, d policy.Decision) map[string]bool {
 func TestJudgesAgree(t *testing.T) {
 	t.Parallel()
 	seen := reached{codes: map[exchange.Code]int{}, ways: map[string]int{}}
-	rapid.Check(t, func(t *rapid.T) {
-		w := worlds(perWorld).Draw(t, "world")
+	compare := func(t *rapid.T, w world) {
 		c, err := rule.CompileCedar(w.layers)
 		if err != nil {
 			t.Fatal(err)
@@ -101,6 +101,11 @@ func TestJudgesAgree(t *testing.T) {
 			}
 			seen.add(f, d)
 		}
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		w := worlds(perWorld).Draw(t, "world")
+		compare(t, w)
+		compare(t, withRolls(t, w))
 	})
 	t.Logf("%d requests, %d allowed\ndenied with: %v\nallowed: %v", seen.requests, seen.allowed, seen.codes, seen.ways)
 	source, err := os.ReadFile("../../exchange/codes.go")
@@ -114,6 +119,9 @@ func TestJudgesAgree(t *testing.T) {
 	for _, quoted := range codes {
 		c := exchange.Code(quoted[1 : len(quoted)-1])
 		if c == exchange.DenyJudges || c == exchange.DenyIdentity || strings.HasPrefix(string(c), "XQ-DENY-DATA-") { // what disagreement is called, and what only the register shows
+			continue
+		}
+		if c == exchange.DenyRollNames || c == exchange.DenyRollUnknown { // only the roll shows these
 			continue
 		}
 		if n := seen.codes[c]; n < seen.requests/1000 {

@@ -363,7 +363,7 @@ REQUEST = {1: text, 2: text, 3: ID, 4: HASH, 5: text, 6: text, 7: HASH, 8: HASH,
            14: {1: text, 2: Opt(text), 3: HASH}, 15: PERSON, 16: Opt({1: text, 2: blob, 3: HASH, 4: Opt(many({1: blob, 2: HASH}))}), 17: ID, 18: text,
            19: integer, 20: integer, 21: Opt(NUMBER), 22: Opt(from_text(text)), 23: Opt(PERSON), 24: Opt(text),
            25: Opt(from_text(text)), 26: Opt({1: HASH, 2: HASH, 3: NUMBER, 4: NUMBER, 5: Opt(many(HASH, 1))}),
-           27: Opt({1: text, 2: integer}), 30: Opt(among(True))}
+           27: Opt({1: text, 2: integer}), 30: Opt(among(True)), 31: Opt({1: ID, 2: blob})}
 BUNDLE = {1: blob, 2: from_text(blob), 3: many({1: text, 2: SIGNATURE})}
 MANIFEST = {1: among("SM-1"), 2: text, 3: text, 4: text, 5: NUMBER, 6: HASH, 7: integer, 8: integer,
             9: among(1), 10: from_text(HASH),
@@ -1446,8 +1446,10 @@ class Decision:
             return
         request = self.check_request(signers)
         if not self.body.get(11):
-            for p in (request[15], request.get(23, {})):
-                need(5 not in p and 6 not in p or person_signed(request, p), "decision", "an officer's signature is invalid")
+            signed = signed_part(request)
+            need(31 not in signed, "decision", "a match's result does not continue its admission")
+            for p in (signed[15], signed.get(23, {})):
+                need(5 not in p and 6 not in p or person_signed(signed, p), "decision", "an officer's signature is invalid")
         failed = []
         for at in self.times:
             try:
@@ -1484,7 +1486,7 @@ class Decision:
         need(sm2_verify(key, preimage("xinqiao/ask/v1", signed[1]), signed[2]), "request", "the requester did not sign it")
         need([q[2], q[5], q[6]] == [signers.trust.origin, a[2], a[1]], "request", "of others, or of another ledger")
         need([q[9].split("/")[0], q[17], q[18]] == [a[3], a[10], a[12]], "request", "about something else than the entry")
-        people = [p for p in (q[15], q.get(23)) if p]
+        people = [p for p in map(signed_part(q).get, (15, 23)) if p]
         says = {2: q[9], 3: q[10], 4: q[11], 5: q[12], 6: q[13], 7: q[14][1], 8: q[15][1], 9: q.get(16, {}).get(1), 13: q.get(23, {}).get(1), 17: q[15].get(7),
                 18: q.get(27, {}).get(2), 30: q.get(30), 14: [p[1] for p in people if 5 in p or 6 in p]}
         need(all((b.get(key) or None) == (value or None) for key, value in says.items()), "request", "about something else than the body")
@@ -1599,6 +1601,22 @@ def request_content(q):
     return {"holder": q[6], "item": q[9], "subject": {names[k]: v for k, v in q[10].items()}, "fields": fields,
             "purpose": q[12], "matter": q[13], "case": q[14][1], "subjectName": q.get(24), "params": q.get(25),
             "deferral": 27 in q and {"reason": q[27][1], "until": utc_text(q[27][2] // 1000)}}
+
+
+def signed_part(q: dict) -> dict:
+    """The request with the officers' signatures: q, or the admission that it continues [exchange/FORMAT.md, 6.4]."""
+    def terms(r: dict) -> list:
+        people = [(p[1], p.get(4)) for p in (r[15], r.get(23)) if p]
+        return [r[2], r[5], request_content(r), r.get(16, {}).get(1), people]
+
+    if 31 not in q:
+        return q
+    try:
+        first = read(read(q[31][2], {1: blob, 2: blob})[1], REQUEST)
+    except Malformed:
+        return q
+    is_admission = first[10][1] == "roll" and 31 not in first
+    return first if is_admission and terms(first) == terms(q) and q[19] - first[19] <= 86400000 else q
 
 
 def person_signed(q, p):

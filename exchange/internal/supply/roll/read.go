@@ -163,7 +163,7 @@ func readName(cell string) (string, matches.Cause) {
 	switch {
 	case err != nil || len(name) > maxName || !utf8.ValidString(name) || strings.ContainsAny(name, "*＊"):
 		return "", matches.DamagedName
-	case !strings.ContainsFunc(name, isLetter) || normalize.IsDitto(name):
+	case !strings.ContainsFunc(name, isLetter):
 		return "", matches.NoName
 	}
 	return name, ""

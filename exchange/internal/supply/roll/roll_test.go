@@ -1,0 +1,147 @@
+package roll
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"xinqiao/crypto/canon/golden"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/matches"
+)
+
+func number(digits string) string { return digits + string(exchange.CitizenCheck(digits)) }
+
+var (
+	first  = number("99010119500101001")
+	second = number("99010119520304002")
+)
+
+func noPause() {}
+
+func read(text string) (Roll, error) {
+	return Read([]byte(text), matches.Layout{}, exchange.Real, noPause)
+}
+
+func TestSpellingDoesNotMatter(t *testing.T) {
+	clean := "身份证号,姓名\n" + second + ",李四\n" + first + ",张三\n"
+	gbk, _ := simplifiedchinese.GBK.NewEncoder().String(clean)
+	for name, text := range map[string]string{
+		"clean":             clean,
+		"GBK":               gbk,
+		"title and total":   "待遇名册\n" + clean + "合计,2\n",
+		"tabs and CRLF":     strings.NewReplacer(",", "\t", "\n", "\r\n").Replace(clean),
+		"short number":      strings.Replace(clean, first, first[:6]+first[8:17], 1),
+		"guard and padding": strings.Replace(clean, first+",", "'"+first+" ,　", 1),
+		"repeat":            clean + first + ",张 三\n",
+		"English":           strings.Replace(clean, "身份证号,姓名", "Citizen No.,Full name", 1),
+		"a spouse's columns": "ID,配偶身份证号,配偶姓名,姓 名,公民身份号码\n1," + first + ",甲,李四," + second +
+			"\n2,,,张三," + first + "\n",
+	} {
+		r, err := read(text)
+		people := maps.Collect(r.File.People(noPause))
+		if err != nil || len(r.Bad) > 0 || !maps.Equal(people, map[string]string{first: "张三", second: "李四"}) {
+			t.Errorf("%s: got %v and %v: %v", name, people, r.Bad, err)
+		}
+	}
+}
+
+func TestBadLines(t *testing.T) {
+	for line, want := range map[string]matches.Cause{
+		",李四":                           matches.NoID,
+		second[:17] + ",李四":             matches.DamagedID,
+		second[:10] + "****0021,李四":     matches.DamagedID,
+		"9.90101E+17,李四":                matches.RoundedID,
+		"passport:FRA:12AB34567,Dupont": matches.OtherDocument,
+		second + ",":                    matches.NoName,
+		second + ",同上":                  matches.DamagedName,
+		second + ",#N/A":                matches.DamagedName,
+		second + ",李*":                  matches.DamagedName,
+		second + ",李,四":                 matches.Malformed,
+	} {
+		r, err := read("身份证号,姓名\n" + line + "\n" + first + ",张三\n")
+		if err != nil || !slices.Equal(r.Bad, []matches.BadLine{{Line: 2, Cause: want}}) || len(r.Lines) != 1 {
+			t.Errorf("%s: got %v, want %s: %v", line, r.Bad, want, err)
+		}
+	}
+	r, _ := read("身份证号,姓名\n" + second + ",李四\n" + first + ",张三\n" + second + ",王五\n")
+	want := []matches.BadLine{{Line: 2, Cause: matches.NamesDiffer}, {Line: 4, Cause: matches.NamesDiffer}}
+	if !slices.Equal(r.Bad, want) || !slices.Equal(r.Lines, []uint32{3}) {
+		t.Errorf("one number with two names: %v, %v", r.Bad, r.Lines)
+	}
+}
+
+func TestValidNumberInARoundedColumn(t *testing.T) {
+	var zeroEnded string
+	for day := 1; !strings.HasSuffix(zeroEnded, "000"); day++ {
+		zeroEnded = number(fmt.Sprintf("990101195001%02d100", day))
+	}
+	text := "身份证号,姓名\n" + first + ",张三\n" + zeroEnded + ",李四\n"
+	if r, err := read(text); err != nil || len(r.Lines) != 2 {
+		t.Errorf("among exact numbers: %v, %v", r.Bad, err)
+	}
+	if r, err := read(text + "9.90101E+17,王五\n"); err != nil || len(r.Bad) != 2 {
+		t.Errorf("beside a rounded number: %v, %v", r.Bad, err)
+	}
+}
+
+func TestRefusalsNameTheirCause(t *testing.T) {
+	row := first + ",张三\n"
+	for want, text := range map[string]string{
+		"is empty":             "",
+		"no data rows":         "身份证号,姓名\n",
+		"each person's name":   "身份证号,单位\n" + row,
+		"any of 男方身份证号, 女方":    "男方身份证号,女方身份证号,姓名\n" + second + "," + row,
+		"may have rounded":     "身份证号,姓名\n9.90101E+17,张三\n",
+		"pages are left out":   "身份证号,姓名\n" + row + "第1页/共5页\n",
+		"more than 1000000 li": "身份证号,姓名\n" + strings.Repeat(row, exchange.MaxRoll+1),
+	} {
+		if _, err := read(text); !strings.Contains(fmt.Sprint(err), want) || strings.Contains(err.Error(), first) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+}
+
+func TestFormat(t *testing.T) {
+	e := gm.Emmansun()
+	file := func(lines ...string) File { return File(strings.Repeat("s", saltSize) + strings.Join(lines, "")) }
+	good := file(first+"张三\n", second+"李四\n")
+	golden.Value(t, "subject", good.Subject(e, 2))
+	if err := good.Check(e, good.Subject(e, 2), exchange.Real, noPause); err != nil {
+		t.Fatal(err)
+	}
+	for name, f := range map[string]File{
+		"more people than signed": append(bytes.Clone(good), number("99010119600101001")+"王五\n"...),
+		"out of order":            file(second+"李四\n", first+"张三\n"),
+		"two guesses at a name":   file(first+"张三\n", first+"李四\n"),
+		"no name":                 file(first+"\n", second+"李四\n"),
+		"unterminated":            good[:len(good)-1],
+	} {
+		if f.Check(e, f.Subject(e, 2), exchange.Real, noPause) == nil {
+			t.Errorf("%s is accepted", name)
+		}
+	}
+}
+
+// Whatever the requester reads, the holder accepts. Neither panics on any other input.
+func FuzzRoll(f *testing.F) {
+	f.Add("身份证号,姓名\n" + second + ",\"李\n四\"\n" + first + ",张三\n1,2\n")
+	f.Add(strings.Repeat("s", saltSize) + first + "张三\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		e := gm.Emmansun()
+		if File(text).Check(e, exchange.RollSubject(1, gm.Digest{}), exchange.Real, noPause) == nil {
+			t.Error("a file without its hash is accepted")
+		}
+		if r, err := read(text); err == nil {
+			if err := r.File.Check(e, r.File.Subject(e, len(r.Lines)), exchange.Real, noPause); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
