@@ -4149,6 +4149,7 @@ components:
         instance: {type: string}
         kind: {type: string}
         code: {$ref: '#/components/schemas/Code'}
+        detailKey: {type: object, description: 'On the routes of matches, the cause in the form that `xinqiao` translates. Other clients ignore it.'}
         hint: {type: string}
         traceId: {$ref: '#/components/schemas/ID'}
         pointer: {type: string, description: 'A JSON pointer to the invalid field.'}

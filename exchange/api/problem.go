@@ -66,6 +66,9 @@ func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	p := Problem{Type: "urn:xinqiao:problem:" + string(e.Code), Status: status(e), Kind: e.Kind.String(), Code: e.Code, Detail: e.Msg,
 		Hint: e.Hint, Instance: r.URL.EscapedPath(), TraceID: trace(r), Pointer: e.Pointer, Reasons: s.reasons(e.Reasons, l),
 		Retryable: retryable(e.Kind)}
+	if e.Key != nil && strings.HasPrefix(r.Pattern, matchesPath) {
+		p.DetailKey = toDetailKey(e.Key)
+	}
 	text, known := s.texts[e.Code][l]
 	if title, _, remedy := s.cfg.Explain(e.Code, string(l)); title != "" {
 		text, known = message{Title: title, Hint: remedy}, true

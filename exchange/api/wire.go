@@ -467,4 +467,6 @@ type Problem struct {
 	Holder  exchange.Dept `json:"holder,omitempty"`
 	Item    exchange.Item `json:"item,omitempty"`
 	Receipt *Receipt      `json:"receipt,omitempty"`
+	// DetailKey is the cause in translatable form. Only the routes of matches send it.
+	DetailKey *DetailKey `json:"detailKey,omitempty"`
 }

@@ -67,7 +67,8 @@ func (a *attempt) refuse(in call, body []byte, isProblem bool) {
 		a.denial = &p
 		return
 	}
-	e := &exchange.Error{Kind: kindOf(p), Code: p.Code, Op: "client", Msg: p.Detail, Hint: p.Hint, Pointer: p.Pointer, Reasons: toReasons(p.Reasons)}
+	e := &exchange.Error{Kind: kindOf(p), Code: p.Code, Op: "client", Msg: p.Detail, Hint: p.Hint, Pointer: p.Pointer,
+		Key: p.DetailKey.Message(), Reasons: toReasons(p.Reasons)}
 	if e.Msg == "" {
 		e.Msg = p.Title
 	}
