@@ -192,6 +192,9 @@ func TestJavaOnBothSides(t *testing.T) {
 	java, faulty := buildJava(t), faultyGateway(t)
 	n := found(t)
 	giveKeys(t, n)
+	var rolls matching
+	rolls.configure(t, &flowBack{centre: &centre{Cluster: n.Cluster}, exports: t.TempDir(),
+		tables: map[exchange.Item]source.Table{}})
 	file := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
 	token, ca := file("register.token"), file("ca.pem")
 	faultyCA := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: faulty.Certificate().Raw})
@@ -219,6 +222,9 @@ func TestJavaOnBothSides(t *testing.T) {
 		if c.Department == demo.Zhujian {
 			c.TrustedProxies, c.Web.MinTLS, c.Systems[1].Webhook = []string{"127.0.0.1"}, "1.2", webhook
 		}
+		if c.Department == demo.Minzheng {
+			c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: rolls.exports, Items: rolls.tables}}}
+		}
 		if c.Department == demo.Shuiwu {
 			c.Sources = map[string]source.Config{"income": {Service: service}}
 		}
@@ -227,6 +233,10 @@ func TestJavaOnBothSides(t *testing.T) {
 	n.Ready(t)
 	members, _ := memberFiles(t, n)
 	n.PublishMatters(t, demo.Zhujian)
+	rolls.share(t)
+	// The bad lines make the file larger than any other body that nginx lets through.
+	roll := rollOf(0, 2) + strings.Repeat("9.80001E+17,"+strings.Repeat("名", 1000)+"\n", 1500)
+	check(t, os.WriteFile(file("roll.csv"), []byte(roll), 0o600))
 
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -244,7 +254,8 @@ func TestJavaOnBothSides(t *testing.T) {
 			accesses[row.Case]++
 		}
 	}
-	want := map[exchange.Case]int{"ZJ-JAVA-known": 1, "ZJ-JAVA-unknown": 1, "ZJ-JAVA-TOKEN": 4, "ZJ-JAVA-SIGNED": 4}
+	want := map[exchange.Case]int{"ZJ-JAVA-known": 1, "ZJ-JAVA-unknown": 1, "ZJ-JAVA-TOKEN": 4, "ZJ-JAVA-SIGNED": 4,
+		"比对〔1〕号": 3}
 	if err != nil || !maps.Equal(accesses, want) {
 		t.Errorf("accesses after lost responses: %v, want %v: %v", accesses, want, err)
 	}

@@ -113,6 +113,7 @@ func (m *matching) configure(t testing.TB, f *flowBack) {
 		m.keys[who] = httpsig.NewKey(gm.Emmansun(), key)
 		file := filepath.Join(f.NodeDir(demo.Zhujian), string(who)+".pem")
 		check(t, os.WriteFile(file, gm.MarshalPublicPEM(key.Public()), 0o600))
+		check(t, os.WriteFile(file+".key", gm.MarshalPrivatePEM(key), 0o600)) // for the Java client
 		operators += fmt.Sprintf("- {id: %s, role: %s, key: %[1]s.pem}\n", who, role)
 	}
 	site := f.Site(demo.Zhujian)

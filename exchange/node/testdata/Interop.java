@@ -46,6 +46,7 @@ public final class Interop {
             HousingCase.main(new String[] {url, ca, DIR.resolve("token").toString(), "ZJ-JAVA-TOKEN", ca});
             events(token, wholeCase(signed));
             webhookForgeries.run();
+            match(signed, token);
             refusals(signed, url, key);
             faults();
         } finally {
@@ -191,6 +192,27 @@ public final class Interop {
         });
         server.start();
         return server;
+    }
+
+    private static void match(XinqiaoClient node, XinqiaoClient byToken) throws Exception {
+        MatchForm form = new MatchForm("minzheng", "civil/deaths-match", OffsetDateTime.now().plusDays(3).toInstant())
+                .forCase(MATTER, "比对〔1〕号", "housing-eligibility").officers("op-match", "op-match-head")
+                .statute("政务数据共享条例", "第二十条", "核验领取资格");
+        byte[] roll = Files.readAllBytes(DIR.resolve("roll.csv"));
+        Match match = node.prepareMatch(form, roll, "java-match-1");
+        String id = match.getId();
+        equal(id, byToken.prepareMatch(form, roll, "java-match-1").getId());
+        fails(RejectedException.class, () -> byToken.prepareMatch(form.set("supervisor", null), roll, null));
+
+        node.signMatch(match, "op-match", Signer.fromPem(DIR.resolve("op-match.pem.key")));
+        equal("prepared", node.waitMatch(id).getState());
+        node.signMatch(match, "op-match-head", Signer.fromPem(DIR.resolve("op-match-head.pem.key")));
+        equal("done", node.waitMatch(id).getState());
+        equal(true, new String(node.matchReport(id, "hits"), UTF_8).endsWith(",比对样例0,found,2\n"));
+        equal(1501, new String(node.matchReport(id, "not-sent"), UTF_8).split("\n").length);
+        node.confirmMatch(id, "civil/death-entry", "name");
+        equal("1", node.waitMatch(id).object("confirmation").get().text("allowed"));
+        equal(true, new String(node.matchReport(id, "confirmed"), UTF_8).contains(",found,2,allowed,"));
     }
 
     private static void refusals(XinqiaoClient node, String url, Signer key) throws Exception {

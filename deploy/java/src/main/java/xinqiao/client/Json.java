@@ -46,6 +46,9 @@ final class Json {
     }
 
     static byte[] encode(Object body) {
+        if (body instanceof byte[]) {
+            return (byte[]) body;
+        }
         return (body instanceof String ? (String) body : tree(body).toString()).getBytes(UTF_8);
     }
 

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.bouncycastle.util.Arrays;
 
 /** One call. Every attempt sends the same bytes and the same idempotency key. */
 final class Request {
-    private static final Pattern KEYED =
-            Pattern.compile("/api/v1/(exchanges|authorities|duties|deceased|emergencies|watches|changes|deposits)");
+    private static final Pattern KEYED = Pattern.compile(
+            "/api/v1/(exchanges|authorities|duties|deceased|emergencies|watches|changes|deposits|matches)");
     private static final Pattern IDEMPOTENT =
-            Pattern.compile("/api/v1/(cases(/.*)?|files|.*/(search|notice|statement|withdrawal|delivery))");
+            Pattern.compile("/api/v1/(cases(/.*)?|matches/.*|files|.*/(search|notice|statement|withdrawal|delivery))");
 
     final String method;
     final String path;
@@ -40,7 +41,7 @@ final class Request {
         boolean keyed = writes && KEYED.matcher(path).matches();
         key = !keyed ? null : givenKey == null ? UUID.randomUUID().toString() : givenKey;
         repeatable = keyed || !method.equals("POST") || IDEMPOTENT.matcher(path).matches();
-        body = content == null ? new byte[0] : content instanceof byte[] ? (byte[]) content : Json.encode(content);
+        body = content == null ? new byte[0] : Json.encode(content);
         if (writes) {
             headers.put("content-type", method.equals("PUT") ? "application/octet-stream" : "application/json");
             headers.put("content-digest", "sm3=:" + Sm.base64(Sm.hash(body)) + ":");
@@ -48,6 +49,19 @@ final class Request {
         if (keyed) {
             headers.put("idempotency-key", key);
         }
+    }
+
+    /** Returns a POST whose body has the parts form and file. */
+    static Request multipart(String path, Object form, byte[] file, String key) {
+        String boundary = UUID.randomUUID().toString();
+        String part = "--" + boundary + "\r\nContent-Disposition: form-data; name=";
+        byte[] body = Arrays.concatenate(new byte[][] {
+                (part + "\"form\"\r\n\r\n").getBytes(UTF_8), Json.encode(form),
+                ("\r\n" + part + "\"file\"; filename=\"roll\"\r\n\r\n").getBytes(UTF_8), file,
+                ("\r\n--" + boundary + "--\r\n").getBytes(UTF_8)});
+        Request request = new Request("POST", path, body, key);
+        request.headers.put("content-type", "multipart/form-data; boundary=" + boundary);
+        return request;
     }
 
     /** Adds an RFC 9421 signature with a new nonce. */

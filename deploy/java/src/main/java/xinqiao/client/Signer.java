@@ -8,7 +8,7 @@ import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 
-/** The system's SM2 key. Implement it for a key in a device; it must be thread-safe. */
+/** The SM2 key of a system or an officer. Implement it for a key in a device; it must be thread-safe. */
 @FunctionalInterface
 public interface Signer {
     /** Signs with SM3 and the signer id 1234567812345678. Returns DER, or r and s of 32 bytes each. */

@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,8 @@ import javax.net.ssl.TrustManagerFactory;
  * null, the client makes one; pass your own to repeat a call safely after your system restarts.
  */
 public final class XinqiaoClient {
+    private static final int MAX_ROLL_BYTES = 128 << 20;
+
     private final Transport transport;
 
     private XinqiaoClient(Builder settings) { transport = new Transport(settings); }
@@ -88,6 +91,61 @@ public final class XinqiaoClient {
     /** Ends a case. Its materials cannot be read afterwards. */
     public Case closeCase(String id, String operator) {
         return changeCase(id, "/closing", Json.object("operator", operator));
+    }
+
+    /** Gives the node a {@link MatchForm} and a roll: a CSV file or workbook of up to 128 MiB. */
+    public Match prepareMatch(Object form, byte[] roll, String idempotencyKey) {
+        if (roll.length > MAX_ROLL_BYTES) {
+            throw new IllegalArgumentException("the roll's file is larger than 128 MiB");
+        }
+        return new Match(Json.parse(transport.send(Request.multipart("/api/v1/matches", form, roll, idempotencyKey))));
+    }
+
+    /** Signs a match with the operator's or the supervisor's own key. It starts with the second signature. */
+    public Match signMatch(Match match, String officer, Signer key) {
+        Instant now = Instant.now();
+        byte[] signature;
+        try {
+            signature = key.sign(match.statement(officer, now));
+        } catch (Exception e) {
+            throw new XinqiaoException("the key of " + officer + " did not sign", null, e);
+        }
+        return signMatch(match.getId(), officer, now, signature);
+    }
+
+    /** Submits a signature over {@link Match#statement} that was made elsewhere, within the last hour. */
+    public Match signMatch(String id, String officer, Instant at, byte[] signature) {
+        Object[] list = {Json.object("by", officer, "at", at.truncatedTo(ChronoUnit.SECONDS), "value", signature)};
+        return new Match(post("matches/" + escape(id) + "/signatures", Json.object("signatures", list)).json);
+    }
+
+    /** Returns a match's current state. */
+    public Match getMatch(String id) { return new Match(get("matches/" + escape(id)).json); }
+
+    /** Polls until the match is not running. Check its state: a denial or a missing signature is no exception. */
+    public Match waitMatch(String id) throws InterruptedException {
+        for (long delay = 100; ; delay = Math.min(2 * delay, 2000)) {
+            Match match = getMatch(id);
+            if (!match.isRunning()) {
+                return match;
+            }
+            Thread.sleep(delay);
+        }
+    }
+
+    /** Starts or resumes one ordinary request for each hit, for the values of the item's fields. */
+    public Match confirmMatch(String id, String item, String... fields) {
+        List<Object> views = new ArrayList<>();
+        for (String field : fields) {
+            views.add(Json.object("field", field, "mode", "value"));
+        }
+        Object form = Json.object("item", item, "fields", views);
+        return new Match(post("matches/" + escape(id) + "/confirmation", form).json);
+    }
+
+    /** Returns the whole report hits, not-sent or confirmed, as CSV in UTF-8. */
+    public byte[] matchReport(String id, String report) {
+        return download("/api/v1/matches/" + escape(id) + "/reports/" + escape(report));
     }
 
     /** Passes every due notice to the sender, and records its delivery through the channel unless the sender throws. */
