@@ -86,6 +86,8 @@ func TestTrialTakeover(t *testing.T) {
   needs: [{id: kind, title: {zh: 类别, en: Kind}, parties: [applicant], type: relief, origin: exchange,
     holder: holder, item: my/later, views: {column_2: value}, basis: consent}]}`)
 	sh.expect("xinqiao trial matter later.yaml", "Published")
+	sh.expect(add+"my/match --match --file m.xlsx; xinqiao trial share my/match; xinqiao trial match my/match m.xlsx",
+		"unsure 0 absent 0")
 
 	sh.expect("xinqiao trial stop; xinqiao trial start", "active host is xinqiao-trial/holder-2/node.yaml")
 	sh.expect("xinqiao standby switch --config xinqiao-trial/holder-2/node.yaml")

@@ -88,6 +88,7 @@ func TestTrial(t *testing.T) {
 
 	sh.holdAndRecall()
 	sh.ownMatter()
+	sh.matchRolls()
 
 	// The check characters are valid, but the district does not exist.
 	const person, company = "990102198808080036", "91990100MA1A00022M"

@@ -1,6 +1,19 @@
 package node
 
-import "xinqiao/exchange/node/internal/editing/policydraft"
+import (
+	"xinqiao/exchange"
+	"xinqiao/exchange/node/internal/editing/policydraft"
+)
 
 // TrialMatter is a matter for a trial; its Draft method adds what the matter needs to the trial's files.
 type TrialMatter = policydraft.TrialMatter
+
+// DraftTrialMatch adds what a match against the item needs to the files of a trial's requester, whose configuration
+// file is config. It signs nothing.
+func DraftTrialMatch(config string, item exchange.Item, officers []Operator) error {
+	cfg, err := Load(config)
+	if err != nil {
+		return err
+	}
+	return policydraft.TrialMatch(cfg, item, officers)
+}

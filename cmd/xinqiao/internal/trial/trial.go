@@ -47,7 +47,7 @@ roles:
   - {code: case_handler, zh: 经办人, en: case handler}
 materials:
   - {code: trial-material, zh: 试用材料, en: Trial material}
-bases: [consent]
+bases: [consent, statutory_duty]
 examples:
   - allow: {item: trial/item, views: {name: value}}
 `

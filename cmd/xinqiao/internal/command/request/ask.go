@@ -10,6 +10,9 @@ import (
 	"xinqiao/exchange/client"
 )
 
+// largeTable is the number of rows from which ask recommends a match.
+const largeTable = 500
+
 func newAskCommand() *cobra.Command {
 	var key, table, duty string
 	var atOnce int
@@ -24,6 +27,7 @@ has one line per response, in request order, with a receipt or the reasons for d
 With --table, FILE is a single request template that is sent once per row: {name} is replaced by
 the cell in that column, and an empty cell gives no value. With --duty, a statutory duty is
 registered for each request; that file contains statutes and notAfter, as for POST /api/v1/duties.
+To learn which of many people are in a register, use xinqiao match instead.
 
 Temporary errors are retried for two minutes. After an interruption, rerun with the same --key and
 file: stored responses are returned and no request is repeated. An edited request counts as new.
@@ -61,6 +65,10 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			questions, err := askbatch.WithDuties(bodies, duty)
 			if err != nil {
 				return err
+			}
+			if table != "" && len(questions) >= largeTable {
+				cli.Notef(cmd, "Each of these %d requests uses the department's quota. To learn only who is in a register,\n"+
+					"xinqiao match needs two requests in all (xinqiao manual integrate/matches).\n", len(questions))
 			}
 			if key == "" {
 				key = client.NewKey()

@@ -28,8 +28,9 @@ import (
 // trialItem is an item of the trial's holder, with the most revealing view of each field that the requester may see.
 type trialItem struct {
 	exchange.CatalogueItem
-	views []exchange.View
-	host  exchange.Dept // the holder's active one
+	views   []exchange.View
+	host    exchange.Dept // the holder's active one
+	statute string        // one that its rules cite, if any
 }
 
 // runningHolder returns the holder's active host and its configuration.
@@ -72,6 +73,11 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 	for _, entry := range book.Words.Items {
 		if names = append(names, string(entry.Item)); string(entry.Item) == name {
 			item.CatalogueItem = entry
+		}
+	}
+	for _, r := range book.Rules {
+		if r.Item == item.Item && len(r.Statute) > 0 {
+			item.statute = r.Statute[0]
 		}
 	}
 	for _, a := range accesses {
@@ -117,8 +123,16 @@ request. Repeat the command after you edit the rule.`,
 			if err := t.Grant(ctx, item.host, item.Item, item.views); err != nil {
 				return err
 			}
-			cli.Notef(cmd, "Signed, published and granted %s. Next, with an identifier from your file:\n"+
-				"  xinqiao trial ask%s %s ID\n", item.Item, render.TrialDirFlag(t), item.Item)
+			if item.IsMatch() {
+				if err := shareTrialMatch(ctx, t, item); err != nil {
+					return err
+				}
+				cli.Notef(cmd, "Signed, published and granted %s. Next, with a file of citizen numbers and names:\n"+
+					"  xinqiao trial match%s %s FILE --out hits.csv\n", item.Item, render.TrialDirFlag(t), item.Item)
+			} else {
+				cli.Notef(cmd, "Signed, published and granted %s. Next, with an identifier from your file:\n"+
+					"  xinqiao trial ask%s %s ID\n", item.Item, render.TrialDirFlag(t), item.Item)
+			}
 			return cli.ShowJSON(cmd, map[string]any{"item": item.Item, "requester": trial.Requester})
 		},
 	}, cli.OutputFlag)
@@ -145,6 +159,9 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, name, id string, paramFlags []
 	item, err := readTrialItem(cmd, t, name)
 	if err != nil {
 		return err
+	}
+	if item.IsMatch() {
+		return cli.Errorf("the item takes a whole roll: xinqiao trial match%s %s FILE", render.TrialDirFlag(t), name)
 	}
 	params, err := apiform.ParseParams(paramFlags)
 	if err != nil {

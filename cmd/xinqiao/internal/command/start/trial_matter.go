@@ -87,9 +87,14 @@ func publishTrialMatter(ctx context.Context, t *trial.Trial, holder exchange.Dep
 	if err := publishTrialItems(ctx, t, holder); err != nil {
 		return err
 	}
+	return publishTrialRequester(ctx, t, "matter")
+}
+
+// publishTrialRequester signs and publishes the requester's rules, roster and any more bundles.
+func publishTrialRequester(ctx context.Context, t *trial.Trial, more ...string) error {
 	config := t.Config(trial.Requester)
-	err := adminKeys(t.AdminKeys(trial.Requester)).signAll(ctx, t.Run, config, "matter")
-	for _, what := range []string{"policy", "roster", "matter"} {
+	err := adminKeys(t.AdminKeys(trial.Requester)).signAll(ctx, t.Run, config, more...)
+	for _, what := range append([]string{"policy", "roster"}, more...) {
 		if err == nil {
 			_, err = t.Run(ctx, "", what, "publish", "--config", config)
 		}

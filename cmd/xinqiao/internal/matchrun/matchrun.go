@@ -1,0 +1,199 @@
+// Package matchrun takes a match through its steps on the command line, for xinqiao match and the trial.
+package matchrun
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/matches"
+	"xinqiao/exchange/table"
+	"xinqiao/ledger/durable"
+)
+
+// LayoutFlags adds the flags that say how to read a roll's file.
+func LayoutFlags(cmd *cobra.Command, l *matches.Layout) {
+	flags := cmd.Flags()
+	flags.StringVar(&l.IDColumn, "id-column", "", "`column` with the citizen numbers (default: detected)")
+	flags.StringVar(&l.NameColumn, "name-column", "", "`column` with the names (default: detected)")
+	flags.StringVar(&l.Sheet, "sheet", "", "`name` of the workbook's sheet with the roll")
+	flags.StringVar(&l.Encoding, "encoding", "", "`encoding` of a CSV roll: utf-8, utf-16 or gb18030 (default: detected)")
+}
+
+// layoutFlags has the flag for each field of the layout that the node can refuse.
+var layoutFlags = map[string]string{"/layout/idColumn": "id-column", "/layout/nameColumn": "name-column",
+	"/layout/sheet": "sheet", "/layout/encoding": "encoding"}
+
+// NotSentFlag adds the flag that names a file for all bad lines.
+func NotSentFlag(cmd *cobra.Command) {
+	cmd.Flags().String("not-sent", "", "write all bad lines, with their causes, to this CSV or .xlsx `file`")
+}
+
+// A Session is one command's use of the node.
+type Session struct {
+	Client *client.Client
+
+	cmd      *cobra.Command
+	progress *cli.RetryProgress
+	failing  time.Time // since when the node has been unavailable
+}
+
+// Open returns a session. A match may take any time, but the command's context ends once the node has been
+// unavailable for cli.RetryTimeout.
+func Open(cmd *cobra.Command, c *client.Client) *Session {
+	s := &Session{cmd: cmd, progress: cli.NewRetryProgress(cmd)}
+	s.progress.Stop()
+	ctx, giveUp := context.WithCancel(cmd.Context())
+	cmd.SetContext(ctx)
+	s.Client = c.OnRetry(func(e exchange.Error) {
+		s.progress.Print(cli.Sprintf(cmd, "waiting: %s %s", e.Code, e.Msg))
+		if s.failing.IsZero() {
+			s.failing = time.Now()
+		} else if time.Since(s.failing) > cli.RetryTimeout {
+			giveUp()
+		}
+	})
+	return s
+}
+
+// Prepare gives the node the roll in a file.
+func (s *Session) Prepare(form matches.Form, path string) (matches.Match, error) {
+	if err := s.checkRoll(path); err != nil {
+		return matches.Match{}, err
+	}
+	file, err := fileio.OpenInput(s.cmd, path)
+	if err != nil {
+		return matches.Match{}, err
+	}
+	defer file.Close()
+	m, err := s.Client.PrepareMatch(s.cmd.Context(), client.NewKey(), form, file)
+	return m, s.refusal(err)
+}
+
+// refusal translates what the node says about the user's input, and names the flag that resolves it.
+func (s *Session) refusal(err error) error {
+	e := exchange.AsError(err)
+	if e == nil || e.Key == nil {
+		return err
+	}
+	e.Op = ""
+	e.Msg = cli.LocaleOf(s.cmd).Translate(e.Key)
+	if flag := layoutFlags[e.Pointer]; flag != "" {
+		return cli.Hintf(errors.New(e.Msg), "say how to read the file with --%s", flag)
+	}
+	return e
+}
+
+// checkRoll refuses a file that is too large, or that a report would replace.
+func (s *Session) checkRoll(path string) error {
+	roll, err := os.Stat(path)
+	if err != nil {
+		return nil // it is standard input, or opening it reports the cause
+	}
+	if roll.Size() > matches.MaxFile {
+		return cli.Hint(cli.Errorf("%s is larger than the %d MiB that a roll may have", path, matches.MaxFile>>20),
+			"keep only the columns with the number and the name, or split the roll")
+	}
+	for _, flag := range []string{"out", "not-sent"} {
+		if report, err := os.Stat(cli.Flag(s.cmd, flag)); err == nil && os.SameFile(roll, report) {
+			return cli.Usagef(s.cmd, "--%s would replace the roll's own file", flag)
+		}
+	}
+	return nil
+}
+
+// Run submits the signatures, if any, waits for the match to end, and writes its hits to out.
+func (s *Session) Run(id string, signatures []exchange.Signature, out string) error {
+	if len(signatures) > 0 {
+		if _, err := s.Client.SignMatch(s.cmd.Context(), id, signatures...); err != nil {
+			return s.refusal(err)
+		}
+	}
+	m, err := s.wait(id)
+	if err != nil {
+		return err
+	}
+	if m.State != matches.Done {
+		return errors.Join(s.Show(m), s.stopped(m))
+	}
+	if err := errors.Join(s.save(id, matches.Hits, out), s.Show(m)); err != nil {
+		return err
+	}
+	cli.Notef(s.cmd, "Wrote the people who are found or unsure to %s.\n"+
+		"A hit is only a lead: no benefit may stop on a match alone. Confirm the hits with xinqiao match confirm.\n",
+		cli.Visible(out))
+	return nil
+}
+
+// Confirm has the node send an ordinary request about each hit, and writes the responses to out.
+func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error {
+	if _, err := s.Client.ConfirmMatch(s.cmd.Context(), id, form); err != nil {
+		return s.refusal(err)
+	}
+	m, err := s.wait(id)
+	if err != nil {
+		return err
+	}
+	c := m.Confirmation
+	if c == nil || m.Counts == nil {
+		return s.stopped(m)
+	}
+	if hits := m.Counts.Found + m.Counts.Unsure; c.Answered() < hits {
+		err := cli.Errorf("the confirmation stopped after %d of %d hits; repeat the command to resume", c.Answered(), hits)
+		return errors.Join(s.Show(m), s.withProblem(err, c.Problem))
+	}
+	if err := errors.Join(s.save(id, matches.Confirmed, out), s.Show(m)); err != nil {
+		return err
+	}
+	cli.Notef(s.cmd, "Wrote the responses to %s. Investigate each case before a benefit stops.\n", cli.Visible(out))
+	if c.Denied > 0 {
+		return cli.Exit(cli.ExitDenied, cli.Errorf("denied requests: %d; the file has their reasons", c.Denied))
+	}
+	return nil
+}
+
+func (s *Session) wait(id string) (matches.Match, error) {
+	m, err := s.Client.WaitMatch(s.cmd.Context(), id, func(m matches.Match) {
+		s.failing = time.Time{}
+		s.progress.Print(State(s.cmd, m))
+		problem := m.Problem
+		if m.Confirmation != nil {
+			problem = m.Confirmation.Problem
+		}
+		if problem != nil {
+			s.progress.Print(cli.Sprintf(s.cmd, "waiting: %s %s", problem.Code, problem.Message))
+		}
+	})
+	s.failing = time.Time{}
+	if errors.Is(err, context.Canceled) {
+		err = cli.Hintf(err, "the node continues the match %s by itself; repeat the command for the result", id)
+	}
+	return m, err
+}
+
+// save writes a report as a workbook or as CSV, by the file's extension.
+func (s *Session) save(id string, report matches.Report, path string) error {
+	encode := table.WriteCSV
+	if strings.EqualFold(filepath.Ext(path), ".xlsx") {
+		encode = table.WriteXLSX
+	}
+	write := func(w io.Writer) error {
+		return encode(w, func(row func([]string) error) error {
+			return s.refusal(s.Client.MatchReport(s.cmd.Context(), id, report, row))
+		})
+	}
+	if info, err := os.Stat(path); path == "-" || err == nil && !info.Mode().IsRegular() {
+		return fileio.WriteOutput(s.cmd, path, 0o600, write)
+	}
+	return durable.Replace(path, 0o600, write, nil) // WriteOutput would keep an older file's wider mode
+}
