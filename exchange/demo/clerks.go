@@ -26,17 +26,22 @@ func (f *founder) enrolClerks(cfg *node.Config, dir string) error {
 		return nil
 	}
 	for _, clerk := range clerks() {
-		keys, err := f.newKeys(filepath.Join(dir, string(clerk.ID)))
-		if err != nil {
-			return err
-		}
-		err = os.WriteFile(filepath.Join(dir, clerk.Key), gm.MarshalPublicPEM(keys.SignPublic()), 0o644)
-		if err := errors.Join(err, keys.Close()); err != nil {
+		if err := f.makeOperatorKey(clerk, dir); err != nil {
 			return err
 		}
 		cfg.Operators = append(cfg.Operators, clerk)
 	}
 	return nil
+}
+
+// makeOperatorKey writes an operator's keyring and public key in the department's directory.
+func (f *founder) makeOperatorKey(o node.Operator, dir string) error {
+	keys, err := f.newKeys(filepath.Join(dir, string(o.ID)))
+	if err != nil {
+		return err
+	}
+	err = os.WriteFile(filepath.Join(dir, o.Key), gm.MarshalPublicPEM(keys.SignPublic()), 0o644)
+	return errors.Join(err, keys.Close())
 }
 
 // tryCounter prints how to work at the counters.
