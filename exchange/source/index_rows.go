@@ -33,7 +33,7 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 			continue
 		}
 		if i > 0 && x.item.IsMatch() {
-			r.values = nil // the name is the first subject's
+			r.values = x.otherNames(r)
 		}
 		if err := x.put(kind, listKey, r.line, id.Key, r.values...); err != nil {
 			return err

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"regexp"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -95,9 +97,7 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	records := make([]record, len(rows))
 	for i, r := range rows {
 		records[i].status = r.status
-		if len(r.values) > 0 {
-			records[i].values = map[exchange.Field]string{exchange.MatchField: r.values[0]}
-		}
+		records[i].values = map[exchange.Field]string{exchange.MatchField: strings.Join(r.values, "\x00")}
 	}
 	records, err := m.recordsInForce(records)
 	if err != nil || len(rows) > maxSubjectRows || e.certify(m.claimOf(records)) != nil {
@@ -106,15 +106,26 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	if len(records) == 0 {
 		return exchange.PresenceAbsent
 	}
-	result := exchange.PresenceOtherName
 	for _, r := range records {
-		cell, named := r.values[exchange.MatchField]
-		stored, _ := m.convert(m.Fields[0], cell) // a bad cell is no name
-		if !named {
-			result = exchange.PresenceUnsure
-		} else if same, _ := normalize.Equal("text", stored, name); same { // an incomparable name confirms nothing
-			return exchange.PresenceFound
+		for cell := range strings.SplitSeq(r.values[exchange.MatchField], "\x00") {
+			stored, bad := m.convert(m.Fields[0], cell)
+			if same, _ := normalize.Equal("text", stored, name); same && bad == nil { // incomparable is not the same
+				return exchange.PresenceFound
+			}
 		}
 	}
-	return result
+	return exchange.PresenceOtherName
+}
+
+var otherNameTitle = regexp.MustCompile(`(?i)姓名|名字|name$|xm$|^(?:共有人|配偶|[男女]方)$`)
+
+// otherNames returns a row's names beside the mapped one, which is the first subject's. The other subjects need a name
+// too, or guessed numbers would find them unnoticed.
+func (x *index) otherNames(r row) (names []string) {
+	for i, c := range r.header[:min(len(r.header), len(r.cells))] {
+		if title := normalize.Trim(c.name); title != x.columns[0] && otherNameTitle.MatchString(title) {
+			names = append(names, r.cells[i])
+		}
+	}
+	return names
 }

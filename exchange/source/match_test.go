@@ -117,7 +117,7 @@ func TestMatch(t *testing.T) {
 		"cancelled name":    {"ID,甲·乙,已注销\nID,丙,有效", status, exchange.PresenceOtherName},
 		"unknown status":    {"ID,甲·乙,待定", status, exchange.PresenceUnsure},
 		"undeclared column": {idX + ",甲·乙,ID", "", exchange.PresenceUnsure},
-		"spouse":            {idX + ",甲·乙,ID", "other_subjects: [其他]", exchange.PresenceUnsure},
+		"spouse":            {idX + ",甲·乙,ID", "other_subjects: [其他]", exchange.PresenceOtherName},
 		"agent":             {idX + ",甲·乙,ID", "not_subjects: [其他]", exchange.PresenceAbsent},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -131,6 +131,17 @@ func TestMatch(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMatchComparesTheNameOfEverySubjectInARow(t *testing.T) {
+	t.Parallel()
+	h := newMatchHolder(t, exchange.Synthetic, "other_subjects: [配偶号码]")
+	h.export("号码,姓名,配偶号码,配偶姓名,类别\n" + idX + ",甲," + idA + ",乙,普通\n")
+	h.wantPresence(idX, "甲", exchange.PresenceFound)
+	h.wantPresence(idA, "乙", exchange.PresenceFound)
+	h.wantPresence(idX, "乙", exchange.PresenceOtherName)
+	h.wantPresence(idA, "甲", exchange.PresenceOtherName)
+	h.wantPresence(idA, "普通", exchange.PresenceOtherName)
 }
 
 func TestMatchNeedsTheWholeSource(t *testing.T) {
