@@ -33,7 +33,7 @@ var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "
 	"exchange/node/internal/editing/*", "exchange/normalize",
 	"exchange/source", "exchange/source/internal/profile", "exchange/table",
 	"exchange/internal/supply/loads", "exchange/internal/supply/match", "exchange/internal/supply/roll",
-	"ledger", "policy/catalogue", "policy/matter"}
+	"exchange/matches", "ledger", "policy/catalogue", "policy/matter"}
 
 // keyArgument gives the position of the key for each function that takes one.
 var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,

@@ -32,8 +32,11 @@ func (sh terminal) matchRolls() {
 	sh.expect("!"+match+"roll.csv --out roll.csv", "would replace the roll")
 	sh.expect("!truncate -s 129M large.csv;"+match+"large.csv", "128 MiB")
 	sh.expect("!cut -d, -f2 roll.csv |"+match+"- --lang zh", "比对需要每个人的姓名", "--name-column")
-	sh.expect("touch hits.csv;"+match+"roll.csv --out hits.csv --not-sent bad.csv; stat -c mode=%a hits.csv; cat bad.csv",
-		"repeated lines 1 found 1 unsure 1 absent 1", "NOT checked line 5", "no benefit may stop", "mode=600", "5,damaged_id")
+	sh.expect(`!printf "id,name\n990102198808080036,测一\n" |`+match+"-", "none of the 1 lines", "--synthetic=false")
+	sh.expect("touch hits.csv;"+match+
+		"roll.csv --out hits.csv --not-sent bad.csv; stat -c mode=%a hits.csv; cat bad.csv",
+		"repeated lines 1 found 1 unsure 1 absent 1", "NOT checked line 5", "no benefit may stop",
+		"mode=600", "5,damaged_id")
 	if got := sh.expect("cat hits.csv"); got != pensionHits {
 		sh.t.Errorf("hits.csv:\n%s\nwant:\n%s", got, pensionHits)
 	}

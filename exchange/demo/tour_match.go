@@ -99,7 +99,8 @@ func (s *story) offerDeaths(ctx context.Context, deaths string) error {
 	if err := s.signAndPublish(ctx, Minzheng, "policy", "item"); err != nil {
 		return err
 	}
-	out, err := s.quietly(ctx, Renshe, "share", "request", "wanted-match.yaml", "--document", "人社函〔2026〕11号", "-o", "json")
+	out, err := s.quietly(ctx, Renshe, "share", "request", "wanted-match.yaml",
+		"--document", "人社函〔2026〕11号", "-o", "json")
 	var request struct{ ID string }
 	if err := cmp.Or(err, json.Unmarshal(out, &request)); err != nil {
 		return err
@@ -121,14 +122,16 @@ func (s *story) allowRolls(ctx context.Context) error {
 	if err := node.DraftTrialMatch(s.cluster.Site(Renshe).Config, deathsMatch, []node.Operator{approver}); err != nil {
 		return err
 	}
-	return errors.Join(s.signAndPublish(ctx, Renshe, "policy", "policy"), s.signAndPublish(ctx, Renshe, "roster", "roster"))
+	return errors.Join(s.signAndPublish(ctx, Renshe, "policy", "policy"),
+		s.signAndPublish(ctx, Renshe, "roster", "roster"))
 }
 
 // signAndPublish runs "SIGNED sign" as two administrators, and then "PUBLISHED publish".
 func (s *story) signAndPublish(ctx context.Context, dept exchange.Dept, signed, published string) error {
 	for _, role := range administering[:2] {
 		dir := string(dept) + "/" + string(role)
-		_, err := s.quietly(ctx, dept, signed, "sign", "--keyring", dir+"/keys.xq", "--passphrase-file", dir+"/passphrase")
+		_, err := s.quietly(ctx, dept, signed, "sign",
+			"--keyring", dir+"/keys.xq", "--passphrase-file", dir+"/passphrase")
 		if err != nil {
 			return err
 		}
@@ -163,7 +166,8 @@ func (s *story) signMatch(ctx context.Context, m matches.Match, by exchange.Oper
 	at := time.Now().Truncate(time.Second)
 	signature, err := keys.Sign(exchange.DomainStatement, m.Statement(by, at))
 	if err == nil {
-		_, err = s.cluster.Client(Renshe).SignMatch(ctx, m.ID, exchange.Signature{By: by, At: at, Value: signature.ASN1()})
+		_, err = s.cluster.Client(Renshe).SignMatch(ctx, m.ID,
+			exchange.Signature{By: by, At: at, Value: signature.ASN1()})
 	}
 	return err
 }

@@ -223,7 +223,8 @@ func TestJavaOnBothSides(t *testing.T) {
 			c.TrustedProxies, c.Web.MinTLS, c.Systems[1].Webhook = []string{"127.0.0.1"}, "1.2", webhook
 		}
 		if c.Department == demo.Minzheng {
-			c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: rolls.exports, Items: rolls.tables}}}
+			c.Sources = map[string]source.Config{
+				"exports": {Tables: &source.Tables{Dir: rolls.exports, Items: rolls.tables}}}
 		}
 		if c.Department == demo.Shuiwu {
 			c.Sources = map[string]source.Config{"income": {Service: service}}

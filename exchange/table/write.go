@@ -109,7 +109,8 @@ func startWorkbook(archive *zip.Writer, columns int) (*bufio.Writer, error) {
 			`<Override PartName="/xl/styles.xml" ContentType="` + media + `styles+xml"/>` +
 			`<Override PartName="/xl/worksheets/sheet1.xml" ContentType="` + media + `worksheet+xml"/></Types>`},
 		{"_rels/.rels", relations +
-			`<Relationship Id="rId1" Type="` + relation + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
+			`<Relationship Id="rId1" Type="` + relation + `/officeDocument" Target="xl/workbook.xml"/>` +
+			`</Relationships>`},
 		{"xl/_rels/workbook.xml.rels", relations +
 			`<Relationship Id="rId1" Type="` + relation + `/worksheet" Target="worksheets/sheet1.xml"/>` +
 			`<Relationship Id="rId2" Type="` + relation + `/styles" Target="styles.xml"/></Relationships>`},

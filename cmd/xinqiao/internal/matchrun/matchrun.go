@@ -27,7 +27,8 @@ func LayoutFlags(cmd *cobra.Command, l *matches.Layout) {
 	flags.StringVar(&l.IDColumn, "id-column", "", "`column` with the citizen numbers (default: detected)")
 	flags.StringVar(&l.NameColumn, "name-column", "", "`column` with the names (default: detected)")
 	flags.StringVar(&l.Sheet, "sheet", "", "`name` of the workbook's sheet with the roll")
-	flags.StringVar(&l.Encoding, "encoding", "", "`encoding` of a CSV roll: utf-8, utf-16 or gb18030 (default: detected)")
+	flags.StringVar(&l.Encoding, "encoding", "",
+		"`encoding` of a CSV roll: utf-8, utf-16 or gb18030 (default: detected)")
 }
 
 // layoutFlags has the flag for each field of the layout that the node can refuse.
@@ -77,21 +78,19 @@ func (s *Session) Prepare(form matches.Form, path string) (matches.Match, error)
 	}
 	defer file.Close()
 	m, err := s.Client.PrepareMatch(s.cmd.Context(), client.NewKey(), form, file)
-	return m, s.refusal(err)
+	return m, refusal(err)
 }
 
-// refusal translates what the node says about the user's input, and names the flag that resolves it.
-func (s *Session) refusal(err error) error {
+// refusal makes what the node says about the user's input translatable, and names the flag that resolves it.
+func refusal(err error) error {
 	e := exchange.AsError(err)
 	if e == nil || e.Key == nil {
 		return err
 	}
-	e.Op = ""
-	e.Msg = cli.LocaleOf(s.cmd).Translate(e.Key)
 	if flag := layoutFlags[e.Pointer]; flag != "" {
-		return cli.Hintf(errors.New(e.Msg), "say how to read the file with --%s", flag)
+		return cli.Hintf(e.Key, "say how to read the file with --%s", flag)
 	}
-	return e
+	return cli.Hint(e.Key, "see xinqiao manual integrate/matches")
 }
 
 // checkRoll refuses a file that is too large, or that a report would replace.
@@ -116,7 +115,7 @@ func (s *Session) checkRoll(path string) error {
 func (s *Session) Run(id string, signatures []exchange.Signature, out string) error {
 	if len(signatures) > 0 {
 		if _, err := s.Client.SignMatch(s.cmd.Context(), id, signatures...); err != nil {
-			return s.refusal(err)
+			return refusal(err)
 		}
 	}
 	m, err := s.wait(id)
@@ -138,7 +137,7 @@ func (s *Session) Run(id string, signatures []exchange.Signature, out string) er
 // Confirm has the node send an ordinary request about each hit, and writes the responses to out.
 func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error {
 	if _, err := s.Client.ConfirmMatch(s.cmd.Context(), id, form); err != nil {
-		return s.refusal(err)
+		return refusal(err)
 	}
 	m, err := s.wait(id)
 	if err != nil {
@@ -149,7 +148,8 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 		return s.stopped(m)
 	}
 	if hits := m.Counts.Found + m.Counts.Unsure; c.Answered() < hits {
-		err := cli.Errorf("the confirmation stopped after %d of %d hits; repeat the command to resume", c.Answered(), hits)
+		err := cli.Errorf("the confirmation stopped after %d of %d hits; repeat the command to resume",
+			c.Answered(), hits)
 		return errors.Join(s.Show(m), s.withProblem(err, c.Problem))
 	}
 	if err := errors.Join(s.save(id, matches.Confirmed, out), s.Show(m)); err != nil {
@@ -189,7 +189,7 @@ func (s *Session) save(id string, report matches.Report, path string) error {
 	}
 	write := func(w io.Writer) error {
 		return encode(w, func(row func([]string) error) error {
-			return s.refusal(s.Client.MatchReport(s.cmd.Context(), id, report, row))
+			return refusal(s.Client.MatchReport(s.cmd.Context(), id, report, row))
 		})
 	}
 	if info, err := os.Stat(path); path == "-" || err == nil && !info.Mode().IsRegular() {

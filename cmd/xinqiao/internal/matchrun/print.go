@@ -51,7 +51,8 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 			c.Found, c.Unsure, c.Absent, cli.LocalTime(c.AsOf), m.Admission.Index, m.Result.Index)
 	}
 	if c := m.Confirmation; c != nil {
-		cli.Printf(cmd, w, "confirmation\t%d allowed, %d without a record, %d denied\n", c.Allowed, c.NoRecord, c.Denied)
+		cli.Printf(cmd, w, "confirmation\t%d allowed, %d without a record, %d denied\n",
+			c.Allowed, c.NoRecord, c.Denied)
 	}
 	if p := m.Problem; p != nil {
 		cli.Printf(cmd, w, "problem\t%s\n", cli.Visible(p.Code))

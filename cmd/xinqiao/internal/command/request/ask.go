@@ -67,8 +67,9 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 				return err
 			}
 			if table != "" && len(questions) >= largeTable {
-				cli.Notef(cmd, "Each of these %d requests uses the department's quota. To learn only who is in a register,\n"+
-					"xinqiao match needs two requests in all (xinqiao manual integrate/matches).\n", len(questions))
+				cli.Notef(cmd,
+					"Each of these %d requests uses the department's quota. To learn only who is in a register,\n"+
+						"xinqiao match needs two requests in all (xinqiao manual integrate/matches).\n", len(questions))
 			}
 			if key == "" {
 				key = client.NewKey()

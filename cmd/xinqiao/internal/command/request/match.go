@@ -142,8 +142,9 @@ func newMatchConfirm() *cobra.Command {
 		Short: "Confirm the hits by ordinary requests",
 		Long: `Request the signed record of each hit, under the match's statutes, case and operator. Each person
 gets a notice. Repeat the command to resume. The exit code is 4 if some requests were denied.`,
-		Example: "  xinqiao match confirm " + exampleMatch + " --item civil/deaths --field died_on --out confirmed.xlsx",
-		Args:    cli.ExactArgs(1),
+		Example: "  xinqiao match confirm " + exampleMatch +
+			" --item civil/deaths --field died_on --out confirmed.xlsx",
+		Args: cli.ExactArgs(1),
 		RunE: cli.With(openMatchSession, func(cmd *cobra.Command, s *matchrun.Session, args []string) (err error) {
 			if form.Params, err = apiform.ParseParams(params); err != nil {
 				return cli.UsageError(cmd, err)

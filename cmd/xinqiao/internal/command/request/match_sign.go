@@ -65,7 +65,8 @@ func (s *matchSigner) run(cmd *cobra.Command, args []string) error {
 	}
 	err = fileio.WriteOutput(cmd, s.out, 0o600, func(w io.Writer) error { return cli.PrintJSON(w, signature) })
 	if err == nil {
-		cli.Notef(cmd, "Signed as %s. Give %s to xinqiao match run within an hour.\n", cli.Visible(s.by), cli.Visible(s.out))
+		cli.Notef(cmd, "Signed as %s. Give %s to xinqiao match run within an hour.\n",
+			cli.Visible(s.by), cli.Visible(s.out))
 	}
 	return err
 }

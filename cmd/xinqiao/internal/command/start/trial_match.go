@@ -16,6 +16,9 @@ import (
 	"xinqiao/exchange/matches"
 )
 
+// noUsableLine is the key of the error for a roll of real numbers in a synthetic trial, or the reverse.
+const noUsableLine = "none of the %d lines can be matched; line %d: %w"
+
 func newTrialMatch(t *trial.Trial) *cobra.Command {
 	var layout matches.Layout
 	cmd := cli.New(&cobra.Command{
@@ -55,7 +58,7 @@ func matchTrial(cmd *cobra.Command, t *trial.Trial, name, file string, layout ma
 		return cli.Errorf("share the item first: xinqiao trial share%s %s", render.TrialDirFlag(t), name)
 	}
 	m, err := session.Prepare(trial.MatchForm(item.Item, item.statute, layout), file)
-	if exchange.Is(err, exchange.Invalid) && exchange.AsError(err).Pointer == "/file" {
+	if key := (*exchange.Message)(nil); errors.As(err, &key) && key.Key == noUsableLine {
 		return cli.Hint(err, render.PopulationHint)
 	} else if err != nil {
 		return err
