@@ -60,7 +60,12 @@ type Access struct {
 	Basis       string           `json:"basis,omitempty"` // a policy.BasisKind
 	Laws        []string         `json:"laws,omitempty"`  // that a statutory duty cites
 	Area        string           `json:"area,omitempty"`  // set if the row was delivered in this area's table
+	Roll        int              `json:"roll,omitempty"`  // of a match: the number of people on its roll
+	Hit         bool             `json:"hit,omitempty"`   // it is a match's result, which names the person
 }
+
+// Others returns how many other people were on a match's roll.
+func (a Access) Others() int { return a.Roll - 1 }
 
 // A Field is one field of an access, with how much of it was requested.
 type Field struct {

@@ -28,9 +28,10 @@ type Row struct {
 	When           web.Time
 	Title          string // of the item, or its class
 	Outcome        string
-	Subject        string // masked
+	Subject        string // masked, or the size of a roll
 	Alias          string
 	Table          bool
+	Match          string // as in audit.Summary
 	Basis          string
 	EmergencyState string
 	Reviewed       review.Outcome
@@ -88,6 +89,10 @@ func (c *Reader) Describe(r *web.Request, rows []exchange.LedgerRow) ([]Row, err
 			}
 			views[i].Subject, views[i].Alias = summary.Subject, summary.Alias
 			views[i].Table = summary.Table
+			views[i].Match = summary.Match
+			if summary.Roll > 0 {
+				views[i].Subject = r.T("row.roll", summary.Roll)
+			}
 			views[i].Basis = cmp.Or(string(summary.Basis), "none")
 		}
 	}

@@ -19,6 +19,8 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 			access.Purpose, access.PurposeName = d.Purpose, g.Purposes.Of(string(d.Purpose))
 			access.Matter, access.MatterName = d.Matter, g.Matters.Of(string(d.Matter))
 			access.Case, access.Basis, access.Laws, access.Area = d.Case, d.Basis, d.Laws, d.Area
+			access.Roll = int(d.Roll)
+			access.Hit = d.Hit
 			for _, v := range d.Views {
 				access.Fields = append(access.Fields,
 					citizen.Field{Name: v.Field, Mode: v.Mode, Title: g.Fields(a.Holder, d.Item).Of(string(v.Field))})

@@ -25,6 +25,8 @@ type Summary struct {
 	Alias   string           // a short code that tells subjects with the same mask apart
 	Basis   policy.BasisKind // empty if the request named none
 	Table   bool             // the subject is an area
+	Roll    int              // the number of people, if the subject is a roll
+	Match   string           // then "admission" or "result"
 }
 
 // Names lists the terms that officers can search by.

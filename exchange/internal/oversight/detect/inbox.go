@@ -171,7 +171,8 @@ func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) (e m
 		Holder: row.Holder, Item: detail.Item, Case: detail.Case, Outcome: row.Outcome,
 		Unit: detail.Unit, Basis: misuse.Basis{ID: detail.Authority}}
 	if row.Index >= d.cursor.atStart || d.cfg.Clock().Sub(row.Time) < basisHistory {
-		if e.Basis = basisOf(detail); row.Requester == d.cfg.Self {
+		e.Basis = basisOf(detail)
+		if row.Requester == d.cfg.Self && detail.Subject.Kind != exchange.Roll { // a roll is never a party to a case
 			e.Relation = d.cfg.Staff.Relation(detail.Operator, detail.Subject)
 			e.Role, err = d.cfg.Role(detail.Case, detail.Subject)
 		}

@@ -67,8 +67,15 @@ func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
 	tag := gm.HMAC(a.reader.query.host.ID.Engine, a.aliasKey[:], []byte(body.Subject.Key()))
 	s := audit.Summary{Subject: audit.Mask(body.Subject.Key()), Alias: base32.StdEncoding.EncodeToString(tag[:5])[:4]}
 	s.Table = body.Subject.Kind == exchange.Area
-	if _, basis := requestOf(body); basis != nil {
+	q, basis := requestOf(body)
+	if basis != nil {
 		s.Basis = basis.Basis
+	}
+	if s.Roll = body.Subject.RollSize(); s.Roll > 0 {
+		s.Match = "admission"
+		if q.Admission != nil {
+			s.Match = "result"
+		}
 	}
 	return s, nil
 }
