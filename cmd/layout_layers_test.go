@@ -53,6 +53,7 @@ func layers() []layer {
 		{"exchange/console/internal/oversight", area},
 		{"exchange/console/internal/sharing", area},
 		{"exchange/console/internal/counter", area + folders("casework citizen")},
+		{"exchange/console/internal/matching", area + folders("casework supply")},
 		{"exchange/console/internal/citizen", area + folders("citizen")},
 		{"exchange/console/...", area},
 		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive" +

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange/console/internal/citizen"
 	"xinqiao/exchange/console/internal/counter"
+	"xinqiao/exchange/console/internal/matching"
 	"xinqiao/exchange/console/internal/oversight"
 	"xinqiao/exchange/console/internal/search"
 	"xinqiao/exchange/console/internal/sharing"
@@ -56,6 +57,7 @@ func allAreas(cfg Config) []*web.Area {
 		Health: cfg.Health, Rules: cfg.Rules, Roster: cfg.Roster, Staff: cfg.Staff, Items: cfg.Items,
 		Recalls: cfg.Recalls, CanSign: cfg.Signatures != nil}
 	loads, _ := cfg.Items.(search.Loads)
+	matches, _ := cfg.Counter.(matching.Backend)
 	c.areas = []*web.Area{
 		view.Area(),
 		search.Area(search.Deps{Reader: reader, Population: cfg.Population, Engines: cfg.Engines, Members: cfg.Members,
@@ -64,6 +66,7 @@ func allAreas(cfg Config) []*web.Area {
 		sharing.Area(c.sharing),
 		counter.Area(counter.Deps{Counter: cfg.Counter, Inquiries: cfg.Inquiries, PortalURL: cfg.PortalURL,
 			EndInquiry: cfg.EndInquiry, CanSign: cfg.Signatures != nil}),
+		matching.Area(matching.Deps{Backend: matches, CanSign: cfg.Signatures != nil}),
 		oversight.Area(oversight.Deps{Reader: reader, Flags: cfg.Flags, Reviews: cfg.Reviews, Batches: cfg.Batches,
 			Staff: cfg.Staff}),
 		citizen.Area(citizen.Deps{Reader: reader, Complaints: cfg.Complaints, Disclosures: cfg.Disclosures,

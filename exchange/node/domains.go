@@ -26,7 +26,7 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	privacy := assemble.NewPrivacy(base, d.core)
-	d.casework = assemble.NewCasework(base, d.core, privacy)
+	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy)
 	db := records.NewDB(n.pair.records(), n.host.ID.Keys)
 	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {
 		return err

@@ -24,6 +24,7 @@ const (
 	usherClerk  = "counter-usher" // no rule names the role
 	townClerk   = "owner"         // of a township; an administrator has the same ID
 	townWitness = "counter-town"
+	matchClerk  = "counter-match" // of the same township
 )
 
 // enrolClerks puts clerks with keys on the rosters of zhujian and of the service centre, before the nodes start.
@@ -32,7 +33,8 @@ func (w world) enrolClerks() {
 		site, entries := w.Site(dept), "\noperators:\n"
 		for _, c := range [][2]string{{firstClerk, "case_handler, name: 王敏"}, {secondClerk, "case_handler, name: 赵磊"},
 			{chiefClerk, "supervisor"}, {townClerk, "case_handler, unit: east-town"},
-			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}, {usherClerk, "reviewer"}} {
+			{townWitness, "reviewer, unit: east-town"}, {"counter-batch", "case_handler"}, {usherClerk, "reviewer"},
+			{matchClerk, "case_handler, unit: east-town"}} {
 			keys := must(keyring.CreateWithCost(w.clerkKey(dept, c[0]), []byte(passphraseOf(c[0])), gm.Emmansun(),
 				keyring.Cost{Time: 1, MemoryKiB: 8 << 10, Threads: 1}))
 			must(0, os.WriteFile(w.clerkKey(dept, c[0])+".pem", gm.MarshalPublicPEM(keys.SignPublic()), 0o600))

@@ -97,7 +97,7 @@ func mistakes() []mistake {
 // refuseEveryForm has every form of the console refused, and finds its input kept.
 func refuseEveryForm(w workbench) {
 	w.PublishMatters(w.t, demo.Zhujian)
-	covered := slices.Clone(nothingToType)
+	covered := append([]string{"match", "match_new"}, nothingToType...) // matchRoll has those two refused
 	for _, m := range mistakes() {
 		covered = append(covered, m.template)
 		w.job(m.template+" "+m.field, m.refuse)

@@ -55,6 +55,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("item from a database", workbench.databaseItem)
 	w.job("item recall", workbench.recallItem)
 	w.job("forms", refuseEveryForm)
+	w.job("match", matchRoll)
 	// This comes last: it moves the clock and stops a node.
 	w.job("grants", manageGrant)
 }

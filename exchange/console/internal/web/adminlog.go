@@ -55,7 +55,7 @@ func (s *server) record(r *Request, kind string, act func() error) error {
 		err := act()
 		if status := max(r.sent, r.Form.status()); status >= http.StatusBadRequest {
 			e.Outcome = cmp.Or(map[int]string{http.StatusForbidden: adminlog.Refused}[status], adminlog.Failed)
-		} else if err == nil {
+		} else if err == nil || r.sent == http.StatusOK { // a download that broke off has released a part
 			e.Target = targetOf(r)
 		}
 		return err
@@ -72,7 +72,7 @@ func (r *Request) signatureRecorder(p signing.Payload) func(signer string, run f
 	r.act.Title = [2]string{view.Title.ZH, view.Title.EN}
 	e := adminlog.Event{Kind: adminlog.Signature, Action: r.act.Action, Title: r.act.Title, Target: targetOf(r)}
 	return func(signer string, run func(*adminlog.Event) error) error {
-		e.Who = signer
+		e.Who = string(signing.OperatorOf(signer))
 		return r.server.AdminLog.Do(e, run)
 	}
 }

@@ -20,6 +20,8 @@ type Area struct {
 	Figures []func(r *Request, from, to time.Time) ([]FigureGroup, error)
 	// OnLogout, if set, is called when an officer's session in this browser is closed or replaced.
 	OnLogout func(*Request)
+	// AuditClerks records the acts of clerks too. Otherwise that is left to the ledger.
+	AuditClerks bool
 
 	routes []*Route
 	links  []*Link
@@ -34,6 +36,7 @@ type Route struct {
 	Audited     bool // each request is recorded as an administrator's act; the default for a POST
 	WhileBehind bool // the page also opens on a replica that is behind
 
+	area    *Area
 	pattern string
 	roles   Roles
 	handle  Handler
@@ -41,7 +44,7 @@ type Route struct {
 
 // Handle adds a route. The pattern is that of an http.ServeMux.
 func (a *Area) Handle(pattern string, roles Roles, handle Handler) *Route {
-	route := &Route{pattern: pattern, roles: roles, handle: handle, WhileBehind: roles == everyone,
+	route := &Route{area: a, pattern: pattern, roles: roles, handle: handle, WhileBehind: roles == everyone,
 		Audited: strings.HasPrefix(pattern, "POST ") && roles != everyone}
 	a.routes = append(a.routes, route)
 	return route

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"net/http"
 	"strings"
 	"sync"
@@ -53,6 +54,9 @@ func (s *server) submit(r *Request, handle func() error) error {
 	}
 	return err
 }
+
+// IdempotencyKey names the showing of the submitted form. It is random if a program has sent the form.
+func (r *Request) IdempotencyKey() string { return cmp.Or(r.token, rand.Text()) }
 
 // input returns all that the request has submitted.
 func (r *Request) input() draft {

@@ -78,12 +78,20 @@ func (r *Request) Purpose(p exchange.Purpose) string {
 
 // OperatorName returns what people call an operator. Only this department's have names; "" also stands for it.
 func (r *Request) OperatorName(dept exchange.Dept, id exchange.Operator) string {
-	if r.server.Roster != nil && cmp.Or(dept, r.Self) == r.Self {
-		if name := r.server.Roster.Name(id); name != "" {
+	if cmp.Or(dept, r.Self) == r.Self {
+		if name := r.RosterName(id); name != "" {
 			return r.T("roster.named", name, id)
 		}
 	}
 	return string(id)
+}
+
+// RosterName returns the bare name of one of this department's operators, or "".
+func (r *Request) RosterName(id exchange.Operator) string {
+	if r.server.Roster == nil {
+		return ""
+	}
+	return r.server.Roster.Name(id)
 }
 
 // OperatorsNamed returns this department's operators who have a name.

@@ -199,7 +199,7 @@ func (s *server) identify(r *Request) {
 
 func (s *server) handle(r *Request, route *Route) error {
 	run := func() error { return route.handle(r) }
-	if route.Audited && !r.Is(RoleClerk) { // the ledger records the work of clerks
+	if route.Audited && (!r.Is(RoleClerk) || route.area.AuditClerks) {
 		act := run
 		run = func() error { return s.record(r, adminlog.Console, act) }
 	}

@@ -11,6 +11,9 @@ import (
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/casework/definition"
+	"xinqiao/exchange/internal/supply/match"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/editing/itemdesk"
 	"xinqiao/exchange/node/internal/metrics"
 )
 
@@ -21,7 +24,7 @@ type Casework struct {
 }
 
 // NewCasework wires the casework domain.
-func NewCasework(b Base, core Core, privacy Privacy) Casework {
+func NewCasework(b Base, core Core, supply Supply, privacy Privacy) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
 	duties := b.Host.Config.CounterDuties
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
@@ -35,7 +38,7 @@ func NewCasework(b Base, core Core, privacy Privacy) Casework {
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
-			f.Console.Counter = counter{service, matters, f.API.Files}
+			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches}
 			f.Peer.Joint = service
 			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
@@ -72,8 +75,15 @@ func snapshotWithUses(
 type counter struct {
 	*casework.Service
 	*definition.Registry
-	files api.Files
+	files   api.Files
+	matches *match.Service
 }
+
+// Matches gives the console its pages for matches.
+func (c counter) Matches() *match.Service { return c.matches }
+
+// Translate words an error about an uploaded roll.
+func (counter) Translate(err error) lang.Text { return itemdesk.TranslateError(err) }
 
 // WriteCopy implements console.Counter.
 func (c counter) WriteCopy(ctx context.Context, system, id string, field exchange.Field,

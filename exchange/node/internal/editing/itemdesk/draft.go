@@ -107,7 +107,7 @@ func (d *Desk) explain(w *draft, err error) error {
 	} else if exchange.Is(err, exchange.Unavailable) {
 		return err
 	}
-	return &offer.Refusal{Reason: "unreadable", Detail: translateError(err)}
+	return &offer.Refusal{Reason: "unreadable", Detail: TranslateError(err)}
 }
 
 // with calls do with the officer's draft locked, if it still has that ID.

@@ -24,12 +24,13 @@ func translate(english string, key *exchange.Message) lang.Text {
 	if key == nil {
 		return lang.Text{ZH: cmp.Or(all[english].ZH, english), EN: english}
 	}
-	chinese := all.Format(key.Key, key.Args, func(err error) string { return translateError(err).ZH })
+	chinese := all.Format(key.Key, key.Args, func(err error) string { return TranslateError(err).ZH })
 	return lang.Text{ZH: chinese, EN: key.Error()}
 }
 
-// translateError leaves out what has been put around the first message, such as the path of an upload.
-func translateError(err error) lang.Text {
+// TranslateError returns an error in both languages. It leaves out what has been put around the first message,
+// such as the path of an upload.
+func TranslateError(err error) lang.Text {
 	key, _ := errors.AsType[*exchange.Message](err)
 	for key == nil && errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)
