@@ -165,7 +165,8 @@ func printAudit(cmd *cobra.Command, w io.Writer, r audit.Report) {
 			x.Access, x.Requester, x.Holder, x.By, at(x.Time), x.Reason, x.Order)
 	}
 	for _, entry := range r.Unindexed {
-		cli.Printf(cmd, w, "entry %d delivered a table or roll that may name the subject: no file has its full index\n", entry)
+		cli.Printf(cmd, w, "entry %d delivered a table or roll that may name the subject: no file has its full index\n",
+			entry)
 	}
 	for _, x := range r.Findings {
 		fmt.Fprintln(w, findingText(cmd, x))
