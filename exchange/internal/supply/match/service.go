@@ -121,7 +121,7 @@ func (s *Service) load(key []byte) (*record, error) {
 		return nil, err
 	}
 	if !found {
-		return nil, errNoMatch
+		return nil, ErrNoMatch
 	}
 	r := &record{key: key}
 	return r, json.Unmarshal(raw, r)
@@ -129,7 +129,7 @@ func (s *Service) load(key []byte) (*record, error) {
 
 func (s *Service) find(by matches.Caller, id string) (*record, error) {
 	if !exchange.ValidID(id) {
-		return nil, errNoMatch
+		return nil, ErrNoMatch
 	}
 	key, err := s.keyOf(by, id)
 	if err != nil {
@@ -216,7 +216,7 @@ func (s *Service) List(_ context.Context, by matches.Caller) ([]matches.Match, e
 	for _, key := range keys {
 		if r, err := s.load(key); err == nil {
 			list = append(list, s.view(r))
-		} else if err != errNoMatch {
+		} else if err != ErrNoMatch {
 			return nil, err
 		}
 	}

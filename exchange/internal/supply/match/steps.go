@@ -18,10 +18,6 @@ import (
 	"xinqiao/policy"
 )
 
-var errSignAgain error = &exchange.Error{Kind: exchange.Expired, Code: exchange.DenyUnsigned,
-	Msg:  "the signatures expired, or were used up, before the admission arrived",
-	Hint: "have both officers sign the match again"}
-
 // admit asks the holder to accept the roll. The request has only the roll's commitment.
 func (s *Service) admit(ctx context.Context, r *record) error {
 	q := r.question()
@@ -30,7 +26,7 @@ func (s *Service) admit(ctx context.Context, r *record) error {
 	switch {
 	case err != nil && strings.HasPrefix(exchange.AsError(err).Pointer, "/signatures"),
 		slices.Equal(policy.Codes(a.Reasons), []exchange.Code{exchange.DenyUnsigned}):
-		return errSignAgain
+		return ErrSignAgain
 	case err != nil:
 		return err
 	}

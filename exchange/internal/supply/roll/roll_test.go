@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/text/encoding/simplifiedchinese"
-
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -31,7 +29,8 @@ func read(text string) (Roll, error) {
 
 func TestSpellingDoesNotMatter(t *testing.T) {
 	clean := "身份证号,姓名\n" + second + ",李四\n" + first + ",张三\n"
-	gbk, _ := simplifiedchinese.GBK.NewEncoder().String(clean)
+	gbk := strings.NewReplacer("身份证号", "\xc9\xed\xb7\xdd\xd6\xa4\xba\xc5", "姓名", "\xd0\xd5\xc3\xfb",
+		"张三", "\xd5\xc5\xc8\xfd", "李四", "\xc0\xee\xcb\xc4").Replace(clean)
 	for name, text := range map[string]string{
 		"clean":             clean,
 		"GBK":               gbk,
