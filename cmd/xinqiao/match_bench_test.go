@@ -30,8 +30,6 @@ func BenchmarkMatch(b *testing.B) {
 	t.writeFiles(rows / 10)
 	t.writeFiles(rows)
 	t.share("bench/lookup", "--file register-100000.csv --field name=name --basis statutory_duty --statute '试用 第一条'")
-	t.run(fmt.Sprintf("head -%d roll-100000.csv >asked.csv", 1+asked))
-	table := t.measure("xinqiao ask each.json --duty duty.json --table asked.csv " + t.flags + " || test $? = 4")
 	origins := map[string]string{"file": "--file register-%d.csv"}
 	if os.Getenv("PGHOST") != "" {
 		t.run(`umask 77; echo "postgres://$PGUSER:$PGPASSWORD@127.0.0.1:$PGPORT/postgres?sslmode=disable" >db.url
@@ -40,10 +38,14 @@ func BenchmarkMatch(b *testing.B) {
 			done`)
 		origins["postgres"] = "--url-file db.url --query 'SELECT * FROM r%d'"
 	}
-	b.ReportMetric(table.cpu.Seconds()*1e6/asked, "ask-cpu-µs/person")
 	for name, origin := range origins {
 		t.share("bench/small-"+name, "--match "+fmt.Sprintf(origin, rows/10))
 		t.share("bench/large-"+name, "--match "+fmt.Sprintf(origin, rows))
+	}
+	t.run(fmt.Sprintf("head -%d roll-100000.csv >asked.csv", 1+asked))
+	table := t.measure("xinqiao ask each.json --duty duty.json --table asked.csv " + t.flags + " || test $? = 4")
+	b.ReportMetric(table.cpu.Seconds()*1e6/asked, "ask-cpu-µs/person")
+	for name := range origins {
 		small := t.match("bench/small-"+name, rows/10)
 		large := t.match("bench/large-"+name, rows)
 		b.ReportMetric(large.elapsed.Seconds(), name+"-s")
@@ -67,7 +69,8 @@ type matchTrial struct {
 func (t *matchTrial) check(err error) {
 	t.Helper()
 	if err != nil {
-		t.Fatal(err)
+		stderr, _ := os.ReadFile(filepath.Join(t.dir, "stderr"))
+		t.Fatalf("%v\n%s", err, stderr)
 	}
 }
 
@@ -88,7 +91,7 @@ func startMatchTrial(b *testing.B) *matchTrial {
 	t.check(err)
 	processes, _ := filepath.Glob("/proc/[0-9]*")
 	for _, p := range processes {
-		if line, _ := os.ReadFile(p + "/cmdline"); strings.Contains(string(line), own.Dir) {
+		if dir, _ := os.Readlink(p + "/cwd"); strings.HasPrefix(dir, t.dir) {
 			t.nodes = append(t.nodes, p)
 		}
 	}
@@ -103,7 +106,7 @@ func startMatchTrial(b *testing.B) *matchTrial {
 }
 
 func (t *matchTrial) command(script string) *exec.Cmd {
-	cmd := exec.Command("bash", "-ec", "exec 2>>errors; "+script)
+	cmd := exec.Command("bash", "-ec", "exec 2>stderr; "+script)
 	cmd.Dir = t.dir
 	cmd.Env = append(os.Environ(), t.path)
 	return cmd
@@ -112,10 +115,7 @@ func (t *matchTrial) command(script string) *exec.Cmd {
 func (t *matchTrial) run(script string) []byte {
 	t.Helper()
 	out, err := t.command(script).Output()
-	if err != nil {
-		log, _ := os.ReadFile(filepath.Join(t.dir, "errors"))
-		t.Fatalf("%s: %v\n%s\n%s", script, err, out, log[max(0, len(log)-2000):])
-	}
+	t.check(err)
 	return out
 }
 

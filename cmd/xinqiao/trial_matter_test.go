@@ -17,7 +17,7 @@ func (sh terminal) ownMatter() {
 	}
 	const edited = " allowance.yaml | xinqiao trial matter -"
 	sh.expect("!xinqiao matter check allowance.yaml --config xinqiao-trial/requester/node.yaml",
-		"gap: the baseline has no role supervisor")
+		"gap: the roster has no supervisor")
 	sh.expect("!xinqiao trial matter allowance.yaml", "run xinqiao item add my/household")
 	sh.expect("!sed s/requester/minzheng/"+edited, "write lead: requester")
 

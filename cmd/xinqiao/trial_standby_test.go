@@ -79,6 +79,8 @@ func TestTrialTakeover(t *testing.T) {
 	sh.expect(fmt.Sprintf("kill -STOP %d; (timeout 50 %s/livez || echo curl=$?) & %s > proxied & %s > direct & %s; wait",
 		pid, curl+shared, call+shared, call+first+","+second, ask), "curl=35", "2015-10-01")
 	sh.expect("grep -q civil/marriage proxied; grep -q civil/marriage direct;" + kill)
+	sh.expect(add+"my/match --match --file m.xlsx; xinqiao trial share my/match; xinqiao trial match my/match m.xlsx",
+		"unsure 0 absent 0")
 	writeFile(t, filepath.Join(sh.dir, "later.csv"), "证件号,类别\n990102198808080037,低保\n")
 	sh.expect(add + "my/later --file later.csv; xinqiao trial share my/later")
 	writeFile(t, filepath.Join(sh.dir, "later.yaml"), `{matter: "000799002000", lead: requester, purpose: relief,
@@ -86,8 +88,6 @@ func TestTrialTakeover(t *testing.T) {
   needs: [{id: kind, title: {zh: 类别, en: Kind}, parties: [applicant], type: relief, origin: exchange,
     holder: holder, item: my/later, views: {column_2: value}, basis: consent}]}`)
 	sh.expect("xinqiao trial matter later.yaml", "Published")
-	sh.expect(add+"my/match --match --file m.xlsx; xinqiao trial share my/match; xinqiao trial match my/match m.xlsx",
-		"unsure 0 absent 0")
 
 	sh.expect("xinqiao trial stop; xinqiao trial start", "active host is xinqiao-trial/holder-2/node.yaml")
 	sh.expect("xinqiao standby switch --config xinqiao-trial/holder-2/node.yaml")

@@ -45,6 +45,7 @@ matters:
   - {code: "` + matter + `", zh: 试用事项, en: Trial matter}
 roles:
   - {code: case_handler, zh: 经办人, en: case handler}
+  - {code: supervisor, zh: 负责人, en: supervisor}
 materials:
   - {code: trial-material, zh: 试用材料, en: Trial material}
 bases: [consent, statutory_duty]

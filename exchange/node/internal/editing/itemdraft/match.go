@@ -43,6 +43,10 @@ func (d *draft) askMatch() {
 	if d.subject.kind() != exchange.Person {
 		d.problems = append(d.problems, "--subject: a match needs a column with citizen numbers")
 	}
+	if !slices.ContainsFunc(d.Book.Words.Roles, func(t policy.Term) bool { return t.Code == string(policy.Supervisor) }) {
+		d.problems = append(d.problems,
+			"--match: a supervisor signs each match: ask the sharing authority to add that role to the baseline")
+	}
 	if i := slices.IndexFunc(d.columns, d.isOwnName); i >= 0 {
 		d.assume("name-column", d.columns[i].title())
 	}
