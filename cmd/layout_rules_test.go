@@ -64,6 +64,7 @@ func house() houseRules {
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",
+				"exchange/matches",                                  // its test
 				"exchange/source", "exchange/console/internal/e2e"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
 			"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},

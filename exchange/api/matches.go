@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/table"
 )
 
 // Matches checks rolls against other departments' registers. It validates the forms, and works in the background.
@@ -109,8 +108,8 @@ func (s *server) matchReport(w http.ResponseWriter, r *http.Request, sys System)
 		return err
 	}
 	report := matches.Report(r.PathValue("report"))
-	if !slices.Contains([]matches.Report{matches.Hits, matches.NotSent, matches.Confirmed}, report) {
-		return invalid(exchange.CodeField, "", "the report in the URL is not hits, not-sent or confirmed")
+	if !slices.Contains([]matches.Report{matches.Roll, matches.Hits, matches.NotSent, matches.Confirmed}, report) {
+		return invalid(exchange.CodeField, "", "the report in the URL is not roll, hits, not-sent or confirmed")
 	}
 	done, err := s.atFiles()
 	if err != nil {
@@ -118,7 +117,7 @@ func (s *server) matchReport(w http.ResponseWriter, r *http.Request, sys System)
 	}
 	defer done()
 	out := &csvResponse{w: w, name: string(report)}
-	err = table.WriteCSV(patient{out, http.NewResponseController(w)}, func(row func([]string) error) error {
+	err = matches.WriteCSV(patient{out, http.NewResponseController(w)}, func(row func([]string) error) error {
 		return s.cfg.Matches.Report(r.Context(), matchCaller(sys), id, report, row)
 	})
 	if err != nil && out.started {

@@ -1507,12 +1507,13 @@ paths:
       summary: 下载比对报告 / Download a report of a match
       description: >-
         Scope `exchange`. `hits` has the columns `id`, `name`, `result` (`found` or `unsure`) and `line`. `confirmed`
-        adds `outcome`, `reasons`, `exchange`, `entry` and the requested fields. `not-sent` lists every bad line with
+        adds `outcome`, `reasons`, `exchange`, `entry` and the requested fields. `roll` has `id` and `name` of
+        everybody on an unfinished match's roll, for the officers to check before they sign. `not-sent` lists every bad line with
         its cause. A cell that could be a formula, or that starts with an apostrophe, has an apostrophe in front. If a
         report fails midway, the node breaks the connection; discard what has arrived.
       parameters:
         - $ref: '#/components/parameters/PathID'
-        - {name: report, in: path, required: true, schema: {type: string, enum: [hits, not-sent, confirmed]}}
+        - {name: report, in: path, required: true, schema: {type: string, enum: [roll, hits, not-sent, confirmed]}}
       responses:
         '200':
           description: UTF-8 text with a header row.

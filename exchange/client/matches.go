@@ -127,7 +127,7 @@ func (c *Client) WaitMatch(ctx context.Context, id string, progress func(matches
 }
 
 // MatchReport fetches a whole report, and then calls row for its header and each row. The cells are not escaped for
-// spreadsheets; table.WriteCSV and table.WriteXLSX write them safely.
+// spreadsheets; matches.WriteCSV and matches.WriteXLSX write them safely.
 func (c *Client) MatchReport(ctx context.Context, id string, r matches.Report, row func([]string) error) error {
 	bulk := c.forBulk()
 	defer bulk.http.CloseIdleConnections()

@@ -161,6 +161,7 @@ type Report string
 const (
 	Hits    Report = "hits"     // id, name, result (Found or Unsure) and line
 	NotSent Report = "not-sent" // line, cause and its description
+	Roll    Report = "roll"     // id and name, for the officers to check before they sign
 	// Confirmed has the columns of Hits, then outcome, reasons, exchange, entry and the requested fields. A person has
 	// one row for each row of a list.
 	Confirmed Report = "confirmed"

@@ -3,8 +3,6 @@
 // Text may be separated by commas, semicolons, tabs or signs such as |, use any line ending, and be encoded in UTF-8,
 // UTF-16 or GB 18030. Titles, repeated headers, totals, signatures and empty rows are skipped.
 //
-// [WriteCSV] and [WriteXLSX] write reports in which text stays text.
-//
 // A row that is missed can become a signed "no record". A row with a cell that resembles an identifier is therefore
 // always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
 // sheets but never the value of a data cell, so they can be logged.

@@ -17,7 +17,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/table"
 	"xinqiao/ledger/durable"
 )
 
@@ -183,9 +182,9 @@ func (s *Session) wait(id string) (matches.Match, error) {
 
 // save writes a report as a workbook or as CSV, by the file's extension.
 func (s *Session) save(id string, report matches.Report, path string) error {
-	encode := table.WriteCSV
+	encode := matches.WriteCSV
 	if strings.EqualFold(filepath.Ext(path), ".xlsx") {
-		encode = table.WriteXLSX
+		encode = matches.WriteXLSX
 	}
 	write := func(w io.Writer) error {
 		return encode(w, func(row func([]string) error) error {

@@ -68,13 +68,16 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 	}
 }
 
-// Show prints a match, and writes the file that --not-sent names.
+// Show prints a match, and writes the files that --not-sent and --roll name.
 func (s *Session) Show(m matches.Match) (err error) {
-	notSent := cli.Flag(s.cmd, "not-sent")
-	if notSent != "" {
-		err = s.save(m.ID, matches.NotSent, notSent)
+	paths := []string{cli.Flag(s.cmd, "out")}
+	for _, report := range []matches.Report{matches.NotSent, matches.Roll} {
+		if path := cli.Flag(s.cmd, string(report)); path != "" {
+			err = errors.Join(err, s.save(m.ID, report, path))
+			paths = append(paths, path)
+		}
 	}
-	if notSent == "-" || cli.Flag(s.cmd, "out") == "-" { // standard output has the report
+	if slices.Contains(paths, "-") { // standard output has the report
 		s.cmd.SetOut(s.cmd.ErrOrStderr())
 	}
 	return errors.Join(err, cli.Show(s.cmd, m, func(w io.Writer) { Print(s.cmd, w, m) }))

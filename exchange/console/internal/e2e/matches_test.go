@@ -123,6 +123,7 @@ func matchRoll(w workbench) {
 	b.lacks("将被拒绝")
 	b.inspectBoth("match-prepared")
 	w.wantsSheet(address+"/not-sent", "行号|原因\n6|公民身份号码不完整", "7|没有姓名\n")
+	w.wantsSheet(address+"/roll", "|姓名\n")
 	b.click("#sign")
 	w.s.untilShown("#sign:enabled")
 	w.s.inspectOffline("match-signer")
@@ -246,8 +247,8 @@ func (w workbench) confirmHits(address string) {
 
 	b.unfold("#confirmation details")
 	b.fill(fields+` [value="marital_status value"]`, "")
-	b.fill("#minzheng-marriage-01-approval-false", "")
 	b.click(button)
+	w.s.sign(b, "逐人查询", "婚姻状况")
 	b.await(address, "已答复 2 人")
 	w.Sync(w.t, demo.Zhujian)
 	rows, _, err := w.Clients[demo.Zhujian].Search(w.t.Context(),
@@ -257,7 +258,7 @@ func (w workbench) confirmHits(address string) {
 		named = append(named, row.Supervisor)
 	}
 	// Newest first: the two confirmations, the result and the admission.
-	if want := []exchange.Operator{"", chiefClerk, chiefClerk, chiefClerk}; !slices.Equal(named, want) {
+	if want := slices.Repeat([]exchange.Operator{chiefClerk}, 4); !slices.Equal(named, want) {
 		w.t.Errorf("the accesses name the supervisors %q, want %q: %v", named, want, err)
 	}
 }

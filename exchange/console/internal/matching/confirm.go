@@ -19,9 +19,8 @@ type lookup struct {
 	Rule, Title string
 	Fields      []web.Field
 
-	form       matches.ConfirmForm
-	labels     []string // of what form requests
-	supervised bool
+	form   matches.ConfirmForm
+	labels []string // of what form requests
 }
 
 // lookups binds the holder's rules that cover the match's matter, purpose and statute. A rule that needs a signature
@@ -66,8 +65,6 @@ func (r clerk) bindLookup(d casework.DutyRule) lookup {
 		l.form.Params[p.Name] = value
 		l.labels = append(l.labels, field.Label+" "+value)
 	}
-	l.supervised = r.FieldOf(prefix, "match.approval", "radio", r.Options("match.approval", "true", "false")).
-		BindBool(true)
 	l.Fields = r.Form.Take()
 	return l
 }
@@ -113,14 +110,12 @@ func (r clerk) confirm(m ownMatch) error {
 		return web.Conflict("match.no-lookups")
 	case r.Form.Refused() != nil:
 		return r.Form.Refused()
-	case list[i].supervised:
-		return r.askSupervisor(m, list[i])
 	}
-	return r.Done(r.start(r.Context(), m, list[i].form))
+	return r.askSupervisor(m, list[i])
 }
 
 // askSupervisor starts the requests once the match's supervisor has signed for them. Their signature on the match
-// covers no values.
+// covers no values, and as at the counter, no clerk reads those on a statutory duty alone.
 func (r clerk) askSupervisor(m ownMatch, l lookup) error {
 	serving, err := r.desk.Colleagues(r.Context(), true)
 	if err != nil {
@@ -128,7 +123,7 @@ func (r clerk) askSupervisor(m ownMatch, l lookup) error {
 	}
 	i := slices.IndexFunc(serving, func(t authority.Ticket) bool { return t.Operator == m.Form.Supervisor })
 	if i < 0 {
-		return web.Invalid(l.Rule+"-approval", "match.error.supervisor")
+		return web.Invalid(l.Rule+"-fields", "match.error.supervisor")
 	}
 	l.form.Supervisor = m.Form.Supervisor
 	request := r.Statement(signing.Statement{Kind: "match-confirm", Fields: []signing.Field{

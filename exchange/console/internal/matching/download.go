@@ -8,7 +8,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/table"
 )
 
 // download streams a report as a workbook in the clerk's language.
@@ -25,7 +24,7 @@ func (r clerk) download(m ownMatch) error {
 	h := r.Response.Header()
 	h.Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
 	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="match-%.8s-%s.xlsx"`, m.ID, report))
-	err := table.WriteXLSX(r.Response, r.rows(m, report))
+	err := matches.WriteXLSX(r.Response, r.rows(m, report))
 	if err != nil {
 		h.Del("Content-Disposition") // for the problem page; a workbook that has begun will not open
 	}
@@ -33,7 +32,7 @@ func (r clerk) download(m ownMatch) error {
 }
 
 // rows returns a report with names in the place of codes.
-func (r clerk) rows(m ownMatch, report matches.Report) table.Rows {
+func (r clerk) rows(m ownMatch, report matches.Report) matches.Rows {
 	return func(write func([]string) error) error {
 		var columns []column
 		return r.service.Report(r.Context(), m.by, m.ID, report, func(cells []string) error {

@@ -42,7 +42,7 @@ func (s *Service) checkResult(ctx context.Context, r *record) error {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased,
 			Msg: "the result was disposed of or erased", Hint: hintRestart}
 	}
-	return err
+	return nameCause(err)
 }
 
 func (s *Service) readPage(r *record, n int) (page []hit, err error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/roll"
 	"xinqiao/exchange/matches"
 	"xinqiao/policy"
 )
@@ -27,8 +28,10 @@ func (s *Service) Report(ctx context.Context, by matches.Caller, id string, whic
 		return err
 	case which == matches.NotSent:
 		return s.reportBadLines(r, row)
+	case which == matches.Roll:
+		return s.reportRoll(ctx, r, row)
 	case which != matches.Hits && which != matches.Confirmed:
-		return invalid("", "a match has the reports hits, not-sent and confirmed")
+		return invalid("", "a match has the reports roll, hits, not-sent and confirmed")
 	}
 	if err := s.mayRead(ctx, r); err != nil {
 		return err
@@ -50,6 +53,23 @@ func (h hit) cells() []string {
 		result = matches.Found
 	}
 	return []string{h.ID, h.Name, result, fmt.Sprint(h.Line)}
+}
+
+// reportRoll shows what the officers sign. Otherwise the operator alone would decide who is on the roll.
+func (s *Service) reportRoll(ctx context.Context, r *record, row func([]string) error) error {
+	data, err := s.files.read(r.folder().roll(), r.RollSize)
+	if err != nil {
+		return err
+	}
+	if err := row([]string{"id", "name"}); err != nil {
+		return err
+	}
+	for id, name := range roll.File(data).People(pauser(ctx, s.cfg.Yield)) {
+		if err := row([]string{id, name}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Service) reportBadLines(r *record, row func([]string) error) error {

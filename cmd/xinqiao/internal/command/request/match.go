@@ -26,16 +26,36 @@ func newMatchCommand() *cobra.Command {
 run, then confirm. The holder's node sees the roll, and everybody on it finds the check on their
 access list. See xinqiao manual integrate/matches.`,
 	}
-	cmd.AddCommand(newMatchPrepare(), newMatchSign(), newMatchRun(), newMatchConfirm())
+	cmd.AddCommand(newMatchPrepare(), newMatchShow(), newMatchSign(), newMatchRun(), newMatchConfirm())
 	return cli.Parent(cmd, cli.APICommands([]cli.APICommand{
 		{Use: "list", Short: "List this system's matches", Example: "  xinqiao match list",
 			Method: http.MethodGet, Path: "/api/v1/matches", Print: cli.Decoded(printMatches)},
-		{Use: "show ID", Short: "Show a match", Example: "  xinqiao match show " + exampleMatch,
-			Method: http.MethodGet, Path: "/api/v1/matches/{id}", Print: cli.Decoded(matchrun.Print)},
 		{Use: "cancel ID", Short: "Stop a match and delete its roll, or stop its confirmation",
 			Example: "  xinqiao match cancel " + exampleMatch,
 			Method:  http.MethodDelete, Path: "/api/v1/matches/{id}", Print: cli.Decoded(matchrun.Print)},
 	})...)
+}
+
+func newMatchShow() *cobra.Command {
+	cmd := cli.New(&cobra.Command{
+		Use:     "show ID",
+		Short:   "Show a match",
+		Example: "  xinqiao match show " + exampleMatch + " --roll roll.xlsx",
+		Args:    cli.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			session, err := openMatchSession(cmd)
+			if err != nil {
+				return err
+			}
+			m, err := session.Client.Match(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			return session.Show(m)
+		},
+	}, cli.APIFlags, matchrun.NotSentFlag)
+	cmd.Flags().String("roll", "", "write the people on an unfinished match's roll to this CSV or .xlsx `file`")
+	return cmd
 }
 
 func printMatches(cmd *cobra.Command, w io.Writer, list struct{ Matches []matches.Match }) {

@@ -143,7 +143,7 @@ public final class XinqiaoClient {
         return new Match(post("matches/" + escape(id) + "/confirmation", form).json);
     }
 
-    /** Returns the whole report hits, not-sent or confirmed, as CSV in UTF-8. */
+    /** Returns the whole report roll, hits, not-sent or confirmed, as CSV in UTF-8. */
     public byte[] matchReport(String id, String report) {
         return download("/api/v1/matches/" + escape(id) + "/reports/" + escape(report));
     }

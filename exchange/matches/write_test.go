@@ -1,4 +1,4 @@
-package table_test
+package matches_test
 
 import (
 	"bytes"
@@ -9,7 +9,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"xinqiao/exchange/table"
+	"xinqiao/exchange/matches"
 )
 
 func TestWrittenTextStaysText(t *testing.T) {
@@ -17,7 +17,7 @@ func TestWrittenTextStaysText(t *testing.T) {
 	cells := []string{"990102198808080037", "=1+1", "-1+1", "-12.50", "'a", "<王&>", "_x0041_"}
 	rows := func(row func([]string) error) error { return row(cells) }
 	var text, book bytes.Buffer
-	if err := errors.Join(table.WriteCSV(&text, rows), table.WriteXLSX(&book, rows)); err != nil {
+	if err := errors.Join(matches.WriteCSV(&text, rows), matches.WriteXLSX(&book, rows)); err != nil {
 		t.Fatal(err)
 	}
 	if want := "990102198808080037,'=1+1,'-1+1,-12.50,''a,<王&>,_x0041_\n"; text.String() != want {
@@ -36,7 +36,7 @@ func TestWrittenTextStaysText(t *testing.T) {
 func TestRefusedTableWritesNothing(t *testing.T) {
 	t.Parallel()
 	refused := errors.New("refused")
-	for _, write := range []func(io.Writer, table.Rows) error{table.WriteCSV, table.WriteXLSX} {
+	for _, write := range []func(io.Writer, matches.Rows) error{matches.WriteCSV, matches.WriteXLSX} {
 		var out bytes.Buffer
 		err := write(&out, func(func([]string) error) error { return refused })
 		if !errors.Is(err, refused) || out.Len() > 0 {

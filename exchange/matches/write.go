@@ -1,4 +1,4 @@
-package table
+package matches
 
 import (
 	"archive/zip"
@@ -10,12 +10,12 @@ import (
 	"io"
 	"regexp"
 	"strings"
-
-	"github.com/xuri/excelize/v2"
 )
 
 // Rows produces a table: it calls row for each row, header first, and stops at the first error.
 type Rows func(row func(cells []string) error) error
+
+const maxSheetRows = 1 << 20
 
 var (
 	formulaStart   = regexp.MustCompile(`^[-=+@\t\r']`) // includes the escape itself
@@ -54,7 +54,7 @@ func WriteXLSX(w io.Writer, rows Rows) error {
 	line := 0
 	err := rows(func(cells []string) (err error) {
 		line++
-		if line > excelize.TotalRows {
+		if line > maxSheetRows {
 			return errors.New("the table has too many rows for a workbook; use CSV")
 		}
 		if sheet == nil {
@@ -77,11 +77,7 @@ func WriteXLSX(w io.Writer, rows Rows) error {
 func writeTextRow(sheet *bufio.Writer, line int, cells []string) error {
 	fmt.Fprintf(sheet, `<row r="%d">`, line)
 	for i, text := range cells {
-		name, err := excelize.CoordinatesToCellName(i+1, line)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(sheet, `<c r="%s" s="1" t="inlineStr"><is><t xml:space="preserve">`, name)
+		fmt.Fprintf(sheet, `<c r="%s%d" s="1" t="inlineStr"><is><t xml:space="preserve">`, columnName(i), line)
 		// A spreadsheet reads _x0041_ as A.
 		if err := xml.EscapeText(sheet, []byte(strings.ReplaceAll(text, "_x", "_x005F_x"))); err != nil {
 			return err
@@ -90,6 +86,14 @@ func writeTextRow(sheet *bufio.Writer, line int, cells []string) error {
 	}
 	_, err := sheet.WriteString(`</row>`)
 	return err
+}
+
+// columnName returns A for column 0, and AA for column 26.
+func columnName(i int) string {
+	if i < 0 {
+		return ""
+	}
+	return columnName(i/26-1) + string(rune('A'+i%26))
 }
 
 // startWorkbook writes everything that precedes the first row. Style 1 has the number format for text.
