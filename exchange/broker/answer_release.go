@@ -34,7 +34,7 @@ func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) 
 		return nil, party.LedgerError(opAnswer, err)
 	}
 	if p.Gate == ledger.Cosigned { // sensitive fields also wait until a quorum of departments has signed the ledger
-		if err := x.cfg.Ledger.AwaitCosigned(ctx, receipt); err != nil {
+		if err := x.awaitCosigned(ctx, receipt); err != nil {
 			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: opAnswer, Err: err,
 				Msg:  "the response's entry is not cosigned by a quorum yet",
 				Hint: "retry shortly with the same idempotency key"}
@@ -56,4 +56,18 @@ func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) 
 		return nil, err
 	}
 	return p.Sealed, nil
+}
+
+// awaitCosigned gives up once the node is stopping: it gets no more checkpoints, so the wait would only delay its end.
+func (x *incoming) awaitCosigned(ctx context.Context, receipt ledger.Receipt) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-x.cfg.Stopping:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return x.cfg.Ledger.AwaitCosigned(ctx, receipt)
 }

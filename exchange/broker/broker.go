@@ -81,6 +81,8 @@ type Config struct {
 	KeepFiles    time.Duration      // how long a licence's attachments outlast its replacement, revocation or expiry
 	// CatchUp waits until this node has verified all that the leader had applied at the call. Party.Sync calls it.
 	CatchUp func(ctx context.Context) error
+	// Stopping is optional, and closed once the node begins to stop.
+	Stopping <-chan struct{}
 	// MayAsk reports whether a calling system still has access, for its queued requests.
 	MayAsk func(system string) bool
 	// LogsKept returns when the record of an audited read expires.

@@ -349,6 +349,13 @@ func TestSensitiveWaitsForACheckpoint(t *testing.T) {
 		if !exchange.Is(err, exchange.Unavailable) || len(got.Fields) > 0 || w.released(holder) != before+1 {
 			t.Fatalf("without a checkpoint: %v, %v, %d on record", got.Outcome, err, w.released(holder)-before)
 		}
+		stopping := make(chan struct{})
+		close(stopping)
+		w.sites[holder].broker.cfg.Stopping = stopping
+		start := time.Now()
+		if _, err := w.askWith("k", q); !exchange.Is(err, exchange.Unavailable) || time.Since(start) > 0 {
+			t.Errorf("a holder that is stopping replies after %v: %v", time.Since(start), err)
+		}
 		w.sites[holder].restart()
 		type askResult struct {
 			exchange.Answer
