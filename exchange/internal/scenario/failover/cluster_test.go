@@ -3,6 +3,7 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/pem"
@@ -47,8 +48,9 @@ type cluster struct {
 	holder, requester *pair
 	observer, witness *host
 	keyAgents         bool
-	serial            atomic.Int64      // numbers cases, licences and subjects
-	entries           []ledger.Recorded // as far as readLedger has read
+	configure         func(*testing.T, *demo.Network) // optional: changes files before the first start
+	serial            atomic.Int64                    // numbers cases, licences and subjects
+	entries           []ledger.Recorded               // as far as readLedger has read
 }
 
 type pair struct {
@@ -68,6 +70,7 @@ type host struct {
 	socket             *admin.Client
 	raftPort, peerPort port
 	agent              *os.Process // with cluster.keyAgents
+	crashAt            string      // optional: "point" or "point:pass" for its next start, in place of setCrashPoint
 }
 
 // Suffixes of the files and directories beside a host's directory.
@@ -97,6 +100,9 @@ func startCluster(t *testing.T, bin string, options ...func(*cluster)) *cluster 
 	n := must(demo.SetupFor(dir, "auto", time.Now(), c.people))(t)
 	t.Cleanup(func() { check(t, n.Close()) })
 	signMatter(t, n)
+	if c.configure != nil {
+		c.configure(t, n)
+	}
 	c.roots.AppendCertsFromPEM(n.WebCA)
 	c.Cluster = must(demo.NewCluster(n, filepath.Join(bin, "xinqiao")))(t)
 	t.Cleanup(c.Stop)
@@ -179,7 +185,8 @@ func (h *host) start(t *testing.T) {
 		h.startAgent(t)
 	}
 	check(t, errors.Join(os.RemoveAll(h.dir+crashPoints), os.Mkdir(h.dir+crashPoints, 0o700)))
-	check(t, h.cluster.Start(h.Dept, "XINQIAO_CRASH_POINT=@"+h.dir+crashPoints))
+	check(t, h.cluster.Start(h.Dept, "XINQIAO_CRASH_POINT="+cmp.Or(h.crashAt, "@"+h.dir+crashPoints)))
+	h.crashAt = ""
 }
 
 func (h *host) running() bool                         { return h.cluster.Running(h.Dept) }

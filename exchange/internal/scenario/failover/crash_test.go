@@ -162,11 +162,12 @@ func (s *suite) crashCopy(t *testing.T, p *pair) {
 	s.awaitService(t, "restart", time.Now(), takeoverLimit)
 }
 
-// unreached returns the crash points in the source at which no host has died.
+// unreached returns the crash points in the source at which no host has died, except those of killedMatches.
 func (s *suite) unreached() (points []string) {
 	calls := run(s.t, "grep", "-rhoE", "--include=*.go", `Crash\("[a-z-]+"`, moduleRoot+"exchange", moduleRoot+"ledger")
+	inMatches := strings.Fields(holderMatchPoints + " " + requesterMatchPoints)
 	for call := range strings.Lines(calls) {
-		if point := strings.Split(call, `"`)[1]; !s.reached[point] {
+		if point := strings.Split(call, `"`)[1]; !s.reached[point] && !slices.Contains(inMatches, point) {
 			points = append(points, point)
 		}
 	}

@@ -56,6 +56,7 @@ func TestFailover(t *testing.T) {
 		s.underLoad(s.runAll)
 	})
 	t.Run("partial", partialFaults)
+	t.Run("matches", killedMatches)
 }
 
 // underLoad runs trials, and then checks that nothing acknowledged is lost.

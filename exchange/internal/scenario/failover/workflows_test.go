@@ -30,10 +30,14 @@ func (c *cluster) newPlan() cases.Plan {
 	return demo.HousingPlan(exchange.Case(fmt.Sprint("CASE-", c.serial.Add(1))))
 }
 
-// newSubject returns a fictitious adult, whose number therefore has a wrong check character.
+// newSubject returns a fictitious adult.
 func (c *cluster) newSubject() exchange.Subject {
 	n := c.serial.Add(1)
-	digits := fmt.Sprintf("990101%d0202%03d", 1930+n/1000, n%1000)
+	return fictitious(fmt.Sprintf("990101%d0202%03d", 1930+n/1000, n%1000))
+}
+
+// fictitious completes a citizen number with a wrong check character.
+func fictitious(digits string) exchange.Subject {
 	return exchange.Subject{Kind: exchange.Person, ID: digits + string('1'-exchange.CitizenCheck(digits)%2)}
 }
 

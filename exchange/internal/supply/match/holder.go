@@ -99,9 +99,11 @@ func (h *Holder) Receive(ctx context.Context, from exchange.Dept, msg []byte) ([
 		return nil, err
 	}
 	if int(c.Number) == a.Received && !a.hasRoll() {
+		h.party.Crash("holder-before-chunk")
 		if err := h.add(ctx, &a, c); err != nil {
 			return nil, err
 		}
+		h.party.Crash("holder-after-chunk")
 	}
 	return canon.Marshal(uint32(a.Received))
 }

@@ -158,6 +158,7 @@ func (h *Holder) match(ctx context.Context, r *run) error {
 	if err != nil {
 		return err
 	}
+	h.party.Crash("holder-during-match")
 	if want := r.admission.Roll.RollSize(); len(findings) != want {
 		return fmt.Errorf("the source has matched %d people instead of %d", len(findings), want)
 	}
