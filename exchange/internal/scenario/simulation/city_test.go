@@ -51,6 +51,8 @@ func items() []item {
 		{"licence/carer", civil, licenceItem},
 		{"table/residents", police, tableItem}, // does not declare its column of people
 		{"table/recipients", civil, tableItem},
+		{"match/emigrants", police, matchItem},
+		{"match/deaths", civil, matchItem},
 	}
 }
 
@@ -89,7 +91,7 @@ func newModel() model {
 		},
 		roles: map[item][]string{}, tokens: map[string][]string{}, unrepaired: map[string]bool{},
 		wrongNames: map[person]int{}, accesses: map[access]bool{}, confirmed: map[uint64]bool{},
-		exports:  map[item]string{},
+		exports: map[item]string{}, grants: map[item]string{}, matched: map[item]int{},
 		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)",
 	}
 	for _, it := range items() {
@@ -97,6 +99,7 @@ func newModel() model {
 	}
 	for i, p := range people() {
 		m.newValue(record{items()[0], p}, "valid")
+		m.newValue(record{itemsOf(matchItem)[i%2], p}, "valid")
 		if i%4 != 0 {
 			m.newValue(record{items()[1], p}, "valid")
 		}
@@ -114,8 +117,17 @@ func (it item) fields() []exchange.Field {
 		return []exchange.Field{"value", "scan", exchange.DepositProvenance, exchange.DepositedOn}
 	case tableItem:
 		return []exchange.Field{"value", "division", "citizen_no", "remark"}
+	case matchItem:
+		return []exchange.Field{"name"}
 	}
 	return []exchange.Field{"value"}
+}
+
+func (it item) mode() exchange.Mode {
+	if it.kind == matchItem {
+		return exchange.Exists
+	}
+	return exchange.Value
 }
 
 func (it item) catalogueEntry() exchange.CatalogueItem {
@@ -138,6 +150,11 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 	case it.kind == depositItem:
 		names = append(names, exchange.ECertField)
 		c.Rows = &exchange.RowSpec{Key: exchange.ECertField, Max: 10}
+	case it.kind == matchItem:
+		c.About = []exchange.SubjectKind{exchange.Roll}
+		c.Methods = []string{"batch"}
+		c.MaterialType = ""
+		c.Conditions.Terms = nil
 	case it.kind == tableItem:
 		c.About = []exchange.SubjectKind{exchange.Area}
 		c.Methods = []string{"file"}
@@ -153,7 +170,7 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 		exchange.DepositedOn: "date", "income": "number"}
 	for _, f := range names {
 		c.Fields = append(c.Fields, exchange.CatalogueField{Name: f, Title: string(f), TitleEN: string(f),
-			Type: types[f], Modes: []exchange.Mode{exchange.Value}})
+			Type: types[f], Modes: []exchange.Mode{it.mode()}})
 	}
 	return c
 }
@@ -173,16 +190,18 @@ func (s *simulation) writeRules(dept string) {
 func (s *simulation) writeRule(it item) {
 	var views []string
 	for _, f := range it.fields() {
-		views = append(views, string(f)+": value")
+		views = append(views, string(f)+": "+it.mode().String())
 	}
 	terms := map[itemKind]string{
 		registerItem: "basis: [consent, statutory_duty, emergency]\nwatch: allowed",
 		licenceItem:  "basis: [consent, statutory_duty]",
 		depositItem:  "basis: [consent, statutory_duty]",
 		tableItem:    "basis: [statutory_duty]",
+		matchItem:    "basis: [statutory_duty]\nlimits: {batch: 100, matches: " + fmt.Sprint(maxMatches) + "}",
 	}
 	fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", it.holder, "TERMS", terms[it.kind],
-		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "), "MATTERS", s.otherMatters)
+		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "), "FIRST", views[0],
+		"MATTERS", s.otherMatters)
 	text := fill.Replace(string(must(os.ReadFile("testdata/rule.yaml"))))
 	if it.holder == police { // the other holder's rules stand in one entry
 		text += padding(rule.MaxUndivided / 4)
@@ -221,10 +240,11 @@ func (s *simulation) writeConfig(dept string) {
 
 func exports(dept string) map[exchange.Item]source.Table {
 	tables := map[exchange.Item]source.Table{}
-	for _, it := range filter(itemsOf(registerItem, tableItem), func(it item) bool { return it.holder == dept }) {
-		t := source.Table{About: exchange.Area, File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
-		if it.kind == registerItem {
-			t.About = exchange.Person
+	about := map[itemKind]exchange.SubjectKind{registerItem: exchange.Person, tableItem: exchange.Area,
+		matchItem: exchange.Roll}
+	for _, it := range filter(items(), func(it item) bool { return it.holder == dept && about[it.kind] != "" }) {
+		t := source.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
+		if it.kind != tableItem {
 			t.Subject = "citizen_no"
 		}
 		for _, f := range it.catalogueEntry().Fields {
@@ -245,7 +265,7 @@ func (s *simulation) writeFiles() {
 		s.keys[name] = keys
 		writeFile(filepath.Join(s.outside, name+".pub"), gm.MarshalPublicPEM(keys.SignPublic()))
 	}
-	for _, it := range itemsOf(registerItem) {
+	for _, it := range itemsOf(registerItem, matchItem) {
 		s.writeRegister(it)
 	}
 	for _, it := range itemsOf(tableItem) {
@@ -272,6 +292,7 @@ func (s *simulation) setUp(paired string) {
 	s.awaitReady()
 	check(s.publishRules(police, bothAdministrators()))
 	check(s.publishRules(civil, bothAdministrators()))
+	s.allowRolls()
 	check(s.publishRoster(requester, bothAdministrators()))
 	check(s.publishRoster(centre, bothAdministrators()))
 	for _, it := range items() {
@@ -292,17 +313,29 @@ func (s *simulation) setUp(paired string) {
 	}
 }
 
+// allowRolls lists the match items in the requester's restrictions.
+func (s *simulation) allowRolls() {
+	path := filepath.Join(s.config(requester).Rules, "restrictions.yaml")
+	text := append(must(os.ReadFile(path)), "rolls:\n"...)
+	for _, it := range itemsOf(matchItem) {
+		text = fmt.Appendf(text, "  - %s\n", it.name)
+	}
+	writeFile(path, text)
+	check(s.publishRules(requester, bothAdministrators()))
+}
+
 func (s *simulation) grant(it item) {
 	wanted := &node.CharterGrant{Provider: exchange.Dept(it.holder), Requester: requester, Item: exchange.Item(it.name),
 		Purposes: []exchange.Purpose{demo.StoryPurpose}, Scenario: "资格核定", Basis: "政务数据共享条例 第二十条",
 		From: s.Now().Add(-time.Hour), To: s.Now().AddDate(1, 0, 0)}
 	for _, f := range it.fields() {
-		wanted.Views = append(wanted.Views, string(f)+":value")
+		wanted.Views = append(wanted.Views, string(f)+":"+it.mode().String())
 	}
 	id := must(call(s.town, requester, admin.Share, governance.ShareAct{Kind: "request", Wanted: wanted,
 		Document: "1"})).ID
 	s.sync()
 	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "agree", Request: id, Document: "2"}))
 	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "provide", Request: id}))
+	s.grants[it] = id
 	s.sync()
 }

@@ -160,7 +160,9 @@ func (s *simulation) checkTrue(r record, signed string) {
 
 func (s *simulation) request(st step) {
 	if s.rand.IntN(2) == 0 { // people apply for what they have just been issued
-		v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.kind != tableItem }))
+		v := recent(s.rand, filter(s.values, func(v *value) bool {
+			return v.item.kind != tableItem && v.item.kind != matchItem
+		}))
 		st.item = v.item
 		st.person = v.person
 	}

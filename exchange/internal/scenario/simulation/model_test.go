@@ -34,6 +34,7 @@ const (
 	licenceItem
 	depositItem
 	tableItem
+	matchItem
 )
 
 type item struct {
@@ -119,6 +120,27 @@ type verdict struct {
 	index                  uint64
 }
 
+const (
+	rollLife   = 24 // hours
+	maxMatches = 12 // of one item; no run lasts long enough for the quota to return
+)
+
+// A match is a prepared roll under its statutory duty.
+type match struct {
+	duty            basis // its record has no person
+	id, clerk, unit string
+	inConsole       bool
+	roll            []person       // without repeats and damaged lines
+	misnamed        person         // is on the roll under another name
+	prepared        int            // an hour
+	signed          map[string]int // the hour of each officer's last signature
+	ended           bool
+	hits            map[person]string // "found" or "unsure"; nil without a result
+	confirmed       bool
+	stored          int  // the step of its last change
+	lost            bool // the requester has gone back to before that step
+}
+
 type model struct {
 	step, hour int
 	// epoch counts changes of rights, time and hosts. The manual lets those invalidate stored responses, so reading
@@ -131,6 +153,8 @@ type model struct {
 	tokens     map[string][]string // of each department's partner system; only the last is valid
 	unrepaired map[string]bool     // departments that have lost data, and whose administrator has not acted yet
 	exports    map[item]string     // the text in force
+	grants     map[item]string     // the ID of the one in force
+	matched    map[item]int        // the number of admitted rolls
 	wrongNames map[person]int
 	needTitle  string // of the first need, in the matter that is in force
 
@@ -138,6 +162,7 @@ type model struct {
 	cases     []*caseFile
 	responses []response
 	watches   []*watch
+	matches   []*match
 	accesses  map[access]bool
 	confirmed map[uint64]bool // entries whose supervisor has signed for them
 	reviewed  map[uint64]bool
@@ -208,6 +233,47 @@ func (m *model) checkCase(name string, c *caseFile, v *value, byConsent bool) *p
 	return m.checkOperator(name, v.item)
 }
 
+// checkHits says whether the result of a match may be read.
+func (m *model) checkHits(x *match) *prohibition {
+	if m.grants[x.duty.item] == "" {
+		return &prohibition{revoked, "the grant has ended"}
+	}
+	return m.checkRequest(x.clerk, &x.duty, x.duty.record)
+}
+
+func (m *model) hasSigned(x *match, officer string) bool {
+	hour, signed := x.signed[officer]
+	return signed && hour == m.hour
+}
+
+// checkMatch says whether a roll may be sent and matched.
+func (m *model) checkMatch(x *match) *prohibition {
+	switch {
+	case !m.hasSigned(x, x.clerk) || !m.hasSigned(x, supervisor):
+		return &prohibition{twoSign, "the match lacks a valid signature"}
+	case m.hour >= x.prepared+rollLife:
+		return &prohibition{entitled, "the roll has expired"}
+	case m.matched[x.duty.item] >= maxMatches:
+		return &prohibition{entitled, "the quota of matches is spent"}
+	}
+	return m.checkHits(x)
+}
+
+// hitsOf matches a roll against the data in force.
+func (m *model) hitsOf(x *match) map[person]string {
+	hits := map[person]string{}
+	for _, p := range x.roll {
+		switch {
+		case len(m.valuesOf(record{x.duty.item, p}, "valid")) == 0:
+		case p == x.misnamed:
+			hits[p] = "unsure"
+		default:
+			hits[p] = "found"
+		}
+	}
+	return hits
+}
+
 // loseSince notes that a department's node has gone back to its state at a step.
 func (m *model) loseSince(dept string, step int) {
 	m.epoch++
@@ -225,6 +291,12 @@ func (m *model) loseSince(dept string, step int) {
 	for _, c := range m.cases {
 		if dept == requester && c.stored > step {
 			c.lost = true
+		}
+	}
+	for _, x := range m.matches {
+		if dept == requester && x.stored > step {
+			x.lost = true
+			x.ended = false
 		}
 	}
 	m.verdicts = filter(m.verdicts, func(v verdict) bool { return v.holder != dept }) // they are sent again daily

@@ -31,7 +31,7 @@ func (s *simulation) browsePages(step) {
 	system := s.browse(s.site(dept).URL)
 	system.token = s.site(dept).Token
 	for list := range strings.FieldsSeq(`cases catalogue ledger/entries ledger/feed reviews notices confirmations
-		watches disposals licences/lapsed`) {
+		watches disposals licences/lapsed matches`) {
 		s.observeNone(list, system.get("/api/v1/"+list).ok().body)
 	}
 	auditor := s.officer(dept, string(exchange.AuditAdmin)).logIn()

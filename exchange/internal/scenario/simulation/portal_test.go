@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -112,6 +113,7 @@ func (a access) in(rows []exchange.LedgerRow) bool {
 func (s *simulation) audit(st step) {
 	s.sync()
 	listed := s.provenList(st.person)
+	s.checkListedMatches(st.person, listed)
 	found := map[string][]exchange.LedgerRow{}
 	for _, dept := range voters() {
 		found[dept] = s.search(dept, exchange.LedgerQuery{Subject: st.person.id})
@@ -120,10 +122,7 @@ func (s *simulation) audit(st step) {
 		if a.person != st.person {
 			continue
 		}
-		what := "an access"
-		if a.item.kind == tableItem {
-			what = "a table"
-		}
+		what := cmp.Or(map[itemKind]string{tableItem: "a table", matchItem: "a match"}[a.item.kind], "an access")
 		if !a.in(listed) {
 			s.violate(recorded, what+" is missing from the person's list", a)
 		}

@@ -38,6 +38,13 @@ func actions() []action {
 		{"audit", 7, (*s).audit, nil},
 		{"browse", 1, (*s).browsePages, nil},
 		{"deliver a table", 4, (*s).deliverTable, []string{"extra column"}},
+		{"prepare a match", 5, (*s).prepareMatch, []string{"wrong name", "damaged line", "repeat", "twice"}},
+		{"sign a match", 7, (*s).signMatch, []string{"one officer", "one officer", "host stops"}},
+		{"cancel a match", 2, (*s).cancelMatch, []string{"twice"}},
+		{"read the hits", 4, (*s).readHits, nil},
+		{"confirm the hits", 2, (*s).confirmHits, []string{"twice"}},
+		{"change who is found", 1, (*s).changeMatched, nil},
+		{"end a grant", 1, (*s).endGrant, nil},
 		{"change a register", 5, (*s).changeRegister, nil},
 		{"deliver a bad export", 2, (*s).deliverBadExport, nil},
 		{"upload an export", 2, (*s).uploadExport, nil},
@@ -76,7 +83,7 @@ type step struct {
 	slip          string
 	person, other person
 	clerk         string
-	item          item // not a table
+	item          item // not a table or a match
 	choices       uint64
 }
 

@@ -12,7 +12,7 @@ onward: deny
 valid: {from: 2025-08-01, to: 2126-01-01}
 examples:
   - allow: {views: {VIEWS}}
-  - allow: {basis: statutory_duty, views: {value: value}}
+  - allow: {basis: statutory_duty, views: {FIRST}}
   - deny: {dept: shuiwu, views: {VIEWS}}
     because: no_rule
   - deny: {purpose: social-subsidy, views: {VIEWS}}
