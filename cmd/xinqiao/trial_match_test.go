@@ -77,6 +77,7 @@ func (sh terminal) matchStepByStep() {
 	if got := sh.expect(match("run") + "--out - 2>/dev/null"); got != pensionHits {
 		sh.t.Errorf("the resumed match printed:\n%s", got)
 	}
+	sh.expect("!"+run+"--not-sent ./hits.xlsx", "give each its own file")
 	for _, hits := range []string{"hits.csv", "hits.xlsx"} {
 		sh.expect("xinqiao ask each.json --duty duty.json --table "+hits+" "+node, "2020-03-04", "2021-05-06")
 	}

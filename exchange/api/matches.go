@@ -85,8 +85,8 @@ func (s *server) listMatches(r call) (any, error) {
 }
 
 func (s *server) signMatch(r call, in MatchSignatures) (any, error) {
-	if len(in.Signatures) == 0 || len(in.Signatures) > 2 {
-		return nil, bad("/signatures", "signatures must have the operator's signature, the supervisor's, or both")
+	if len(in.Signatures) > 2 {
+		return nil, bad("/signatures", "a match takes only the operator's signature and the supervisor's")
 	}
 	var signatures []exchange.Signature
 	for _, signature := range in.Signatures {

@@ -1466,7 +1466,8 @@ paths:
         Scope `exchange`. The operator and the supervisor sign as for an ordinary request, together or within an hour
         of each other. That request has the form's `holder`, `item`, `purpose`, `matter`, `case`, `operator` and
         `supervisor`, the match's `authority`, the subject `{"id":ROLL,"kind":"roll"}` and the fields
-        `[{"field":"name","mode":"exists"}]`. The match starts with the second signature.
+        `[{"field":"name","mode":"exists"}]`. The match starts with the second signature. One that is waiting
+        after a failure retries at once, also with an empty list.
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1478,7 +1479,7 @@ paths:
               additionalProperties: false
               required: [signatures]
               properties:
-                signatures: {type: array, minItems: 1, maxItems: 2, items: {$ref: '#/components/schemas/QuestionSignature'}}
+                signatures: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/QuestionSignature'}}
       responses:
         '200': {$ref: '#/components/responses/MatchResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
@@ -2195,9 +2196,10 @@ components:
         chunksSent: {$ref: '#/components/schemas/Count'}
         admission: {$ref: '#/components/schemas/MatchAccess'}
         result: {$ref: '#/components/schemas/MatchAccess'}
+        recalled: {type: boolean, description: 'The holder has recalled the result. Hits and absences may be wrong.'}
         counts:
           type: object
-          description: Present once the match is done. The three counts add up to `people`.
+          description: Present while the result may be read, except in a list. The three counts add up to `people`.
           additionalProperties: false
           required: [found, unsure, absent, asOf]
           properties:

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 )
 
 const opRolls = "broker.Rolls"
@@ -29,10 +30,42 @@ func (r Rolls) Receive(ctx context.Context, from exchange.Dept, chunk []byte) ([
 // Run matches the received rolls until ctx ends.
 func (r Rolls) Run(ctx context.Context) { r.b.rolls.Run(ctx) }
 
+// Answered is Broker.Answered for either response of a match. A refusal has the reasons that would deny the match now.
+func (r Rolls) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
+	a, refusal := r.b.Answered(ctx, system, id)
+	if !exchange.Is(refusal, exchange.Denied) {
+		return a, refusal
+	}
+	key, _ := ledger.ParseID(id) // Answered has found it
+	stored, _, err := r.b.tables.answers.Get(key[:])
+	if err != nil {
+		return a, err
+	}
+	_, entry, err := r.b.party.Access(stored.Author, stored.Entry)
+	if err != nil {
+		return a, err
+	}
+	q, err := sentRequest(r.b.party, entry)
+	return a, cmp.Or(err, r.explain(ctx, q, refusal))
+}
+
+// explain gives a refusal the reasons of a new decision. The first fact that has changed need not be the cause.
+func (r Rolls) explain(ctx context.Context, q request, refusal error) error {
+	e := *exchange.AsError(refusal)
+	e.Hint = "start a new match"
+	in, err := r.b.readInputs(ctx, q)
+	if reasons := policy.Decide(uncounted(in.Facts)).Reasons; err == nil && len(reasons) > 0 {
+		e.Msg = "the match is no longer permitted"
+		e.Code = reasons[0].Code
+		e.Reasons = reasons
+	}
+	return &e
+}
+
 // MaySend is the requester's gate for a chunk of a roll. The admission must be cosigned, so that no leader can have
 // shown it to this node alone, and everything that it depends on must still be in force.
 func (r Rolls) MaySend(ctx context.Context, system, admission string) error {
-	a, err := r.b.Answered(ctx, system, admission)
+	a, err := r.Answered(ctx, system, admission)
 	if err != nil {
 		return err
 	}
@@ -72,7 +105,7 @@ func (r Rolls) checkAdmitted(ctx context.Context, holder exchange.Dept, admissio
 		return err
 	}
 	if !current {
-		return withdrawnError(exchange.DenyWithdrawn, slot.String())
+		return r.explain(ctx, q, withdrawnError(exchange.DenyWithdrawn, slot.String()))
 	}
 	return r.b.checkStillOffered(ctx, q)
 }

@@ -76,9 +76,10 @@ func MatchSignature(m matches.Match, by exchange.Operator, key httpsig.Key, now 
 	return q.Signatures[0], nil
 }
 
-// SignMatch submits one signature or both. The node starts the match as soon as it has both.
+// SignMatch submits one signature or both. The node starts the match as soon as it has both. A match that is
+// waiting after a failure retries at once, also without a signature.
 func (c *Client) SignMatch(ctx context.Context, id string, signatures ...exchange.Signature) (matches.Match, error) {
-	var in api.MatchSignatures
+	in := api.MatchSignatures{Signatures: []api.Signature{}}
 	for _, s := range signatures {
 		in.Signatures = append(in.Signatures, api.Signature(s))
 	}

@@ -84,9 +84,10 @@ type Match struct {
 
 	Admission    *Access       `json:"admission,omitempty"`
 	Result       *Access       `json:"result,omitempty"`
-	Counts       *Counts       `json:"counts,omitempty"` // once it is done
+	Counts       *Counts       `json:"counts,omitempty"` // while the result may be read; not in a list
 	Confirmation *Confirmation `json:"confirmation,omitempty"`
-	Problem      *Problem      `json:"problem,omitempty"` // why it has stopped, or is waiting
+	Problem      *Problem      `json:"problem,omitempty"`  // why it has stopped, or is waiting
+	Recalled     bool          `json:"recalled,omitempty"` // the holder says that the result may be wrong
 }
 
 // Question returns the request for the match's admission, without signatures.

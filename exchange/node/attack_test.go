@@ -149,8 +149,13 @@ func (op operation) request(t *rapid.T, node string) (*http.Request, map[string]
 		if op.RequestBody.Value.Content.Get(binary) != nil {
 			body = []byte("%PDF-" + rapid.String().Draw(t, "file"))
 			header.Set("Content-Type", binary)
+		} else if upload := op.RequestBody.Value.Content.Get("multipart/form-data"); upload != nil {
+			const part = "--b\r\nContent-Disposition: form-data; name=%s\r\n\r\n%s\r\n"
+			body = fmt.Appendf(nil, part+part+"--b--\r\n", "form", drawBody(t, upload.Schema.Value.Properties["form"]),
+				"file", rapid.String().Draw(t, "file"))
+			header.Set("Content-Type", "multipart/form-data; boundary=b")
 		} else {
-			body = op.body(t)
+			body = drawBody(t, op.RequestBody.Value.Content.Get("application/json").Schema)
 			header.Set("Content-Type", "application/json")
 		}
 	}
@@ -162,8 +167,8 @@ func (op operation) request(t *rapid.T, node string) (*http.Request, map[string]
 	return req, inPath
 }
 
-func (op operation) body(t *rapid.T) []byte {
-	body, err := json.Marshal(draw(t, "body", op.RequestBody.Value.Content.Get("application/json").Schema))
+func drawBody(t *rapid.T, schema *openapi3.SchemaRef) []byte {
+	body, err := json.Marshal(draw(t, "body", schema))
 	if err != nil {
 		t.Fatalf("%v", err)
 	}

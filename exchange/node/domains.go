@@ -22,10 +22,10 @@ func (n *Node) openDomains() (err error) {
 	if d.core, err = assemble.NewCore(base); err != nil {
 		return err
 	}
-	if d.supply, err = assemble.NewSupply(base, d.core, n.sources, n.mayAsk); err != nil {
+	privacy := assemble.NewPrivacy(base, d.core)
+	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk); err != nil {
 		return err
 	}
-	privacy := assemble.NewPrivacy(base, d.core)
 	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy)
 	db := records.NewDB(n.pair.records(), n.host.ID.Keys)
 	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {

@@ -40,6 +40,7 @@ func (m *matching) all(t *testing.T) {
 	t.Run("rules bound a match", m.bounded)
 	t.Run("the holder does not rely on the requester's node", m.dishonest)
 	t.Run("a withdrawal stops each step", m.withdrawn)
+	t.Run("a recall shows on the match", m.recalled)
 	e2etest.Run(t, "a restore keeps lists, counts and cancellations", m.restored)
 	t.Run("disposal and erasure delete the hits", m.deleted)
 }
@@ -333,6 +334,17 @@ func (m *matching) withdraw(t *testing.T, duty string) {
 	}
 }
 
+func (m *matching) recalled(t *testing.T) {
+	form := exchange.RecallForm{Item: deathsMatch, From: m.first.Created.Add(-time.Minute), To: m.Now(), Reason: "导出有误"}
+	signed := m.SignRecall(t, demo.Minzheng, form, exchange.OwnerAdmin, exchange.SecurityAdmin)
+	got(admin.PublishRecall().Call(t.Context(), m.Admin(t, demo.Minzheng), signed))(t)
+	for id, want := range map[string]bool{m.first.ID: true, m.second.ID: false} {
+		if match := got(m.api().Match(soon(t), id))(t); match.Recalled != want {
+			t.Errorf("got %+v, want recalled %t", match, want)
+		}
+	}
+}
+
 func (m *matching) restored(t *testing.T) {
 	for _, restore := range []func(*testing.T){m.restoreHolder, m.restoreRequester} {
 		restore(t)
@@ -367,6 +379,9 @@ func (m *matching) deleted(t *testing.T) {
 	if err := m.api().MatchReport(soon(t), m.first.ID, matches.Hits, nil); !exchange.Is(err, exchange.Expired) {
 		t.Errorf("reading the hits: %v", err)
 	}
+	if match := got(m.api().Match(soon(t), m.first.ID))(t); match.Counts != nil || match.Confirmation != nil {
+		t.Errorf("the counts outlast the hits: %+v", match)
+	}
 	check(t, erase(m.first.Result, ledger.EraseCourt))
 	if _, hits := m.chunks(t, demo.Minzheng); hits != atHolder-1 {
 		t.Errorf("the holder has %d of %d results after the erasure", hits, atHolder)
@@ -377,6 +392,14 @@ func (m *matching) deleted(t *testing.T) {
 func (m *matching) expired(t *testing.T) {
 	done := m.run(t, m.prepare(t, deathsMatch, rollOf(140, 2)), matches.Done)
 	unsigned := m.prepare(t, deathsMatch, rollOf(150, 2))
+	// The rules change too, but that is not why the result ends.
+	replaceInFile(t, filepath.Join(m.Config(t, demo.Minzheng).Rules, "unlisted.yaml"), "P30D", "P20D")
+	m.publish(t, demo.Minzheng)
+	suspension := node.Suspension{Operators: []exchange.Operator{matchSupervisor}}
+	got(m.Site(demo.Zhujian).Suspend(soon(t), m.HTTP, exchange.SecurityAdmin, suspension))(t)
+	if now := got(m.api().Match(soon(t), done.ID))(t); now.Counts != nil || now.Problem.Code != exchange.DenySupervisor {
+		t.Errorf("after the supervisor's suspension: %+v, %+v", now.Counts, now.Problem)
+	}
 	m.Skew.Add(int64(exchange.RollLife))
 	check(t, node.ExpireMatches(t.Context(), m.Nodes[demo.Zhujian]))
 	if rolls, hits := m.chunks(t, demo.Zhujian); rolls != 0 || hits == 0 {

@@ -97,7 +97,9 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	records := make([]record, len(rows))
 	for i, r := range rows {
 		records[i].status = r.status
-		records[i].values = map[exchange.Field]string{exchange.MatchField: strings.Join(r.values, "\x00")}
+		if len(r.values) > 0 {
+			records[i].values = map[exchange.Field]string{exchange.MatchField: strings.Join(r.values, "\x00")}
+		}
 	}
 	records, err := m.recordsInForce(records)
 	if err != nil || len(rows) > maxSubjectRows || e.certify(m.claimOf(records)) != nil {
@@ -106,15 +108,20 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	if len(records) == 0 {
 		return exchange.PresenceAbsent
 	}
+	result := exchange.PresenceUnsure // a blank cell is the holder's fault, and no sign of an invented name
 	for _, r := range records {
-		for cell := range strings.SplitSeq(r.values[exchange.MatchField], "\x00") {
+		names, hasColumn := r.values[exchange.MatchField]
+		for cell := range strings.SplitSeq(names, "\x00") {
+			if !hasColumn || normalize.Text(cell) != "" {
+				result = exchange.PresenceOtherName
+			}
 			stored, bad := m.convert(m.Fields[0], cell)
 			if same, _ := normalize.Equal("text", stored, name); same && bad == nil { // incomparable is not the same
 				return exchange.PresenceFound
 			}
 		}
 	}
-	return exchange.PresenceOtherName
+	return result
 }
 
 var otherNameTitle = regexp.MustCompile(`(?i)姓名|名字|name$|xm$|^(?:共有人|配偶|[男女]方)$`)

@@ -110,7 +110,7 @@ func TestMatch(t *testing.T) {
 		"long and short":    {"ID,丙,\n990102880808003,甲·乙,", "", exchange.PresenceFound},
 		"blank row below":   {"ID,甲·乙,\n,丙,", "max_unidentified_percent: 50", exchange.PresenceFound},
 		"other name":        {"ID,丙,", "", exchange.PresenceOtherName},
-		"blank name":        {"ID,,", "", exchange.PresenceOtherName},
+		"blank name":        {"ID,,", "", exchange.PresenceUnsure},
 		"masked name":       {"ID,甲*,", "", exchange.PresenceOtherName},
 		"damaged twin":      {"ID,甲·乙,\n9.90102E+17,丙,", "", exchange.PresenceUnsure},
 		"cancelled":         {"ID,甲·乙,已注销", status, exchange.PresenceAbsent},

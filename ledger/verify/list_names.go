@@ -3,6 +3,7 @@ package verify
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,11 @@ type namedList struct {
 	texts map[string]phrase
 }
 
-func (l AccessList) named(lang string) namedList { return namedList{l, lang, listTexts()} }
+func (l AccessList) named(lang string) namedList {
+	texts := listTexts()
+	maps.Copy(texts, matchTexts())
+	return namedList{l, lang, texts}
+}
 
 // text returns a text with its arguments, or the key if it is an unknown value of an enumeration.
 func (n namedList) text(key string, args ...any) string {

@@ -33,13 +33,6 @@ func listTexts() map[string]phrase {
 		"allowed": {"已提供", "Data was given"}, "no_record": {"没有查到记录", "No record was found"},
 		"denied": {"已拒绝，没有提供", "Denied: nothing was given"},
 
-		"match": {"数据比对", "match"}, "admitted": {"已准予比对", "The match was permitted"},
-		"roll": {"数据比对：您的号码和姓名与另外 %d 人一同送交比对，只问是否在册。",
-			"Match: your number and name were checked with %d others, only for whether you are on record."},
-		"hit": {"比对结果：您在册，或无法排除。这只是线索，不得仅凭比对结果停发待遇。",
-			"Result of a match: you are on record, or could not be ruled out. This is only a lead, and no benefit " +
-				"may stop on a match alone."},
-
 		"mode never": {"（不提供）", " (nothing)"}, "mode exists": {"（只问有没有）", " (only whether it exists)"},
 		"mode compare":   {"（只核对是否一致）", " (only whether it matches)"},
 		"mode predicate": {"（只问是否符合条件）", " (only whether it meets a condition)"},
@@ -52,5 +45,17 @@ func listTexts() map[string]phrase {
 
 		"by oidc": {"统一身份认证", "Identity provider"}, "by key": {"本人数字证书", "Your own certificate"},
 		"by counter": {"服务窗口", "At a counter"}, "by demo": {"演示登录", "Demo login"},
+	}
+}
+
+// matchTexts returns the further texts of a list with a match. They never change either.
+func matchTexts() map[string]phrase {
+	return map[string]phrase{
+		"match": {"数据比对", "match"}, "admitted": {"已准予比对", "The match was permitted"},
+		"roll": {"数据比对：您的号码和姓名与另外 %d 人一同送交比对，只问是否在册。",
+			"Match: your number and name were checked with %d others, only for whether you are on record."},
+		"hit": {"比对结果：您在册，或无法排除。这只是线索，不得仅凭比对结果停发待遇。",
+			"Result of a match: you are on record, or could not be ruled out. This is only a lead, and no benefit " +
+				"may stop on a match alone."},
 	}
 }

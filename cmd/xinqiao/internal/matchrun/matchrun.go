@@ -2,11 +2,14 @@
 package matchrun
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -45,7 +48,8 @@ type Session struct {
 
 	cmd      *cobra.Command
 	progress *cli.RetryProgress
-	failing  time.Time // since when the node has been unavailable
+	failing  time.Time     // since when the node has been unavailable
+	saved    []os.FileInfo // the reports that it has written
 }
 
 // Open returns a session. A match may take any time, but the command's context ends once the node has been
@@ -112,20 +116,18 @@ func (s *Session) checkRoll(path string) error {
 
 // Run submits the signatures, if any, waits for the match to end, and writes its hits to out.
 func (s *Session) Run(id string, signatures []exchange.Signature, out string) error {
-	if len(signatures) > 0 {
-		if _, err := s.Client.SignMatch(s.cmd.Context(), id, signatures...); err != nil {
-			return refusal(err)
-		}
+	if _, err := s.Client.SignMatch(s.cmd.Context(), id, signatures...); err != nil { // also ends a pause
+		return refusal(err)
 	}
 	m, err := s.wait(id)
 	if err != nil {
 		return err
 	}
-	if m.State != matches.Done {
+	if m.Counts == nil {
 		return errors.Join(s.Show(m), s.stopped(m))
 	}
 	if err := errors.Join(s.save(id, matches.Hits, out), s.Show(m)); err != nil {
-		return err
+		return cli.Hintf(err, "xinqiao match run %s --out FILE writes the hits again, without a new match", id)
 	}
 	cli.Notef(s.cmd, "Wrote the people who are found or unsure to %s.\n"+
 		"A hit is only a lead: no benefit may stop on a match alone. Confirm the hits with xinqiao match confirm.\n",
@@ -161,21 +163,36 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 	return nil
 }
 
+// sourceTimeout is how long a command waits for the holder's source. One that is held needs its owner.
+const sourceTimeout = 30 * time.Second
+
+// wait follows a match until it ends, or until one of its steps has been failing for too long.
 func (s *Session) wait(id string) (matches.Match, error) {
-	m, err := s.Client.WaitMatch(s.cmd.Context(), id, func(m matches.Match) {
+	ctx, giveUp := context.WithCancelCause(s.cmd.Context())
+	defer giveUp(nil)
+	stuck := map[string]time.Time{} // when each step first failed
+	m, err := s.Client.WaitMatch(ctx, id, func(m matches.Match) {
 		s.failing = time.Time{}
-		s.progress.Print(State(s.cmd, m))
+		step := State(s.cmd, m)
+		s.progress.Print(step)
 		problem := m.Problem
 		if m.Confirmation != nil {
 			problem = m.Confirmation.Problem
 		}
-		if problem != nil {
-			s.progress.Print(cli.Sprintf(s.cmd, "waiting: %s %s", problem.Code, problem.Message))
+		if problem == nil {
+			return
+		}
+		s.progress.Print(cli.Sprintf(s.cmd, "waiting: %s %s", problem.Code, problem.Message))
+		stuck[step] = cmp.Or(stuck[step], time.Now())
+		waited := time.Since(stuck[step])
+		if waited > cli.RetryTimeout || problem.Code == exchange.CodeSource && waited > sourceTimeout {
+			giveUp(fmt.Errorf("%s %s", problem.Code, problem.Message))
 		}
 	})
 	s.failing = time.Time{}
-	if errors.Is(err, context.Canceled) {
-		err = cli.Hintf(err, "the node continues the match %s by itself; repeat the command for the result", id)
+	if err != nil && ctx.Err() != nil {
+		err = cli.Hintf(context.Cause(ctx),
+			"the node continues the match %s by itself; repeat the command for the result", id)
 	}
 	return m, err
 }
@@ -191,8 +208,17 @@ func (s *Session) save(id string, report matches.Report, path string) error {
 			return refusal(s.Client.MatchReport(s.cmd.Context(), id, report, row))
 		})
 	}
-	if info, err := os.Stat(path); path == "-" || err == nil && !info.Mode().IsRegular() {
+	info, err := os.Stat(path)
+	switch {
+	case path == "-" || err == nil && !info.Mode().IsRegular():
 		return fileio.WriteOutput(s.cmd, path, 0o600, write)
+	case slices.ContainsFunc(s.saved, func(other os.FileInfo) bool { return os.SameFile(info, other) }):
+		return cli.Errorf("%s has another report: give each its own file", path)
 	}
-	return durable.Replace(path, 0o600, write, nil) // WriteOutput would keep an older file's wider mode
+	if err := durable.Replace(path, 0o600, write, nil); err != nil { // WriteOutput would keep an older file's wider mode
+		return err
+	}
+	info, err = os.Stat(path)
+	s.saved = append(s.saved, info)
+	return err
 }

@@ -50,6 +50,9 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 		cli.Printf(cmd, w, "found\t%d\nunsure\t%d\nabsent\t%d\ndata as of\t%s\nledger entries\t%d, %d\n",
 			c.Found, c.Unsure, c.Absent, cli.LocalTime(c.AsOf), m.Admission.Index, m.Result.Index)
 	}
+	if m.Recalled {
+		cli.Printf(cmd, w, "RECALLED\tthe holder says that hits and absences may be wrong: start a new match\n")
+	}
 	if c := m.Confirmation; c != nil {
 		cli.Printf(cmd, w, "confirmation\t%d allowed, %d without a record, %d denied\n",
 			c.Allowed, c.NoRecord, c.Denied)

@@ -182,7 +182,7 @@ func (d consoleDesk) cancel() { check(d.submit(supervisor, "cancel", nil)) }
 func (d consoleDesk) confirm() error {
 	rule := d.x.register().fileName()
 	return d.submit(d.x.clerk, "confirm",
-		url.Values{"rule": {rule}, rule + "-fields": {"value value"}, rule + "-approval": {"true"}},
+		url.Values{"rule": {rule}, rule + "-fields": {"value value"}},
 		d.officer(requester, supervisor))
 }
 

@@ -18,7 +18,7 @@ const confirmsPerStep = 8
 // confirmation that has stopped, and another form starts again.
 func (s *Service) Confirm(ctx context.Context, by matches.Caller, id string, f matches.ConfirmForm) (
 	matches.Match, error) {
-	return s.update(by, id, func(r *record) error {
+	return s.update(ctx, by, id, func(r *record) error {
 		if err := s.mayRead(ctx, r); err != nil {
 			return err
 		}

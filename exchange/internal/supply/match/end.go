@@ -10,12 +10,12 @@ import (
 	"xinqiao/ledger"
 )
 
-// recordLife is how long the counts and bad lines of a match outlast its roll and its hits. They name nobody.
+// recordLife is how long the form and bad lines of a match outlast its roll and its hits. They name nobody.
 const recordLife = 30 * 24 * time.Hour
 
 // Cancel stops a match and deletes its roll, or stops a confirmation. What has ended stays as it is.
 func (s *Service) Cancel(ctx context.Context, by matches.Caller, id string) (matches.Match, error) {
-	return s.update(by, id, func(r *record) error {
+	return s.update(ctx, by, id, func(r *record) error {
 		switch {
 		case r.confirming():
 			r.Confirmation.Running = false

@@ -3,7 +3,6 @@ package match
 import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/matches"
-	"xinqiao/ledger"
 )
 
 // Errors of the requester's side.
@@ -67,7 +66,7 @@ func problemOf(err error) *matches.Problem {
 	if err == nil {
 		return nil
 	}
-	e := exchange.AsError(nameCause(err))
+	e := exchange.AsError(err)
 	p := &matches.Problem{Code: e.Code, Message: e.Msg, Hint: e.Hint, Reasons: e.Reasons}
 	if !isFinal(err) {
 		p.Hint = "the node keeps trying"
@@ -75,27 +74,4 @@ func problemOf(err error) *matches.Problem {
 		p.Hint = "" // each reason has its own remedy
 	}
 	return p
-}
-
-// withdrawnCodes has the denial for each part of a basis. A stored response reports them all as a withdrawn consent.
-var withdrawnCodes = map[string]exchange.Code{
-	ledger.SlotBaseline.String():       exchange.DenyBaseline,
-	ledger.SlotHolderRules.String():    exchange.DenyNoRule,
-	ledger.SlotRequesterRules.String(): exchange.DenyRequester,
-	ledger.SlotGrant.String():          exchange.DenyNoGrant,
-	ledger.SlotRoster.String():         exchange.DenyOperator,
-}
-
-// nameCause gives a withdrawal the code of what was withdrawn, and returns any other error as it is.
-func nameCause(err error) error {
-	if !hasCode(err, exchange.DenyWithdrawn) {
-		return err
-	}
-	e := *exchange.AsError(err)
-	if len(e.Reasons) == 1 && withdrawnCodes[e.Reasons[0].Detail] != "" {
-		e.Code = withdrawnCodes[e.Reasons[0].Detail]
-		e.Reasons = []exchange.Reason{{Code: e.Code}}
-	}
-	e.Hint = hintRestart
-	return &e
 }

@@ -37,12 +37,17 @@ func (s *Service) mayRead(ctx context.Context, r *record) error {
 }
 
 func (s *Service) checkResult(ctx context.Context, r *record) error {
-	_, err := s.cfg.Exchange.Answered(ctx, r.System, r.Result.Exchange)
+	_, err := s.result(ctx, r)
+	return err
+}
+
+func (s *Service) result(ctx context.Context, r *record) (exchange.Answer, error) {
+	a, err := s.cfg.Gate.Answered(ctx, r.System, r.Result.Exchange)
 	if exchange.Is(err, exchange.NotFound) {
-		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased,
+		err = &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeErased,
 			Msg: "the result was disposed of or erased", Hint: hintRestart}
 	}
-	return nameCause(err)
+	return a, err
 }
 
 func (s *Service) readPage(r *record, n int) (page []hit, err error) {

@@ -59,7 +59,7 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 	case err != nil:
 		return none, err
 	case known.Input == r.Input:
-		return s.view(known), nil
+		return s.view(ctx, known)
 	default:
 		return none, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict,
 			Msg: "the idempotency key was used for another match", Hint: "use a new key for each match"}
@@ -70,7 +70,7 @@ func (s *Service) Prepare(ctx context.Context, by matches.Caller, key string, f 
 	if err := s.create(ctx, r, data); err != nil {
 		return none, err
 	}
-	return s.view(r), nil
+	return s.view(ctx, r)
 }
 
 func (s *Service) newRecord(by matches.Caller, key string, f matches.Form) (r *record, err error) {

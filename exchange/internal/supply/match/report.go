@@ -57,6 +57,9 @@ func (h hit) cells() []string {
 
 // reportRoll shows what the officers sign. Otherwise the operator alone would decide who is on the roll.
 func (s *Service) reportRoll(ctx context.Context, r *record, row func([]string) error) error {
+	if !isOpen(r.State) {
+		return conflict("the match has ended, and its roll was deleted")
+	}
 	data, err := s.files.read(r.folder().roll(), r.RollSize)
 	if err != nil {
 		return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
-	"slices"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -27,6 +26,8 @@ type Exchange interface {
 
 // Gate applies the guards of an exchange to the two files of a match.
 type Gate interface {
+	// Answered returns either response of a match while it may be read, and otherwise says why not.
+	Answered(ctx context.Context, system, id string) (exchange.Answer, error)
 	// MaySend fails unless an admission's entry is cosigned, and nothing that it depends on was withdrawn.
 	MaySend(ctx context.Context, system, admission string) error
 	// Download returns the verified file of a result, once its people are indexed.
@@ -40,6 +41,7 @@ type Config struct {
 	Exchange Exchange
 	Gate     Gate
 	Send     func(ctx context.Context, holder exchange.Dept, chunk []byte) ([]byte, error)
+	Recalled func(context.Context, exchange.Answer) (bool, error)
 	MayAsk   func(system string) bool // whether a calling system still has access
 	Yield    func(context.Context)    // optional: lets exchanges go first
 }
@@ -167,7 +169,8 @@ func (s *Service) save(r *record, pause time.Duration) error {
 }
 
 // update changes a caller's match between two of its steps.
-func (s *Service) update(by matches.Caller, id string, change func(*record) error) (matches.Match, error) {
+func (s *Service) update(ctx context.Context, by matches.Caller, id string, change func(*record) error) (
+	matches.Match, error) {
 	r, err := s.find(by, id)
 	if err != nil {
 		return matches.Match{}, err
@@ -179,49 +182,10 @@ func (s *Service) update(by matches.Caller, id string, change func(*record) erro
 	if err := change(r); err != nil {
 		return matches.Match{}, err
 	}
-	return s.view(r), s.save(r, 0)
-}
-
-func (s *Service) view(r *record) matches.Match {
-	m := r.Match
-	m.Signed = []exchange.Operator{}
-	for _, signature := range r.Signatures {
-		if r.State != matches.Prepared || !s.expired(signature) {
-			m.Signed = append(m.Signed, signature.By)
-		}
-	}
-	return m
-}
-
-// Get returns one of a caller's matches.
-func (s *Service) Get(_ context.Context, by matches.Caller, id string) (matches.Match, error) {
-	r, err := s.find(by, id)
-	if err != nil {
+	if err := s.save(r, 0); err != nil {
 		return matches.Match{}, err
 	}
-	return s.view(r), nil
-}
-
-// List returns a caller's matches, newest first.
-func (s *Service) List(_ context.Context, by matches.Caller) ([]matches.Match, error) {
-	prefix, err := s.keyOf(by, "")
-	if err != nil {
-		return nil, err
-	}
-	var keys [][]byte
-	if err := eachWithPrefix(s.matches.Raw(), prefix, func(key []byte) { keys = append(keys, key) }); err != nil {
-		return nil, err
-	}
-	list := []matches.Match{}
-	for _, key := range keys {
-		if r, err := s.load(key); err == nil {
-			list = append(list, s.view(r))
-		} else if err != ErrNoMatch {
-			return nil, err
-		}
-	}
-	slices.SortFunc(list, func(a, b matches.Match) int { return b.Created.Compare(a.Created) })
-	return list, nil
+	return s.view(ctx, r)
 }
 
 // QueueStats describes the matches that the node is working on.

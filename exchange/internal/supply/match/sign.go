@@ -2,7 +2,6 @@ package match
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -43,8 +42,9 @@ func (s *Service) checkOfficers(ctx context.Context, r *record) error {
 // retries at once if it was waiting.
 func (s *Service) Sign(ctx context.Context, by matches.Caller, id string, signatures ...exchange.Signature) (
 	matches.Match, error) {
-	return s.update(by, id, func(r *record) error {
+	return s.update(ctx, by, id, func(r *record) error {
 		if r.State != matches.Prepared {
+			r.Pause = 0
 			return nil
 		}
 		if err := s.checkOfficers(ctx, r); err != nil {
@@ -76,8 +76,11 @@ func (s *Service) verify(r *record, signature exchange.Signature) (err error) {
 		return exchange.Errorf("it is not an SM2 signature")
 	}
 	signed := gm.Preimage(exchange.DomainStatement, r.Statement(signature.By, signature.At))
-	if fault := proof.Fault(s.party.Engine, signed, s.party.Clock()); fault != "" {
-		return errors.New(fault)
+	switch {
+	case s.expired(signature):
+		return exchange.Errorf("it is over an hour old: sign again")
+	case proof.Fault(s.party.Engine, signed, s.party.Clock()) != "":
+		return exchange.Errorf("it is for another match, from another key than the roster's, or dated in the future")
 	}
 	return nil
 }

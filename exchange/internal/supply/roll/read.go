@@ -88,6 +88,9 @@ func (r *reader) readRows(s sheet, pause func()) error {
 		case rows == exchange.MaxRoll:
 			return tooLarge("the roll has more than %d lines: split it", exchange.MaxRoll)
 		}
+		if err := s.checkOneColumn(row, r.population); err != nil {
+			return err
+		}
 		if cause := r.add(row, s); cause != "" {
 			r.Bad = append(r.Bad, matches.BadLine{Line: row.Line, Cause: cause})
 		}

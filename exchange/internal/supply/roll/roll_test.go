@@ -40,7 +40,7 @@ func TestSpellingDoesNotMatter(t *testing.T) {
 		"guard and padding": strings.Replace(clean, first+",", "'"+first+" ,　", 1),
 		"repeat":            clean + first + ",张 三\n",
 		"English":           strings.Replace(clean, "身份证号,姓名", "Citizen No.,Full name", 1),
-		"a spouse's columns": "ID,配偶身份证号,配偶姓名,姓 名,公民身份号码\n1," + first + ",甲,李四," + second +
+		"further columns": "ID,社会保障号码,配偶姓名,姓 名,公民身份号码\n1," + second + ",甲,李四," + second +
 			"\n2,,,张三," + first + "\n",
 	} {
 		r, err := read(text)
@@ -96,7 +96,7 @@ func TestRefusalsNameTheirCause(t *testing.T) {
 		"is empty":             "",
 		"no data rows":         "身份证号,姓名\n",
 		"each person's name":   "身份证号,单位\n" + row,
-		"any of 男方身份证号, 女方":    "男方身份证号,女方身份证号,姓名\n" + second + "," + row,
+		"1 (男方身份证号), 2 (女":     "男方身份证号,女方身份证号,姓名\n" + second + "," + row,
 		"may have rounded":     "身份证号,姓名\n9.90101E+17,张三\n",
 		"pages are left out":   "身份证号,姓名\n" + row + "第1页/共5页\n",
 		"more than 1000000 li": "身份证号,姓名\n" + strings.Repeat(row, exchange.MaxRoll+1),
@@ -104,6 +104,17 @@ func TestRefusalsNameTheirCause(t *testing.T) {
 		if _, err := read(text); !strings.Contains(fmt.Sprint(err), want) || strings.Contains(err.Error(), first) {
 			t.Errorf("want %q, got %v", want, err)
 		}
+	}
+}
+
+func TestTwoColumnsOfPeopleNeedAChoice(t *testing.T) {
+	text := "身份证号,姓名,身份证号2,姓名2\n" + first + ",张三," + second + ",李四\n"
+	if _, err := read(text); !strings.Contains(fmt.Sprint(err), "columns 1 and 3 both") {
+		t.Errorf("got %v", err)
+	}
+	r, err := Read([]byte(text), matches.Layout{IDColumn: "身份证号2", NameColumn: "4"}, exchange.Real, noPause)
+	if people := maps.Collect(r.File.People(noPause)); !maps.Equal(people, map[string]string{second: "李四"}) {
+		t.Errorf("got %v: %v", people, err)
 	}
 }
 

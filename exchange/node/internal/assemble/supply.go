@@ -24,7 +24,7 @@ type Supply struct {
 }
 
 // NewSupply wires the supply domain. mayAsk reports whether a calling system still has access.
-func NewSupply(b Base, core Core, src *sources.Set, mayAsk func(system string) bool) (Supply, error) {
+func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool) (Supply, error) {
 	p := b.Broker.Party()
 	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
 		MayAsk: mayAsk})
@@ -36,7 +36,7 @@ func NewSupply(b Base, core Core, src *sources.Set, mayAsk func(system string) b
 	b.Service.OnCopy(deposits.NoteFetched)
 	rolls := broker.RollsOf(b.Broker)
 	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,
-		Send: b.Host.Peers.Roll, MayAsk: mayAsk, Yield: b.Host.Priority.Yield})
+		Send: b.Host.Peers.Roll, Recalled: privacy.Recalls.Recalled, MayAsk: mayAsk, Yield: b.Host.Priority.Yield})
 	expireMatches := func(ctx context.Context) {
 		jobs.EveryBy(ctx, p.Log, p.Clock, time.Minute, "failed to delete expired matches", matches.Expire)
 	}

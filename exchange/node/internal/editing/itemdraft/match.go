@@ -43,7 +43,8 @@ func (d *draft) askMatch() {
 	if d.subject.kind() != exchange.Person {
 		d.problems = append(d.problems, "--subject: a match needs a column with citizen numbers")
 	}
-	if !slices.ContainsFunc(d.Book.Words.Roles, func(t policy.Term) bool { return t.Code == string(policy.Supervisor) }) {
+	supervises := func(role policy.Term) bool { return role.Code == string(policy.Supervisor) }
+	if !slices.ContainsFunc(d.Book.Baseline.Roles, supervises) {
 		d.problems = append(d.problems,
 			"--match: a supervisor signs each match: ask the sharing authority to add that role to the baseline")
 	}
