@@ -207,7 +207,7 @@ func (t *matchTrial) measure(script string) (c cost) {
 func (t *matchTrial) match(item string, rows int) cost {
 	first := t.ask().Index
 	c := t.measure(fmt.Sprintf("xinqiao trial match %s roll-%d.csv -o json >match.json", item, rows))
-	t.run("sleep 3") // for the acknowledgements
+	t.run("sleep 3") // the count includes what follows a match, such as its acknowledgements
 	// This counts from one ordinary access to the next, less the second's case, duty and access.
 	c.entries = int(t.ask().Index-first) - 3
 	var m matches.Match
