@@ -101,7 +101,8 @@ func startMatchTrial(b *testing.B) *matchTrial {
 	t.run(fmt.Sprintf(`echo '{"statutes": [{"act": "试用", "article": "第一条", "duty": "核验"}], "notAfter": %q}' >duty.json
 		echo '{"holder": "holder", "item": "bench/lookup", "purpose": "trial", "matter": "000000000001", "case": "B-1",
 			"operator": "op-1", "subject": {"kind": "person", "id": "{id}"},
-			"fields": [{"field": "name", "mode": "value"}]}' >each.json`, time.Now().AddDate(0, 0, 1).Format(time.RFC3339)))
+			"fields": [{"field": "name", "mode": "value"}]}' >each.json`,
+		time.Now().AddDate(0, 0, 1).Format(time.RFC3339)))
 	return t
 }
 
@@ -128,7 +129,8 @@ func (t *matchTrial) share(item, flags string) {
 func benchPerson(n int) (id, name string) {
 	born := time.Date(1935, 1, 1+n%20011, 0, 0, 0, 0, time.UTC).Format("20060102")
 	digits := fmt.Sprintf("9901%02d%s%d%02d", 1+n%13, born, n%7, 1+n%97)
-	return digits + string(exchange.CitizenCheck(digits)), "测" + string(rune(0x4e00+n%3001)) + string(rune(0x6000+n%499))
+	return digits + string(exchange.CitizenCheck(digits)),
+		"测" + string(rune(0x4e00+n%3001)) + string(rune(0x6000+n%499))
 }
 
 // writeFiles writes a register, and a roll of half its size, both in random order.

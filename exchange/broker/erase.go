@@ -115,7 +115,8 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	case leaf.Result == ledger.Committed: // nothing was answered on any other
 		err = errors.Join(b.forgetTasks(id), b.forgetAnswer(id, a, msg, true))
 	}
-	err = errors.Join(err, b.corrections.Erase(holder, id), b.deliveries.Erase(holder, id), RollsOf(b).erase(entry, msg))
+	err = errors.Join(err, b.corrections.Erase(holder, id), b.deliveries.Erase(holder, id),
+		RollsOf(b).erase(entry, msg))
 	if err != nil {
 		return err
 	}

@@ -91,7 +91,8 @@ func (m *matching) visible(t *testing.T) {
 			q := exchange.LedgerQuery{Subject: pensioner(who).ID}
 			rows, _, err := m.Clients[dept].Search(t.Context(), q)
 			if audited := got(audit.Search(q))(t); err != nil || len(rows) != want || len(audited) != want {
-				t.Errorf("%s, pensioner %d: got %d and %d rows, want %d: %v", dept, who, len(rows), len(audited), want, err)
+				t.Errorf("%s, pensioner %d: got %d and %d rows, want %d: %v", dept, who, len(rows),
+					len(audited), want, err)
 			}
 		}
 	}
@@ -181,8 +182,9 @@ func (m *matching) slips(t *testing.T) {
 	}
 	own := m.signatures(t, match)[0]
 	for what, s := range map[string]exchange.Signature{
-		"of another match":        m.signatures(t, m.first)[1],
-		"with the operator's key": got(client.MatchSignature(match, matchSupervisor, m.keys[matchOperator], m.Now()))(t),
+		"of another match": m.signatures(t, m.first)[1],
+		"with the operator's key": got(client.MatchSignature(match, matchSupervisor,
+			m.keys[matchOperator], m.Now()))(t),
 		"two hours old": got(client.MatchSignature(match, matchSupervisor, m.keys[matchSupervisor],
 			m.Now().Add(-2*time.Hour)))(t),
 	} {
@@ -274,7 +276,8 @@ func (m *matching) dishonest(t *testing.T) {
 
 	// Its signatures are used up, as if the admission's reply had been lost.
 	got(m.api().SignMatch(soon(t), match.ID, both...))(t)
-	if again := got(m.api().WaitMatch(soon(t), match.ID, nil))(t); again.State != matches.Prepared || len(again.Signed) > 0 {
+	again := got(m.api().WaitMatch(soon(t), match.ID, nil))(t)
+	if again.State != matches.Prepared || len(again.Signed) > 0 {
 		t.Errorf("it does not ask for new signatures: %+v", again)
 	}
 	got(m.api().CancelMatch(soon(t), match.ID))(t)
@@ -364,10 +367,12 @@ func (m *matching) restored(t *testing.T) {
 
 func (m *matching) deleted(t *testing.T) {
 	erase := func(a *matches.Access, why ledger.EraseReason) error {
-		_, err := admin.Erase().Call(t.Context(), m.Admin(t, demo.Minzheng), admin.EraseRequest{Entry: a.Entry, Reason: why})
+		_, err := admin.Erase().Call(t.Context(), m.Admin(t, demo.Minzheng),
+			admin.EraseRequest{Entry: a.Entry, Reason: why})
 		return err
 	}
-	if err := erase(m.first.Admission, ledger.EraseRequest); !strings.Contains(fmt.Sprint(err), "one person's request") {
+	if err := erase(m.first.Admission, ledger.EraseRequest); !strings.Contains(fmt.Sprint(err),
+		"one person's request") {
 		t.Errorf("one person erases everybody's entry: %v", err)
 	}
 	_, atRequester := m.chunks(t, demo.Zhujian)
@@ -397,7 +402,8 @@ func (m *matching) expired(t *testing.T) {
 	m.publish(t, demo.Minzheng)
 	suspension := node.Suspension{Operators: []exchange.Operator{matchSupervisor}}
 	got(m.Site(demo.Zhujian).Suspend(soon(t), m.HTTP, exchange.SecurityAdmin, suspension))(t)
-	if now := got(m.api().Match(soon(t), done.ID))(t); now.Counts != nil || now.Problem.Code != exchange.DenySupervisor {
+	now := got(m.api().Match(soon(t), done.ID))(t)
+	if now.Counts != nil || now.Problem.Code != exchange.DenySupervisor {
 		t.Errorf("after the supervisor's suspension: %+v, %+v", now.Counts, now.Problem)
 	}
 	m.Skew.Add(int64(exchange.RollLife))

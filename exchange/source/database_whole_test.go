@@ -241,7 +241,8 @@ func (s staged) checkMatch() {
 	s.load(hundredHomes()[:50]...)
 	s.wantMatchError(source.ErrHeld)
 	s.must(s.Accept(s.t.Context(), marriage, 50))
-	if asOf := s.wantPresence(idA, "A1", exchange.PresenceAbsent); !asOf.Equal(lastNight) || !s.Reports()[0].Reliable() {
+	if asOf := s.wantPresence(idA, "A1", exchange.PresenceAbsent); !asOf.Equal(lastNight) ||
+		!s.Reports()[0].Reliable() {
 		s.t.Errorf("as of %v, %+v", asOf, s.Reports())
 	}
 }

@@ -76,7 +76,8 @@ func TestMatchRules(t *testing.T) {
 		}
 	}
 	own := []byte("restrictions: own\ndept: zhujian\nrolls: [civil/marriage-record]\n")
-	if _, err := rule.ParseRestrictions("own.yaml", own, v); !strings.Contains(fmt.Sprint(err), "not an item about rolls") {
+	_, err := rule.ParseRestrictions("own.yaml", own, v)
+	if !strings.Contains(fmt.Sprint(err), "not an item about rolls") {
 		t.Errorf("rolls for a lookup: %v", err)
 	}
 }

@@ -215,7 +215,7 @@ func (s *Session) save(id string, report matches.Report, path string) error {
 	case slices.ContainsFunc(s.saved, func(other os.FileInfo) bool { return os.SameFile(info, other) }):
 		return cli.Errorf("%s has another report: give each its own file", path)
 	}
-	if err := durable.Replace(path, 0o600, write, nil); err != nil { // WriteOutput would keep an older file's wider mode
+	if err := durable.Replace(path, 0o600, write, nil); err != nil { // WriteOutput would keep a file's wider mode
 		return err
 	}
 	info, err = os.Stat(path)

@@ -24,8 +24,9 @@ type ownMatch struct {
 }
 
 func (r clerk) own(by matches.Caller, m matches.Match) ownMatch {
-	return ownMatch{Match: m, by: by, Title: r.title(r.item(m.Form.Holder, m.Form.Item)), Address: listPath + "/" + m.ID,
-		IsOperator: m.Form.Operator == r.id, ToSign: m.State == matches.Prepared && !slices.Contains(m.Signed, r.id)}
+	return ownMatch{Match: m, by: by, Title: r.title(r.item(m.Form.Holder, m.Form.Item)),
+		Address: listPath + "/" + m.ID, IsOperator: m.Form.Operator == r.id,
+		ToSign: m.State == matches.Prepared && !slices.Contains(m.Signed, r.id)}
 }
 
 // HasSigned reports whether the node has an officer's signature.

@@ -32,7 +32,8 @@ func (v *Viewer) match(p Payload) (View, error) {
 		SignedAt          time.Time
 	}
 	err := json.Unmarshal(p.Body, &s)
-	m := matches.Match{Form: s.Form, Ledger: s.Ledger, Requester: s.Requester, Roll: s.Subject.ID, Authority: s.Authority}
+	m := matches.Match{Form: s.Form, Ledger: s.Ledger, Requester: s.Requester, Roll: s.Subject.ID,
+		Authority: s.Authority}
 	people := s.Subject.RollSize()
 	if err != nil || people == 0 || !bytes.Equal(m.Statement(s.SignedBy, s.SignedAt), p.Body) {
 		return View{}, ErrMalformed

@@ -131,7 +131,8 @@ func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 	// A match discloses no field, and its names are no guesses.
 	match := must(rule.ReadRule("a.yaml", []byte(sampleRule)))
 	match.Limits = policy.Limits{Batch: 500, Matches: 4}
-	wantsEveryField(t, wording.rule, match, ".Fields", ".Fields.Field", ".Fields.Mode", ".Fields.Predicate", ".Limits.Probes")
+	wantsEveryField(t, wording.rule, match, ".Fields", ".Fields.Field", ".Fields.Mode",
+		".Fields.Predicate", ".Limits.Probes")
 	wantsEveryField(t, wording.restrictions, policy.Restrictions{Limit: []policy.Restriction{{Item: "a/bc", Unit: "u",
 		Units: []exchange.Unit{"u"}, Roles: []exchange.Role{"r"}, Purposes: []exchange.Purpose{"p"}, PerDay: 2,
 		Never: []exchange.Field{"f"}, Hours: &policy.Hours{}}}, Rolls: []exchange.Item{"a/de"}},

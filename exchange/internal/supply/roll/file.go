@@ -47,7 +47,8 @@ func newFile(people []entry) File {
 
 // Subject returns the commitment to a file of so many people.
 func (f File) Subject(e gm.Engine, people int) exchange.Subject {
-	return exchange.RollSubject(people, e.Sum(gm.Preimage(domain, binary.BigEndian.AppendUint32(nil, uint32(people))), f))
+	count := binary.BigEndian.AppendUint32(nil, uint32(people))
+	return exchange.RollSubject(people, e.Sum(gm.Preimage(domain, count), f))
 }
 
 // People yields each person's number and name, and calls pause in between. Those of a malformed line are empty.

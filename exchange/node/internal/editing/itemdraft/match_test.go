@@ -28,7 +28,8 @@ func TestAddMatch(t *testing.T) {
 	r.Answers["matches"] = []string{"4"}
 	result, err := r.Add(t.Context())
 	check(t, err)
-	if !result.Entry.IsMatch() || result.NamesUnchecked || result.Report.Duplicates != 0 || result.Report.Doubtful != 1 {
+	if !result.Entry.IsMatch() || result.NamesUnchecked || result.Report.Duplicates != 0 ||
+		result.Report.Doubtful != 1 {
 		t.Errorf("%+v", result)
 	}
 	checkRule := func() {
