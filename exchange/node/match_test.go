@@ -371,8 +371,8 @@ func (m *matching) deleted(t *testing.T) {
 			admin.EraseRequest{Entry: a.Entry, Reason: why})
 		return err
 	}
-	if err := erase(m.first.Admission, ledger.EraseRequest); !strings.Contains(fmt.Sprint(err),
-		"one person's request") {
+	err := erase(m.first.Admission, ledger.EraseRequest)
+	if !strings.Contains(fmt.Sprint(err), "one person's request") {
 		t.Errorf("one person erases everybody's entry: %v", err)
 	}
 	_, atRequester := m.chunks(t, demo.Zhujian)

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -186,7 +185,7 @@ func (s *Session) wait(id string) (matches.Match, error) {
 		stuck[step] = cmp.Or(stuck[step], time.Now())
 		waited := time.Since(stuck[step])
 		if waited > cli.RetryTimeout || problem.Code == exchange.CodeSource && waited > sourceTimeout {
-			giveUp(fmt.Errorf("%s %s", problem.Code, problem.Message))
+			giveUp(&exchange.Error{Kind: exchange.Unavailable, Code: problem.Code, Msg: problem.Message})
 		}
 	})
 	s.failing = time.Time{}

@@ -44,8 +44,8 @@ func (r clerk) upload() error {
 	f := r.bindForm(v.DutyRule, supervisors)
 	v.Fields = r.Form.Take()
 	f.Layout = matches.Layout{IDColumn: r.Field("match.idColumn", "text").BindText(""),
-		NameColumn: r.Field("match.nameColumn", "text").BindText(""), Sheet: r.Field("match.sheet",
-			"text").BindText("")}
+		NameColumn: r.Field("match.nameColumn", "text").BindText(""),
+		Sheet:      r.Field("match.sheet", "text").BindText("")}
 	v.Layout = r.Form.Take()
 	if !r.Posted() || r.Form.Refused() != nil {
 		return r.Render("match_new", v, nil)
