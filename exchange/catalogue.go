@@ -125,6 +125,9 @@ func (f CatalogueField) Bodily() bool {
 	return f.Category == "biometric" || f.Category == "medical" || f.Sensitive && f.Category == ""
 }
 
+// Locates reports whether the field tells where the person is or lives.
+func (f CatalogueField) Locates() bool { return f.Category == "whereabouts" }
+
 // Permits reports whether rules may permit the view of the field.
 func (f CatalogueField) Permits(v View) bool {
 	return v.Valid() && v.Field == f.Name && (slices.Contains(f.Modes, Value) ||

@@ -113,4 +113,7 @@ const (
 	DenyRollNames    Code = "XQ-DENY-ROLL-NAMES"    // too many numbers that the holder knows come with another name
 	DenyRollUnknown  Code = "XQ-DENY-ROLL-UNKNOWN"  // the holder has no complete roll under this admission
 	DenyMatches      Code = "XQ-DENY-MATCHES"       // the rule's matches in 30 days are used up
+
+	DenyProof        Code = "XQ-DENY-PROOF"        // a person's own request has no fresh proof that names it
+	DenyRelationship Code = "XQ-DENY-RELATIONSHIP" // it is not confirmed that somebody may act for the subject
 )

@@ -34,7 +34,7 @@ type ConsentForm struct {
 	Evidence  []string      // SM3 hashes, hexadecimal, of the signed form or assertion
 	Officers  []Operator    // who witnessed it; two at a window
 	// At most one of these gave it in the subject's place; without any, the subject did.
-	Guardian       *Deputy // of a minor (监护人, PIPL Art. 31), assurance C4
+	Guardian       *Deputy // of a minor or an adult (监护人, PIPL Art. 31), assurance C4
 	Agent          *Deputy // of a grown-up person (代理人, Civil Code Art. 161), C5
 	Representative *Deputy // of an organisation, which has one: its legal representative, or a handler (经办人), C6
 }
@@ -43,12 +43,14 @@ type ConsentForm struct {
 type Deputy struct {
 	Subject Subject
 	// Evidence has the SM3 hashes, hexadecimal, of what proves that they may: the
-	// guardianship, the signed mandate, the organisation's seal. Never none.
+	// guardianship, the signed mandate, the organisation's seal. Without any, the node asks the registers.
 	Evidence []string
 	Mandate  *Mandate // of an agent and of a handler
 	// MinorsView is what a minor thinks of their guardian's consent: from 8 years on, they are asked
 	// (Civil Code Art. 35).
 	MinorsView MinorsView
+	// Relationship takes the place of Evidence. Only a node sets it.
+	Relationship *RelationshipRef `cbor:",omitempty" json:"-"`
 }
 
 // MinorsView is a minor's own view (未成年人本人意见) of what their guardian consents to.

@@ -83,6 +83,12 @@ const (
 	FeatureSuccessions Feature = "successions"
 	// FeatureMatches adds rolls as subjects, and the items, rules and restrictions for matching them.
 	FeatureMatches Feature = "matches"
+	// FeatureOwnRecords lets people fetch, certify and correct their own records.
+	FeatureOwnRecords Feature = "own-records"
+	// FeatureRepresentatives adds relationships from registers, their blocks, adults' guardians and heirs in cases.
+	FeatureRepresentatives Feature = "representatives"
+	// FeatureCourtOrders adds the legal basis legal_claim.
+	FeatureCourtOrders Feature = "court-orders"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -135,6 +141,9 @@ func gates() []gate {
 		{feature: FeatureCaseExtensions},
 		{feature: FeatureSuccessions, facts: []FactType{FactSuccession}},
 		{feature: FeatureMatches},
+		{feature: FeatureOwnRecords},
+		{feature: FeatureRepresentatives},
+		{feature: FeatureCourtOrders},
 	}
 }
 

@@ -16,6 +16,7 @@ const (
 	Statutory Assurance = "S"  // no signature of the subject: a statutory duty
 	Relative  Assurance = "D"  // nor here: the subject has died, and a near relative has proven that and their kinship
 	Declared  Assurance = "E"  // nor here: two officers have declared an emergency
+	Requested Assurance = "R"  // the person asks, with a proof that the holder verifies
 )
 
 // Consents lists the levels that a rule may ask of a consent.

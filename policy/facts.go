@@ -97,6 +97,7 @@ type Facts struct {
 	// EmergencyRight is whether the requester may still use emergencies as a basis. It
 	// matters only to an access that does.
 	EmergencyRight bool
+	Own            OwnRequest
 
 	CaseOpen         bool // for this requester, matter and subject
 	ItemKnown        bool // to the holder's catalogue
@@ -152,6 +153,8 @@ type Authority struct {
 	Provider       exchange.Dept
 	Grantee        exchange.Dept
 	Guardian       bool // a guardian gave it in the subject's place
+	Ward           bool // the guardian is an adult's
+	Barred         bool // whoever acted in the subject's place is blocked, or the register no longer lists them
 	Given          Age  // how old the subject was when it was registered, or began if that was earlier
 	Assurance      Assurance
 	OwnKey         bool // of a consent at C1: the subject's signature of it holds, by a key certified as theirs

@@ -18,9 +18,14 @@ func (f *Facts) checkParties(r *findings) {
 	r.unless(f.MaterialsCurrent, exchange.DenyMaterial, "")
 	r.unless(f.CaseOpen, exchange.DenyCase, "")
 	r.unless(f.Rostered, exchange.DenyRoster, "")
-	r.unless(f.Role != "", exchange.DenyOperator, "")
+	if f.Own.Present {
+		f.checkOwnRequest(r)
+	} else {
+		r.unless(f.Role != "", exchange.DenyOperator, "")
+	}
+	needsNoApproval := (f.Age == Adult || f.Own.Present) && !f.Supervised
 	// One who is named and may not approve is false in the record, whomever it is about.
-	r.unless(f.Supervisor == Supervisor || f.Age == Adult && !f.Supervised, exchange.DenySupervisor, string(f.Supervisor))
+	r.unless(f.Supervisor == Supervisor || needsNoApproval, exchange.DenySupervisor, string(f.Supervisor))
 	r.unless(f.Signing == Asserted || f.Signing == Signed, exchange.DenyUnsigned, "signature")
 }
 
@@ -79,8 +84,12 @@ func (f *Facts) checkRule(rule *Rule, to Recipient, r *findings) {
 	r.unless(inForce(f.At, rule.NotBefore, rule.NotAfter), exchange.DenyRuleExpired, rule.ID)
 	r.unless(slices.Contains(rule.Purposes, f.Purpose), exchange.DenyPurpose, string(f.Purpose))
 	r.unless(slices.Contains(to.Matters, f.Matter), exchange.DenyMatter, string(f.Matter))
-	r.unless(slices.Contains(to.Roles, f.Role), exchange.DenyOperator, string(f.Role))
-	r.unless(!to.Signed || f.Signing == Signed, exchange.DenyUnsigned, "")
+	if f.Own.Present {
+		f.checkOwnRule(rule, r)
+	} else {
+		r.unless(slices.Contains(to.Roles, f.Role), exchange.DenyOperator, string(f.Role))
+		r.unless(!to.Signed || f.Signing == Signed, exchange.DenyUnsigned, "")
+	}
 	for _, v := range f.Views {
 		r.unlessShown(covers(rule.Fields[v.Field], v), v, exchange.DenyField)
 	}
@@ -96,7 +105,7 @@ func (f *Facts) checkRule(rule *Rule, to Recipient, r *findings) {
 		// guardian's ends with it.
 		guarded := rule.GuardianConsents(a.Given)
 		r.unless(a.Guardian || !guarded, exchange.DenyGuardian, "")
-		r.unless(!a.Guardian || guarded && f.Age == a.Given, exchange.DenyAuthExpired, "guardian")
+		r.unless(!a.Guardian || a.Ward || guarded && f.Age == a.Given, exchange.DenyAuthExpired, "guardian")
 		r.unless(within(rule.Assurance, a.Assurance), exchange.DenyAssurance, string(a.Assurance))
 		r.unless(a.Confirmed || a.OwnKey || !rule.Confirm, exchange.DenyUnconfirmed, "")
 	}
@@ -120,6 +129,9 @@ func (f *Facts) checkRestrictions(r *findings) {
 	own := f.Restrictions
 	if own == nil || own.Dept != f.Requester {
 		r.add(exchange.DenyUndetermined, "restrictions")
+		return
+	}
+	if f.Own.Present {
 		return
 	}
 	for _, l := range own.Limit {
@@ -191,6 +203,7 @@ func (f *Facts) checkAuthority(r *findings) {
 	}
 	r.unless(inForce(f.At, a.NotBefore, a.NotAfter), exchange.DenyAuthExpired, a.ending())
 	r.unless(a.ReadsLeft > 0, exchange.DenyExhausted, "")
+	r.unless(!a.Barred, exchange.DenyRelationship, "")
 	if a.Basis == Emergency {
 		r.unless(a.Witnessed, exchange.DenyOperator, "emergency")
 		r.unless(f.EmergencyRight, exchange.DenyEmergency, "")

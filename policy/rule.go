@@ -32,6 +32,9 @@ type Rule struct {
 	Onward          string      // "deny": may not be passed on
 	NotBefore       time.Time   //
 	NotAfter        time.Time   // the rule ends at this time; zero has ended
+
+	Logins          []Login          // that prove a person's own request; see AcceptedLogins
+	Representatives []exchange.Field // that those who act for the subject may fetch
 }
 
 // Recipient is one department that a rule opens the item to.
@@ -81,6 +84,8 @@ type Baseline struct {
 	Materials []Term
 	// Portal is the zero value where there is no citizen portal.
 	Portal Portal
+	// Relationships are the registers that say who may act for whom.
+	Relationships []Relationship
 }
 
 // Term is one entry of a code list with its names.

@@ -58,6 +58,8 @@ func (rd *Reader) Past(v *ledger.View, a *ledger.Access, body ledger.Body) (poli
 	if denied(exchange.DenyExhausted, "per_day") {
 		f.UnitReads.N = math.MaxUint32
 	}
+	f.Own.Proven = f.Own.Present && !denied(exchange.DenyProof, "")
+	f.Authority.Barred = denied(exchange.DenyRelationship, "")
 	f.Matches = policy.Count{Known: true}
 	if denied(exchange.DenyMatches, "") {
 		f.Matches.N = math.MaxUint32

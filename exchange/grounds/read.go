@@ -66,7 +66,8 @@ type Reading struct {
 	Fields []exchange.CatalogueField // of the item
 	Item   exchange.CatalogueItem    // zero if the holder has none in force
 
-	Emergencies ledger.Seen // of the requester, with their reviews, where it rests on one
+	Emergencies ledger.Seen      // of the requester, with their reviews, where it rests on one
+	Record      authority.Record // the legal basis, if Facts.Authority is present
 }
 
 func (r *Reading) beside(f *ledger.Fact) {
@@ -147,6 +148,7 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	rd.readGrant(v, q, &r)
 	err = errors.Join(rd.readCaseAndOperator(v, q, &r), rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
 		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r))
+	r.readOwnRequest(q)
 	if q.Subject.Kind == exchange.Area && q.Subject.ID != requester.Area() {
 		r.Facts.Authority.SubjectMatches = false // no duty covers another area than the requester's own
 	}
@@ -172,6 +174,9 @@ func (rd *Reader) readAuthority(v *ledger.View, q Request, r *Reading) error {
 		return nil // the person has agreed to less
 	}
 	r.Facts.Authority = facts
+	if facts.Present {
+		r.Record = record
+	}
 	*r.Basis.At(ledger.SlotAuthority) = f.Ref()
 	rd.readOwnKey(record, f, r)
 	if said := v.Fact(ledger.FactConfirmation, f.Key); said != nil && !said.Time.After(v.Now()) {

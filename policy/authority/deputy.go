@@ -20,6 +20,9 @@ type Deputy struct {
 	Mandate  *Mandate         `cbor:"3,keyasint,omitempty"` // of an agent and of an organisation's handler
 	// MinorsView is a guardian's to record: always of a minor of the law's HeardAge and over.
 	MinorsView exchange.MinorsView `cbor:"4,keyasint,omitempty"`
+	// Relationship takes the place of Evidence, for a guardian or a legal representative whom a register lists.
+	Relationship *exchange.RelationshipRef `cbor:"5,keyasint,omitempty"`
+	Ward         bool                      `cbor:"6,keyasint,omitempty"` // the guardian is an adult's
 }
 
 // Mandate is the written authority that a deputy was given (Civil Code Art. 165). Times
@@ -43,7 +46,9 @@ func (r *Record) deputised() error {
 		return bad("an organisation consents through its legal representative or a handler, at level C6")
 	case deputy != (d != nil):
 		return bad("a guardian goes with level C4, an agent with C5, an organisation's representative with C6, a near relative with D, and each level with them")
-	case deputy && !proven(d.Evidence):
+	case deputy && d.Relationship != nil && (d.Mandate != nil || c.Assurance == policy.Relative):
+		return bad("a register confirms only a guardian or a legal representative")
+	case deputy && d.Relationship == nil && !proven(d.Evidence):
 		return bad("evidence of the right to consent for the subject is missing")
 	}
 	if deputy && d.MinorsView != "" && c.Assurance != policy.C4 {
@@ -75,11 +80,13 @@ func (r *Record) guardian(law profile.Profile, d *Deputy, from time.Time) error 
 	age := policy.AgeOf(law, r.Subject, from)
 	born, _ := r.Subject.Born() // whoever has no birthday there is asked
 	switch {
-	case age == policy.Adult:
-		return bad("a guardian consents for minors only")
+	case r.Subject.Kind != exchange.Person:
+		return bad("an organisation has a representative, not a guardian")
+	case d.Ward != (age == policy.Adult):
+		return bad("a minor's guardian does not consent for an adult, nor an adult's for a minor")
 	case d.MinorsView != "" && !slices.Contains(exchange.MinorsViews(), d.MinorsView):
 		return bad(`the minor's own view is none of "agrees", "objects" and "unable"`)
-	case d.MinorsView == "" && exchange.FullYears(born, from) >= law.HeardAge:
+	case d.MinorsView == "" && !d.Ward && exchange.FullYears(born, from) >= law.HeardAge:
 		return bad(fmt.Sprintf("a minor of %d and over is heard: record their own view beside the guardian's consent (Civil Code Art. 35)", law.HeardAge))
 	case !named(d.Subject) || d.Subject.Same(r.Subject) || policy.AgeOf(law, d.Subject, from) != policy.Adult:
 		return bad("the guardian is neither another person of full age nor an organisation")
@@ -164,7 +171,7 @@ func deputyOf(f exchange.ConsentForm, own policy.Assurance) (*Deputy, policy.Ass
 		return nil, level, nil
 	}
 	evidence, err := digests(from.Evidence)
-	d := &Deputy{Subject: from.Subject, Evidence: evidence, MinorsView: from.MinorsView}
+	d := &Deputy{Subject: from.Subject, Evidence: evidence, MinorsView: from.MinorsView, Relationship: from.Relationship}
 	if m := from.Mandate; m != nil {
 		d.Mandate = &Mandate{Matter: m.Matter, Items: m.Items, NotBefore: m.NotBefore.Unix(), NotAfter: m.NotAfter.Unix()}
 	}

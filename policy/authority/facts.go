@@ -64,6 +64,7 @@ func (r Record) Facts(e gm.Engine, law profile.Profile, salt []byte, s Standing,
 	return policy.Authority{
 		Present: true, State: s.State, Basis: r.Basis, Provider: r.Provider, Grantee: r.Grantee,
 		Periodic: r.Use.Periodic(),
+		Ward:     r.Collection.Deputy != nil && r.Collection.Deputy.Ward,
 		AtWindow: r.Collection.Channel == "window", Assurance: r.Collection.Assurance, Confirmed: s.Confirmed, Guardian: r.Collection.Assurance == policy.C4, Given: policy.AgeOf(law, r.Subject, time.Unix(min(r.NotBefore, s.Registered), 0)),
 		SubjectMatches: r.Subject == subject, CaseMatches: r.Case == c, Matter: r.Matter,
 		Purposes: r.Purposes, Views: r.Views, Params: r.Params, Statutes: citations(r.Statute),
@@ -127,6 +128,9 @@ func FromConsent(id ID, grantee exchange.Dept, f exchange.ConsentForm, law profi
 	}
 	if r.Collection.Deputy, r.Collection.Assurance, err = deputyOf(f, level); err != nil {
 		return Record{}, err
+	}
+	if f.Guardian != nil {
+		r.Collection.Deputy.Ward = policy.AgeOf(law, r.Subject, from) == policy.Adult
 	}
 	switch len(f.Officers) {
 	case 0:

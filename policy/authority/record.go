@@ -60,6 +60,8 @@ type Record struct {
 	// Params has the periods that the record covers, for the items that take parameters.
 	Params map[exchange.Item]exchange.Params `cbor:"22,keyasint,omitempty"`
 	Sheet  *Excerpt                          `cbor:"23,keyasint,omitempty"` // of a consent that was given on a sheet
+
+	Request *OwnRequest `cbor:"24,keyasint,omitempty"` // exactly of a subject_request
 }
 
 // Use says how the record may be used.
@@ -194,6 +196,8 @@ func (r *Record) form() error {
 		return bad("incident is required for an emergency, and not allowed otherwise")
 	case (r.Kin != nil) != (r.Basis == policy.Deceased):
 		return bad("kinship is required for a near relative, and not allowed otherwise")
+	case (r.Request != nil) != (r.Basis == policy.SubjectRequest):
+		return bad("a person's own request is required for subject_request, and not allowed otherwise")
 	}
 	if err := r.scope(); err != nil {
 		return err
@@ -266,6 +270,8 @@ func (r *Record) assurance() error {
 		return r.emergency()
 	case policy.Deceased:
 		return r.deceased()
+	case policy.SubjectRequest:
+		return r.checkOwnRequest()
 	case policy.Consent:
 	default:
 		return bad("this kind of basis is not supported")

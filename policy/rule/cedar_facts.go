@@ -30,6 +30,8 @@ func (q *question) Get(of types.EntityUID) (types.Entity, bool) {
 		value, known = q.grant(of.ID)
 	case "Authority":
 		value, known = q.authority(of.ID)
+	case "Own":
+		value, known = q.own(of.ID)
 	case "View":
 		value, known = q.shown(of.ID)
 	case "Param":
@@ -149,6 +151,10 @@ func (q *question) authority(name types.String) (cedar.Record, bool) {
 		return q.word(string(a.Grantee))
 	case "guardian":
 		return q.truth(a.Guardian)
+	case "ward":
+		return q.truth(a.Ward)
+	case "barred":
+		return q.truth(a.Barred)
 	case "given":
 		return q.number(int(a.Given))
 	case "witnessed":

@@ -107,12 +107,12 @@ func commonGuards() []guard {
 		unless(exchange.DenyMaterial, request("materials_current")),
 		unless(exchange.DenyCase, request("case_open")),
 		unless(exchange.DenyRoster, request("rostered")),
-		when(exchange.DenyOperator, request("role").Equal(ast.String(""))),
+		when(exchange.DenyOperator, request("role").Equal(ast.String("")).And(byStaff())),
 		unless(exchange.DenySupervisor, request("supervisor").Equal(ast.String(string(policy.Supervisor))).
-			Or(request("age").Equal(age(policy.Adult)).And(ast.Not(request("supervised"))))),
+			Or(request("age").Equal(age(policy.Adult)).Or(own("present")).And(ast.Not(request("supervised"))))),
 		unless(exchange.DenyUnsigned, signing(policy.Asserted).Or(signing(policy.Signed))),
 	}
-	return append(append(g, grantGuards()...), authorityGuards()...)
+	return slices.Concat(g, grantGuards(), authorityGuards(), ownRequestGuards())
 }
 
 func age(a policy.Age) ast.Node { return ast.Long(int64(a)) }
@@ -143,6 +143,7 @@ func authorityGuards() []guard {
 	return []guard{
 		unless(exchange.DenyNoAuthority, oneOf(state, known)),
 		when(exchange.DenyWithdrawn, is(policy.StateWithdrawn)),
+		when(exchange.DenyRelationship, authority("barred")),
 		when(exchange.DenyAuthExpired, is(policy.StateExpired)),
 		when(exchange.DenyExhausted, is(policy.StateExhausted)),
 		when(exchange.DenyAuthExpired, present.And(ast.Not(inForce(attr("authority_from"), attr("authority_to"))))),
@@ -206,7 +207,7 @@ func restrictionGuards(own *policy.Restrictions) []guard {
 	theirs := ast.Principal().Equal(dept(own.Dept))
 	g := []guard{unless(exchange.DenyUndetermined, theirs)}
 	for _, l := range own.Limit {
-		applies := theirs
+		applies := theirs.And(byStaff())
 		if l.Item != "" {
 			applies = applies.And(ast.Resource().Equal(item(l.Item)))
 		}
@@ -268,12 +269,13 @@ func ruleGuards(r *policy.Rule, b *policy.Baseline) []guard {
 		unless(exchange.DenyRuleExpired, inForce(ast.Datetime(r.NotBefore), ast.Datetime(r.NotAfter))),
 		unless(exchange.DenyPurpose, oneOf(request("purpose"), r.Purposes)),
 		unless(exchange.DenyMatter, matter),
-		unless(exchange.DenyOperator, role),
-		when(exchange.DenyUnsigned, signed.And(ast.Not(signing(policy.Signed)))),
+		unless(exchange.DenyOperator, role.Or(own("present"))),
+		when(exchange.DenyUnsigned, signed.And(byStaff()).And(ast.Not(signing(policy.Signed)))),
 		whenView(exchange.DenyField, ast.Not(covered(constants(permitted)))),
 		paramGuard(r),
 		when(exchange.DenyGuardian, consent.And(guarded).And(ast.Not(guardian))),
-		when(exchange.DenyAuthExpired, consent.And(guardian).And(ast.Not(guarded.And(request("age").Equal(given))))),
+		when(exchange.DenyAuthExpired, consent.And(guardian).And(ast.Not(authority("ward"))).
+			And(ast.Not(guarded.And(request("age").Equal(given))))),
 		when(exchange.DenyBasis, present.And(ast.Not(oneOf(authority("basis"), r.Basis)))),
 		when(exchange.DenyBasis, basis(policy.StatutoryDuty).And(ast.Not(authority("statutes").ContainsAny(constants(texts(r.Statute)))))),
 	}
@@ -308,7 +310,7 @@ func ruleGuards(r *policy.Rule, b *policy.Baseline) []guard {
 		tooMany := request("probes").GreaterThan(ast.Long(int64(most)))
 		g = append(g, whenView(exchange.DenyProbes, probing.And(tooMany)), when(exchange.DenyProbes, request("named").And(tooMany)))
 	}
-	return append(g, batchGuards(r.Limits)...)
+	return slices.Concat(g, batchGuards(r.Limits), ownRuleGuards(r))
 }
 
 func constants(values []types.Value) ast.Node {

@@ -46,6 +46,7 @@ type example struct {
 	assurance         policy.Assurance // "" is a guardian's, or the first that the rule accepts
 	unconfirmed       bool
 	roll, matches     uint32 // see policy.Facts
+	own               policy.OwnRequest
 }
 
 // examples reads a list of {allow: {...}} and {deny: {...}, because: code}.
@@ -77,7 +78,7 @@ func examples(n node, base example, v Vocabulary) []example {
 func (x *example) read(n node, v Vocabulary) {
 	o := n.object("dept", "matter", "purpose", "role", "unit", "basis", "item", "views!", "at", "time", "case", "grant", "authority",
 		"age", "supervisor", "consent_by", "signature", "reads_today", "reads_in_case", "probes", "assurance",
-		"confirmation", "params", "people", "matches")
+		"confirmation", "params", "people", "matches", "login", "asked_by")
 	if o["dept"].at != nil {
 		x.requester = v.dept(o["dept"])
 	}
@@ -130,6 +131,7 @@ func (x *example) read(n node, v Vocabulary) {
 	}
 	x.readMinor(o["age"], o["supervisor"], o["consent_by"])
 	x.readRoll(o, item)
+	x.readOwnRequest(o, item)
 	x.unsigned = o["signature"].at != nil && word[string](o["signature"], "state of a signature", []string{"given", "missing"}) == "missing"
 	x.reads, x.probes = o["reads_today"].number(math.MaxUint32), o["probes"].number(math.MaxUint32)
 	x.caseReads = o["reads_in_case"].number(math.MaxUint32)
@@ -281,6 +283,7 @@ func (x *example) facts() policy.Facts {
 	f.Rules, f.Authority = []policy.Rule{permit}, a
 	f.Grant = policy.Grant{Present: !x.noGrant, Active: true, NotAfter: x.at.AddDate(1, 0, 0),
 		Items: []policy.GrantItem{{Item: x.item, Views: x.views, Purposes: []exchange.Purpose{x.purpose}}}}
+	f.Own = x.own
 	x.addRoll(&f)
 	return f
 }

@@ -21,7 +21,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		return policy.Baseline{}, err
 	}
 	o := root.object("baseline!", "profile!", "purposes!", "matters!", "roles!", "bases!", "forbid", "certifiers",
-		"calendar", "materials", "portal", "examples!")
+		"calendar", "materials", "portal", "relationships", "examples!")
 	b := policy.Baseline{
 		ID:       o["baseline"].id(),
 		Purposes: terms(o["purposes"], func(c string) bool { return exchange.Purpose(c).Valid() }),
@@ -49,6 +49,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 	}
 	b.Materials = terms(o["materials"], func(c string) bool { return exchange.Field(c).Valid() })
 	b.Portal = portal(o["portal"])
+	b.Relationships = relationships(o["relationships"], v)
 	b.Certifiers = certifiers(o["certifiers"])
 	for _, e := range o["calendar"].list() {
 		b.Calendar = append(b.Calendar, year(e))

@@ -29,9 +29,12 @@ func ParseRule(name string, src []byte, v Vocabulary) (policy.Rule, error) {
 	if err := root.doc.err(); err != nil {
 		return policy.Rule{}, err
 	}
-	base := example{requester: r.To[0].Dept, matter: r.To[0].Matters[0], role: r.To[0].Roles[0], item: r.Item,
+	base := example{requester: r.To[0].Dept, matter: r.To[0].Matters[0], item: r.Item,
 		holder: r.Provider, purpose: r.Purposes[0], basis: r.Basis[0], at: r.NotBefore, guardianOfYouth: r.GuardianOfYouth,
 		accepted: r.Assurance}
+	if roles := r.To[0].Roles; len(roles) > 0 {
+		base.role = roles[0]
+	}
 	cases := examples(o["examples"], base, v)
 	root.doc.enough(o["examples"], cases, 2, 3)
 	check(cases, func(f *policy.Facts) { f.Rules, f.Authority.Statutes = []policy.Rule{r}, r.Statute })
@@ -63,7 +66,7 @@ func readAlone[T any](name string, src []byte, read func(node, Vocabulary) (T, m
 // readRule returns the rule and the document's fields. Problems accumulate in the document.
 func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	o := root.object("rule!", "item!", "provider!", "to!", "purposes!", "basis!", "statute", "fields!", "params",
-		"limits", "minor", "assurance", "confirm",
+		"limits", "minor", "assurance", "confirm", "logins", "representatives",
 		"watch", "retain!", "onward!", "valid!", "examples!")
 	r := policy.Rule{
 		ID:       o["rule"].id(),
@@ -95,7 +98,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 			o["purposes"].fail("purpose %s goes beyond the catalogue, which shares %s for %s", p, item.Item, item.Conditions.Purposes)
 		}
 	}
-	r.To = recipients(o["to"], r.Provider, v)
+	r.To = recipients(o["to"], r.Provider, r.Basis, v)
 	r.Fields = fields(o["fields"], item, v.Published)
 	r.Params = paramLimits(o["params"], o["item"], item, v.Published)
 	r.Limits = limits(o["limits"], v)
@@ -103,6 +106,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 	r.Assurance, r.Confirm = ofConsents(o["assurance"], o["confirm"], r.Basis)
 	r.Watch = o["watch"].at != nil && word[string](o["watch"], "watch setting", []string{"allowed"}) == "allowed"
 	r.NotBefore, r.NotAfter = o["valid"].period()
+	readOwnRequests(o, &r, item)
 	checkTable(o, r, item)
 	checkMatch(o, r, item, v.Published)
 	return r, o
@@ -132,10 +136,14 @@ func bases(n node) []policy.BasisKind {
 	return words[policy.BasisKind](n, "basis", known)
 }
 
-func recipients(n node, provider exchange.Dept, v Vocabulary) []policy.Recipient {
+func recipients(n node, provider exchange.Dept, basis []policy.BasisKind, v Vocabulary) []policy.Recipient {
+	roles := "roles!"
+	if slices.Equal(basis, []policy.BasisKind{policy.SubjectRequest}) {
+		roles = "roles"
+	}
 	var out []policy.Recipient
 	for _, e := range n.list() {
-		o := e.object("dept!", "matters!", "roles!", "signed")
+		o := e.object("dept!", "matters!", roles, "signed")
 		to := policy.Recipient{
 			Dept:    v.dept(o["dept"]),
 			Matters: words[exchange.Matter](o["matters"], "matter", v.allowed(o["matters"], v.Matters)),

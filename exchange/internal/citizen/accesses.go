@@ -33,6 +33,7 @@ type AccessList struct {
 	Omitting  []exchange.Dept `json:"omitting"`  // members that left out an access
 	// Former are the holders that were withdrawn during the period. They owe no statement.
 	Former []verify.FormerMember `json:"former,omitempty"`
+	Acts   []RepresentedAct      `json:"acts,omitempty"` // newest first
 }
 
 // Complete reports whether every member answered and none left out an access.
@@ -62,6 +63,8 @@ type Access struct {
 	Area        string           `json:"area,omitempty"`  // set if the row was delivered in this area's table
 	Roll        int              `json:"roll,omitempty"`  // of a match: the number of people on its roll
 	Hit         bool             `json:"hit,omitempty"`   // it is a match's result, which names the person
+	Actor       string           `json:"actor,omitempty"` // masked: who consented or asked in the person's place
+	Check       bool             `json:"check,omitempty"` // it only asked whether Actor may do so
 }
 
 // Others returns how many other people were on a match's roll.

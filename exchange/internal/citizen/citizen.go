@@ -1,6 +1,7 @@
 package citizen
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -54,7 +55,17 @@ type Login struct {
 	Method  Method
 	Expires time.Time
 	Proof   []byte // a secret: every member verifies it, and answers about Subject until Expires
+
+	// Actor is who has logged in, if they act for Subject. Relationship then says which register confirmed that.
+	Actor        exchange.Subject
+	Relationship *exchange.RelationshipRef
 }
+
+// Person returns who has logged in.
+func (l Login) Person() exchange.Subject { return cmp.Or(l.Actor, l.Subject) }
+
+// Represented reports whether somebody acts for the subject.
+func (l Login) Represented() bool { return l.Relationship != nil }
 
 // Logins turns credentials into logins, at the service centre. A refusal is an exchange.Error of kind Unauthenticated.
 type Logins interface {

@@ -44,3 +44,5 @@ XQ-DENY-ROLL-SIZE: {zh: 个人信息保护法 第六条, en: Personal Informatio
 XQ-DENY-ROLL-NAMES: {zh: 个人信息保护法 第六条, en: Personal Information Protection Law Art. 6}
 XQ-DENY-ROLL-UNKNOWN: {zh: 政务数据共享条例 第二十条, en: Government Data Sharing Regulation Art. 20}
 XQ-DENY-MATCHES: {zh: 个人信息保护法 第六条, en: Personal Information Protection Law Art. 6}
+XQ-DENY-PROOF: {zh: 个人信息保护法 第四十五条, en: Personal Information Protection Law Art. 45}
+XQ-DENY-RELATIONSHIP: {zh: 民法典 第三十四条, en: Civil Code Art. 34}

@@ -1,0 +1,122 @@
+package rule
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cedar-policy/cedar-go"
+	"github.com/cedar-policy/cedar-go/ast"
+	"github.com/cedar-policy/cedar-go/types"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
+
+func logins() []string { return []string{string(policy.LoginKey), string(policy.LoginOIDC)} }
+
+// readOwnRequests reads what a rule says about people's own requests.
+func readOwnRequests(o map[string]node, r *policy.Rule, item exchange.CatalogueItem) {
+	for _, n := range []node{o["logins"], o["representatives"]} {
+		if n.at != nil && !slices.Contains(r.Basis, policy.SubjectRequest) {
+			n.fail("it is about people's own requests: add subject_request to basis")
+		}
+	}
+	r.Logins = words[policy.Login](o["logins"], "login", logins())
+	for _, e := range o["representatives"].list() {
+		name := exchange.Field(e.text())
+		if len(r.Fields[name]) == 0 {
+			e.fail("the rule does not permit the field %q", name)
+		}
+		if f, _ := item.Field(name); f.Locates() {
+			e.fail("%s locates the person, so no representative may see it", name)
+		}
+		r.Representatives = append(r.Representatives, name)
+	}
+}
+
+// relationships reads the baseline's registers of who may act for whom.
+func relationships(n node, v Vocabulary) (list []policy.Relationship) {
+	kinds := []string{string(policy.Parent), string(policy.AppointedGuardian), string(policy.LegalRepresentative)}
+	for _, e := range n.list() {
+		o := e.object("kind!", "holder!", "item!", "fields!")
+		r := policy.Relationship{Kind: word[policy.RelationshipKind](o["kind"], "kind of relationship", kinds),
+			Holder: v.dept(o["holder"])}
+		v.setItem(&r.Item, o["item"])
+		item, known := v.item(r.Item)
+		checked := known && !v.Published
+		if checked && (item.Table != nil || item.IsMatch() || len(item.Params) > 0) {
+			o["item"].fail("want an item about one subject, without parameters")
+		}
+		for _, f := range o["fields"].list() {
+			name := exchange.Field(f.text())
+			if _, found := item.Field(name); !name.Valid() || checked && !found || slices.Contains(r.Fields, name) {
+				f.fail("%s has no field %q, or it appears twice", r.Item, name)
+			}
+			r.Fields = append(r.Fields, name)
+		}
+		list = append(list, r)
+	}
+	return list
+}
+
+// readOwnRequest makes an example a person's own request if it names a login or who asks, or has no role.
+func (x *example) readOwnRequest(o map[string]node, item exchange.CatalogueItem) {
+	if x.basis != policy.SubjectRequest || x.role != "" && o["login"].at == nil && o["asked_by"].at == nil {
+		x.role = cmp.Or(x.role, policy.Supervisor)
+		return
+	}
+	by := "subject"
+	set(&by, o["asked_by"], "person who asks", []string{"subject", "representative"})
+	x.own = policy.OwnRequest{Present: true, Proven: true, Login: policy.LoginDemo, Represented: by != "subject"}
+	set(&x.own.Login, o["login"], "login", logins())
+	x.own.Classify(item, x.views)
+}
+
+func own(name types.String) ast.Node { return fact("Own", name) }
+
+// byStaff is whether the guards about the requester's staff apply.
+func byStaff() ast.Node { return ast.Not(own("present")) }
+
+func (q *question) own(name types.String) (cedar.Record, bool) {
+	switch name {
+	case "present":
+		return q.truth(q.Own.Present)
+	case "proven":
+		return q.truth(q.Own.Proven)
+	case "login":
+		return q.word(string(q.Own.Login))
+	case "relationship":
+		return q.truth(q.Own.Relationship)
+	case "represented":
+		return q.truth(q.Own.Represented)
+	case "sensitive":
+		return q.truth(q.Own.Sensitive)
+	case "locates":
+		return q.truth(q.Own.Locates)
+	}
+	return cedar.Record{}, false
+}
+
+func ownRequestGuards() []guard {
+	byClerk := own("relationship").And(request("role").NotEqual(ast.String("")))
+	return []guard{
+		unless(exchange.DenyProof, byStaff().Or(own("proven")).Or(byClerk)),
+		when(exchange.DenyField, own("present").And(own("represented")).And(own("locates"))),
+	}
+}
+
+func ownRuleGuards(r *policy.Rule) []guard {
+	login := func(list ...policy.Login) ast.Node { return oneOf(own("login"), list) }
+	accepted := login(policy.LoginKey).Or(login(policy.LoginOIDC).And(ast.Not(own("sensitive"))))
+	if len(r.Logins) > 0 {
+		accepted = login(r.Logins...)
+	}
+	shown := ast.False()
+	if len(r.Representatives) > 0 {
+		shown = oneOf(view("field"), r.Representatives)
+	}
+	return []guard{
+		unless(exchange.DenyAssurance, byStaff().Or(own("relationship")).Or(login(policy.LoginDemo)).Or(accepted)),
+		whenView(exchange.DenyField, own("present").And(own("represented")).And(ast.Not(shown))),
+	}
+}
