@@ -10,12 +10,14 @@ purposes:
   - {code: emergency-care, zh: 紧急救治, en: Emergency care}
   - {code: birth-services, zh: 出生联办服务, en: Services that follow a birth}
   - {code: retirement, zh: 退休办理, en: Retirement}
+  - {code: own-record, zh: 本人查询, en: A person's own request}
 matters:
   - {code: 000725001000, zh: 住房保障资格核定, en: Housing support eligibility}
   - {code: 000714003000, zh: 灵活就业社保补贴, en: Social insurance subsidy for flexible employment}
   - {code: 000723004000, zh: 出生一件事, en: Birth of a child}
   - {code: 000723009000, zh: 院前医疗急救, en: Pre-hospital emergency care}
   - {code: 000714009000, zh: 退休一件事, en: Retirement}
+  - {code: 000799001000, zh: 个人信息查询与代办, en: Own records and acting for another}
 materials:
   - {code: household-register, zh: 居民户口簿, en: Household register}
   - {code: marriage-certificate, zh: 婚姻状况证明, en: Proof of marital status}
@@ -29,8 +31,10 @@ roles:
   - {code: case_handler, zh: 经办人, en: case handler}
   - {code: reviewer, zh: 复核人, en: reviewer}
   - {code: supervisor, zh: 负责人, en: supervisor}
-bases: [consent, statutory_duty, emergency]
+bases: [consent, statutory_duty, emergency, subject_request]
 portal: {centre: renshe, demo_login: true}
+relationships:
+  - {kind: parent, holder: weijian, item: health/birth-certificate, fields: [mother_id_no, father_id_no]}
 forbid:
   - id: no-photo
     fields: [photo]

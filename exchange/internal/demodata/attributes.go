@@ -55,6 +55,14 @@ func forPurposes(scope string, purposes ...exchange.Purpose) *exchange.Condition
 	return &exchange.Conditions{Scope: []string{scope}, Purposes: purposes}
 }
 
+// forOwnRequests adds the purpose of people's own requests to the items that they fetch or that prove a relationship.
+func forOwnRequests(c *exchange.CatalogueItem) {
+	switch c.Item {
+	case MarriageRecord, HouseholdRecord, Properties, Contributions, BirthCertificate:
+		c.Conditions.Purposes = append(c.Conditions.Purposes, "own-record")
+	}
+}
+
 // forMatters adds the material types, purposes and deposits that the demo's matters need to a department's items.
 func forMatters(items []exchange.CatalogueItem) []exchange.CatalogueItem {
 	for i := range items {

@@ -81,6 +81,7 @@ func Catalogue(dept exchange.Dept) []exchange.CatalogueItem {
 			}
 		}
 		describe(&items[i])
+		forOwnRequests(&items[i])
 	}
 	return forMatters(items)
 }
@@ -122,6 +123,13 @@ func sensitive(name exchange.Field, kind, title, titleEN string, predicates ...s
 	return f
 }
 
+// locating marks a text that says where the person lives. No representative sees it.
+func locating(name exchange.Field, title, titleEN string) exchange.CatalogueField {
+	f := sensitive(name, textType, title, titleEN)
+	f.Category = "whereabouts"
+	return f
+}
+
 func marriageFields() []exchange.CatalogueField {
 	return []exchange.CatalogueField{
 		plain("record_no", codeType, "登记档案号", "Record number"),
@@ -155,7 +163,7 @@ func householdFields() []exchange.CatalogueField {
 		plain("birth_date", dateType, "出生日期", "Date of birth", "age>=18", "age>=60"),
 		sensitive("id_no", codeType, "公民身份号码", "Identity number"),
 		sensitive("ethnicity", codeType, "民族", "Ethnicity"),
-		sensitive("address", textType, "住址", "Address"),
+		locating("address", "住址", "Address"),
 		plain("household_no", codeType, "户号", "Household number"),
 		plain("relation_to_head", codeType, "与户主关系", "Relation to the head of household"),
 		sensitive("photo", imageType, "照片", "Photograph"),
