@@ -19,8 +19,8 @@ func printHelp(w io.Writer, flags *flag.FlagSet) {
 		}
 	})
 	fmt.Fprintf(w, lang.Text{
-		ZH: "用法：%s %s\n\n离线验证证据文件或个人的查询记录。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
-		EN: "usage: %s %s\n\nVerify an evidence file or a person's statement offline.\n" +
+		ZH: "用法：%s %s\n\n离线验证证据文件或个人的查询记录、记录证明。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
+		EN: "usage: %s %s\n\nVerify an evidence file, or a person's statement or certificate, offline.\n" +
 			"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven.\n\n",
 	}.In(language), flags.Name(), synopsis)
 	chinese := map[string]string{"trust": "主管部门提供的信任文件", "o": "输出格式：text 或 json", "lang": "报告语言：zh 或 en",

@@ -47,6 +47,9 @@ func displayWords(lang string) words {
 func (r Report) Text(lang string) string {
 	if proven := (phrase{"已核验：", "PROVEN: "}).in(lang); r.Proven && r.Fork != nil {
 		return proven + r.Fork.Text(lang)
+	} else if r.Proven && r.Certificate != nil {
+		c := r.Certificate.in(lang)
+		return proven + c.title() + "\n" + plainText(c.sections())
 	} else if r.Proven {
 		return proven + r.summary().in(lang) + "\n" + r.Evidence.Text(lang)
 	}
@@ -140,5 +143,8 @@ func (r Reason) meaning() phrase {
 		ReasonFork:           {"分叉证据文件无效。", "The fork evidence is invalid."},
 		ReasonContradiction:  {"该文件不能证明台账分叉。", "The file does not show a fork."},
 		ReasonNobody:         {"两个检查点冲突，但没有部门同时签署两者。", "The checkpoints conflict, but no department signed both."},
+		ReasonAltered:        {"证明被改动、另存或已损坏。", "The certificate was edited, saved again or damaged."},
+		ReasonIssuer:         {"证明上的部门不是签名的部门。", "The certificate names another department than its signer."},
+		ReasonExpired:        {"证明不在有效期内。", "The certificate has expired, or is not valid yet."},
 	}[r]
 }

@@ -65,6 +65,9 @@ const (
 	ReasonFork           Reason = "fork"               // a fork file is malformed, or says what its heads do not
 	ReasonContradiction  Reason = "contradiction"      // the two heads of a fork file can both be true
 	ReasonNobody         Reason = "nobody-convicted"   // the heads contradict each other, and no department signed both
+	ReasonAltered        Reason = "altered"            // a person's certificate is not what its holder signed
+	ReasonIssuer         Reason = "issuer"             // it names another department than its signer
+	ReasonExpired        Reason = "expired"            // it is not valid at this time
 )
 
 // A Failure is why Run does not call a file proven.

@@ -25,7 +25,7 @@ type Membership struct {
 	current   cosignerSet
 	changes   []change
 	authority []authorityLeaf
-	needed    int      // the authority's frames up to the last one that changed a signer
+	needed    int      // the authority's frames up to the last one that changed a signer or a name
 	own       []uint64 // entries by which departments changed their own certificates
 	changed   time.Time
 	waiting   []unapproved
@@ -96,6 +96,9 @@ func (m *Membership) addChange(c change, authorityFrame int, at time.Time) {
 	case authorityFrame > m.founding && !sameSigners:
 		m.needed, m.changed = authorityFrame, at
 		m.waiting = append(m.waiting, unapproved{len(m.changes), m.current.clone()})
+	case authorityFrame > m.founding && memberName(m.changes, c.dept()) != memberName([]change{c}, c.dept()):
+		m.needed = authorityFrame
+		m.changed = at
 	}
 	m.current.apply(c)
 	m.changes = append(m.changes, c)
@@ -160,17 +163,15 @@ func (m *Membership) Complete(head checkpoint.Note) (complete bool, changed time
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	leaves := m.leaves(m.needed)
-	complete = len(leaves) == 0 || leaves[len(leaves)-1] < head.Size &&
+	unchanged := m.needed <= m.founding && len(m.own) == 0
+	complete = unchanged || leaves[len(leaves)-1] < head.Size &&
 		(len(m.waiting) == 0 || m.approvedBy(head) == 0) &&
 		!slices.ContainsFunc(m.approvals, func(a approval) bool { return a.note.Size > head.Size })
 	return complete, m.changed
 }
 
-// leaves lists the history's entries up to one of the authority's frames, or none if no signer has changed.
+// leaves lists the history's entries up to one of the authority's frames.
 func (m *Membership) leaves(frames int) []uint64 {
-	if frames <= m.founding && len(m.own) == 0 {
-		return nil
-	}
 	list := slices.Clone(m.own)
 	for _, a := range m.authority {
 		if a.seq <= frames {
@@ -189,7 +190,16 @@ type Prover interface {
 
 // History returns the membership history up to the head of a size, or nil if no signer had changed by then.
 func (m *Membership) History(p Prover, size uint64) ([]byte, error) {
-	leaves, notes := m.upTo(size)
+	return m.history(p, size, false)
+}
+
+// FullHistory is History, but has the founding members even if nothing has changed. It proves the members' names.
+func (m *Membership) FullHistory(p Prover, size uint64) ([]byte, error) {
+	return m.history(p, size, true)
+}
+
+func (m *Membership) history(p Prover, size uint64, full bool) ([]byte, error) {
+	leaves, notes := m.upTo(size, full)
 	var out bytes.Buffer
 	var last []byte
 	for _, index := range leaves {
@@ -221,7 +231,7 @@ func (m *Membership) History(p Prover, size uint64) ([]byte, error) {
 }
 
 // upTo returns the history's leaves and checkpoints in a tree of a size.
-func (m *Membership) upTo(size uint64) (leaves []uint64, notes []checkpoint.Note) {
+func (m *Membership) upTo(size uint64, full bool) (leaves []uint64, notes []checkpoint.Note) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	frames := m.needed
@@ -229,7 +239,7 @@ func (m *Membership) upTo(size uint64) (leaves []uint64, notes []checkpoint.Note
 	if i >= 0 && m.authority[i].seq <= frames {
 		frames = m.authority[i].seq - 1 // only whole frames
 	}
-	if frames <= m.founding && (len(m.own) == 0 || m.own[0] >= size) {
+	if !full && frames <= m.founding && (len(m.own) == 0 || m.own[0] >= size) {
 		return nil, nil
 	}
 	leaves = slices.DeleteFunc(m.leaves(frames), func(index uint64) bool { return index >= size })

@@ -80,6 +80,7 @@ func (v *verifier) followMembership(note, file []byte) error {
 	}
 	if v.approved = true; reached {
 		v.learned, v.members = h.listed, h.members
+		v.changes = h.changes
 	}
 	return nil
 }

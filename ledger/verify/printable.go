@@ -34,6 +34,7 @@ th,td{padding:.15em .5em;text-align:left;vertical-align:top}th{width:7em;font-we
 <body>
 <main>
 `
+	printableFoot = "</main>\n</body>\n</html>\n"
 )
 
 // listPage returns the page of a list that has names.
@@ -43,7 +44,7 @@ func (d Evidence) listPage(langs ...string) []byte {
 		n := d.List.named(lang)
 		page += htmlSection(lang, n.text("title"), n.text("claim"), d.sections(wordsOf(lang)))
 	}
-	return []byte(page + "</main>\n</body>\n</html>\n")
+	return []byte(page + printableFoot)
 }
 
 func (d Evidence) printable(lang string, file []byte) []byte {
@@ -80,17 +81,26 @@ func (v *verifier) openFile(file io.ReaderAt, size int64) (err error) {
 	if readErr != nil || !bytes.Contains(page, []byte(formatPrintable)) {
 		return errors.Join(err, readErr)
 	}
-	// Mail programs change the line ends of a text attachment. A browser shows the same page.
-	v.page = append(bytes.TrimRight(bytes.ReplaceAll(page, []byte("\r\n"), []byte("\n")), " \n"), '\n')
-	_, encoded, _ := bytes.Cut(v.page, []byte(proofStart))
-	encoded, _, _ = bytes.Cut(encoded, []byte(proofEnd))
-	if v.embedded, err = base64.StdEncoding.AppendDecode(nil, encoded); err == nil {
+	v.page = withPlainLineEnds(page)
+	if v.embedded, err = proofIn(v.page, proofStart); err == nil {
 		v.archive, err = openZip(bytes.NewReader(v.embedded), int64(len(v.embedded)))
 	}
 	if err != nil {
 		return fail(ReasonContainer, "", "the page's proof is missing or damaged; use the original download")
 	}
 	return nil
+}
+
+// withPlainLineEnds undoes what mail programs do to the line ends of a text attachment. A browser shows the same page.
+func withPlainLineEnds(page []byte) []byte {
+	return append(bytes.TrimRight(bytes.ReplaceAll(page, []byte("\r\n"), []byte("\n")), " \n"), '\n')
+}
+
+// proofIn decodes the comment that begins with start.
+func proofIn(page []byte, start string) ([]byte, error) {
+	_, encoded, _ := bytes.Cut(page, []byte(start))
+	encoded, _, _ = bytes.Cut(encoded, []byte(proofEnd))
+	return base64.StdEncoding.AppendDecode(nil, encoded)
 }
 
 // checkPrintable compares every byte of a printable statement with the one that its proven evidence gives.

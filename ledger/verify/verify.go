@@ -39,6 +39,9 @@ type Report struct {
 	Fork    *ForkFinding `json:"fork,omitempty"`  // of a fork file, instead of Evidence
 	Wrong   []Wrong      `json:"wrong,omitempty"` // the first decisions of a range that are not right, when they alone are not proven
 	Members int          `json:"-"`               // the number of member departments, for Text
+
+	// Certificate is set for a person's certificate, instead of Evidence. Its identifiers are not masked.
+	Certificate *CertifiedRecord `json:"certificate,omitempty"`
 }
 
 // Run is Check of a file in memory.
@@ -53,10 +56,12 @@ type Options struct {
 	Progress func(done, total uint64)
 	// FullNumbers unmasks the subjects' identifiers. For a range it lists them, so memory grows with the range.
 	FullNumbers bool
+	// Now is when a certificate must be valid. The default is the present.
+	Now time.Time
 }
 
-// Check checks an evidence file, a printable statement or a fork file of size bytes against t, every signature and
-// hash with both engines. The error is nil when it is proven, a *Failure when it is not, and
+// Check checks an evidence file, a printable statement, a certificate or a fork file of size bytes against t, every
+// signature and hash with both engines. The error is nil when it is proven, a *Failure when it is not, and
 // ErrNotZip when it is none of these. A range of the ledger is read
 // piece by piece, so memory does not grow with it.
 func Check(file io.ReaderAt, size int64, t Trust, o Options) (Report, error) {
@@ -84,6 +89,10 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		return Report{}, err
 	} else if b != nil {
 		steps = v.forkSteps(b)
+	} else if page, err := certificateIn(file, size); err != nil {
+		return Report{}, err
+	} else if page != nil {
+		steps = v.certificateSteps(page)
 	}
 	var r Report
 	for _, s := range steps {
@@ -111,6 +120,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		return r, err
 	}
 	r.Proven, r.Evidence, r.Fork, r.Members = true, v.evidence, v.fork.finding, len(v.owing())
+	r.Certificate = v.certifiedRecord
 	return r, nil
 }
 
@@ -134,6 +144,7 @@ type verifier struct {
 	learned  map[CertificateFile]bool   // certificates that the membership history adds to the trust file
 	approved bool                       // the membership history has shown that the head has a quorum
 	members  map[exchange.Dept]bool     // at the head, if the membership history tells
+	changes  []change                   // of that history
 	list     *AccessList
 	head     checkpoint.Note
 	newest   time.Time // ledger time of the last leaf in the file
@@ -144,6 +155,8 @@ type verifier struct {
 	fork     fork   // of a fork file
 	page     []byte // of a printable statement: the whole file
 	embedded []byte // and the evidence file in it
+
+	certifiedRecord *CertifiedRecord // of a certificate
 }
 
 func (v *verifier) checkTrust() error {
@@ -632,6 +645,9 @@ func (v *verifier) checkComplete() error {
 func (r Report) String() string {
 	if !r.Proven {
 		return fmt.Sprintf("not proven: %s", r.Reason)
+	}
+	if r.Certificate != nil {
+		return fmt.Sprintf("proven: a certificate of %s", r.Certificate.Holder)
 	}
 	if r.Fork != nil {
 		return fmt.Sprintf("proven: %s signed two histories of %s", join(r.Fork.Convicted), r.Fork.Origin)

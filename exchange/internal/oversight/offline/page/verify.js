@@ -1,6 +1,9 @@
 // The verify page: passes an evidence file and a trust file to the Go program, and shows its verdict.
 
-/** @typedef {{proven: boolean, fork: boolean, reason: string, cosigners: number, report: Bilingual}} Verdict */
+/**
+ * @typedef {{proven: boolean, fork: boolean, certificate: boolean, reason: string, cosigners: number,
+ *   report: Bilingual}} Verdict
+ */
 
 (async () => {
   const maxEvidence = 256 << 20;
@@ -21,6 +24,9 @@
     'rules': 'failed.decision',
     'decision': 'failed.decision',
     'judge-split': 'failed.decision',
+    'altered': 'failed.altered',
+    'issuer': 'failed.issuer',
+    'expired': 'failed.expired',
     'fork': 'failed.fork',
     'contradiction': 'failed.fork',
     'nobody-convicted': 'failed.fork',
@@ -46,6 +52,8 @@
   function showVerdict(verdict, name) {
     if (!verdict.proven) {
       showResult('bad', message('failed'), message(explanations[verdict.reason] ?? 'failed.changed', name));
+    } else if (verdict.certificate) {
+      showResult('ok', message('proven'), message('proven.certificate', name));
     } else if (verdict.fork) {
       showResult('wait', message('fork'), message('fork.text', name));
     } else {

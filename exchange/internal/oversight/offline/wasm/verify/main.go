@@ -16,11 +16,12 @@ import (
 
 // verdict is the result that the page displays.
 type verdict struct {
-	Proven    bool          `json:"proven"`
-	Fork      bool          `json:"fork"`
-	Reason    verify.Reason `json:"reason"`
-	Cosigners int           `json:"cosigners"`
-	Report    lang.Text     `json:"report"`
+	Proven      bool          `json:"proven"`
+	Fork        bool          `json:"fork"`
+	Certificate bool          `json:"certificate"`
+	Reason      verify.Reason `json:"reason"`
+	Cosigners   int           `json:"cosigners"`
+	Report      lang.Text     `json:"report"`
 }
 
 func main() {
@@ -36,5 +37,6 @@ func check(args []js.Value) (any, error) {
 		return nil, errors.New("not-evidence")
 	}
 	return verdict{Proven: err == nil, Fork: r.Fork != nil, Reason: r.Reason, Cosigners: len(r.Cosigners),
-		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}, nil
+		Certificate: r.Certificate != nil,
+		Report:      lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}, nil
 }
