@@ -23,6 +23,16 @@ const (
 // the form says, as canonical JSON (RFC 8785). It covers everything that the consent opens,
 // and what they were told; ledger is the origin of the exchange's ledger.
 func (f ConsentForm) Statement(ledger string, requester Dept, nonce string) []byte {
+	all := f.statementFields(ledger, requester)
+	all["notBefore"] = f.NotBefore.UTC().Format(time.RFC3339)
+	all["notice"] = map[string]any{"template": f.Notice.Template, "version": f.Notice.Version, "hash": f.Notice.Hash,
+		"lang": f.Notice.Lang}
+	all["nonce"] = nonce
+	return canonical(all)
+}
+
+// statementFields returns the fields of a statement that say what a legal basis covers.
+func (f Covered) statementFields(ledger string, requester Dept) map[string]any {
 	type wanted struct { // members in order
 		Field     Field  `json:"field"`
 		Item      Item   `json:"item"`
@@ -33,19 +43,16 @@ func (f ConsentForm) Statement(ledger string, requester Dept, nonce string) []by
 	for i, v := range f.Views {
 		views[i] = wanted{v.View.Field, v.Item, v.View.Mode, v.View.Predicate}
 	}
-	second := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 	all := map[string]any{"ledger": ledger, "requester": requester, "provider": f.Provider,
 		"subject": f.Subject.statement(), "matter": f.Matter, "case": f.Case, "purposes": f.Purposes, "views": views,
-		"notBefore": second(f.NotBefore), "notAfter": second(f.NotAfter), "maxReads": f.MaxReads,
-		"notice": map[string]any{"template": f.Notice.Template, "version": f.Notice.Version, "hash": f.Notice.Hash,
-			"lang": f.Notice.Lang}, "nonce": nonce}
+		"notAfter": f.NotAfter.UTC().Format(time.RFC3339), "maxReads": f.MaxReads}
 	if f.Periodic {
 		all["periodic"] = true
 	}
 	if len(f.Params) > 0 {
 		all["params"] = f.Params
 	}
-	return canonical(all)
+	return all
 }
 
 // Withdrawal returns what the same key signs to take the consent with the nonce back.

@@ -51,6 +51,8 @@ const (
 	FactLoad            FactType = 27 // key CatalogueKey; its department's own, never withdrawn: the data in force
 	FactPart            FactType = 28 // key PartKey; set once by anybody: a part of a baseline or a bundle
 	FactSuccession      FactType = 29 // key department; by the authority, never withdrawn: what has moved away
+	FactBlockKey        FactType = 30 // key department; its own, never withdrawn: it has blocked relationships
+	FactBlock           FactType = 31 // key a tag under a register's key; set once by anybody: a part of a block
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -64,7 +66,7 @@ var factNames = map[FactType]string{
 	FactConfirmation: "confirmation", FactCatalogueReview: "catalogue-review", FactCorrection: "correction",
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
-	FactPart: "part", FactSuccession: "succession",
+	FactPart: "part", FactSuccession: "succession", FactBlockKey: "block-key", FactBlock: "block",
 }
 
 // String returns the type's name.
@@ -86,7 +88,7 @@ func (t FactType) pair() bool {
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
 		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall || t == FactLoad ||
-		t == FactSuccession
+		t == FactSuccession || t == FactBlockKey
 }
 
 // Action is what happens to a fact.
@@ -203,6 +205,8 @@ func (t FactType) room() int {
 		return maxAnswer
 	case FactLoad:
 		return maxLoad
+	case FactBlockKey:
+		return maxBlock
 	}
 	return maxContent
 }
@@ -241,6 +245,8 @@ func (c *FactChange) check() error {
 		return bad("unknown type")
 	case c.Type == FactPart:
 		return c.checkPart()
+	case c.Type == FactBlock:
+		return c.checkBlock()
 	case c.Action != Set && c.Action != Withdraw && (c.Action != Strike || c.Type != FactRoster):
 		return bad("unknown action")
 	case c.Continues && (c.Type != FactStatus || c.Action != Set):
@@ -324,7 +330,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
 	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems,
-		FactVerdict, FactMatters, FactHost, FactLoad:
+		FactVerdict, FactMatters, FactHost, FactLoad, FactBlockKey:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee
@@ -342,7 +348,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		return author != c.Grantee
 	case FactConfirmation:
 		return author == c.Provider
-	case FactPart:
+	case FactPart, FactBlock:
 		return true
 	}
 	return false

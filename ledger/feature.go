@@ -142,7 +142,7 @@ func gates() []gate {
 		{feature: FeatureSuccessions, facts: []FactType{FactSuccession}},
 		{feature: FeatureMatches},
 		{feature: FeatureOwnRecords},
-		{feature: FeatureRepresentatives},
+		{feature: FeatureRepresentatives, facts: []FactType{FactBlockKey, FactBlock}},
 		{feature: FeatureCourtOrders},
 	}
 }

@@ -7,10 +7,11 @@ import (
 	"sync"
 )
 
-// personal reports whether facts of the type accumulate: with each consent, case, part or suspension. A node reads
-// those from disk, and keeps all other facts in memory.
+// personal reports whether facts of the type accumulate: with each consent, case, part, suspension or block. A node
+// reads those from disk, and keeps all other facts in memory.
 func (t FactType) personal() bool {
-	return t == FactAuthority || t == FactCase || t == FactConfirmation || t == FactPart || t == factStruck
+	return t == FactAuthority || t == FactCase || t == FactConfirmation || t == FactPart || t == factStruck ||
+		t == FactBlock
 }
 
 // onDisk reports whether facts of the type leave memory when they are flushed.

@@ -17,6 +17,7 @@ const (
 	Relative  Assurance = "D"  // nor here: the subject has died, and a near relative has proven that and their kinship
 	Declared  Assurance = "E"  // nor here: two officers have declared an emergency
 	Requested Assurance = "R"  // the person asks, with a proof that the holder verifies
+	Ordered   Assurance = "O"  // two officers of a court have signed its order, which the holder verifies
 )
 
 // Consents lists the levels that a rule may ask of a consent.

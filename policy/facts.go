@@ -162,6 +162,8 @@ type Authority struct {
 	Confirmed      bool // the person has told the holder that a consent is theirs
 	Periodic       bool // it permits watches
 	Witnessed      bool // of an emergency: two people of the requester's roster have declared it
+	NoCourt        bool // of a court order: the baseline does not list the requester among the courts
+	Unsigned       bool // of a court order: it lacks valid signatures of two people on the requester's roster
 	SubjectMatches bool // it is about the subject of the request
 	CaseMatches    bool // it was given for the case of the request
 	Matter         exchange.Matter

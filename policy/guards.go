@@ -204,6 +204,8 @@ func (f *Facts) checkAuthority(r *findings) {
 	r.unless(inForce(f.At, a.NotBefore, a.NotAfter), exchange.DenyAuthExpired, a.ending())
 	r.unless(a.ReadsLeft > 0, exchange.DenyExhausted, "")
 	r.unless(!a.Barred, exchange.DenyRelationship, "")
+	r.unless(!a.NoCourt, exchange.DenyBaseline, "courts")
+	r.unless(!a.Unsigned, exchange.DenyOperator, "order")
 	if a.Basis == Emergency {
 		r.unless(a.Witnessed, exchange.DenyOperator, "emergency")
 		r.unless(f.EmergencyRight, exchange.DenyEmergency, "")

@@ -86,6 +86,10 @@ type Baseline struct {
 	Portal Portal
 	// Relationships are the registers that say who may act for whom.
 	Relationships []Relationship
+	// LostBlockKeys names keys that registers have lost. Nobody can check the blocks under them, so those are void.
+	LostBlockKeys []string
+	// Courts are the members that may register court orders: courts and arbitration bodies.
+	Courts []exchange.Dept
 }
 
 // Term is one entry of a code list with its names.

@@ -42,7 +42,9 @@ func (s Standing) checkBaselineFeatures(baseline []byte) error {
 	if files, _ := rule.DecodeBundle(baseline); disabled(ledger.FeatureParts) && !rule.FitsOneEntry(files) {
 		return errNeedsParts("baseline", files)
 	}
-	if !disabled(ledger.FeatureMatters) && !disabled(ledger.FeatureCitizens) {
+	gated := []ledger.Feature{ledger.FeatureMatters, ledger.FeatureCitizens, ledger.FeatureRepresentatives,
+		ledger.FeatureCourtOrders}
+	if !slices.ContainsFunc(gated, disabled) {
 		return nil
 	}
 	var book RuleBook
@@ -56,6 +58,12 @@ func (s Standing) checkBaselineFeatures(baseline []byte) error {
 		return fmt.Errorf(message, "materials", ledger.FeatureMatters)
 	case book.Baseline.Portal.Centre != "" && disabled(ledger.FeatureCitizens):
 		return fmt.Errorf(message, "portal", ledger.FeatureCitizens)
+	case len(book.Baseline.Relationships) > 0 && disabled(ledger.FeatureRepresentatives):
+		return fmt.Errorf(message, "relationships", ledger.FeatureRepresentatives)
+	case len(book.Baseline.LostBlockKeys) > 0 && disabled(ledger.FeatureRepresentatives):
+		return fmt.Errorf(message, "lost_block_keys", ledger.FeatureRepresentatives)
+	case len(book.Baseline.Courts) > 0 && disabled(ledger.FeatureCourtOrders):
+		return fmt.Errorf(message, "courts", ledger.FeatureCourtOrders)
 	}
 	return nil
 }

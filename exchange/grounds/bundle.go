@@ -130,5 +130,8 @@ func readParts(e gm.Engine, src parts.Source, v *ledger.View, q Request) (err er
 		ticket := p.Ticket()
 		find(ledger.FactRoster, q.Requester, ticket.Digest(e))
 	}
+	for _, ticket := range q.orderOfficers() {
+		find(ledger.FactRoster, q.Requester, ticket.Digest(e))
+	}
 	return err
 }

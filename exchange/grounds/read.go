@@ -147,7 +147,7 @@ func (rd *Reader) Read(v *ledger.View, q Request) (r Reading, err error) {
 	r.Facts.Roll = uint32(q.Subject.RollSize())
 	rd.readGrant(v, q, &r)
 	err = errors.Join(rd.readCaseAndOperator(v, q, &r), rd.readRules(v, q, &r), rd.readAuthority(v, q, &r),
-		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r))
+		rd.readStatus(v, q, &r), rd.readEmergency(v, q, &r), rd.readCourtOrder(v, q, &r))
 	r.readOwnRequest(q)
 	if q.Subject.Kind == exchange.Area && q.Subject.ID != requester.Area() {
 		r.Facts.Authority.SubjectMatches = false // no duty covers another area than the requester's own

@@ -88,6 +88,7 @@ const (
 	KindMatchDue       = "matchdue"       // when the node next works on them
 	KindAdmission      = "admission"      // other departments' matches that it has admitted
 	KindMatchFile      = "matchfile"      // the rolls and results of both, in chunks
+	KindBlock          = "block"          // whom this register's blocks name
 )
 
 // Kinds lists them.
@@ -103,7 +104,7 @@ func Kinds() []string {
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
-		KindMatch, KindMatchDue, KindAdmission, KindMatchFile}
+		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock}
 }
 
 // Limits of a record, in bytes.

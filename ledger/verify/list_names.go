@@ -149,7 +149,11 @@ func (n namedList) access(a ListedAccess) (lines []line) {
 			n.line("fields", fields...), n.line("purpose", n.name("purpose", string(d.Purpose))),
 			n.line("area", d.Area))
 		if d.Basis != "" {
-			lines = append(lines, n.line("basis", n.text("basis "+d.Basis)), n.line("laws", d.Laws...))
+			cited := "laws"
+			if d.Basis == "legal_claim" {
+				cited = "order"
+			}
+			lines = append(lines, n.line("basis", n.text("basis "+d.Basis)), n.line(cited, d.Laws...))
 		}
 	}
 	outcome := a.Outcome.String()

@@ -64,6 +64,7 @@ func (r Record) Facts(e gm.Engine, law profile.Profile, salt []byte, s Standing,
 	return policy.Authority{
 		Present: true, State: s.State, Basis: r.Basis, Provider: r.Provider, Grantee: r.Grantee,
 		Periodic: r.Use.Periodic(),
+		NoCourt:  r.Order != nil, Unsigned: r.Order != nil, // until the caller has read the baseline and the roster
 		Ward:     r.Collection.Deputy != nil && r.Collection.Deputy.Ward,
 		AtWindow: r.Collection.Channel == "window", Assurance: r.Collection.Assurance, Confirmed: s.Confirmed, Guardian: r.Collection.Assurance == policy.C4, Given: policy.AgeOf(law, r.Subject, time.Unix(min(r.NotBefore, s.Registered), 0)),
 		SubjectMatches: r.Subject == subject, CaseMatches: r.Case == c, Matter: r.Matter,
@@ -86,6 +87,13 @@ func covering(id ID, grantee exchange.Dept, basis policy.BasisKind, c exchange.C
 		Provider: c.Provider, Grantee: grantee, Matter: c.Matter, Case: c.Case, Purposes: c.Purposes, Views: c.Views,
 		Use: UseOf(c), NotBefore: from.Unix(), NotAfter: c.NotAfter.Unix(),
 		Params: c.Params}
+}
+
+// covered is the inverse of covering.
+func (r *Record) covered() exchange.Covered {
+	return exchange.Covered{Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case,
+		Purposes: r.Purposes, Views: r.Views, Params: r.Params, NotAfter: time.Unix(r.NotAfter, 0),
+		MaxReads: r.Use.MaxReads, Periodic: r.Use.Periodic()}
 }
 
 // FromDuty makes the record of a statutory duty that a department system registers, from

@@ -61,10 +61,7 @@ func (r Record) SignedBy(e gm.Engine, key gm.PublicKey, ledger string, registere
 		statement := r.Sheet.statement(e, ledger, r.Notice.Hash, own.Nonce)
 		return statement != nil && e.Verify(key, gm.Preimage(exchange.DomainSheet, statement), own.Signature)
 	}
-	f := exchange.ConsentForm{Covered: exchange.Covered{Provider: r.Provider, Subject: r.Subject, Matter: r.Matter, Case: r.Case, Purposes: r.Purposes,
-		Views: r.Views, Params: r.Params, NotAfter: time.Unix(r.NotAfter,
-			0), MaxReads: r.Use.MaxReads}, NotBefore: time.Unix(r.NotBefore, 0), Notice: r.Notice}
-	f.Periodic = r.Use.Periodic()
+	f := exchange.ConsentForm{Covered: r.covered(), NotBefore: begins, Notice: r.Notice}
 	return e.Verify(key, gm.Preimage(exchange.DomainConsent, f.Statement(ledger, r.Grantee, hex.EncodeToString(own.Nonce[:]))), own.Signature)
 }
 

@@ -62,6 +62,7 @@ type Record struct {
 	Sheet  *Excerpt                          `cbor:"23,keyasint,omitempty"` // of a consent that was given on a sheet
 
 	Request *OwnRequest `cbor:"24,keyasint,omitempty"` // exactly of a subject_request
+	Order   *CourtOrder `cbor:"25,keyasint,omitempty"` // exactly of a legal_claim
 }
 
 // Use says how the record may be used.
@@ -152,7 +153,7 @@ func (r *Record) lawful(law profile.Profile) error {
 	}
 	longest := law.ConsentLasts
 	switch {
-	case r.Basis == policy.StatutoryDuty:
+	case r.Basis == policy.StatutoryDuty, r.Basis == policy.LegalClaim:
 		longest = law.DutyLasts
 	case r.Basis == policy.Emergency:
 		longest = law.EmergencyLasts
@@ -196,6 +197,8 @@ func (r *Record) form() error {
 		return bad("incident is required for an emergency, and not allowed otherwise")
 	case (r.Kin != nil) != (r.Basis == policy.Deceased):
 		return bad("kinship is required for a near relative, and not allowed otherwise")
+	case (r.Order != nil) != (r.Basis == policy.LegalClaim):
+		return bad("a court order is required for legal_claim, and not allowed otherwise")
 	case (r.Request != nil) != (r.Basis == policy.SubjectRequest):
 		return bad("a person's own request is required for subject_request, and not allowed otherwise")
 	}
@@ -270,6 +273,8 @@ func (r *Record) assurance() error {
 		return r.emergency()
 	case policy.Deceased:
 		return r.deceased()
+	case policy.LegalClaim:
+		return r.checkCourtOrder()
 	case policy.SubjectRequest:
 		return r.checkOwnRequest()
 	case policy.Consent:

@@ -153,6 +153,10 @@ func (q *question) authority(name types.String) (cedar.Record, bool) {
 		return q.truth(a.Guardian)
 	case "ward":
 		return q.truth(a.Ward)
+	case "no_court":
+		return q.truth(a.NoCourt)
+	case "unsigned":
+		return q.truth(a.Unsigned)
 	case "barred":
 		return q.truth(a.Barred)
 	case "given":

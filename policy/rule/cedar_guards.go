@@ -144,6 +144,8 @@ func authorityGuards() []guard {
 		unless(exchange.DenyNoAuthority, oneOf(state, known)),
 		when(exchange.DenyWithdrawn, is(policy.StateWithdrawn)),
 		when(exchange.DenyRelationship, authority("barred")),
+		when(exchange.DenyBaseline, authority("no_court")),
+		when(exchange.DenyOperator, authority("unsigned")),
 		when(exchange.DenyAuthExpired, is(policy.StateExpired)),
 		when(exchange.DenyExhausted, is(policy.StateExhausted)),
 		when(exchange.DenyAuthExpired, present.And(ast.Not(inForce(attr("authority_from"), attr("authority_to"))))),

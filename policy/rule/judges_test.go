@@ -70,6 +70,11 @@ func ways(f policy.Facts, d policy.Decision) map[string]bool {
 		"within hours":                  slices.ContainsFunc(f.Restrictions.Limit, func(l policy.Restriction) bool { return l.Hours != nil }),
 		"beside a prohibition":          len(f.Baseline.Forbid) > 0,
 		"a period":                      len(f.Params) > 0,
+		"consent of a ward's":           consent && a.Ward && f.Age == policy.Adult,
+		"own, without a role":           f.Own.Present && f.Role == "",
+		"own, by a login of the rule's": f.Own.Present && !f.Own.Relationship && len(r.Logins) > 0,
+		"own, by a representative":      f.Own.Present && f.Own.Represented,
+		"a relationship":                f.Own.Present && f.Own.Relationship,
 		"a match":                       f.Roll > 0,
 		"several views":                 len(f.Views) > 1,
 		"several rules":                 len(f.Rules) > 1,
@@ -106,6 +111,7 @@ func TestJudgesAgree(t *testing.T) {
 		w := worlds(perWorld).Draw(t, "world")
 		compare(t, w)
 		compare(t, withRolls(t, w))
+		compare(t, withPersons(t, w))
 	})
 	t.Logf("%d requests, %d allowed\ndenied with: %v\nallowed: %v", seen.requests, seen.allowed, seen.codes, seen.ways)
 	source, err := os.ReadFile("../../exchange/codes.go")

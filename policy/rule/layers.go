@@ -21,7 +21,7 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		return policy.Baseline{}, err
 	}
 	o := root.object("baseline!", "profile!", "purposes!", "matters!", "roles!", "bases!", "forbid", "certifiers",
-		"calendar", "materials", "portal", "relationships", "examples!")
+		"calendar", "materials", "portal", "relationships", "lost_block_keys", "courts", "examples!")
 	b := policy.Baseline{
 		ID:       o["baseline"].id(),
 		Purposes: terms(o["purposes"], func(c string) bool { return exchange.Purpose(c).Valid() }),
@@ -50,6 +50,8 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 	b.Materials = terms(o["materials"], func(c string) bool { return exchange.Field(c).Valid() })
 	b.Portal = portal(o["portal"])
 	b.Relationships = relationships(o["relationships"], v)
+	b.LostBlockKeys = each(o["lost_block_keys"], blockKey)
+	b.Courts = v.depts(o["courts"])
 	b.Certifiers = certifiers(o["certifiers"])
 	for _, e := range o["calendar"].list() {
 		b.Calendar = append(b.Calendar, year(e))
@@ -66,6 +68,15 @@ func ParseBaseline(name string, src []byte, v Vocabulary) (policy.Baseline, erro
 		return policy.Baseline{}, err
 	}
 	return b, nil
+}
+
+// blockKey reads the name of a register's key for blocks.
+func blockKey(n node) string {
+	name := n.text()
+	if !exchange.ValidHash(name) {
+		n.fail("want the name of a register's key, 64 hexadecimal digits in lower case")
+	}
+	return name
 }
 
 // law finds the profile by its name and the hash of its text.

@@ -335,7 +335,7 @@ NUMBER, COUNT, CODE = below(64), below(32), below(8)
 
 ACCESS = {1: DEPT, 2: DEPT, 3: matching("[a-z][a-z0-9_-]{0,63}"), 4: among(1, 2, 3), 5: many(slot, 13, 13), 6: HASH, 7: HASH,
           8: HASH, 9: ID, 10: ID, 11: CODE, 12: matching(r"\d{4}-(0[1-9]|1[0-2])"), 13: ID}
-FACT = {1: among(*range(1, 30)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
+FACT = {1: among(*range(1, 32)), 2: text, 3: among(1, 2, 3), 4: Opt(DEPT), 5: Opt(DEPT), 6: Opt(integer), 7: Opt(integer),
         8: Opt(COUNT), 9: Opt(blob), 10: HASH, 11: Opt(NUMBER), 12: Opt(NUMBER), 13: Opt(among(True))}
 ENTRY = {1: among("SM-1"), 2: among(*range(1, 9)), 3: ID, 4: DEPT, 5: integer,
          6: Opt(ACCESS),
@@ -413,9 +413,17 @@ def check_part(fact: dict) -> None:
     must(len(fact[9]) <= 49152 and len(read(fact[9], TREE_PART)) <= 1, "a part that is too large, or of two kinds")
 
 
+def check_block(fact: dict) -> None:
+    must(fact.keys() <= {1, 2, 3, 9, 10} and fact[3] == 1, "a block that is withdrawn, replaced or limited")
+    conform(fact[2], matching("[0-9a-f]{32}"))
+    must(len(fact.get(9, b"")) <= 2048, "a block that is too large")
+
+
 def check_fact(fact, _):
     if fact[1] == 28:
         return check_part(fact)
+    if fact[1] == 31:
+        return check_block(fact)
     kind, key, shared = fact[1], fact[2], fact[1] in (6, 7, 8, 13, 14, 15, 16, 18, 25)
     must((4 in fact) == (5 in fact) == shared and (not shared or fact[4] != fact[5]), "provider and grantee")
     if kind in (11, 19, 27):
@@ -430,11 +438,11 @@ def check_fact(fact, _):
          "a host fact that is withdrawn or has more than content")
     must(13 not in fact or (kind, fact[3]) == (10, 1), "a continuation that is no set of a status list")
     must(kind not in (4, 17, 29) or key != "authority", "the authority as a member")
-    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 27: 1024, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
+    must(len(fact.get(9, b"")) <= {6: 8192, 13: 8192, 15: 4096, 25: 4096, 27: 1024, 30: 2048, 16: 1, 18: 128, 7: 256, 8: 0, 14: 0, 22: 0}.get(kind, 98304), "content that is too large")
     must(0 <= fact.get(6, 0) and 0 <= fact.get(7, 0) < YEAR_10000, "a validity of no time")
     must(7 not in fact or fact[7] > fact.get(6, 0), "a validity that ends before it begins")
     if fact[3] == 2:
-        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27, 29) and not fact.keys() & {6, 7, 8, 9, 11, 12},
+        must(kind not in (12, 13, 14, 15, 16, 18, 21, 22, 25, 27, 29, 30) and not fact.keys() & {6, 7, 8, 9, 11, 12},
              "a withdrawal of what stays, or with more than the fact's name")
     elif fact[3] == 3:
         struck = fact.get(9)
@@ -1647,7 +1655,7 @@ def ticket_digest(p):
 
 # --- The report for people [8.1] ---------------------------------------------------------------------------------------
 
-FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load part succession".split()
+FACTS = "baseline rules restrictions member cert grant authority case roster status catalogue recovery share-step emergency emergency-review confirmation catalogue-review correction earlier-status feature systems verdict matters witnesses recall host load part succession block-key block".split()
 FACTS = dict(enumerate(FACTS, 1))
 SLOTS = dict(enumerate("baseline holder_rules requester_rules holder_member requester_member holder_cert requester_cert grant "
                        "authority case roster status review".split(), 1))

@@ -62,6 +62,7 @@ type Basis struct {
 	Wording     string          // of that notice; empty if this node lacks its template
 	Incident    exchange.Case
 	Reason      string // of an emergency
+	Order       string // the number of a court order
 	Entry       uint64 // that registered it; 0 if the ledger does not have it
 }
 

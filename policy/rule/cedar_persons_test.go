@@ -1,0 +1,43 @@
+package rule_test
+
+import (
+	"slices"
+
+	"pgregory.net/rapid"
+
+	"xinqiao/exchange"
+	"xinqiao/policy"
+)
+
+// withPersons turns some of a world's requests into people's own, those of representatives, and court orders.
+func withPersons(t *rapid.T, w world) world {
+	l := w.layers
+	l.Rules = slices.Clone(l.Rules)
+	for i := range l.Rules {
+		l.Rules[i].Logins = pick(t, [][]policy.Login{nil, {policy.LoginOIDC}, {policy.LoginKey, policy.LoginOIDC}})
+		l.Rules[i].Representatives = pick(t, [][]exchange.Field{someFields, someFields, someFields[:1], nil})
+	}
+	facts := slices.Clone(w.facts[:len(w.facts)/3])
+	for i := range facts {
+		f := &facts[i]
+		f.Rules = l.Rules
+		f.Authority.Barred = !often(t)
+		f.Authority.Basis = pick(t, []policy.BasisKind{policy.SubjectRequest, policy.SubjectRequest, policy.Consent,
+			policy.LegalClaim})
+		switch f.Authority.Basis {
+		case policy.Consent:
+			f.Authority.Guardian = true
+			f.Authority.Ward = often(t)
+		case policy.LegalClaim:
+			f.Authority.NoCourt = !often(t)
+			f.Authority.Unsigned = !often(t)
+		default:
+			either := []bool{true, false}
+			f.Role = pick(t, []exchange.Role{"", f.Role})
+			f.Own = policy.OwnRequest{Present: often(t), Proven: often(t), Relationship: pick(t, either),
+				Represented: pick(t, either), Sensitive: pick(t, either), Locates: !often(t),
+				Login: pick(t, []policy.Login{policy.LoginOIDC, policy.LoginKey, policy.LoginDemo, ""})}
+		}
+	}
+	return world{layers: l, facts: facts}
+}
