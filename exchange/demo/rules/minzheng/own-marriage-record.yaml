@@ -23,5 +23,5 @@ examples:
     because: field
   - deny: {asked_by: representative, views: {marital_status: value}}
     because: field
-  - deny: {basis: consent, views: {marital_status: value}}
-    because: basis
+  - deny: {purpose: social-subsidy, views: {marital_status: value}}
+    because: purpose

@@ -20,5 +20,5 @@ examples:
     because: no_rule
   - deny: {asked_by: representative, views: {property_no: value}}
     because: field
-  - deny: {basis: consent, views: {property_no: value}}
-    because: basis
+  - deny: {purpose: social-subsidy, views: {property_no: value}}
+    because: purpose
