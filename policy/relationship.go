@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -23,6 +25,9 @@ type Relationship struct {
 	Holder exchange.Dept
 	Item   exchange.Item
 	Fields []exchange.Field // each has the identifier of one such person
+	// Born has a child's date of birth. Without it, a parent is confirmed only for a citizen number: the date that
+	// goes with another document is the requester's own statement.
+	Born exchange.Field
 }
 
 // Applies reports whether the kinds and ages of actor and subject allow the relationship at a time.
@@ -33,7 +38,7 @@ func (r Relationship) Applies(law profile.Profile, subject, actor exchange.Subje
 	switch r.Kind {
 	case Parent:
 		_, dated := subject.Born()
-		return dated && AgeOf(law, subject, at) != Adult
+		return dated && (subject.Document == "" || r.Born != "") && AgeOf(law, subject, at) != Adult
 	case AppointedGuardian:
 		return subject.Kind == exchange.Person
 	case LegalRepresentative:
@@ -42,10 +47,18 @@ func (r Relationship) Applies(law profile.Profile, subject, actor exchange.Subje
 	return false
 }
 
-// Views returns what a request for the relationship needs of the holder's rule and grant.
-func (r Relationship) Views() (views []exchange.View) {
+// Comparisons returns the views of a request for the relationship, and what each is compared with.
+func (r Relationship) Comparisons(subject, actor exchange.Subject) ([]exchange.View, map[exchange.Field]string) {
+	expect := map[exchange.Field]string{}
 	for _, field := range r.Fields {
+		expect[field] = actor.Key()
+	}
+	if r.Born != "" && subject.Document != "" {
+		expect[r.Born] = subject.BirthDate
+	}
+	var views []exchange.View
+	for _, field := range slices.Sorted(maps.Keys(expect)) {
 		views = append(views, exchange.View{Field: field, Mode: exchange.Compare})
 	}
-	return views
+	return views, expect
 }

@@ -190,7 +190,8 @@ func (d *Deputy) check(at string, p populationOf) error {
 	if d == nil {
 		return nil
 	}
-	if len(d.Evidence) == 0 || len(d.Evidence) > maxEvidence {
+	registered := at == "/guardian" || at == "/representative" && d.Mandate == nil // a register can confirm these
+	if len(d.Evidence) == 0 && !registered || len(d.Evidence) > maxEvidence {
 		return bad(at+"/evidence", "evidence does not have 1 to %d hashes", maxEvidence)
 	}
 	if i := slices.IndexFunc(d.Evidence, unhashed); i >= 0 {

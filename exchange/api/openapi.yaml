@@ -3054,12 +3054,14 @@ components:
       type: object
       description: >-
         监护人. The guardian who consents for a minor. Required under the age of 14, or under 18 if the holder's rule
-        requires it. The consent expires no later than the minor's 14th or 18th birthday, respectively.
+        requires it. The consent expires no later than the minor's 14th or 18th birthday, respectively. For an adult,
+        it is their appointed guardian. Without evidence, the node asks the registers in the name of the first officer,
+        or of a case's operator. A pair that is not confirmed, or is blocked, gets 403 XQ-DENY-RELATIONSHIP.
       additionalProperties: false
-      required: [subject, evidence]
+      required: [subject]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of guardianship.', items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, maxItems: 16, description: 'Hashes of the proof of guardianship.', items: {$ref: '#/components/schemas/Hash'}}
         minorsView:
           type: string
           enum: [agrees, objects, unable]
@@ -3081,12 +3083,12 @@ components:
       type: object
       description: >-
         法定代表人或经办人. The person who consents for an organisation. Required if the subject is an organisation. Anyone other
-        than the legal representative needs a mandate.
+        than the legal representative needs a mandate and evidence. Without both, the node asks the registers.
       additionalProperties: false
-      required: [subject, evidence]
+      required: [subject]
       properties:
         subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the documents that bear the organisation''s seal.', items: {$ref: '#/components/schemas/Hash'}}
+        evidence: {type: array, maxItems: 16, description: 'Hashes of the documents that bear the organisation''s seal.', items: {$ref: '#/components/schemas/Hash'}}
         mandate: {$ref: '#/components/schemas/Mandate'}
     Mandate:
       type: object

@@ -72,6 +72,9 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 	if req.Subject.Kind == exchange.Roll && x.party.CheckMatches() != nil {
 		return req, malformed(exchange.CodeSubject)
 	}
+	if x.cfg.Ledger.Enabled(ledger.FeatureOwnRecords) && misusesPortalOperator(req) {
+		return req, malformed(exchange.CodeField)
+	}
 	if req.Deferral != nil && x.party.CheckDeferral(ctx, req.Question(), party.FromMillis(req.Issued)) != nil {
 		return req, malformed(exchange.CodeField)
 	}

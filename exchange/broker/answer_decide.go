@@ -79,10 +79,20 @@ func (b *Broker) readInputs(ctx context.Context, q request) (r inputs, err error
 	}
 	// Withdrawals are among the facts. This invalidates a consent that the subject signed with a revoked personal key.
 	b.consents.CheckRevoked(q, &r.Reading)
+	if err := b.consents.CheckPeople(ctx, &r.Reading); err != nil {
+		return r, err
+	}
 	r.Facts.Signing = q.Signing(b.cfg.Engine)
 	if q.Admission != nil { // a match was counted at its admission; the ledger still counts the duty's reads
 		r.Facts = withoutQuotas(r.Facts)
 		return r, nil
+	}
+	if r.Facts.Own.Present { // the quotas of officers and cases do not apply
+		r.Facts = withoutQuotas(r.Facts)
+		if r.accounts, err = OwnRequestsOf(b).accounts(q, r); err != nil {
+			return r, err
+		}
+		return r, b.count(r.accounts, &r.Facts)
 	}
 	if r.accounts, err = b.accountsOf(q, r.Facts); err != nil {
 		return r, err

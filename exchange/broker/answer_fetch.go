@@ -23,7 +23,11 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 	}
 	q := &sourceQuery{incoming: x, decision: &d, permit: permit, item: d.inputs.Item}
 	var origin lookup.Origin
-	r, err := readerFor(q).read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &origin))
+	source := readerFor(q)
+	if d.inputs.Facts.Own.Relationship {
+		source = relationshipReader{q, source}
+	}
+	r, err := source.read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &origin))
 	r.load = origin.Load
 	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {

@@ -142,13 +142,13 @@ func (x *incoming) save(p prepared, d decision, r result, tableIndex []Change) e
 	changes = append(changes, x.tables.outbox.Set(x.outboxKey(), canon.MustMarshal(p)),
 		x.expiry.outbox.Set(records.Timer{At: outboxEnd(p.entry), Key: x.outboxKey()}),
 		x.party.Bodies.Set(party.BodyKey(p.entry.Author, p.entry.ID), p.body))
-	if r.content.admitted {
+	if r.content.admitted && x.req.IsAdmission() {
 		upload, err := x.rolls.Admit(p.entry.ID, x.from, x.digest, x.req.Subject)
 		if err != nil {
 			return err
 		}
 		changes = append(changes, upload...)
-	} else if r.outcome == exchange.Allowed {
+	} else if r.outcome == exchange.Allowed && !d.inputs.Facts.Own.Present { // the requester keeps no own record
 		downloads, err := x.allowDownloads(p, r.content.files)
 		if err != nil {
 			return err

@@ -22,6 +22,12 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 		return none, err
 	}
 	x.cfg.Crash("requester-after-store")
+	return x.deliver(r, answer)
+}
+
+// deliver indexes the stored detail, and returns the answer with a receipt for its entry.
+func (x *outgoing) deliver(r *recordedReply, answer answerRecord) (none exchange.Answer, _ error) {
+	entry := r.entry
 	x.indexDetail(entry.Author, entry.ID, r.detail, x.system)
 	hash, err := x.cfg.Ledger.LeafHash(r.index)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -25,6 +26,10 @@ func (x *outgoing) validate(ctx context.Context, key string) (err error) {
 	}
 	if err := x.party.CheckRequested(ctx, q.Subject); err != nil { // the kind of subject is enabled; an area is our own
 		return err
+	}
+	if q.Operator == exchange.PortalOperator && x.cfg.Ledger.Enabled(ledger.FeatureOwnRecords) {
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/operator", Op: opAsk,
+			Msg: "this name is reserved for people's own requests", Hint: "name the officer who handles the case"}
 	}
 	if x.key, err = requestKey(x.cfg.Keys, x.system, key); err != nil {
 		return err

@@ -24,7 +24,7 @@ type result struct {
 	revealsExistence bool     // the requester learns whether the subject has a record
 }
 
-// content is the disclosed data: a record, a list or a table. The admission of a roll discloses nothing.
+// content is the disclosed data: a record, a list or a table. An admitted roll or relationship has none.
 type content struct {
 	record   *material.Presentation
 	list     *material.List

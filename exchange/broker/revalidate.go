@@ -92,9 +92,10 @@ func (t responseTerms) permittedBy(r grounds.Reading) bool {
 	return d.Allow && !shortens(r.Facts.At, d.Obligations.Retain, t.Retain) && t.validIn(r.Licences)
 }
 
-// uncounted returns the facts without their counters, for an access that has been counted already.
+// uncounted returns the facts without their counters, for an access that has been counted and proven already.
 func uncounted(f policy.Facts) policy.Facts {
 	f.Authority.ReadsLeft = 1
+	f.Own.Proven = f.Own.Present
 	return withoutQuotas(f)
 }
 

@@ -46,7 +46,7 @@ type response struct {
 	// Table takes the place of Presentation if the item is a table: its file, as exchange.Part. The one annotation has
 	// the manifest. It needs ledger.FeatureDeliveries.
 	Table string `cbor:"14,keyasint,omitempty"`
-	// Admitted takes the place of Presentation if the holder accepts a roll, which needs ledger.FeatureMatches.
+	// Admitted takes the place of Presentation if the holder accepts a roll or confirms a relationship.
 	Admitted bool `cbor:"15,keyasint,omitempty"`
 }
 
@@ -75,7 +75,8 @@ func (r response) hasContentOfOutcome() bool {
 	return kinds <= 1 && (kinds == 1) == (r.Outcome == exchange.Allowed)
 }
 
-// fitsRequest reports whether exactly the two requests of a match get an admission and a result, unless denied.
+// fitsRequest reports whether exactly a roll or a relationship is admitted, and a match gets its result, unless denied.
 func (r response) fitsRequest(q request) bool {
-	return r.Outcome == exchange.Refused || r.Admitted == q.IsAdmission() && (q.Admission == nil || r.Table != "")
+	admits := q.IsAdmission() || q.OwnRequest().AsksRelationship()
+	return r.Outcome == exchange.Refused || r.Admitted == admits && (q.Admission == nil || r.Table != "")
 }

@@ -230,6 +230,8 @@ func withheld(reasons []exchange.Reason) bool {
 		details = []string{"", string(exchange.LicenceSuspended), string(exchange.LicenceExpired), string(exchange.LicenceReplaced), string(exchange.LicenceRevoked)}
 	case exchange.DenyIdentity:
 		details = []string{"", "name"}
+	case exchange.DenyRelationship:
+		details = []string{"register"}
 	case exchange.DenyRows:
 		details = []string{"max", "key", "size"}
 	case exchange.DenyBadValue, exchange.DenyIncomparable:

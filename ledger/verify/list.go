@@ -56,6 +56,7 @@ type ListStatement struct {
 	Inquiries []StatedInquiry `cbor:"6,keyasint,omitempty"`
 	Names     ListNames       `cbor:"7,keyasint,omitempty"` // of the codes in Accesses
 	Former    []StatedFormer  `cbor:"8,keyasint,omitempty"` // in order of name
+	Acts      []StatedAct     `cbor:"9,keyasint,omitempty"`
 }
 
 // A StatedAccess names an entry. Detail is nil if the member does not have it.
@@ -82,6 +83,9 @@ type StatedDetail struct {
 	// only if they were found, or could not be ruled out.
 	Roll uint32 `json:"roll,omitempty" cbor:"9,keyasint,omitempty"`
 	Hit  bool   `json:"hit,omitempty" cbor:"10,keyasint,omitempty"`
+	// Actor is who consented or asked in the person's place, masked. Check marks a request that only asked if they may.
+	Actor string `json:"actor,omitempty" cbor:"11,keyasint,omitempty"`
+	Check bool   `json:"check,omitempty" cbor:"12,keyasint,omitempty"`
 }
 
 // A StatedInquiry is a login with which the service centre asked about the person.
@@ -128,6 +132,7 @@ type AccessList struct {
 	Omissions []Omission      `json:"omissions"`
 	Names     ListNames       `json:"names,omitempty"` // set if the list was read from a file that has them
 	Former    []FormerMember  `json:"former,omitempty"`
+	Acts      []StatedAct     `json:"acts,omitempty"` // newest first
 }
 
 // A ListedAccess is one access about the person.
@@ -171,6 +176,7 @@ func Reconcile(
 	list := AccessList{Subject: masked(scope.Subject), Since: scope.Since(), Until: time.UnixMilli(scope.At).UTC(),
 		Accesses: []ListedAccess{}, Inquiries: mergeInquiries(statements), Omissions: []Omission{},
 		Stated: append([]exchange.Dept{}, slices.Sorted(maps.Keys(c.stated))...), Silent: []exchange.Dept{}}
+	list.Acts = mergeActs(statements)
 	if list.Former, err = formerMembers(statements); err != nil {
 		return AccessList{}, err
 	}

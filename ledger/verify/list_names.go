@@ -32,6 +32,7 @@ type namedList struct {
 func (l AccessList) named(lang string) namedList {
 	texts := listTexts()
 	maps.Copy(texts, matchTexts())
+	maps.Copy(texts, actTexts())
 	return namedList{l, lang, texts}
 }
 
@@ -81,7 +82,7 @@ func (n namedList) sections() []section {
 	for _, q := range n.Inquiries {
 		logins.lines = append(logins.lines, line{beijingTime(time.UnixMilli(q.At)), visible(n.text("by " + q.Method))})
 	}
-	return append(out, logins)
+	return slices.Concat(out, n.actSections(), []section{logins})
 }
 
 // groupAccesses groups accesses by key, in the order of each group's first.
@@ -144,11 +145,15 @@ func (n namedList) access(a ListedAccess) (lines []line) {
 		}
 		if d.Roll > 0 {
 			fields = []string{n.match(d)}
+		} else if d.Check {
+			fields = []string{n.text("check", d.Actor)}
 		}
 		lines = append(lines, n.line("item", n.name("item", string(a.Holder), string(d.Item))),
 			n.line("fields", fields...), n.line("purpose", n.name("purpose", string(d.Purpose))),
-			n.line("area", d.Area))
-		if d.Basis != "" {
+			n.line("area", d.Area), n.line("actor", d.Actor))
+		if d.Basis != "" && d.Actor != "" {
+			lines = append(lines, n.line("basis", n.text("represented "+d.Basis)))
+		} else if d.Basis != "" {
 			cited := "laws"
 			if d.Basis == "legal_claim" {
 				cited = "order"
@@ -159,6 +164,8 @@ func (n namedList) access(a ListedAccess) (lines []line) {
 	outcome := a.Outcome.String()
 	if d := a.Detail; d != nil && d.Roll > 0 && !d.Hit {
 		outcome = "admitted"
+	} else if d != nil && d.Check {
+		outcome = "check " + outcome
 	}
 	lines = append(lines, n.line("holder", n.departments(a.Holder)), n.line("outcome", n.text(outcome)))
 	return slices.DeleteFunc(lines, func(l line) bool { return l.value == "" })

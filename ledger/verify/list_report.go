@@ -49,6 +49,7 @@ func (l AccessList) sections(w words) []section {
 	for _, a := range l.Accesses {
 		out = append(out, section{fmt.Sprintf("%s %d", w.entry, a.Index), a.lines(w, lw)})
 	}
+	out = append(out, l.named(w.lang).actSections()...)
 	if len(l.Inquiries) > 0 {
 		logins := section{title: lw.inquiries}
 		for _, q := range l.Inquiries {

@@ -38,7 +38,7 @@ func readOwnRequests(o map[string]node, r *policy.Rule, item exchange.CatalogueI
 func relationships(n node, v Vocabulary) (list []policy.Relationship) {
 	kinds := []string{string(policy.Parent), string(policy.AppointedGuardian), string(policy.LegalRepresentative)}
 	for _, e := range n.list() {
-		o := e.object("kind!", "holder!", "item!", "fields!")
+		o := e.object("kind!", "holder!", "item!", "fields!", "born")
 		r := policy.Relationship{Kind: word[policy.RelationshipKind](o["kind"], "kind of relationship", kinds),
 			Holder: v.dept(o["holder"])}
 		v.setItem(&r.Item, o["item"])
@@ -47,12 +47,18 @@ func relationships(n node, v Vocabulary) (list []policy.Relationship) {
 		if checked && (item.Table != nil || item.IsMatch() || len(item.Params) > 0) {
 			o["item"].fail("want an item about one subject, without parameters")
 		}
-		for _, f := range o["fields"].list() {
+		read := func(f node) exchange.Field {
 			name := exchange.Field(f.text())
 			if _, found := item.Field(name); !name.Valid() || checked && !found || slices.Contains(r.Fields, name) {
 				f.fail("%s has no field %q, or it appears twice", r.Item, name)
 			}
-			r.Fields = append(r.Fields, name)
+			return name
+		}
+		for _, f := range o["fields"].list() {
+			r.Fields = append(r.Fields, read(f))
+		}
+		if o["born"].at != nil {
+			r.Born = read(o["born"])
 		}
 		list = append(list, r)
 	}

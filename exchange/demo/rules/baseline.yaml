@@ -34,7 +34,8 @@ roles:
 bases: [consent, statutory_duty, emergency, subject_request]
 portal: {centre: renshe, demo_login: true}
 relationships:
-  - {kind: parent, holder: weijian, item: health/birth-certificate, fields: [mother_id_no, father_id_no]}
+  - {kind: parent, holder: weijian, item: health/birth-certificate, fields: [mother_id_no, father_id_no],
+     born: born_on}
 forbid:
   - id: no-photo
     fields: [photo]

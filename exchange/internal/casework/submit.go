@@ -56,7 +56,7 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 		return err
 	}
 	for i, signed := range a.Sheets {
-		if err := s.readConsents(ctx, r, law, signed); err != nil {
+		if err := s.readConsents(ctx, r, law, signed, a.Operator); err != nil {
 			return under(fmt.Sprintf("/sheets/%d", i), err)
 		}
 	}
@@ -165,7 +165,8 @@ func (r *record) readChoices(sheets []cases.SignedSheet) error {
 }
 
 // readConsents turns each ticked main line of a sheet into a record that its grantee can register.
-func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profile, signed cases.SignedSheet) error {
+func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profile, signed cases.SignedSheet,
+	clerk exchange.Operator) error {
 	p := r.person(signed.Party)
 	sh := p.Sheet
 	if find(sh.Lines, func(l *line) bool { return l.State == agreed }) == nil {
@@ -190,6 +191,9 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		if len(excerpt.Covered().Views) == 0 { // every field is sensitive, and that line is empty
 			continue
 		}
+		if err := s.confirmSigner(ctx, &signed, clerk, excerpt.Covered()); err != nil {
+			return err
+		}
 		b := r.basis(l.Basis)
 		consent, err := s.consentOf(r, law, b, excerpt, signed)
 		if err == nil {
@@ -205,6 +209,17 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 			"a digital signature is accepted only on a sheet that agrees to at least one request")
 	}
 	return nil
+}
+
+// confirmSigner asks the registers, once, about a guardian or representative who signed without paper evidence.
+func (s *Service) confirmSigner(ctx context.Context, signed *cases.SignedSheet, clerk exchange.Operator,
+	c exchange.Covered) (err error) {
+	confirm := s.cfg.Consents.ConfirmDeputy
+	if signed.Guardian, err = confirm(ctx, signed.Guardian, clerk, c.Subject, c.NotAfter); err != nil {
+		return err
+	}
+	signed.Representative, err = confirm(ctx, signed.Representative, clerk, c.Subject, c.NotAfter)
+	return err
 }
 
 // checkSigner checks who has signed and witnessed a sheet, and keeps the evidence.

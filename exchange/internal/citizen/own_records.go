@@ -102,6 +102,9 @@ type Representation interface {
 	ActFor(ctx context.Context, who Login, subject exchange.Subject) (Login, error)
 }
 
+// Withheld stands for a text that a representative may not see.
+const Withheld = "***"
+
 // A RepresentedAct is one occasion on which somebody acted for another. Both of them find it on their lists.
 type RepresentedAct struct {
 	Time       time.Time     `json:"time"`

@@ -13,6 +13,7 @@ basis: [subject_request]
 fields:
   mother_id_no: compare
   father_id_no: compare
+  born_on: compare
 limits: {per_case: 10, batch: 1}
 retain: P1D
 onward: deny

@@ -21,6 +21,8 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 			access.Case, access.Basis, access.Laws, access.Area = d.Case, d.Basis, d.Laws, d.Area
 			access.Roll = int(d.Roll)
 			access.Hit = d.Hit
+			access.Actor = d.Actor
+			access.Check = d.Check
 			for _, v := range d.Views {
 				access.Fields = append(access.Fields,
 					citizen.Field{Name: v.Field, Mode: v.Mode, Title: g.Fields(a.Holder, d.Item).Of(string(v.Field))})
@@ -31,6 +33,10 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 	for _, q := range list.Inquiries {
 		out.Inquiries = append(out.Inquiries,
 			citizen.Inquiry{Time: party.FromMillis(q.At), Method: citizen.Method(q.Method)})
+	}
+	for _, act := range list.Acts {
+		out.Acts = append(out.Acts, citizen.RepresentedAct{Time: party.FromMillis(act.At), Department: act.Department,
+			Kind: act.Kind, By: act.By, For: act.For})
 	}
 	return out
 }

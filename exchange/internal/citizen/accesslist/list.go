@@ -138,7 +138,8 @@ func (s *Service) take(ctx context.Context, g *gathered, reply citizen.Reply) er
 		return err
 	}
 	if statement.Scope != g.Scope || statement.Dept != reply.Department || statement.Certificate != cert ||
-		len(statement.Accesses) > maxAccesses || len(statement.Inquiries) > maxInquiries {
+		len(statement.Accesses) > maxAccesses || len(statement.Inquiries) > maxInquiries ||
+		len(statement.Acts) > maxActs {
 		return errors.New("the statement is too long, or belongs to another list")
 	}
 	if err := checkFormer(statement, g.former); err != nil {

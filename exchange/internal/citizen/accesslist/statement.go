@@ -44,8 +44,15 @@ func (s *Service) state(ctx context.Context, who citizen.Login, request []byte) 
 	if err := s.addAccesses(ctx, &statement, found); err != nil {
 		return nil, err
 	}
-	if statement.Inquiries, err = s.inquiries(ctx, scope); err != nil {
+	// The current login was recorded after the scope was drawn, and may not be verified yet.
+	viewings, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, s.party.Ledger.Size(), maxAccesses)
+	if err != nil {
 		return nil, err
+	}
+	statement.Inquiries = inquiriesIn(viewings)
+	statement.Acts = actsIn(viewings)
+	if who.Represented() {
+		omitLocations(&statement)
 	}
 	// After the accesses: a predecessor's tags lead to entries that are not this member's own.
 	if statement.Former, err = s.stateFormer(ctx, scope, who.Subject); err != nil {
@@ -216,6 +223,10 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	q, err := party.ReadUnverified(body.Request)
 	d.Roll = uint32(body.Subject.RollSize())
 	d.Hit = d.Roll > 0 && q.Admission != nil
+	if q.Authority != nil && s.party.Ledger.Enabled(ledger.FeatureRepresentatives) {
+		claimed, _ := authority.Decode(q.Authority.Record) // a malformed record names nobody
+		addActor(d, claimed)
+	}
 	// Only an answered request has a basis that the holder accepted.
 	if err == nil && q.Authority != nil && e.Access.Outcome != exchange.Refused {
 		if record, err := authority.Decode(q.Authority.Record); err == nil {
@@ -230,18 +241,12 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	return d, nil
 }
 
-// inquiries lists the latest logins about the person that this node has recorded.
-func (s *Service) inquiries(ctx context.Context, scope verify.ListScope) ([]verify.StatedInquiry, error) {
-	// The current login was recorded after the scope was drawn.
-	rows, err := s.cfg.Index.About(ctx, scope.Subject, ledger.KindView, s.party.Ledger.Verified(), maxAccesses)
-	if err != nil {
-		return nil, err
-	}
-	var stated []verify.StatedInquiry
+// inquiriesIn lists the latest logins among the viewings of a person.
+func inquiriesIn(rows []exchange.LedgerRow) (stated []verify.StatedInquiry) {
 	for _, row := range rows {
 		if login, method, ok := inquiry.Describe(row.Viewing); ok && len(stated) < maxInquiries {
 			stated = append(stated, verify.StatedInquiry{Login: login, At: row.Time.UnixMilli(), Method: method})
 		}
 	}
-	return stated, nil
+	return stated
 }

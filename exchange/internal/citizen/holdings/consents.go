@@ -67,7 +67,7 @@ func (s *Service) Withdraw(ctx context.Context, who citizen.Login, id string) (c
 	switch {
 	case err == nil:
 		return describe(c, g), nil
-	case exchange.Is(err, exchange.Unauthenticated):
+	case exchange.Is(err, exchange.Unauthenticated), exchange.AsError(err).Code == exchange.DenyRelationship:
 		return citizen.Consent{}, err
 	case exchange.Is(granteeErr, exchange.NotFound):
 		return citizen.Consent{}, notFound("consent")
@@ -109,7 +109,7 @@ func (s *Service) ownConsents(ctx context.Context, who citizen.Login, _ string) 
 	}
 	for _, r := range records {
 		if info, err := s.cfg.Consents.Status(ctx, ledger.ID(r.ID).String()); err == nil {
-			list = append(list, consentOf(r, info))
+			list = append(list, consentOf(who, r, info))
 		} else if !exchange.Is(err, exchange.NotFound) { // its registration did not reach the ledger
 			return nil, err
 		}
@@ -125,14 +125,17 @@ func (s *Service) withdrawOwn(ctx context.Context, who citizen.Login, id string)
 	}
 	info, err := s.cfg.Consents.Withdraw(ctx, "citizen-portal", id, exchange.Heard{LoggedIn: true},
 		"login:"+string(who.Method))
-	return consentOf(records[i], info), err
+	return consentOf(who, records[i], info), err
 }
 
 // consentOf leaves out how often a consent was used, and whether it is used up: that would reveal an access whose
 // notice is deferred.
-func consentOf(r authority.Record, info exchange.AuthorityInfo) citizen.Consent {
+func consentOf(who citizen.Login, r authority.Record, info exchange.AuthorityInfo) citizen.Consent {
 	c := citizen.Consent{ID: info.ID, State: citizen.ConsentActive, Provider: info.Provider, Grantee: info.Grantee,
 		Matter: r.Matter, Case: r.Case, From: party.FromSeconds(r.NotBefore), Until: party.FromSeconds(r.NotAfter)}
+	if who.Represented() {
+		c.Case = citizen.Withheld
+	}
 	switch policy.AuthorityState(info.State) {
 	case policy.StateWithdrawn, policy.StateInvalid:
 		c.State = citizen.ConsentEnded

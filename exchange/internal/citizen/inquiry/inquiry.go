@@ -38,6 +38,8 @@ type Config struct {
 	Sync func(context.Context) error
 	// Queue makes the inquiries of another node yield to exchanges. Those of this node have waited in its portal.
 	Queue *priority.Queue
+	// MayAct asks a register whether its confirmation of a relationship still holds.
+	MayAct func(ctx context.Context, subject, actor exchange.Subject, ref *exchange.RelationshipRef) (bool, error)
 }
 
 // A Service implements citizen.Logins and citizen.Network. It is safe for concurrent use.

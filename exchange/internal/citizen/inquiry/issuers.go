@@ -39,6 +39,7 @@ type idToken struct {
 	number, nonce   string
 	issued, expires time.Time
 	sessionAge      time.Duration // from auth_time to iat; zero without auth_time
+	hasAuthTime     bool
 }
 
 func (i *issuers) verify(ctx context.Context, trusted []policy.Issuer, raw string) (idToken, error) {
@@ -100,6 +101,7 @@ func (i *issuers) verifyOnline(ctx context.Context, issuer policy.Issuer, raw st
 	verified := idToken{number: number, nonce: token.Nonce, issued: token.IssuedAt, expires: token.Expiry}
 	if at, err := strconv.ParseFloat(fmt.Sprint(claims["auth_time"]), 64); err == nil { // a number, or one in quotes
 		verified.sessionAge = token.IssuedAt.Sub(time.Unix(int64(at), 0))
+		verified.hasAuthTime = true
 	}
 	return verified, nil
 }

@@ -25,9 +25,20 @@ type challenge struct {
 	Centre  exchange.Dept `cbor:"2,keyasint"`
 	Random  gm.Digest     `cbor:"3,keyasint"`
 	Expires int64         `cbor:"4,keyasint"` // Unix seconds
+	// Records has a line for each record that the proof opens. It is empty for a login.
+	Records string `cbor:"5,keyasint,omitempty"`
 }
 
 func (c challenge) expires() time.Time { return time.Unix(c.Expires, 0).UTC() }
+
+func (c challenge) life() time.Duration {
+	if c.Records != "" {
+		return recordsLife
+	}
+	return loginLife
+}
+
+func (c challenge) begun() time.Time { return c.expires().Add(-c.life()) }
 
 // text returns what is signed. It is readable, so that a signer sees the centre, the expiry and, at a counter, whose
 // records are opened.
@@ -36,6 +47,9 @@ func (c challenge) text(subject exchange.Subject) []byte {
 		c.Origin, c.Centre, c.expires().Format(time.RFC3339), c.Random[:])
 	if subject != (exchange.Subject{}) {
 		text = fmt.Appendf(text, "subject: %s\n", subject.Key())
+	}
+	if c.Records != "" {
+		return gm.Preimage(domainRecords, append(text, c.Records...))
 	}
 	return gm.Preimage(domainLogin, text)
 }
@@ -50,11 +64,15 @@ func (c challenge) nonce(e gm.Engine) string {
 
 // Challenge implements citizen.Logins. It stores nothing: the token is authenticated.
 func (s *Service) Challenge(ctx context.Context) (citizen.Challenge, error) {
+	return s.newChallenge(ctx, "")
+}
+
+func (s *Service) newChallenge(ctx context.Context, records string) (citizen.Challenge, error) {
 	if _, err := s.Settings(ctx); err != nil {
 		return citizen.Challenge{}, err
 	}
-	c := challenge{Origin: s.party.Ledger.Origin(), Centre: s.party.Self, Random: party.Nonce(),
-		Expires: s.party.Clock().Add(loginLife).Unix()}
+	c := challenge{Origin: s.party.Ledger.Origin(), Centre: s.party.Self, Random: party.Nonce(), Records: records}
+	c.Expires = s.party.Clock().Add(c.life()).Unix()
 	raw := canon.MustMarshal(c)
 	return citizen.Challenge{Token: base64.RawURLEncoding.EncodeToString(append(s.mac(raw), raw...)),
 		Nonce: c.nonce(s.party.Engine), Expires: c.expires()}, nil

@@ -56,7 +56,8 @@ func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, req
 	}
 	wg.Wait()
 	for _, r := range replies {
-		if r.Department == s.party.Self && exchange.Is(r.Err, exchange.Unauthenticated) {
+		invalid := exchange.Is(r.Err, exchange.Unauthenticated) || r.Err != nil && who.Represented()
+		if r.Department == s.party.Self && invalid {
 			return nil, r.Err
 		}
 		if r.Err != nil {
@@ -138,6 +139,10 @@ func (s *Service) dispatch(ctx context.Context, from exchange.Dept, m message) (
 	who, err := s.admit(ctx, from, m.Proof)
 	if err != nil {
 		return nil, err
+	}
+	if who.Represented() && !opensToRepresentatives(m.Op) {
+		return nil, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope, Op: "inquiry.Serve",
+			Msg: "only the person can see this, not a representative"}
 	}
 	return h(ctx, who, m.Body)
 }

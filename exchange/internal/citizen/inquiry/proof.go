@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -46,6 +47,9 @@ type proof struct {
 	Signature gm.Signature            `cbor:"5,keyasint,omitzero"`
 	Subject   exchange.Subject        `cbor:"6,keyasint,omitzero"`
 	Officers  []grounds.OperatorProof `cbor:"7,keyasint,omitempty"`
+	// Represented is for whom the person acts, by a register's confirmation.
+	Represented  exchange.Subject          `cbor:"8,keyasint,omitzero"`
+	Relationship *exchange.RelationshipRef `cbor:"9,keyasint,omitempty"`
 
 	prompted bool // as in citizen.Credentials; it is not sent to the members
 }
@@ -53,6 +57,18 @@ type proof struct {
 // verify checks a proof that centre presents. It does so for every request, so a revoked key, a suspended officer or a
 // removed issuer ends the login at once.
 func (s *Service) verify(ctx context.Context, centre exchange.Dept, p proof) (citizen.Login, error) {
+	if p.Challenge.Records != "" {
+		return citizen.Login{}, refused("the proof is for a record", nil)
+	}
+	who, err := s.authenticate(ctx, centre, p)
+	if err != nil || p.Relationship == nil {
+		return who, err
+	}
+	return s.represented(ctx, who, p)
+}
+
+// authenticate returns the person who has answered a proof's challenge.
+func (s *Service) authenticate(ctx context.Context, centre exchange.Dept, p proof) (citizen.Login, error) {
 	base, err := s.baselineOf(ctx, centre)
 	if err != nil {
 		return citizen.Login{}, err
@@ -64,7 +80,7 @@ func (s *Service) verify(ctx context.Context, centre exchange.Dept, p proof) (ci
 		err = refused("the proof is malformed or larger than 32 KiB", err)
 	case p.Challenge.Origin != s.party.Ledger.Origin() || p.Challenge.Centre != centre:
 		err = refused("it is meant for another portal", nil)
-	case !now.Before(who.Expires) || who.Expires.After(now.Add(loginLife+grounds.ClockSkew)):
+	case !now.Before(who.Expires) || p.Challenge.begun().After(now.Add(grounds.ClockSkew)):
 		err = refusedAt("", "fault.challenge", "it has expired, or is not valid yet", nil)
 	case p.Method == citizen.ByOIDC:
 		who.Subject, who.Expires, err = s.verifyToken(ctx, base.Portal, p)
@@ -99,7 +115,10 @@ func identifies(s exchange.Subject, p exchange.Population) bool {
 
 func (s *Service) verifyToken(ctx context.Context, portal policy.Portal, p proof) (exchange.Subject, time.Time, error) {
 	token, err := s.issuers.verify(ctx, portal.Issuers, p.IDToken)
-	begun := p.Challenge.expires().Add(-loginLife)
+	begun := p.Challenge.begun()
+	if err == nil && p.Challenge.Records != "" {
+		err = s.checkReauthenticated(token, p.Challenge)
+	}
 	switch {
 	case err != nil:
 		return exchange.Subject{}, time.Time{}, err
@@ -198,7 +217,13 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 		}
 		view.For[viewOfficers] = first + ", " + second
 	}
-	if err := s.cfg.Record(ctx, view, who.Subject.Key()); err != nil {
+	if who.Represented() {
+		act := viewlog.Act{Kind: "portal", At: centre, Login: view.For[viewLogin]}
+		err = viewlog.RecordAct(ctx, s.cfg.Record, view.By, act, who.Subject, who.Actor)
+	} else {
+		err = s.cfg.Record(ctx, view, who.Subject.Key())
+	}
+	if err != nil {
 		return citizen.Login{}, err
 	}
 	_, err = s.admitted.add(id, struct{}{}, p.Challenge.expires(), s.party.Clock())

@@ -30,6 +30,14 @@ func (q *DailyQuota) TakeUpTo(limit int, caller string, now time.Time) bool {
 	return true
 }
 
+// Full reports whether the caller has reached the limit.
+func (q *DailyQuota) Full(caller string, now time.Time) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.turn(now)
+	return q.count[caller] >= q.Limit
+}
+
 // Most returns the caller with the most uses today, and their number.
 func (q *DailyQuota) Most(now time.Time) (caller string, uses int) {
 	q.mu.Lock()

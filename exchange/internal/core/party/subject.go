@@ -77,3 +77,13 @@ func (p *Party) CheckMatches() *exchange.Error {
 	}
 	return nil
 }
+
+// RequireFeature refuses something that older nodes cannot read, until its feature is enabled.
+func (p *Party) RequireFeature(f ledger.Feature, what string) error {
+	if p.Ledger.Enabled(f) {
+		return nil
+	}
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+		Msg:  "this exchange does not accept " + what + " yet",
+		Hint: "the sharing authority enables the feature " + string(f) + " once all nodes are upgraded"}
+}

@@ -71,6 +71,11 @@ func (r *Recorder) Record(ctx context.Context, v exchange.Viewing, subject strin
 	return r.view(ctx, v, subject, r.mayLook)
 }
 
+// RecordBounded is Record without the daily limit, for work that has a quota of its own.
+func (r *Recorder) RecordBounded(ctx context.Context, v exchange.Viewing, subject string) error {
+	return r.view(ctx, v, subject, always)
+}
+
 // RecordList records that a system is given a list of people to tell or to ask, however often it comes for it.
 // Nobody has to be told later because it has looked at too much else.
 func (r *Recorder) RecordList(ctx context.Context, system, which string, people int) error {

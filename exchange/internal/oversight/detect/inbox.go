@@ -120,6 +120,7 @@ func (d *Detector) evaluate() error {
 				events = append(events, misuse.Event{Row: row.Index, Time: row.Time,
 					Actor: misuse.Actor{Dept: d.cfg.Self, Name: v.By, Officer: true}, Revealed: row.Viewing.Entries})
 			}
+		case a.detail.Operator == exchange.PortalOperator: // the person asked, not an officer
 		case a.detail.Operator != "" && !d.seen.has(row.Index): // a request that could not be read names nobody
 			e, err := d.accessEvent(row, a.detail)
 			if failure = cmp.Or(failure, err); exchange.Is(err, exchange.Unavailable) {

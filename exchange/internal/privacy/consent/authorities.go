@@ -236,7 +236,10 @@ func (m *Manager) RegisterDeceased(ctx context.Context, system, key string, f ex
 			return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 				Hint: "see the API description for the fields of a near relative's request", Err: err}
 		}
-		return m.prepareRecord(id, record)
+		if err := m.checkDeputy(ctx, record); err != nil {
+			return registered{}, err
+		}
+		return m.prepareGiven(ctx, system, record)
 	})
 }
 
@@ -275,6 +278,9 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 			return registered{}, err
 		}
 	}
+	if err := m.confirmDeputies(ctx, &f); err != nil {
+		return registered{}, err
+	}
 	record, err := authority.FromConsent(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Msg: err.Error(),
@@ -285,7 +291,10 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 			return registered{}, err
 		}
 	}
-	return m.prepareRecord(id, record)
+	if err := m.checkDeputy(ctx, record); err != nil {
+		return registered{}, err
+	}
+	return m.prepareGiven(ctx, system, record)
 }
 
 // prepareRecord returns the registration of a legal basis, with the entry that commits to it. It stores nothing.

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/notice"
+	"xinqiao/policy/authority"
 )
 
 // Config is what a Manager needs besides its Party.
@@ -33,6 +34,9 @@ type Manager struct {
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
 	// Custody, if set, relates responses and queued requests to their cases. Set it before any request.
 	Custody Custody
+	// Registers and VerifyProof, if set, check representatives and people's own requests. Set them before any request.
+	Registers   Registers
+	VerifyProof func(context.Context, authority.Record) error
 
 	party *party.Party
 	cfg   Config

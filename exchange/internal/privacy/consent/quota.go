@@ -22,7 +22,11 @@ const (
 type caseDuty exchange.DutyForm
 
 func workOf(form any) work {
-	switch form.(type) {
+	switch form := form.(type) {
+	case ownForm:
+		if form.Request.Login != "" { // the portal must leave room for the counters
+			return bulkWork
+		}
 	case exchange.DutyForm:
 		return bulkWork
 	case exchange.EmergencyForm:

@@ -58,7 +58,7 @@ func (m *Manager) CheckSheet(ctx context.Context, r authority.Record) error {
 	if r.Collection.Own != nil {
 		return m.checkOwn(ctx, r)
 	}
-	return nil
+	return m.checkDeputy(ctx, r)
 }
 
 // RegisterSheet records a consent that has passed CheckSheet, and opens its case. It is idempotent.
@@ -79,7 +79,7 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 			if err := m.mayAsk(ctx, system, c); err != nil {
 				return registered{}, err
 			}
-			return m.prepareRecord(id, r)
+			return m.prepareGiven(ctx, system, r)
 		})
 	return err
 }

@@ -133,10 +133,11 @@ func (k *Keeper) checkConsent(ctx context.Context, f exchange.DepositForm, now t
 		return invalid("/consent/guardian", fmt.Sprintf("a guardian consents for a child under %d", law.ConsentAge),
 			"name the guardian, and add the proof of guardianship to the evidence")
 	case guardian == nil:
-	case age == policy.Adult:
-		return invalid("/consent/guardian", "a guardian consents for minors only", "remove guardian")
+		return nil
+	case f.Subject.Kind != exchange.Person:
+		return invalid("/consent/guardian", "only a person has a guardian", "remove guardian")
 	case guardian.Same(f.Subject) || policy.AgeOf(law, *guardian, now) != policy.Adult:
 		return invalid("/consent/guardian", "the guardian is not another person of full age", "check the identifier")
 	}
-	return nil
+	return k.cfg.AdmitGuardian(ctx, f.Subject, *f.Consent.Guardian)
 }

@@ -24,7 +24,9 @@ import (
 // Citizen is the services behind the citizen portal and the public site.
 type Citizen struct {
 	Part
-	Network citizen.Network
+	Network        citizen.Network
+	OwnRecords     citizen.OwnRecords
+	Representation citizen.Representation
 }
 
 // NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
@@ -34,7 +36,10 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	ready := func() error { return b.Service.Ready("node.Public") }
 
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
-		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue()})
+		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(),
+		MayAct: b.Broker.Consents().MayAct})
+	noBlocks := func(context.Context, exchange.Subject, exchange.Subject) (bool, error) { return false, nil }
+	records, representation := newOwnRequests(b, network, members, noBlocks)
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
@@ -58,7 +63,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
 		Parts: h.Ledger.PartSource(), Text: register.RawText, Send: network.Send, Log: h.Log, Yield: h.Priority.Yield}}
 
-	return Citizen{Network: network, Part: Part{
+	return Citizen{Network: network, OwnRecords: records, Representation: representation, Part: Part{
 		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
 			b.whenCurrent(b.hourly("failed to delete expired topics", topics.Expire)),
 			b.whenCurrent(b.hourly("failed to declare totals", totals.Declare))},

@@ -32,7 +32,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 		return Supply{}, err
 	}
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
-		KeptUntil: b.Host.Config.Retention.RecordsUntil})
+		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardian})
 	b.Service.OnCopy(deposits.NoteFetched)
 	rolls := broker.RollsOf(b.Broker)
 	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,

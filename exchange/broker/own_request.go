@@ -1,0 +1,53 @@
+package broker
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+)
+
+// OwnRequests makes and follows the exchanges that people ask for themselves, on the basis subject_request.
+type OwnRequests struct{ b *Broker }
+
+// OwnRequestsOf returns a broker's OwnRequests.
+func OwnRequestsOf(b *Broker) OwnRequests { return OwnRequests{b} }
+
+// Ask is [Broker.Ask], except that it stores only the entry's detail. The department keeps no data, so it owes no
+// notice and no disposal.
+func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchange.Answer, err error) {
+	x := &outgoing{Broker: o.b, question: q}
+	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil {
+		return none, err
+	}
+	if x.sent, err = x.newRequest(ctx, q, gm.Digest{}); err != nil {
+		return none, err
+	}
+	reply, err := x.send(ctx)
+	if err != nil {
+		return none, err
+	}
+	recorded, err := x.verify(ctx, reply)
+	if err != nil {
+		return none, err
+	}
+	entry := recorded.entry
+	changes := []Change{recorded.keepDetail(x.party)}
+	answer, err := x.open(ctx, recorded)
+	if err == nil && answer.Outcome != exchange.Refused {
+		changes = append(changes, x.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
+	}
+	if err := errors.Join(err, x.db.Commit(changes...)); err != nil {
+		return none, err
+	}
+	return x.deliver(recorded, answer)
+}
+
+// misusesPortalOperator reports whether a request hides its officer behind the portal's name, or fetches a person's own
+// record under an officer's. Broker.Ask refuses that name, so no system can have such a record stored.
+func misusesPortalOperator(q request) bool {
+	own := q.OwnRequest()
+	return !own.AsksRelationship() && (own != nil) != (q.Operator.Operator == exchange.PortalOperator)
+}
