@@ -112,12 +112,21 @@ type Correction struct {
 	Evidence []string `json:"evidence,omitempty"`
 	Wish     string   `json:"wish,omitempty"`
 	Reason   string   `json:"reason,omitempty"` // why the value was kept
+	// FiledBy is set at the holder if a person asked in the portal. Such a request has no evidence, and may propose no
+	// value. It has no Field if a record or row is missing, nor have the notifications that follow from it.
+	FiledBy string `json:"filedBy,omitempty"`
 
 	// At the holder: how many other answers have rested on the value, and to how many of
 	// them its node has not been able to say so yet.
 	Others int `json:"others,omitempty"`
 	Untold int `json:"untold,omitempty"`
 }
+
+// The values of Correction.FiledBy.
+const (
+	FiledBySubject        = "subject"
+	FiledByRepresentative = "representative"
+)
 
 // Bare returns the correction without what tells whom it is about, or a value.
 func (c Correction) Bare() Correction {

@@ -3407,6 +3407,12 @@ components:
         evidence: {type: array, items: {$ref: '#/components/schemas/Hash'}}
         wish: {type: string}
         reason: {type: string, description: 'The holder''s reason for keeping the value.'}
+        filedBy:
+          type: string
+          enum: [subject, representative]
+          description: >-
+            Holder only. Present if a person asked in the portal. Such a request has no evidence, and may propose no
+            value. It has no `field` if a record or row is missing, nor have the notifications that follow from it.
         others: {type: integer, minimum: 1, description: 'Holder only. The number of other responses that depended on the value.'}
         untold: {type: integer, minimum: 1, description: 'Holder only. The number of those responses whose requester has not been notified yet.'}
     OverduePage:

@@ -23,6 +23,7 @@ type decision struct {
 type inputs struct {
 	grounds.Reading
 	accounts accounts
+	holder   grounds.Party // if the request asks for a certificate
 }
 
 // decide is step 4. It evaluates the policy. Inputs that cannot be read lead to a denial, unless a retry may succeed.
@@ -81,6 +82,12 @@ func (b *Broker) readInputs(ctx context.Context, q request) (r inputs, err error
 	b.consents.CheckRevoked(q, &r.Reading)
 	if err := b.consents.CheckPeople(ctx, &r.Reading); err != nil {
 		return r, err
+	}
+	if own := r.Record.Request; own != nil && own.Certificate != nil { // its terms are part of the proof
+		r.Facts.Own.Proven = r.Facts.Own.Proven && certifiable(q, r.Item, *own.Certificate, b.cfg.Clock())
+		if r.holder, err = b.party.Member(ctx, q.Holder); err != nil {
+			return r, err
+		}
 	}
 	r.Facts.Signing = q.Signing(b.cfg.Engine)
 	if q.Admission != nil { // a match was counted at its admission; the ledger still counts the duty's reads

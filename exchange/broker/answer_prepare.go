@@ -66,6 +66,9 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 	if resp.Annotations, err = x.annotate(key, entry, d.at, r); err != nil {
 		return p, err
 	}
+	if resp.Certificate, err = x.certifyRecord(d, resp); err != nil {
+		return p, err
+	}
 	msg, err := party.Sign(key, domainResponse, resp)
 	if err != nil {
 		return p, err

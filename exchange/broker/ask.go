@@ -52,4 +52,5 @@ type outgoing struct {
 	key         gm.Digest     // keyed hash of the system and its idempotency key; set by validate
 	fingerprint gm.Digest     // keyed hash of the question; set by validate
 	sent        storedRequest // set by resume or sign
+	certificate []byte        // of a person's own record; set by open
 }

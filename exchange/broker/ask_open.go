@@ -33,14 +33,17 @@ func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecor
 		AsOf: cmp.Or(resp.DataTime, resp.AsOf), Reasons: resp.Reasons, Retain: resp.Retain,
 		Admitted: resp.Admitted}
 	if !answer.hasData() {
-		return answer, nil
+		return answer, x.takeCertificate(ctx, holder, r.req, resp, answer)
 	}
-	if err := x.takeContent(&answer, holder, r.req, resp); err != nil {
+	if err := answer.takeContent(x.Broker, holder, r.req, resp); err != nil {
 		return none, invalidReply(exchange.CodeMaterial, "the material does not verify", err)
 	}
 	if err := x.verifyAnnotations(holder, r.req, resp, answer.disclosed()); err != nil {
 		return none, invalidReply(exchange.CodeMaterial,
 			"the description of an attachment in the response is invalid", err)
+	}
+	if err := x.takeCertificate(ctx, holder, r.req, resp, answer); err != nil {
+		return none, err
 	}
 	answer.Annotations = resp.Annotations
 	return answer, x.checkLicences(ctx, answer.licences())
@@ -80,17 +83,17 @@ func (r *recordedReply) checkResponse(resp response) error {
 }
 
 // takeContent verifies the response's table, list or record, and puts it into the answer.
-func (x *outgoing) takeContent(answer *answerRecord, holder grounds.Party, req request, resp response) error {
+func (a *answerRecord) takeContent(b *Broker, holder grounds.Party, req request, resp response) error {
 	want := material.Want{Item: req.Item, Subject: req.Subject, Views: req.Views, Issuer: req.Holder,
 		At: party.FromMillis(resp.AsOf)}
 	switch {
 	case resp.Table != "":
-		return answer.takeTable(req, resp)
+		return a.takeTable(req, resp)
 	case resp.List != nil:
-		return answer.takeList(x.Broker, holder, resp.List, want, req.Params)
+		return a.takeList(b, holder, resp.List, want, req.Params)
 	}
-	shown, err := x.verifyMaterial(holder, resp.Presentation, want)
-	answer.Fields, answer.IssuedAt, answer.Licence = shown.Fields, shown.IssuedAt.UnixMilli(), licenceRef(shown)
+	shown, err := b.verifyMaterial(holder, resp.Presentation, want)
+	a.Fields, a.IssuedAt, a.Licence = shown.Fields, shown.IssuedAt.UnixMilli(), licenceRef(shown)
 	return err
 }
 

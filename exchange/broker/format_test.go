@@ -85,7 +85,9 @@ func TestFormat(t *testing.T) {
 	resp.Table = `{"sm3":"ab"}`
 	golden.Value(t, "response-table", resp)
 	resp.Admitted = true
-	golden.Whole(t, "response-match", resp)
+	golden.Value(t, "response-match", resp)
+	resp.Certificate = []byte("a certificate")
+	golden.Whole(t, "response-certificate", resp)
 	golden.Whole(t, "piece", pieceAsked{Entry: ledger.ID{1, 15: 3}, Hash: strings.Repeat("ab", 32), Number: 2})
 	golden.Whole(t, "reply", reply{Entry: ledger.ID{1, 15: 3}, Sealed: []byte("an envelope"), Denial: []byte("a response"), Body: []byte("another")})
 	basis := exchange.LegalBasis{Kind: "law", Title: "中华人民共和国税收征收管理法", Number: "中华人民共和国主席令第四十九号", Article: "第八条"}

@@ -16,22 +16,22 @@ type OwnRequests struct{ b *Broker }
 func OwnRequestsOf(b *Broker) OwnRequests { return OwnRequests{b} }
 
 // Ask is [Broker.Ask], except that it stores only the entry's detail. The department keeps no data, so it owes no
-// notice and no disposal.
-func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchange.Answer, err error) {
+// notice and no disposal. cert is the holder's signed record, if the legal basis asks for a certificate.
+func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchange.Answer, cert []byte, err error) {
 	x := &outgoing{Broker: o.b, question: q}
 	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil {
-		return none, err
+		return none, nil, err
 	}
 	if x.sent, err = x.newRequest(ctx, q, gm.Digest{}); err != nil {
-		return none, err
+		return none, nil, err
 	}
 	reply, err := x.send(ctx)
 	if err != nil {
-		return none, err
+		return none, nil, err
 	}
 	recorded, err := x.verify(ctx, reply)
 	if err != nil {
-		return none, err
+		return none, nil, err
 	}
 	entry := recorded.entry
 	changes := []Change{recorded.keepDetail(x.party)}
@@ -40,9 +40,10 @@ func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchang
 		changes = append(changes, x.queues.acks.Enqueue(party.BodyKey(entry.Author, entry.ID), entry.Author))
 	}
 	if err := errors.Join(err, x.db.Commit(changes...)); err != nil {
-		return none, err
+		return none, nil, err
 	}
-	return x.deliver(recorded, answer)
+	delivered, err := x.deliver(recorded, answer)
+	return delivered, x.certificate, err
 }
 
 // misusesPortalOperator reports whether a request hides its officer behind the portal's name, or fetches a person's own

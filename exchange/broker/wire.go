@@ -48,6 +48,8 @@ type response struct {
 	Table string `cbor:"14,keyasint,omitempty"`
 	// Admitted takes the place of Presentation if the holder accepts a roll or confirms a relationship.
 	Admitted bool `cbor:"15,keyasint,omitempty"`
+	// Certificate is a signed verify.CertifiedRecord, if a person asks for one. That needs ledger.FeatureOwnRecords.
+	Certificate []byte `cbor:"16,keyasint,omitempty"`
 }
 
 // reply is what travels back: exactly one of Sealed and Denial, and the sealed

@@ -29,6 +29,7 @@ const (
 	KindUse            = "use"            // what answers have used up of limits
 	KindInquiry        = "inquiry"        // what persons have to be asked
 	KindCorrection     = "correction"     // what departments say to each other about wrong values
+	KindOwnCorrection  = "owncorrection"  // which of them people have asked for, by subject
 	KindRetained       = "retained"       // until when answers may be kept, while they are
 	KindDisposed       = "disposed"       // whose disposal is still to be certified
 	KindUnsaid         = "unsaid"         // which corrections something is left to be said about
@@ -95,7 +96,7 @@ const (
 func Kinds() []string {
 	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
 		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
-		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing,
+		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing, KindOwnCorrection,
 		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice,
 		KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool, KindSyslog,
 		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,

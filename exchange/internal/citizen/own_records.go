@@ -3,6 +3,7 @@ package citizen
 import (
 	"context"
 	"time"
+	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
@@ -62,9 +63,17 @@ type Value struct {
 	Value string `json:"value"`
 }
 
+// Limits of a person's corrections.
+const (
+	MaxCorrected        = exchange.MaxCorrected / utf8.UTFMax // characters in a proposed value
+	MaxOpenCorrections  = 5                                   // at one holder
+	MaxDailyCorrections = 10                                  // at one holder, in 24 hours
+)
+
 // Corrections lets people have their own records corrected, at the service centre.
 type Corrections interface {
-	// File is idempotent. Another person's access is NotFound.
+	// File is idempotent. Another person's access is NotFound. While a request about the field is open, a different
+	// one is a Conflict.
 	File(ctx context.Context, who Login, f CorrectionForm) (Correction, error)
 	// List returns the person's corrections, newest first.
 	List(ctx context.Context, who Login) ([]Correction, error)

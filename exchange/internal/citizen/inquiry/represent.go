@@ -12,7 +12,8 @@ import (
 
 // opensToRepresentatives reports whether an operation's response leaves out what locates the person.
 func opensToRepresentatives(op string) bool {
-	return slices.Contains([]string{"accesses", "consents", citizen.OpWithdraw, "corrections"}, op)
+	return slices.Contains([]string{"accesses", "consents", citizen.OpWithdraw, "corrections", "correction-check",
+		"correction-file"}, op)
 }
 
 // Represent returns the login with which a person acts for a subject, and records that on both lists.

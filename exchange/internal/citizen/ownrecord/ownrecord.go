@@ -26,6 +26,8 @@ type Config struct {
 	Members  func() []exchange.Dept
 	Proofs   *inquiry.Service
 	Requests *ownrequest.Service
+	// CompleteCertificate adds what an offline check needs to a holder's signed record.
+	CompleteCertificate func(ctx context.Context, signed []byte) ([]byte, error)
 }
 
 // A Service implements citizen.OwnRecords. It is safe for concurrent use.
@@ -79,7 +81,10 @@ func (s *Service) Fetch(ctx context.Context, who citizen.Login, r citizen.Record
 	for _, row := range answer.Rows {
 		record.Rows = append(record.Rows, valuesOf(item, row))
 	}
-	return record, nil
+	if r.Certificate != nil {
+		record.Certificate, err = s.cfg.CompleteCertificate(ctx, answer.Certificate)
+	}
+	return record, err
 }
 
 // plan returns the route of an offer, narrowed to a request. Only the proof is then missing.
@@ -94,6 +99,13 @@ func (s *Service) plan(ctx context.Context, who citizen.Login, r citizen.RecordR
 	route := routes[0]
 	if err := route.Item.CheckParams(r.Params); err != nil {
 		return route, err
+	}
+	if r.Certificate != nil {
+		if field, fault := ownrequest.CheckTerms(*r.Certificate, s.cfg.Party.Clock()); fault != "" {
+			return route, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/" + field,
+				Err: citizen.Fault(fault), Msg: field + " is not valid for a certificate",
+				Hint: "give a short purpose without an ID number, and an end within 90 days"}
+		}
 	}
 	q := &route.Request
 	for _, field := range r.Fields {

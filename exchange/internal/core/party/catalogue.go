@@ -150,3 +150,13 @@ func (p *Party) Law(ctx context.Context) (profile.Profile, error) {
 	}
 	return base.Law, nil
 }
+
+// Item returns an item of a holder's catalogue, or the zero item.
+func (p *Party) Item(ctx context.Context, holder exchange.Dept, name exchange.Item) (exchange.CatalogueItem, error) {
+	var item exchange.CatalogueItem
+	err := p.Ledger.Read(ctx, func(v *ledger.View) error {
+		item, _ = p.Reader.Holdings(v, holder).Item(name)
+		return nil
+	})
+	return item, LedgerError("broker.Catalogue", err)
+}

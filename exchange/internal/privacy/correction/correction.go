@@ -37,6 +37,7 @@ type Service struct {
 	answers     AnswerSearch
 	corrections records.Table[correction] // by correction ID
 	unsent      *jobs.Queue[struct{}]     // corrections with messages to deliver
+	bySubject   records.Plain[struct{}]   // people's own requests, by subjectPrefix and correction ID
 	tracker     tracker
 }
 
@@ -46,6 +47,7 @@ func New(p *party.Party, peer Peer, answers AnswerSearch) *Service {
 	return &Service{
 		party: p, peer: peer, answers: answers,
 		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
+		bySubject:   records.NewPlain(p.DB, "owncorrection", records.Empty(), records.UntilDisposed, records.Deleted),
 		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
 	}
 }
@@ -88,6 +90,9 @@ type correction struct {
 	// Others are the holder's other answers that rested on the value, as of Searched.
 	Others   []rested `cbor:"8,keyasint,omitempty"`
 	Searched int64    `cbor:"9,keyasint,omitempty"` // Unix ms
+	// Own marks a person's own request. Its requester only carries it to the holder, and gets no answer.
+	Own      bool   `cbor:"10,keyasint,omitempty"`
+	IndexKey []byte `cbor:"11,keyasint,omitempty"` // in the holder's bySubject
 }
 
 type rested struct {
@@ -112,7 +117,7 @@ func (c *correction) unheard(self exchange.Dept) (to exchange.Dept, w *Message) 
 	if to, w = c.Holder, c.Filed; c.Holder == self {
 		to, w = c.Requester, c.Ruled
 	}
-	if c.Heard || w == nil || w.Entry.IsZero() {
+	if c.Heard || w == nil || w.Entry.IsZero() || c.Own && c.Holder == self {
 		return "", nil
 	}
 	return to, w
@@ -174,14 +179,26 @@ func (s *Service) changeCorrection(id ledger.ID, change func(c *correction) erro
 	if err != nil {
 		return err
 	}
-	return s.party.Journal.Commit(events, stored, s.unsent.Enqueue(id[:], struct{}{}))
+	changes := []records.Change{stored, s.unsent.Enqueue(id[:], struct{}{})}
+	if c.IndexKey != nil {
+		changes = append(changes, s.bySubject.Set(c.IndexKey, struct{}{}))
+	}
+	return s.party.Journal.Commit(events, changes...)
 }
 
 // File asks a holder to correct a field that it served in an entry. The caller has validated the form against the
 // stored response. File is idempotent.
 func (s *Service) File(ctx context.Context, system string, holder exchange.Dept, entry ledger.ID,
 	f exchange.CorrectionForm) (exchange.Correction, error) {
-	var none exchange.Correction
+	id, err := s.file(ctx, system, holder, entry, f, false)
+	if err != nil {
+		return exchange.Correction{}, err
+	}
+	return s.Get(ctx, id.String())
+}
+
+func (s *Service) file(ctx context.Context, system string, holder exchange.Dept, entry ledger.ID,
+	f exchange.CorrectionForm, own bool) (none ledger.ID, _ error) {
 	id, err := s.correctionID(ctx, holder, entry, f.Field)
 	if err != nil {
 		return none, err
@@ -197,6 +214,7 @@ func (s *Service) File(ctx context.Context, system string, holder exchange.Dept,
 			return nil
 		}
 		c.Holder, c.Requester, c.Filed = holder, s.party.Self, &said
+		c.Own = own
 		return s.putOn(c, id.String(), said, nil)
 	})
 	if err != nil {
@@ -207,7 +225,7 @@ func (s *Service) File(ctx context.Context, system string, holder exchange.Dept,
 		return none, err
 	}
 	s.party.Log.Info("correction filed", "system", system, "correction", id.String(), "holder", string(holder))
-	return s.Get(ctx, id.String())
+	return id, nil
 }
 
 // Rule says what this department has done about a value of its own: corrected
@@ -308,7 +326,7 @@ func (s *Service) unsay(id ledger.ID, fact []byte) error {
 		c.Filed = nil
 	}
 	if c.Filed == nil && c.Told == nil {
-		return s.dropCorrection(id)
+		return s.dropCorrection(id, c)
 	}
 	return s.corrections.Put(id[:], c)
 }

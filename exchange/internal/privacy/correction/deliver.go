@@ -116,6 +116,9 @@ func (s *Service) rest(id ledger.ID) error {
 	if err != nil || known && !c.settled(s.party.Self) {
 		return err
 	}
+	if c.Own && c.Holder != s.party.Self {
+		return s.dropCorrection(id, c)
+	}
 	return s.party.DB.Commit(s.unsent.Done(id[:]))
 }
 
@@ -160,7 +163,7 @@ func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte
 func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
 	now, last := s.party.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
 	if c.Searched == 0 || c.Searched < last && now >= last {
-		list, err := s.restedOn(c)
+		list, err := s.restedOn(ctx, c)
 		if err != nil {
 			return err
 		}
@@ -185,7 +188,7 @@ func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, aw
 // restedOn lists the answers that this department gave about the same subject and field
 // before it corrected the value, but for the one in which it was found wrong: those that are
 // known already, and others behind them.
-func (s *Service) restedOn(c correction) ([]rested, error) {
+func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) {
 	fact, err := ledger.DecodeEntry(c.Fact)
 	if err != nil {
 		return nil, err
@@ -202,12 +205,16 @@ func (s *Service) restedOn(c correction) ([]rested, error) {
 	if err != nil {
 		return nil, err
 	}
+	item, err := s.party.Item(ctx, s.party.Self, body.Item)
+	if err != nil {
+		return nil, err
+	}
 	list := slices.Clone(c.Others)
 	for _, id := range answers {
 		if id == c.Filed.Entry || slices.ContainsFunc(list, func(o rested) bool { return o.Entry == id }) {
 			continue
 		}
-		to, at, err := s.gave(id, c.Filed.Field)
+		to, at, err := s.gave(id, c.Filed.Field, item.Rows != nil)
 		if err != nil {
 			return nil, err
 		}
@@ -219,22 +226,26 @@ func (s *Service) restedOn(c correction) ([]rested, error) {
 }
 
 // gave returns to whom this department has answered about the field, and when it opened its
-// source; nobody when it did not.
-func (s *Service) gave(id ledger.ID, field exchange.Field) (to exchange.Dept, at int64, err error) {
+// source; nobody when it did not. A department that only carried a person's own request has kept no value.
+func (s *Service) gave(id ledger.ID, field exchange.Field, isList bool) (to exchange.Dept, at int64, err error) {
 	leaf, e, err := s.party.Access(s.party.Self, id)
-	if err != nil || leaf.Result != ledger.Committed || e.Access.Outcome != exchange.Allowed {
+	if err != nil || leaf.Result != ledger.Committed {
 		return "", 0, err
 	}
 	body, gap, err := s.party.BodyOf(e)
-	if err != nil || gap != "" || body.Watch ||
-		!slices.ContainsFunc(body.Views, func(v exchange.View) bool { return v.Field == field }) {
+	if err != nil || gap != "" || !Disputable(e.Access, body, field, isList) || OwnRequest(body) != nil {
 		return "", 0, err
 	}
 	return e.Access.Requester, e.Origin, nil
 }
 
-// formed reports whether the word says what its speaker may say, and no more.
-func (w *Message) formed() bool {
+// formed reports whether the word says what its speaker may say, and no more. own is whether it is about a
+// person's own request.
+func (w *Message) formed(own bool) bool {
+	if own {
+		return w.Suite == gm.Suite && w.State == exchange.CorrectionAsked && w.Evidence == nil && w.Reason == "" &&
+			len(w.Value) <= exchange.MaxCorrected && len(w.Wish) <= maxOwnWish
+	}
 	if w.State == exchange.CorrectionAsked {
 		f := exchange.CorrectionForm{Exchange: w.ID.String(), Field: w.Field, Value: w.Value, Evidence: w.Evidence, Wish: w.Wish}
 		return w.Suite == gm.Suite && f.Check() == nil && w.Reason == ""
@@ -266,9 +277,6 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	if w.State == exchange.CorrectionAsked {
 		c = correction{Holder: s.party.Self, Requester: from}
 	}
-	if !w.formed() {
-		return refuse("the correction message is malformed", nil)
-	}
 	if err := s.party.RefuseErased("broker.Hear", c.Holder, w.Entry); err != nil {
 		return err
 	}
@@ -280,9 +288,15 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 	if err != nil {
 		return err
 	}
-	if gap != "" || body.Watch || e.Access.Outcome != exchange.Allowed ||
-		!slices.ContainsFunc(body.Views, func(v exchange.View) bool { return v.Field == w.Field }) {
+	if gap != "" || !Disputable(e.Access, body, w.Field, true) || OwnRequest(body).AsksRelationship() {
 		return refuse("the response has no such field", nil)
+	}
+	c.Own = filedBy(body) != ""
+	if !w.formed(c.Own) {
+		return refuse("the correction message is malformed", nil)
+	}
+	if c.Own {
+		return s.takeOwn(ctx, c, w, body)
 	}
 	if w.ID.IsZero() && w.State == exchange.CorrectionDone {
 		return s.takeTold(ctx, c, w, body)
@@ -339,6 +353,8 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message, b
 			c.Ruled = &w
 		} else if c.Ruled == nil { // a detail that comes after the answer changes nothing
 			c.Filed = &w
+			c.Own = between.Own
+			c.IndexKey = between.IndexKey
 		}
 		return nil
 	}, events...)

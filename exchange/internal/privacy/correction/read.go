@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -118,6 +119,9 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 			out.State, out.Filed = w.State, party.FromMillis(w.At)
 		}
 	}
+	if c.Own && c.Holder != s.party.Self { // not delivered yet
+		return out.Bare(), nil
+	}
 	if w := c.Told; w != nil && c.Filed == nil { // to what was asked the ledger has the answer
 		out.State, out.Answered = w.State, party.FromMillis(w.At)
 	}
@@ -145,14 +149,19 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 		return out.Bare(), nil
 	}
 	out.Access, out.Item, out.Field, out.Subject, out.Case = receipt.Index, body.Item, field, &body.Subject, body.Case
+	out.FiledBy = filedBy(body)
 	q, err := party.ReadUnverified(body.Request)
 	out.Exchange = q.ID.String()
 	return out, err
 }
 
 // dropCorrection forgets a correction.
-func (s *Service) dropCorrection(id ledger.ID) error {
-	return s.party.DB.Commit(s.corrections.Unset(id[:]), s.unsent.Done(id[:]))
+func (s *Service) dropCorrection(id ledger.ID, c correction) error {
+	changes := []records.Change{s.corrections.Unset(id[:]), s.unsent.Done(id[:])}
+	if c.IndexKey != nil {
+		changes = append(changes, s.bySubject.Unset(c.IndexKey))
+	}
+	return s.party.DB.Commit(changes...)
 }
 
 // Erase deletes what was said about the values of an access whose detail was
@@ -176,5 +185,5 @@ func (s *Service) forgetCorrection(id ledger.ID, holder exchange.Dept, access le
 	if entry, _ := c.about(); err != nil || !known || c.Holder != holder || entry != access {
 		return err
 	}
-	return s.dropCorrection(id)
+	return s.dropCorrection(id, c)
 }

@@ -24,7 +24,7 @@ type Config struct {
 	Party    *party.Party
 	Consents *consent.Manager
 	// Ask makes an exchange without storing its answer.
-	Ask  func(context.Context, exchange.Question) (exchange.Answer, error)
+	Ask  func(context.Context, exchange.Question) (a exchange.Answer, certificate []byte, err error)
 	Send func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)
 }
 
@@ -75,6 +75,8 @@ type Answer struct {
 	Fields  []exchange.Disclosed   `cbor:"5,keyasint,omitempty"`
 	Rows    [][]exchange.Disclosed `cbor:"6,keyasint,omitempty"`
 	Reasons []exchange.Reason      `cbor:"7,keyasint,omitempty"`
+
+	Certificate []byte `cbor:"8,keyasint,omitempty"` // signed by the holder
 }
 
 // Ask registers a request's legal basis and makes the exchange. A denial is an error with its reasons.
@@ -101,14 +103,14 @@ func (s *Service) ask(ctx context.Context, r Request) (Answer, error) {
 		used := exchange.Reason{Code: exchange.DenyProof, Detail: "used"}
 		return Answer{Outcome: exchange.Refused, Reasons: []exchange.Reason{used}}, nil
 	}
-	got, err := s.cfg.Ask(ctx, exchange.Question{Holder: r.Holder, Item: r.Item, Subject: r.Subject, Views: r.Views,
-		Expect: r.Expect, Params: r.Params, Purpose: r.Purpose, Matter: r.Matter, Case: covered.Case,
+	got, certificate, err := s.cfg.Ask(ctx, exchange.Question{Holder: r.Holder, Item: r.Item, Subject: r.Subject,
+		Views: r.Views, Expect: r.Expect, Params: r.Params, Purpose: r.Purpose, Matter: r.Matter, Case: covered.Case,
 		Operator: cmp.Or(r.Clerk, exchange.PortalOperator), Authority: basis.ID})
 	if err != nil {
 		return Answer{}, err
 	}
 	a := Answer{Index: got.Receipt.Index, Outcome: got.Outcome, AsOf: got.AsOf.UnixMilli(), Fields: got.Fields,
-		Reasons: got.Reasons}
+		Reasons: got.Reasons, Certificate: certificate}
 	for _, row := range got.Rows {
 		a.Rows = append(a.Rows, row.Fields)
 	}

@@ -7,12 +7,14 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/accesslist"
 	"xinqiao/exchange/internal/citizen/complaint"
 	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/exchange/internal/citizen/holdings"
 	"xinqiao/exchange/internal/citizen/inquiry"
+	"xinqiao/exchange/internal/citizen/owncorrection"
 	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/internal/citizen/public"
 	"xinqiao/exchange/node/internal/host"
@@ -27,6 +29,7 @@ type Citizen struct {
 	Network        citizen.Network
 	OwnRecords     citizen.OwnRecords
 	Representation citizen.Representation
+	Corrections    citizen.Corrections
 }
 
 // NewCitizen wires the citizen domain. people has the revocation lists of personal certificates.
@@ -40,6 +43,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 		MayAct: b.Broker.Consents().MayAct})
 	noBlocks := func(context.Context, exchange.Subject, exchange.Subject) (bool, error) { return false, nil }
 	records, representation := newOwnRequests(b, network, members, noBlocks)
+	corrections := owncorrection.New(p, network, broker.OwnRequestsOf(b.Broker))
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
@@ -63,32 +67,33 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 		Engine: h.ID.Engine, Leaves: h.Store.Leaves, Root: h.Ledger.Root, Matters: b.Publisher.Matters().InForce,
 		Parts: h.Ledger.PartSource(), Text: register.RawText, Send: network.Send, Log: h.Log, Yield: h.Priority.Yield}}
 
-	return Citizen{Network: network, OwnRecords: records, Representation: representation, Part: Part{
-		Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
-			b.whenCurrent(b.hourly("failed to delete expired topics", topics.Expire)),
-			b.whenCurrent(b.hourly("failed to declare totals", totals.Declare))},
-		Subscribers: []host.Subscriber{{Entry: register.Note,
-			Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
-		Mount: func(f *Frontends) {
-			f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
-				Statements: accesses, Topics: topics, Priority: h.Priority}
-			f.API.Feedback = complaints
-			f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
-			if h.Config.Listen.Portal != "" {
-				f.Console.Inquiries, f.Console.PortalURL = network, host.PortalURL(h.Config)
-			}
-			mountVisits(f, p.Self, network.Visits)
-			f.Peer.Citizen = network.Serve
-			admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
-			admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))
-			admin.BuildSite().Handle(f.Admin, site.Build)
-		},
-		Metrics: func(s metrics.Scrape) {
-			s.Gauge("person_crl_not_after_timestamp_seconds",
-				"Earliest expiry of a CRL for personal certificates, Unix time; 0 without CRLs.",
-				metrics.Unix(people.Latest().Ends()))
-		},
-	}}
+	return Citizen{Network: network, OwnRecords: records, Representation: representation,
+		Corrections: corrections, Part: Part{
+			Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
+				b.whenCurrent(b.hourly("failed to delete expired topics", topics.Expire)),
+				b.whenCurrent(b.hourly("failed to declare totals", totals.Declare))},
+			Subscribers: []host.Subscriber{{Entry: register.Note,
+				Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
+			Mount: func(f *Frontends) {
+				f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
+					Statements: accesses, Topics: topics, Priority: h.Priority}
+				f.API.Feedback = complaints
+				f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
+				if h.Config.Listen.Portal != "" {
+					f.Console.Inquiries, f.Console.PortalURL = network, host.PortalURL(h.Config)
+				}
+				mountVisits(f, p.Self, network.Visits)
+				f.Peer.Citizen = network.Serve
+				admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
+				admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))
+				admin.BuildSite().Handle(f.Admin, site.Build)
+			},
+			Metrics: func(s metrics.Scrape) {
+				s.Gauge("person_crl_not_after_timestamp_seconds",
+					"Earliest expiry of a CRL for personal certificates, Unix time; 0 without CRLs.",
+					metrics.Unix(people.Latest().Ends()))
+			},
+		}}
 }
 
 // Misused reports which entries have the final verdict of misuse. A citizen learns nothing else of a review.

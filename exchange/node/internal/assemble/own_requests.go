@@ -31,6 +31,7 @@ func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.
 		}
 		return network.VerifyRequest(ctx, r)
 	}
-	records := ownrecord.New(ownrecord.Config{Party: p, Members: members, Proofs: network, Requests: requests})
+	records := ownrecord.New(ownrecord.Config{Party: p, Members: members, Proofs: network, Requests: requests,
+		CompleteCertificate: b.Query.CompleteCertificate})
 	return records, ownrecord.NewRepresentation(p, network, registers)
 }

@@ -215,7 +215,7 @@ func (l *Ledger) AnswersAbout(s exchange.Subject, item exchange.Item, upTo ledge
 	if row, ok := l.index.Lookup(l.host.Config.Department, upTo.String()); !ok || row.Index >= l.indexed.Load() || !l.cluster.Current() {
 		return nil, cluster.NotCurrent("node.answersAbout")
 	}
-	q := exchange.LedgerQuery{Subject: s.Key(), Item: item, Kind: ledger.KindAccess.String(), Outcome: exchange.Allowed}
+	q := exchange.LedgerQuery{Subject: s.Key(), Item: item, Kind: ledger.KindAccess.String()}
 	for first := true; first || q.Page.Cursor != ""; first = false {
 		rows, next, err := l.index.Search(q)
 		if err != nil {
@@ -224,6 +224,9 @@ func (l *Ledger) AnswersAbout(s exchange.Subject, item exchange.Item, upTo ledge
 		for _, row := range rows {
 			if row.Author != l.host.Config.Department {
 				continue // it asked, and another department holds its own
+			}
+			if row.Outcome == exchange.Refused {
+				continue
 			}
 			id, err := ledger.ParseID(row.Entry)
 			if err != nil {

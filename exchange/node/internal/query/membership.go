@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/verify"
 )
 
 const (
@@ -92,6 +93,18 @@ func (l *Ledger) withHistory(ctx context.Context, pick func() (note []byte, err 
 		}
 		return l.membership.History(flushed{ctx, l.host.Ledger}, head.Size)
 	}
+}
+
+// CompleteCertificate adds to a holder's signed record what proves the holder's key and name.
+func (l *Ledger) CompleteCertificate(ctx context.Context, signed []byte) ([]byte, error) {
+	size, note, history, err := l.newestHead(ctx)
+	if err == nil && history == nil {
+		history, err = l.membership.FullHistory(flushed{ctx, l.host.Ledger}, size)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return verify.CompleteCertificate(signed, note, history)
 }
 
 // newestHead is withHistory for the newest checkpoint. On a new ledger it waits for the first one.

@@ -142,6 +142,15 @@ The read is recorded in the ledger first.`,
 			}
 			cli.Printf(cmd, w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n",
 				c.Subject.Key(), cli.Dash(cli.Visible(c.Value)), cli.Dash(cli.Visible(c.Wish)))
+			switch c.FiledBy {
+			case exchange.FiledBySubject:
+				cli.Printf(cmd, w, "filed by\tthe person, in the portal\n")
+			case exchange.FiledByRepresentative:
+				cli.Printf(cmd, w, "filed by\ta representative, in the portal; give no address in the reason\n")
+			}
+			if c.Field == "" {
+				cli.Printf(cmd, w, "field\tnone: a record or row is missing\n")
+			}
 			for _, hash := range c.Evidence {
 				cli.Printf(cmd, w, "evidence\tSM3 %s\n", hash)
 			}

@@ -151,6 +151,9 @@ func (s *Service) describe(r *recall, row exchange.LedgerRow) (x exchange.Recall
 		Case: row.Case}
 	body, gap, err := s.party.BodyOf(entry)
 	if q, unread := party.ReadUnverified(body.Request); gap == "" && unread == nil && !body.Watch {
+		if q.OwnRequest() != nil { // the requester has kept nothing of it
+			return x, false, err
+		}
 		x.Exchange = q.ID.String()
 	}
 	return x, r.coversLoad(body, gap), err

@@ -1,0 +1,195 @@
+package owncorrection
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/correction"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+// A verdict is the holder's response to a request that has not been filed yet. The zero verdict accepts it.
+type verdict struct {
+	Same     *citizen.Correction `json:"same,omitempty"`     // it repeats this one
+	Disputed bool                `json:"disputed,omitempty"` // a different request is about the same thing
+	Full     bool                `json:"full,omitempty"`     // the person has reached a limit
+}
+
+func withRequest[T any](fn func(context.Context, citizen.Login, request) (T, error)) citizen.Handler {
+	return func(ctx context.Context, who citizen.Login, raw []byte) ([]byte, error) {
+		var r request
+		if err := json.Unmarshal(raw, &r); err != nil {
+			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the request is malformed"}
+		}
+		v, err := fn(ctx, who, r)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(v)
+	}
+}
+
+// accessAt returns the entry at an index, if it is an access that was answered.
+func (s *Service) accessAt(index uint64) (ledger.Entry, error) {
+	leaf, e, err := s.party.EntryAt(index)
+	if err != nil && !errors.Is(err, ledger.ErrNotFound) {
+		return e, err
+	}
+	if e.Access == nil || leaf.Result != ledger.Committed || e.Access.Outcome == exchange.Refused {
+		return e, errNoAccess()
+	}
+	return e, nil
+}
+
+func (s *Service) detailAt(index uint64) (*ledger.Access, ledger.Body, error) {
+	e, err := s.accessAt(index)
+	if err != nil {
+		return nil, ledger.Body{}, err
+	}
+	body, gap, err := s.party.BodyOf(e)
+	if err == nil && gap != "" {
+		err = errNoAccess()
+	}
+	return e.Access, body, err
+}
+
+// fetchedBy is detailAt for a record that who has fetched. A login at a counter has fetched nothing.
+func (s *Service) fetchedBy(who citizen.Login, index uint64) (*ledger.Access, ledger.Body, error) {
+	a, body, err := s.detailAt(index)
+	if err != nil {
+		return nil, body, err
+	}
+	own := correction.OwnRequest(body)
+	if own == nil || own.AsksRelationship() || !body.Subject.Same(who.Subject) || !own.Actor.Same(who.Actor) ||
+		who.Method == citizen.AtCounter {
+		return nil, ledger.Body{}, errNoAccess()
+	}
+	return a, body, nil
+}
+
+// check runs at the holder, which alone knows the person's earlier requests.
+func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none verdict, _ error) {
+	a, body, err := s.fetchedBy(who, r.Access)
+	if err != nil {
+		return none, err
+	}
+	item, err := s.party.Item(ctx, s.party.Self, body.Item)
+	if err != nil {
+		return none, err
+	}
+	if !correction.Disputable(a, body, r.Field, item.Rows != nil) {
+		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/field",
+			Msg: "the record showed no such field or absence", Hint: "choose one of its fields"}
+	}
+	earlier, err := s.register.Corrections(ctx, who.Subject)
+	if err != nil {
+		return none, err
+	}
+	for _, c := range earlier {
+		if c.Item != body.Item || c.Field != r.Field || c.State.Rules() && c.Access != r.Access {
+			continue
+		}
+		switch _, theirs, err := s.detailAt(c.Access); {
+		case err != nil:
+			return none, err
+		case !maps.Equal(periodOf(theirs), periodOf(body)):
+		case c.Value != r.Value || c.Wish != r.Text:
+			return verdict{Disputed: true}, nil
+		default:
+			return verdict{Same: new(s.describe(c))}, nil
+		}
+	}
+	return verdict{Full: atLimit(earlier, s.party.Clock())}, nil
+}
+
+func periodOf(body ledger.Body) exchange.Params {
+	q, _ := party.ReadUnverified(body.Request) // the holder has answered it
+	return q.Params
+}
+
+func atLimit(earlier []exchange.Correction, now time.Time) bool {
+	var open, recent int
+	for _, c := range earlier {
+		if !c.State.Rules() {
+			open++
+		}
+		if now.Sub(c.Filed) < 24*time.Hour {
+			recent++
+		}
+	}
+	return open >= citizen.MaxOpenCorrections || recent >= citizen.MaxDailyCorrections
+}
+
+// file runs at the department that fetched the record.
+func (s *Service) file(ctx context.Context, who citizen.Login, r request) (citizen.Correction, error) {
+	_, body, err := s.fetchedBy(who, r.Access)
+	if err != nil {
+		return citizen.Correction{}, err
+	}
+	c, err := s.register.FileCorrection(ctx, r.Access, exchange.CorrectionForm{Field: r.Field, Value: r.Value, Wish: r.Text})
+	c.Item = body.Item
+	c.Field = r.Field
+	return s.describe(c), err
+}
+
+// describe leaves out the reason, which may quote the record.
+func (s *Service) describe(c exchange.Correction) citizen.Correction {
+	return citizen.Correction{ID: c.ID, Holder: c.Holder, Item: c.Item, Field: c.Field, State: c.State, Filed: c.Filed,
+		Due: c.Due, Answered: c.Answered, Overdue: !c.State.Rules() && !s.party.Clock().Before(c.Due)}
+}
+
+func (s *Service) list(ctx context.Context, who citizen.Login, _ []byte) ([]byte, error) {
+	all, err := s.register.Corrections(ctx, who.Subject)
+	if err != nil {
+		return nil, err
+	}
+	var list []citizen.Correction
+	for _, c := range all {
+		if ok, err := s.maySee(ctx, who, c); err != nil {
+			return nil, err
+		} else if !ok {
+			continue
+		}
+		shown := s.describe(c)
+		if who.Method != citizen.AtCounter { // where a clerk reads the page
+			shown.Reason = c.Reason
+		}
+		list = append(list, shown)
+	}
+	return json.Marshal(list)
+}
+
+// maySee restricts a representative to the fields that they may fetch now. The answer about an absence may name any
+// field, so they see only those that representatives have disputed.
+func (s *Service) maySee(ctx context.Context, who citizen.Login, c exchange.Correction) (ok bool, _ error) {
+	if !who.Represented() {
+		return true, nil
+	}
+	if c.Field == "" {
+		return c.FiledBy == exchange.FiledByRepresentative, nil
+	}
+	item, err := s.party.Item(ctx, s.party.Self, c.Item)
+	if field, known := item.Field(c.Field); err != nil || !known || field.Locates() {
+		return false, err
+	}
+	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+		words, err := s.party.Reader.Words(v)
+		if err != nil {
+			return err
+		}
+		rules, err := s.party.Reader.RulesOf(v, c.Holder, c.Item, words)
+		ok = slices.ContainsFunc(rules, func(r policy.Rule) bool {
+			return slices.Contains(r.Representatives, c.Field) && !v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)
+		})
+		return err
+	})
+	return ok, err
+}
