@@ -25,15 +25,20 @@ const provider = new Provider(issuer, {
 });
 
 /**
- * Shows the login form, or logs in with the number that it posts.
+ * Shows the login form, cancels the login, or logs in with the number that it posts.
  * @param {import('node:http').IncomingMessage} request
  * @param {import('node:http').ServerResponse} response
  * @returns {Promise<void>}
  */
 async function interact(request, response) {
+  if (request.url.endsWith('?cancel')) {
+    await provider.interactionFinished(request, response, {error: 'access_denied'});
+    return;
+  }
   if (request.method !== 'POST') {
     response.setHeader('Content-Type', 'text/html');
-    response.end('<!DOCTYPE html><form method="post"><input id="number" name="number"><button>Log in</button></form>');
+    response.end('<!DOCTYPE html><form method="post"><input id="number" name="number"><button>Log in</button></form>' +
+        '<a id="cancel" href="?cancel">Cancel</a>');
     return;
   }
   const accountId = new URLSearchParams(await text(request)).get('number');

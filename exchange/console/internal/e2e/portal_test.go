@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"crypto/rand"
 	"net/http"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
@@ -66,11 +64,13 @@ func TestCitizenPortal(t *testing.T) {
 	c.showDeposit(b)
 	c.proposeTopic(b)
 	c.hideOthersCase()
+	c.ownRecords(b)
 	b.click("#logout")
 	b.wants("您已退出登录")
 	c.otherLogins(b)
 	c.refuseLogins(b)
-	for _, personal := range []string{demo.Wife().ID, demo.Elder().ID, demo.Widow().ID, "我没有申请过", c.secret} {
+	for _, personal := range []string{demo.Wife().ID, demo.Elder().ID, demo.Widow().ID, "我没有申请过", c.secret,
+		demo.Child().ID, "离异", "已婚", "我没有离婚"} {
 		if bytes.Contains(c.Log.Bytes(), []byte(personal)) {
 			t.Errorf("the log contains %s", personal)
 		}
@@ -253,7 +253,7 @@ func (c *city) hideOthersCase() {
 func (c *city) otherLogins(b *tab) {
 	b.open("/login/key")
 	b.inspectPhone("login-key")
-	own := must(gm.ParsePrivatePEM(must(os.ReadFile(c.citizenFile("wife.key")))))
+	own := c.wifesKey()
 	c.refuseFiles(b, own)
 	b.choose("#signature", c.signStatement(b, own)[0])
 	b.choose("#certificates", c.citizenFile("wife.pem"))
@@ -272,6 +272,8 @@ func (c *city) otherLogins(b *tab) {
 	b.click(`a[href="/accesses"]`)
 	b.unfold("details")
 	b.wants(demo.Elder().ID[14:], "共有 0 次查询", "服务窗口")
+	b.open("/records")
+	b.wants("不能用来查看登记信息")
 	b.click("#logout")
 }
 

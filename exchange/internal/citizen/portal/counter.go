@@ -14,11 +14,11 @@ import (
 // session returns the login of a token. One at a counter ends when its clerk goes on to the next person.
 func (p *portal) session(token string, now time.Time) (citizen.Login, bool) {
 	who, ok := p.sessions.find(token, now)
-	if who.Method == citizen.AtCounter && !p.Visits.Active(who) {
+	if who.Method == citizen.AtCounter && !p.Visits.Active(who.Login) {
 		p.sessions.end(token)
 		return citizen.Login{}, false
 	}
-	return who, ok
+	return who.Login, ok
 }
 
 // requireWitnesses keeps a login at a counter read-only, except for what both of its officers have signed.

@@ -33,7 +33,7 @@ const (
 func (p *portal) checkRate(q *request) error {
 	count, key, limit := &p.addresses, network(q.RemoteAddr), perAddress
 	if q.loggedIn {
-		count, key, limit = &p.people, q.login.Subject.Key(), perPerson
+		count, key, limit = &p.people, q.login.Person().Key(), perPerson
 	}
 	if !count.allow(key, limit, p.Clock()) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate}
@@ -85,7 +85,7 @@ func poolOf(q *request, rt route) string {
 		return "token " + citizen.ClaimedIssuer(q.fields["idToken"])
 	case strings.HasPrefix(path, "/login"):
 		return poolLogin
-	case path == "/logout", path == "/language", path == "/{$}":
+	case path == "/logout", path == "/language", path == "/{$}", path == "/acting/end":
 		return "local"
 	case strings.HasSuffix(path, "/withdrawal"): // it must not wait behind the exchanges that it stops
 		return "withdrawal"

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/normalize"
+	"xinqiao/policy"
 )
 
 func (p *portal) loginRoutes() []route {
@@ -45,22 +46,28 @@ type issuerView struct {
 
 func (p *portal) methods(q *request) (any, error) {
 	settings, err := p.Logins.Settings(q.Context())
-	v := methodsView{Issuers: []issuerView{}, Demo: settings.DemoLogin && p.Population == exchange.Synthetic}
+	return methodsView{Issuers: issuerViews(settings, q.language),
+		Demo: settings.DemoLogin && p.Population == exchange.Synthetic}, err
+}
+
+func issuerViews(settings policy.Portal, l lang.Language) []issuerView {
+	views := []issuerView{}
 	for _, i := range settings.Issuers {
-		v.Issuers = append(v.Issuers,
-			issuerView{i.Code, lang.Text{ZH: i.ZH, EN: i.EN}.In(q.language), i.URL, i.ClientID, scope})
+		views = append(views, issuerView{i.Code, lang.Text{ZH: i.ZH, EN: i.EN}.In(l), i.URL, i.ClientID, scope})
 	}
-	return v, err
+	return views
+}
+
+type challengeView struct {
+	Challenge string    `json:"challenge"`
+	Nonce     string    `json:"nonce"`
+	Expires   time.Time `json:"expires"`
+	Code      string    `json:"-"` // of a link from the console
 }
 
 func (p *portal) challenge(q *request) (any, error) {
 	c, err := p.Logins.Challenge(q.Context())
-	return struct {
-		Challenge string    `json:"challenge"`
-		Nonce     string    `json:"nonce"`
-		Expires   time.Time `json:"expires"`
-		Code      string    `json:"-"` // of a link from the console
-	}{c.Token, c.Nonce, c.Expires, q.URL.Query().Get("code")}, err
+	return challengeView{c.Token, c.Nonce, c.Expires, q.URL.Query().Get("code")}, err
 }
 
 // subject returns the person whose number an officer or a user of the demo has typed, or the zero subject.
@@ -137,6 +144,7 @@ func (p *portal) openSession(q *request, c citizen.Credentials) (any, error) {
 		return nil, err
 	}
 	p.sessions.end(q.token())
+	q.login = who
 	token, err := p.sessions.begin(who, p.Clock())
 	if err == nil && q.format == asHTML {
 		q.setCookie(sessionCookie, token)
@@ -149,6 +157,7 @@ func (p *portal) openSession(q *request, c citizen.Credentials) (any, error) {
 
 func (p *portal) logout(q *request) (any, error) {
 	p.sessions.end(q.token())
+	q.login = citizen.Login{}
 	if q.format == asHTML {
 		q.setCookie(sessionCookie, "")
 	}

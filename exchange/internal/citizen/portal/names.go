@@ -42,6 +42,19 @@ func collectNames(result any, add func(kind string, code any, name lang.Text)) {
 		for _, f := range v.Fields {
 			add("fields", string(v.Item)+"/"+string(f.Name), f.Title)
 		}
+	case []citizen.Offer:
+		for _, o := range v {
+			collectNames(citizen.Access{Item: o.Item, ItemTitle: o.ItemTitle, Fields: o.Fields}, add)
+		}
+	case recordView:
+		collectNames([]citizen.Offer{v.Certify.Offer}, add)
+	case []citizen.Correction:
+		for _, c := range v {
+			collectNames(c, add)
+		}
+	case citizen.Correction:
+		add("items", v.Item, v.ItemTitle)
+		add("fields", string(v.Item)+"/"+string(v.Field), v.FieldTitle)
 	case citizen.ConsentList:
 		for _, c := range v.Consents {
 			collectNames(c, add)

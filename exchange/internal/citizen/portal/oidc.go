@@ -82,49 +82,75 @@ func redeem(ctx context.Context, client *oauth2.Config, code, verifier string) (
 	return token, err
 }
 
+// newFlow returns what the callback needs of a login or, with ?record=NONCE, of the session's pending fetch.
+func (p *portal) newFlow(q *request) (flow url.Values, nonce string, err error) {
+	if nonce := q.URL.Query().Get("record"); nonce != "" {
+		_, err := p.resume(q, nonce)
+		return url.Values{"record": {nonce}}, nonce, err
+	}
+	challenge, err := p.Logins.Challenge(q.Context())
+	return url.Values{"challenge": {challenge.Token}}, challenge.Nonce, err
+}
+
 func (p *portal) beginOIDC(q *request) (any, error) {
+	flow, nonce, err := p.newFlow(q)
+	if err != nil {
+		return nil, err
+	}
 	client, err := p.client(q)
 	if err != nil {
 		return nil, err
 	}
-	challenge, err := p.Logins.Challenge(q.Context())
-	if err != nil {
-		return nil, err
-	}
 	state, verifier := rand.Text(), oauth2.GenerateVerifier()
-	q.setCookie(flowCookie, url.Values{"issuer": {q.PathValue("id")}, "state": {state}, "verifier": {verifier},
-		"challenge": {challenge.Token}}.Encode())
+	flow.Set("issuer", q.PathValue("id"))
+	flow.Set("state", state)
+	flow.Set("verifier", verifier)
+	q.setCookie(flowCookie, flow.Encode())
 	// prompt=login keeps the next user of a shared device from inheriting the session at the issuer. max_age
 	// obliges the issuer to state auth_time, which shows whether it complied.
-	return redirect(client.AuthCodeURL(state, oidc.Nonce(challenge.Nonce), oauth2.S256ChallengeOption(verifier),
+	return redirect(client.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier),
 		oauth2.SetAuthURLParam("prompt", "login"), oauth2.SetAuthURLParam("max_age", "0"))), nil
 }
 
 func (p *portal) finishOIDC(q *request) (any, error) {
 	flow, _ := url.ParseQuery(q.cookie(flowCookie)) // a damaged cookie has no matching state
 	q.setCookie(flowCookie, "")
-	query := q.URL.Query()
-	if flow.Get("issuer") != q.PathValue("id") || flow.Get("state") != query.Get("state") {
+	if len(flow) == 0 && q.loggedIn { // the person has reloaded a record
+		return redirect("/records"), nil
+	}
+	if flow.Get("issuer") != q.PathValue("id") || flow.Get("state") != q.URL.Query().Get("state") {
 		return nil, errRefused("this browser did not begin the login")
 	}
-	if query.Get("code") == "" {
-		return nil, errRefused("the issuer refused the login")
+	if flow.Has("record") {
+		return p.fetchByOIDC(q, flow.Get("record"), flow.Get("verifier"))
 	}
-	client, err := p.client(q)
+	c, err := p.oidcCredentials(q, flow.Get("challenge"), flow.Get("verifier"))
 	if err != nil {
 		return nil, err
 	}
-	token, err := redeem(issuerContext(q), client, query.Get("code"), flow.Get("verifier"))
+	return p.openSession(q, c)
+}
+
+// oidcCredentials redeems a callback's code.
+func (p *portal) oidcCredentials(q *request, challenge, verifier string) (c citizen.Credentials, err error) {
+	code := q.URL.Query().Get("code")
+	if code == "" {
+		return c, errRefused("the issuer refused the login")
+	}
+	client, err := p.client(q)
+	if err != nil {
+		return c, err
+	}
+	token, err := redeem(issuerContext(q), client, code, verifier)
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
 		if refusal.ErrorCode == "invalid_grant" {
-			return nil, errRefused("the authorization code is used or has expired")
+			return c, errRefused("the authorization code is used or has expired")
 		}
 		err = fmt.Errorf("%s %.64q", refusal.Response.Status, refusal.ErrorCode) // the body could quote the code
 	}
 	if err != nil {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Op: "redeem the code at " + q.PathValue("id"), Err: err}
+		return c, &exchange.Error{Kind: exchange.Unavailable, Op: "redeem the code at " + q.PathValue("id"), Err: err}
 	}
 	idToken, _ := token.Extra("id_token").(string) // Login refuses an empty one
-	return p.openSession(q, citizen.Credentials{Challenge: flow.Get("challenge"), Method: citizen.ByOIDC,
-		IDToken: idToken, Prompted: true})
+	return citizen.Credentials{Challenge: challenge, Method: citizen.ByOIDC, IDToken: idToken, Prompted: true}, nil
 }

@@ -22,10 +22,11 @@ type frame struct {
 	Page        string
 	Here        string    // to come back to after switching the language
 	Person      string    // the end of the person's number; empty without a session
+	ActingFor   string    // the end of the number of whom they act for
 	Expires     time.Time // of the session
 	Now         time.Time
 	Done        string // confirms the form that led here
-	V           any    // nil on the page of a refused form
+	V           any    // nil on the pages of most refused forms
 	ID          string // in the path
 	Fault       string // why the form was refused
 	refusal
@@ -41,8 +42,12 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 	if q.Method == http.MethodGet && page != "problem" {
 		f.Here = q.URL.RequestURI()
 	}
-	if id := q.login.Subject.ID; q.loggedIn {
-		f.Person = id[max(0, len(id)-4):]
+	if strings.HasPrefix(page, "record") { // a record cannot be shown again without a new proof
+		f.Here = "/records"
+	}
+	if q.loggedIn {
+		f.Person = numberEnd(q.login.Person())
+		f.ActingFor = q.actingFor()
 	}
 	q.header.Set("Content-Type", "text/html; charset=utf-8")
 	q.header.Set("Content-Language", string(q.language))
@@ -119,5 +124,7 @@ func (frame) Limit(name string) int {
 		"text": citizen.MaxText, "complaints": citizen.MaxOpenComplaints, "complaintDays": citizen.ComplaintDays,
 		"topicTitle": citizen.MaxTopicTitle, "topicText": citizen.MaxTopicText, "topics": citizen.MaxOpenTopics,
 		"topicDays": citizen.TopicWorkdays, "replyDays": citizen.ReplyWorkdays,
+		"purpose": exchange.MaxCertificatePurpose, "certificateDays": maxCertificateDays,
+		"corrected": citizen.MaxCorrected,
 	}[name]
 }

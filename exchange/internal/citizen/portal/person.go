@@ -10,18 +10,19 @@ import (
 // personRoutes lists what a person sees and does once logged in, and the disclosure register.
 func (p *portal) personRoutes() []route {
 	return []route{
-		{pattern: "GET /{$}", handle: func(*request) (any, error) { return nil, nil }, page: "home", only: asHTML},
+		{pattern: "GET /{$}", handle: noData, page: "home", only: asHTML, forOthers: true},
 
-		{pattern: "GET /accesses", handle: p.accesses, page: "accesses"},
-		{pattern: "GET /my-accesses.zip", handle: p.proof},
-		{pattern: "GET /my-accesses.html", handle: p.printable},
-		{pattern: "GET /accesses/{id}", handle: p.access, page: "access"},
+		{pattern: "GET /accesses", handle: p.accesses, page: "accesses", forOthers: true},
+		{pattern: "GET /my-accesses.zip", handle: p.proof, forOthers: true},
+		{pattern: "GET /my-accesses.html", handle: p.printable, forOthers: true},
+		{pattern: "GET /accesses/{id}", handle: p.access, page: "access", forOthers: true},
 		{pattern: "POST /accesses/{id}/complaint", handle: p.complain, fields: []string{"text"},
 			next: "/complaints?done=complaint"},
 		{pattern: "GET /complaints", handle: p.complaints, page: "complaints"},
 
-		{pattern: "GET /consents", handle: p.consents, page: "consents"},
-		{pattern: "POST /consents/{id}/withdrawal", handle: p.withdraw, next: "/consents?done=withdrawal&id={id}"},
+		{pattern: "GET /consents", handle: p.consents, page: "consents", forOthers: true},
+		{pattern: "POST /consents/{id}/withdrawal", handle: p.withdraw, next: "/consents?done=withdrawal&id={id}",
+			forOthers: true},
 		{pattern: "GET /cases", handle: p.cases, page: "cases"},
 		{pattern: "GET /cases/{id}", handle: p.oneCase, page: "case"},
 		{pattern: "POST /cases/{id}/rating", handle: p.rate, fields: []string{"level", "comment"},
@@ -36,6 +37,8 @@ func (p *portal) personRoutes() []route {
 			next: "/topics?done=feedback"},
 	}
 }
+
+func noData(*request) (any, error) { return nil, nil }
 
 func (p *portal) access(q *request) (any, error) {
 	return p.Accesses.Find(q.Context(), q.login, q.PathValue("id"))

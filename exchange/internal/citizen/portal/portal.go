@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -40,6 +41,10 @@ type Config struct {
 	Feedback citizen.Feedback
 	Topics   citizen.Topics
 
+	OwnRecords     citizen.OwnRecords
+	Corrections    citizen.Corrections
+	Representation citizen.Representation
+
 	Statements  citizen.Statements
 	Departments func() map[exchange.Dept]lang.Text
 	Priority    *priority.Gate
@@ -65,11 +70,25 @@ type portal struct {
 type route struct {
 	pattern string // "METHOD /path"
 	handle  func(*request) (any, error)
-	fields  []string // that a POST may have
+	fields  []string // that a POST may have; a page may send "name.*" with any ending
 	public  bool     // needs no login
 	only    format   // zero for both
 	page    string   // the template that shows the result of a GET
 	next    string   // where a browser goes after a POST; {id} stands for the path's
+
+	forOthers bool // is open to somebody who acts for another
+	noCounter bool // is closed to a login at a counter
+}
+
+// admit refuses the kinds of login that the route is not for.
+func (rt route) admit(who citizen.Login) error {
+	switch {
+	case who.Represented() && !rt.public && !rt.forOthers:
+		return errDenied("acting", "the route is closed while the session acts for another")
+	case who.Method == citizen.AtCounter && rt.noCounter:
+		return errDenied("counter", "the route is closed to a login at a counter")
+	}
+	return nil
 }
 
 type format uint8
@@ -91,7 +110,7 @@ func New(cfg Config) (http.Handler, error) {
 		return nil, err
 	}
 	mux := http.NewServeMux()
-	for _, rt := range append(p.loginRoutes(), p.personRoutes()...) {
+	for _, rt := range slices.Concat(p.loginRoutes(), p.personRoutes(), p.recordRoutes(), p.actingRoutes()) {
 		if rt.only != asJSON {
 			mux.Handle(rt.pattern, p.handler(rt, asHTML))
 		}
@@ -155,13 +174,16 @@ func (p *portal) serve(q *request, rt route, body *bytes.Buffer) (status int, er
 		q.language = lang.Of(v.Get("translate"))
 		q.header.Add("Set-Cookie", webui.LanguageCookie(q.language).String())
 		q.refuse(v.Get("field"), v.Get("key"))
-		return http.StatusOK, p.render(q, q.formPage(), nil, body)
+		return http.StatusOK, p.renderRefused(q, body)
 	}
 	if !rt.public && !q.loggedIn {
 		if q.format == asHTML && q.formPage() == "" {
 			return p.respond(q, rt, redirect("/login"), body)
 		}
-		return 0, errRefused("the session is missing or has expired")
+		return 0, errNoSession()
+	}
+	if err := rt.admit(q.login); err != nil {
+		return 0, err
 	}
 	if unreadable != nil && rt.pattern != "" { // a missing page or a foreign form has its own error
 		return 0, unreadable

@@ -59,7 +59,8 @@ func newFixture(t *testing.T) *fixture {
 	var err error
 	f.gate = priority.NewGate()
 	f.handler, err = New(Config{Logins: f, Accesses: f, Records: f, Engine: gm.Emmansun(), Priority: f.gate,
-		ClientSecrets: map[string]string{"confidential": "secret"},
+		Representation: f,
+		ClientSecrets:  map[string]string{"confidential": "secret"},
 		Departments: func() map[exchange.Dept]lang.Text {
 			return map[exchange.Dept]lang.Text{"gongan": {ZH: "公安局"}, "shuiwu": {ZH: "税务局"}}
 		},
@@ -133,9 +134,9 @@ func TestSessionsEnd(t *testing.T) {
 
 func TestSessionsAreBounded(t *testing.T) {
 	now := time.Now()
-	s := sessions{engine: gm.Emmansun(), open: map[gm.Digest]citizen.Login{}}
+	s := sessions{engine: gm.Emmansun(), open: map[gm.Digest]session{}}
 	for i := range maxSessions {
-		s.open[gm.Digest{byte(i), byte(i >> 8)}] = citizen.Login{Expires: now.Add(time.Minute)}
+		s.open[gm.Digest{byte(i), byte(i >> 8)}] = session{Login: citizen.Login{Expires: now.Add(time.Minute)}}
 	}
 	who := citizen.Login{Subject: exchange.PersonOf("A"), Expires: now.Add(time.Hour)}
 	if _, err := s.begin(who, now); !exchange.Is(err, exchange.Unavailable) {

@@ -59,7 +59,7 @@ func (q *request) text(name string) string {
 	return strings.TrimSpace(strings.ReplaceAll(q.fields[name], "\r\n", "\n"))
 }
 
-// readFields reads the body of a POST: a form, with or without files, or a JSON object of strings and numbers.
+// readFields reads the body of a POST: a form, with or without files, or a JSON object.
 func (q *request) readFields(known []string) error {
 	if q.Method != http.MethodPost {
 		return nil
@@ -89,7 +89,8 @@ func (q *request) readFields(known []string) error {
 		return errInvalid("cannot parse the request body")
 	}
 	for name := range q.fields {
-		if !slices.Contains(known, name) {
+		family, _, _ := strings.Cut(name, ".")
+		if !slices.Contains(known, name) && (q.format == asJSON || !slices.Contains(known, family+".*")) {
 			return errInvalid(fmt.Sprintf("unknown field %s; want only %q", fieldname.Quote("", name), known))
 		}
 	}
@@ -108,7 +109,11 @@ func parseJSON(body []byte, fields map[string]string) error {
 		case string, float64:
 			fields[name] = fmt.Sprint(value)
 		default:
-			return errors.New("want a string or a number")
+			if name != "params" && name != "fields" && name != "records" {
+				return errors.New("want a string or a number")
+			}
+			raw, _ := json.Marshal(value) // it came from JSON; decode reads it
+			fields[name] = string(raw)
 		}
 	}
 	return nil

@@ -6,18 +6,24 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
 )
 
-// A handler returns a download, a redirect, or data for its page and for JSON.
+// A handler returns a download, a redirect, a page that it chooses, or data for its route's page and for JSON.
 type (
 	download struct {
 		name, media string
 		content     []byte
 	}
 	redirect string
+	page     struct {
+		name string
+		view any
+	}
 )
 
 // respond writes a handler's result to body and returns the status.
@@ -28,6 +34,8 @@ func (p *portal) respond(q *request, rt route, result any, body *bytes.Buffer) (
 		q.header.Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", r.name))
 		body.Write(r.content)
 		return http.StatusOK, nil
+	case page:
+		return p.respond(q, route{page: r.name}, r.view, body)
 	case redirect:
 		q.header.Set("Location", string(r))
 		return http.StatusSeeOther, nil
@@ -36,9 +44,10 @@ func (p *portal) respond(q *request, rt route, result any, body *bytes.Buffer) (
 	case q.format == asJSON:
 		q.header.Set("Content-Type", "application/json")
 		return http.StatusOK, json.NewEncoder(body).Encode(struct {
-			Data  any   `json:"data"`
-			Names names `json:"names"`
-		}{result, p.namesIn(result, q.language)})
+			Data      any    `json:"data"`
+			Names     names  `json:"names"`
+			ActingFor string `json:"actingFor,omitempty"`
+		}{result, p.namesIn(result, q.language), q.actingFor()})
 	case rt.next != "":
 		q.header.Set("Location", strings.Replace(rt.next, "{id}", url.PathEscape(q.PathValue("id")), 1))
 		return http.StatusSeeOther, nil
@@ -52,6 +61,18 @@ func errInvalid(msg string) error { return &exchange.Error{Kind: exchange.Invali
 
 func errRefused(msg string) error { return &exchange.Error{Kind: exchange.Unauthenticated, Msg: msg} }
 
+func errNoSession() error { return errRefused("the session is missing or has expired") }
+
+func errDenied(fault citizen.Fault, msg string) error {
+	return &exchange.Error{Kind: exchange.Denied, Msg: msg, Err: fault}
+}
+
+// hasCode reports whether the error, or one of its reasons, has one of the codes.
+func hasCode(e *exchange.Error, codes ...exchange.Code) bool {
+	return slices.Contains(codes, e.Code) ||
+		slices.ContainsFunc(e.Reasons, func(r exchange.Reason) bool { return slices.Contains(codes, r.Code) })
+}
+
 // A problem is an error as a page, or as an RFC 9457 document.
 type problem struct {
 	Status int    `json:"status"`
@@ -60,10 +81,15 @@ type problem struct {
 	Hint   string `json:"hint"`
 	Detail string `json:"detail,omitempty"` // in English, for developers
 	Field  string `json:"field,omitempty"`
+
+	Reasons []exchange.Reason `json:"reasons,omitempty"` // of a holder's denial
 }
 
 // classify leaves out the message of NotFound, so that another person's record looks exactly like a missing one.
 func classify(e *exchange.Error) problem {
+	if hasCode(e, exchange.DenyRelationship) {
+		return problem{Status: http.StatusForbidden, Code: "relationship"}
+	}
 	switch e.Code {
 	case exchange.CodeRate:
 		return problem{Status: http.StatusTooManyRequests, Code: "rate"}
@@ -80,7 +106,7 @@ func classify(e *exchange.Error) problem {
 	case exchange.Unauthenticated:
 		return problem{Status: http.StatusUnauthorized, Code: "login", Detail: e.Msg}
 	case exchange.Denied:
-		return problem{Status: http.StatusForbidden, Code: "denied", Detail: e.Msg}
+		return problem{Status: http.StatusForbidden, Code: "denied", Detail: e.Msg, Reasons: e.Reasons}
 	case exchange.Conflict:
 		return problem{Status: http.StatusConflict, Code: "conflict", Detail: e.Msg}
 	case exchange.Unavailable, exchange.Undetermined:
@@ -122,9 +148,9 @@ func (p *portal) problem(q *request, err error, body *bytes.Buffer) int {
 	if q.format == asJSON {
 		q.header.Set("Content-Type", "application/problem+json")
 		err = json.NewEncoder(body).Encode(v)
-	} else if page := q.formPage(); page != "" {
+	} else if q.formPage() != "" {
 		q.refuse(v.Field, key)
-		err = p.render(q, page, nil, body)
+		err = p.renderRefused(q, body)
 	} else {
 		if v.Detail != "" { // it is in English, so the page leaves it out
 			p.Log.Info("portal request refused", "route", q.Pattern, "reason", v.Detail)

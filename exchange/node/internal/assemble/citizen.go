@@ -76,7 +76,8 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 				Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
 			Mount: func(f *Frontends) {
 				f.Portal = portal.Config{Logins: network, Accesses: accesses, Records: held, Feedback: complaints,
-					Statements: accesses, Topics: topics, Priority: h.Priority}
+					Statements: accesses, Topics: topics, Priority: h.Priority, OwnRecords: records,
+					Corrections: corrections, Representation: representation}
 				f.API.Feedback = complaints
 				f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
 				if h.Config.Listen.Portal != "" {
