@@ -156,7 +156,8 @@ func (f *flowBack) file(t *testing.T, a exchange.Answer) ([][]string, exchange.A
 func TestPrivacyFlowBack(t *testing.T) {
 	t.Parallel()
 	var m matching
-	f := startFlowBack(t, m.configure)
+	r := representing{m: &m}
+	f := startFlowBack(t, m.configure, r.configure)
 	t.Run("AT-19: the rows of the area are delivered, and no others", f.complete)
 	t.Run("the delivery is on the list of each person in it", f.listed)
 	t.Run("the next delivery names the previous one", f.chained)
@@ -166,6 +167,8 @@ func TestPrivacyFlowBack(t *testing.T) {
 	t.Run("matches", m.all)
 	t.Run("no row is stored or logged", f.confidential)
 	t.Run("erasure deletes the index", f.erased)
+	t.Run("own records", f.ownRecordTests)
+	t.Run("representatives", r.all)
 	t.Run("rolls and hits expire", m.expired)
 }
 

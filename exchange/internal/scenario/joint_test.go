@@ -122,7 +122,13 @@ func (b birth) wantStep(t *testing.T, id string, want cases.StepState) cases.Ste
 }
 
 func (c counter) fourDepartments(t *testing.T) {
-	b, got := c.apply(t, "WJ-CASE-1", nil)
+	// The lead keeps the birth register itself, and needs no paper to see that she is the mother.
+	b, got := c.apply(t, "WJ-CASE-1", func(_ cases.Case, a *cases.Application) {
+		a.Sheets[1].Guardian = &exchange.Deputy{Subject: demo.Unmarried()}
+		_, err := c.SubmitCase(t.Context(), *a)
+		wantError(t, err, exchange.DenyRelationship, "")
+		a.Sheets[1].Guardian.Subject = demo.Wife()
+	})
 	if !got.Ready || stepOf(got, "certificate").State != cases.Accepted || stepOf(got,
 		"insurance").State != cases.Pending {
 		t.Fatalf("at the lead: %+v", got)

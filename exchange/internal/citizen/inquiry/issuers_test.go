@@ -41,12 +41,16 @@ func TestIDTokens(t *testing.T) {
 	s := New(Config{Party: self})
 	portal := policy.Portal{Issuers: []policy.Issuer{{URL: server.URL, ClientID: "portal", Claim: "no"}}}
 	// The issuer's clock is slow, and the person authenticated age ago, both in seconds.
-	login := func(key ed25519.PrivateKey, slow, age int64) proof {
-		c, issued := challenge{Random: party.Nonce(), Expires: now.Add(loginLife).Unix()}, now.Unix()-slow
+	authTime := "auth_time"
+	answer := func(c challenge, key ed25519.PrivateKey, slow, age int64) proof {
+		issued := now.Unix() - slow
 		text := encode([]byte(`{"alg": "EdDSA"}`)) + "." + encode(fmt.Appendf(nil,
-			`{"iss": %q, "aud": "portal", "no": "1", "nonce": %q, "iat": %d, "exp": %d, "auth_time": %d}`,
-			server.URL, c.nonce(self.Engine), issued, issued+900, issued-age))
+			`{"iss": %q, "aud": "portal", "no": "1", "nonce": %q, "iat": %d, "exp": %d, %q: %d}`,
+			server.URL, c.nonce(self.Engine), issued, issued+900, authTime, issued-age))
 		return proof{Challenge: c, IDToken: text + "." + encode(ed25519.Sign(key, []byte(text))), prompted: true}
+	}
+	login := func(key ed25519.PrivateKey, slow, age int64) proof {
+		return answer(challenge{Random: party.Nonce(), Expires: now.Add(loginLife).Unix()}, key, slow, age)
 	}
 	want := func(p proof, cause string) {
 		t.Helper()
@@ -68,6 +72,21 @@ func TestIDTokens(t *testing.T) {
 	want(session, "earlier login")
 	session.prompted = false
 	want(session, "")
+
+	// A holder checks auth_time for a record, however far the centre has backdated the challenge.
+	record := func(centre exchange.Dept, backdated time.Duration, age int64) proof {
+		p := answer(challenge{Centre: centre, Random: party.Nonce(), Records: "record: 1\n",
+			Expires: now.Add(recordsLife - backdated).Unix()}, key, 0, age)
+		p.prompted = false
+		return p
+	}
+	want(record(self.Self, 0, 0), "")
+	want(record(self.Self, 0, 5), "earlier login")
+	want(record("renshe", time.Minute, 50), "")
+	want(record("renshe", 0, 50), "earlier login")
+	want(record("renshe", 4*time.Minute, 61), "earlier login")
+	authTime = "another_claim"
+	want(record("renshe", 0, 0), "no auth_time")
 
 	published.Store(nil)
 	want(login(key, 0, 0), "signing keys")

@@ -1,0 +1,289 @@
+package node_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/demodata"
+	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/source"
+	"xinqiao/policy"
+)
+
+// representing adds a register of each kind at civil affairs, beside the demo's birth certificates.
+type representing struct {
+	selfService
+	m    *matching
+	teen exchange.Subject // turns 18 at birthday
+	firm exchange.Subject
+
+	birthday time.Time
+}
+
+func registerItems() map[policy.RelationshipKind]exchange.Item {
+	return map[policy.RelationshipKind]exchange.Item{policy.Parent: "civil/adoptions",
+		policy.AppointedGuardian: "civil/guardians", policy.LegalRepresentative: "civil/organisations"}
+}
+
+func (r *representing) write(t testing.TB, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {
+	text := "对象,代表\n"
+	for _, cell := range cells {
+		text += of.ID + "," + cell + "\n"
+	}
+	path := filepath.Join(r.m.exports, string(kind)+".csv")
+	check(t, os.WriteFile(path, []byte(text), 0o600))
+	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum([]byte(text))), 0o600))
+}
+
+func (r *representing) configure(t testing.TB, f *flowBack) {
+	year, month, day := time.Now().Add(3 * time.Hour).In(exchange.Zone()).Date()
+	born := time.Date(year-18, month, day+1, 0, 0, 0, 0, exchange.Zone())
+	r.birthday = born.AddDate(18, 0, 0)
+	r.teen = exchange.PersonOf(wrongCheck("990102" + born.Format("20060102") + "001"))
+	r.firm = exchange.Subject{Kind: exchange.Organisation, ID: demodata.SyntheticUSCC("91990100MA1B00017")}
+	r.write(t, policy.Parent, r.teen, demo.Wife().ID)
+	r.write(t, policy.AppointedGuardian, demo.Widow(), demo.Husband().ID, "'"+demo.Wife().ID+" ")
+	r.write(t, policy.LegalRepresentative, r.firm, demo.Wife().ID)
+	path := f.Config(t, demo.Minzheng).Catalogue
+	var items []exchange.CatalogueItem
+	check(t, json.Unmarshal(mustRead(t, path), &items))
+	for kind, name := range registerItems() {
+		item := demo.Catalogue(demo.Minzheng)[0]
+		item.Item = name
+		item.NameField = ""
+		item.Fields = []exchange.CatalogueField{{Name: "actor_no", Title: "代表", TitleEN: "Representative", Type: "code",
+			Modes: []exchange.Mode{exchange.Compare}}}
+		switch kind {
+		case policy.AppointedGuardian:
+			item.Rows = &exchange.RowSpec{Key: "actor_no", Max: 4}
+		case policy.LegalRepresentative:
+			item.About = []exchange.SubjectKind{exchange.Organisation}
+		}
+		items = append(items, item)
+		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象",
+			Fields: map[exchange.Field]string{"actor_no": "代表"}}
+	}
+	check(t, os.WriteFile(path, got(json.Marshal(items))(t), 0o600))
+}
+
+const registerRule = `rule: register-%s
+item: %s
+provider: minzheng
+to: [{dept: renshe, matters: [000799001000]}, {dept: zhujian, matters: [000799001000]}]
+purposes: [own-record]
+basis: [subject_request]
+fields: {actor_no: compare}
+retain: P1D
+onward: deny
+valid: {from: 2025-08-01, to: 2126-01-01}
+examples:
+  - allow: {views: {actor_no: compare}}
+  - allow: {dept: zhujian, views: {actor_no: compare}}
+  - {deny: {dept: shuiwu, views: {actor_no: compare}}, because: no_rule}
+  - {deny: {views: {actor_no: value}}, because: field}
+  - {deny: {basis: consent, views: {actor_no: compare}}, because: [basis, operator]}
+`
+
+// setUp names the registers in the baseline, and then shares them. Until then, each attempt names what is missing.
+func (r *representing) setUp(t *testing.T) {
+	listed := "relationships:\n"
+	for kind, item := range registerItems() {
+		listed += fmt.Sprintf("  - {kind: %s, holder: minzheng, item: %s, fields: [actor_no]}\n", kind, item)
+		rule := fmt.Appendf(nil, registerRule, kind[:5], item)
+		check(t, os.WriteFile(filepath.Join(r.Config(t, demo.Minzheng).Rules, string(kind[:5])+".yaml"), rule, 0o600))
+	}
+	authority := reorganisation{r.centre, r.signers(t, demo.Zhujian, "../authority").keys["authority"]}
+	standing := authority.standing(t, demo.Renshe, admin.StandingQuery{})
+	baseline := strings.Replace(string(mustRead(t, "../demo/rules/baseline.yaml")), "relationships:\n", listed, 1)
+	authority.order(t, standing, got(standing.NewBaseline([]byte(baseline)))(t))
+	wantMissing := func(cause string) {
+		r.Sync(t, r.All()...)
+		if _, err := r.actFor(t, demo.Wife(), r.firm); !strings.Contains(fmt.Sprint(err), cause) {
+			t.Errorf("got %v, want %q", err, cause)
+		}
+	}
+	wantMissing("no rule in force")
+	r.m.publish(t, demo.Minzheng)
+	wantMissing("no grant to renshe covers actor_no")
+	for _, item := range registerItems() {
+		for _, dept := range []exchange.Dept{demo.Renshe, demo.Zhujian} {
+			wanted := &node.CharterGrant{Provider: demo.Minzheng, Requester: dept, Item: item, Scenario: "核实代办关系",
+				Purposes: []exchange.Purpose{"own-record"}, Views: []string{"actor_no:compare"}, Basis: "民法典 第三十四条",
+				From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}
+			id := got(r.Nodes[dept].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
+			for _, step := range []node.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {
+				got(admin.Share().Call(t.Context(), r.Admin(t, demo.Minzheng), step))(t)
+			}
+		}
+	}
+	r.Sync(t, r.All()...)
+}
+
+func (r *representing) all(t *testing.T) {
+	r.selfService = newSelfService(r.m.centre)
+	t.Run("a mother sees her child's list and record, without locations", r.mother)
+	t.Run("guesses get one answer, and run out", r.guesses)
+	r.setUp(t)
+	t.Run("an adult's guardian consents until the register changes", r.guardian)
+	t.Run("a former legal representative", r.formerRepresentative)
+	t.Run("a parent's right ends on the 18th birthday", r.comesOfAge)
+}
+
+func (r *representing) actFor(t *testing.T, actor, subject exchange.Subject) (citizen.Login, error) {
+	return r.acting.ActFor(t.Context(), r.logIn(t, actor), subject)
+}
+
+// consentFor registers a guardian's consent at housing, and returns a request under it.
+func (r *representing) consentFor(t *testing.T, subject, by exchange.Subject, paper ...string) (exchange.Question, error) {
+	form, q := got(demo.People())(t).HousingAbout(0, 700)
+	form.Subject = subject
+	form.Guardian = &exchange.Deputy{Subject: by, Evidence: paper, MinorsView: "agrees"}
+	basis, err := r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form)
+	q.Subject = subject
+	q.Supervisor = "op-0601"
+	q.Authority = basis.ID
+	return q, err
+}
+
+func (r *representing) wantReasons(t *testing.T, q exchange.Question, want ...exchange.Code) {
+	t.Helper()
+	a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t)
+	if !slices.Equal(policy.Codes(a.Reasons), want) {
+		t.Errorf("got %v, want %v", a.Reasons, want)
+	}
+}
+
+func (r *representing) mother(t *testing.T) {
+	ctx := t.Context()
+	q := got(r.consentFor(t, demo.Child(), demo.Wife()))(t)
+	r.wantReasons(t, q)
+	forChild := got(r.actFor(t, demo.Wife(), demo.Child()))(t)
+	if record := r.fetch(t, forChild, ownHousehold()); ownValue(record, "name") == "" || ownValue(record, "address") != "" {
+		t.Errorf("the child's record: %+v", record)
+	}
+	if offers := got(r.records.Offers(ctx, forChild))(t); slices.ContainsFunc(offers,
+		func(o citizen.Offer) bool { return o.Item == demo.Properties }) {
+		t.Errorf("a rule without representatives is offered: %+v", offers)
+	}
+	masked := func(s exchange.Subject) string { return "**************" + s.ID[14:] }
+	list := got(r.accesses.List(ctx, forChild))(t)
+	if len(list.Accesses) != 4 || len(list.Acts) != 2 || len(list.Inquiries) != 0 {
+		t.Fatalf("the child's list: %+v", list)
+	}
+	for i, a := range list.Accesses {
+		if a.Actor != masked(demo.Wife()) || a.Case != citizen.Withheld || a.Check != (i%2 == 1) {
+			t.Errorf("access %d: %+v", i, a)
+		}
+	}
+	r.verifyEvidence(t, list.Accesses...)
+	if report, err := r.download(t, r.accesses, forChild); err != nil || strings.Contains(report.Text("en"), string(q.Case)) {
+		t.Errorf("the download: %v\n%s", err, report.Text("en"))
+	}
+	if consents := got(r.network.Call(ctx, demo.Zhujian, forChild, "consents", nil))(t); strings.Contains(string(consents),
+		string(q.Case)) || !strings.Contains(string(consents), q.Authority) {
+		t.Errorf("consents: %s", consents)
+	}
+	_, err := r.network.Call(ctx, demo.Zhujian, forChild, "cases", nil)
+	wantRefusal(t, "the child's cases", err, exchange.CodeScope)
+	r.wantStatement(t, demo.Child(), lang.EN, masked(demo.Wife())+" acted for you: gave a consent", string(q.Case), "May act")
+	r.wantStatement(t, demo.Wife(), lang.EN, "You acted for "+masked(demo.Child())+": used the portal")
+
+	// A confirmation serves neither another pair, nor a member that knows only its entry.
+	registers := node.Registers(r.Nodes[demo.Gongan])
+	guessed := exchange.RelationshipRef{Register: demo.Weijian, Entry: forChild.Relationship.Entry}
+	if !got(registers.MayAct(ctx, demo.Child(), demo.Wife(), forChild.Relationship))(t) ||
+		got(registers.MayAct(ctx, demo.Child(), demo.Husband(), forChild.Relationship))(t) ||
+		got(registers.MayAct(ctx, demo.Newborn(), demo.Wife(), forChild.Relationship))(t) ||
+		got(registers.MayAct(ctx, demo.Child(), demo.Wife(), &guessed))(t) {
+		t.Error("the register's status is wrong")
+	}
+}
+
+func (r *representing) guesses(t *testing.T) {
+	unknown := func(n int) exchange.Subject {
+		return exchange.PersonOf(wrongCheck(fmt.Sprintf("%s%03d", demo.Child().ID[:14], 500+n)))
+	}
+	younger := demo.Newborn()
+	younger.BirthDate = younger.BirthDate[:5] + "12-01"
+	_, want := r.actFor(t, demo.Unmarried(), demo.Child())
+	wantRefusal(t, "a stranger", want, exchange.DenyRelationship)
+	for name, subject := range map[string]exchange.Subject{"an unknown child": unknown(0), "an adult": demo.Husband(),
+		"herself": demo.Wife(), "a false birth date": younger} {
+		if _, err := r.actFor(t, demo.Wife(), subject); fmt.Sprint(err) != want.Error() {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	got(r.actFor(t, demo.Wife(), demo.Newborn()))(t)
+	attempt := got(r.accesses.List(t.Context(), r.logIn(t, demo.Child())))(t).Accesses[0]
+	if !attempt.Check || attempt.Outcome != exchange.Refused || !strings.HasSuffix(attempt.Actor, demo.Unmarried().ID[14:]) {
+		t.Errorf("the stranger's attempt on the child's list: %+v", attempt)
+	}
+	r.verifyEvidence(t, attempt)
+
+	for n := range 12 {
+		_, err := r.consentFor(t, demo.Child(), pensioner(n))
+		wantRefusal(t, "a clerk's guess", err, exchange.DenyRelationship)
+	}
+	_, err := r.consentFor(t, demo.Child(), demo.Husband())
+	wantRefusal(t, "the right guess, too late", err, exchange.DenyProbes)
+	got(r.actFor(t, demo.Husband(), demo.Child()))(t)
+	for range 10 {
+		_, err = r.actFor(t, demo.Unmarried(), demo.Elder())
+	}
+	wantRefusal(t, "the stranger's eleventh attempt", err, exchange.DenyProbes)
+}
+
+func (r *representing) change(t *testing.T, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {
+	r.write(t, kind, of, cells...)
+	got(admin.ReloadSources().Call(t.Context(), r.Admin(t, demo.Minzheng), admin.None{}))(t)
+}
+
+func (r *representing) guardian(t *testing.T) {
+	listed := got(r.consentFor(t, demo.Widow(), demo.Wife()))(t)
+	r.wantReasons(t, listed)
+	_, err := r.consentFor(t, demo.Elder(), demo.Wife())
+	wantRefusal(t, "a guardian whom no register knows", err, exchange.DenyRelationship)
+	r.wantReasons(t, got(r.consentFor(t, demo.Elder(), demo.Wife(), strings.Repeat("c7", 32)))(t))
+	r.change(t, policy.AppointedGuardian, demo.Widow(), demo.Husband().ID, demo.Elder().ID)
+	r.wantReasons(t, listed, exchange.DenyRelationship)
+	r.verifyEvidence(t, got(r.accesses.List(t.Context(), r.logIn(t, demo.Widow())))(t).Accesses[0])
+}
+
+func (r *representing) formerRepresentative(t *testing.T) {
+	forFirm := got(r.actFor(t, demo.Wife(), r.firm))(t)
+	if report, err := r.download(t, r.accesses, forFirm); err != nil || len(report.List.Accesses) != 1 {
+		t.Errorf("the organisation's list: %+v, %v", report.List, err)
+	}
+	r.change(t, policy.LegalRepresentative, r.firm, demo.Husband().ID)
+	_, err := r.accesses.List(t.Context(), forFirm)
+	wantRefusal(t, "her open session", err, exchange.DenyRelationship)
+	_, err = r.actFor(t, demo.Wife(), r.firm)
+	wantRefusal(t, "a new one", err, exchange.DenyRelationship)
+	got(r.actFor(t, demo.Husband(), r.firm))(t)
+}
+
+func (r *representing) comesOfAge(t *testing.T) {
+	r.Skew.Add(int64(r.birthday.Sub(r.Now()) - 10*time.Minute))
+	forTeen := got(r.actFor(t, demo.Wife(), r.teen))(t)
+	r.fetch(t, forTeen, ownHousehold())
+	r.Skew.Add(int64(r.birthday.Sub(r.Now())))
+	_, err := r.records.Fetch(t.Context(), forTeen, ownHousehold(), citizen.Credentials{})
+	wantRefusal(t, "a record", err, exchange.DenyRelationship)
+	_, err = r.accesses.List(t.Context(), forTeen)
+	wantRefusal(t, "the list", err, exchange.DenyRelationship)
+	_, err = r.actFor(t, demo.Wife(), r.teen)
+	wantRefusal(t, "a new session", err, exchange.DenyRelationship)
+}
