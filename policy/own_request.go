@@ -38,6 +38,9 @@ func (o *OwnRequest) Classify(item exchange.CatalogueItem, views []exchange.View
 	}
 }
 
+// OnlyOwnRequests reports whether the rule permits nothing to the requester's staff, and so needs no roles.
+func (r *Rule) OnlyOwnRequests() bool { return slices.Equal(r.Basis, []BasisKind{SubjectRequest}) }
+
 // AcceptedLogins returns the logins with which a person may fetch their record under the rule.
 func (r *Rule) AcceptedLogins(sensitive bool) []Login {
 	switch {

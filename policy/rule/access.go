@@ -63,6 +63,10 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 					x.age = policy.Child // as policy.AgeOf has it
 					a.Shown = "who on a roll is on record"
 				}
+				if a.Basis == policy.SubjectRequest {
+					x.role = ""
+					x.own = ownExample(a.Role)
+				}
 				f := x.facts()
 				f.Rules, f.Baseline, f.Restrictions, f.Authority.Statutes = rules, &b, none, r.Statute
 				d := policy.Decide(f)
@@ -111,10 +115,14 @@ func termsAmong[T ~string](terms []policy.Term, codes []T) (among []policy.Term)
 // candidates are the combinations that a rule names for a department; the baseline
 // may forbid some.
 func candidates(r policy.Rule, to policy.Recipient, law profile.Profile) (out []Access) {
-	for _, role := range to.Roles {
+	for _, basis := range r.Basis {
+		roles := to.Roles
+		if basis == policy.SubjectRequest {
+			roles = []exchange.Role{bySubject, byRepresentative}
+		}
 		for _, matter := range to.Matters {
 			for _, purpose := range r.Purposes {
-				for _, basis := range r.Basis {
+				for _, role := range roles {
 					of := Access{Item: r.Item, Requester: to.Dept, Role: role, Matter: matter, Purpose: purpose, Basis: basis}
 					if basis == policy.Consent {
 						of.GuardianUnder, of.Confirm = guardianUnder(r, law), r.Confirm

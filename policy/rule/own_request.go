@@ -1,7 +1,6 @@
 package rule
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/cedar-policy/cedar-go"
@@ -11,6 +10,17 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/policy"
 )
+
+// These stand in the place of a role where a person asks.
+const (
+	bySubject        = "subject"
+	byRepresentative = "representative"
+)
+
+// ownExample returns the facts of a proven request, with a login that every rule accepts.
+func ownExample(by exchange.Role) policy.OwnRequest {
+	return policy.OwnRequest{Present: true, Proven: true, Login: policy.LoginDemo, Represented: by == byRepresentative}
+}
 
 func logins() []string { return []string{string(policy.LoginKey), string(policy.LoginOIDC)} }
 
@@ -68,12 +78,11 @@ func relationships(n node, v Vocabulary) (list []policy.Relationship) {
 // readOwnRequest makes an example a person's own request if it names a login or who asks, or has no role.
 func (x *example) readOwnRequest(o map[string]node, item exchange.CatalogueItem) {
 	if x.basis != policy.SubjectRequest || x.role != "" && o["login"].at == nil && o["asked_by"].at == nil {
-		x.role = cmp.Or(x.role, policy.Supervisor)
 		return
 	}
-	by := "subject"
-	set(&by, o["asked_by"], "person who asks", []string{"subject", "representative"})
-	x.own = policy.OwnRequest{Present: true, Proven: true, Login: policy.LoginDemo, Represented: by != "subject"}
+	by := exchange.Role(bySubject)
+	set(&by, o["asked_by"], "person who asks", []string{bySubject, byRepresentative})
+	x.own = ownExample(by)
 	set(&x.own.Login, o["login"], "login", logins())
 	x.own.Classify(item, x.views)
 }

@@ -27,7 +27,14 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	var b strings.Builder
 	c, _ := v.item(r.Item)
 	fmt.Fprintf(&b, w.title, w.dept(v, r.Provider), w.pick(c.Title, c.TitleEN, string(r.Item)), r.ID)
+	byStaff := !r.OnlyOwnRequests()
 	for _, to := range r.To {
+		if slices.Contains(r.Basis, policy.SubjectRequest) {
+			fmt.Fprintf(&b, w.ownWho, w.dept(v, to.Dept), names(&w, v.Matters, to.Matters))
+		}
+		if !byStaff {
+			continue
+		}
 		fmt.Fprintf(&b, w.who, w.dept(v, to.Dept), names(&w, v.Roles, to.Roles), names(&w, v.Matters, to.Matters))
 		if to.Signed {
 			b.WriteString(w.signed)
@@ -43,16 +50,17 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 		w.fields(&b, r, c)
 	}
 	w.params(&b, r, c)
-	if r.Limits.PerCase > 0 {
+	w.ownRequests(&b, r, c)
+	if r.Limits.PerCase > 0 && byStaff {
 		fmt.Fprintf(&b, w.perCase, r.Limits.PerCase)
 	}
-	if r.Limits.PerOfficerDay > 0 {
+	if r.Limits.PerOfficerDay > 0 && byStaff {
 		fmt.Fprintf(&b, w.perDay, r.Limits.PerOfficerDay)
 	}
 	if guesses(r, c) && !r.IsMatch() {
 		fmt.Fprintf(&b, w.probes, r.Limits.MostProbes(v.Law), w.period(v.Law.GuessesCount))
 	}
-	if c.Table == nil { // a table is about an area, which has no age
+	if c.Table == nil && byStaff { // a table is about an area, which has no age
 		b.WriteString(w.minors)
 	}
 	if slices.Contains(r.Basis, policy.Consent) {
@@ -100,6 +108,8 @@ type wording struct {
 	comma                       string
 	title, who, why, statute    string
 	signed, match               string
+	ownWho, logins, represented string
+	loginNames                  map[policy.Login]string
 	perCase, perDay, probes     string
 	yearsBack, maxMonths        string
 	minors, guardian            string
@@ -115,6 +125,9 @@ type wording struct {
 func wordsZH() wording {
 	return wording{
 		comma: "、", title: "%s 的“%s”（规则 %s）\n", who: "谁：%s 的%s，在办理%s时\n", why: "用途：%s；依据：%s\n",
+		ownWho: "谁：当事人本人或代办人，经 %s，在办理%s时\n", logins: "本人每次查询须重新确认身份：%s\n", represented: "代办人可以查看：%s\n",
+		loginNames: map[policy.Login]string{policy.LoginKey: "本人数字证书", policy.LoginOIDC: "统一身份认证",
+			"": "本人数字证书；不含敏感数据项时也可用统一身份认证"},
 		signed:  "    每次查询须由经办人本人签名（有负责人批准的，负责人也须签名）\n",
 		match:   "数据比对：只能得知名册上的人是否在册；每份名册最多 %d 人，三十天内最多 %d 次，须经办人和负责人签名\n",
 		probes:  "对同一人的同一材料，%[2]s内最多回答 %[1]d 个不同的核对、判断或者与登记不符的姓名\n",
@@ -138,6 +151,10 @@ func wordsZH() wording {
 func wordsEN() wording {
 	return wording{
 		language: lang.EN, comma: ", ", title: "%s: %s (rule %s)\n", who: "Who: %s, %s, while handling %s\n",
+		ownWho: "Who: the person or whoever acts for them, through %s, for %s\n",
+		logins: "The person proves each request anew with: %s\n", represented: "A representative may fetch: %s\n",
+		loginNames: map[policy.Login]string{policy.LoginKey: "their own key", policy.LoginOIDC: "an identity provider",
+			"": "their own key or, without sensitive fields, an identity provider"},
 		signed: "    Everybody named in a question, operator and supervisor, signs it\n",
 		match: "Matches: may learn who on a roll is on record; at most %d people a roll and %d matches in 30 days, " +
 			"each signed by the operator and a supervisor\n",
@@ -262,6 +279,25 @@ func (w *wording) fields(b *strings.Builder, r policy.Rule, c exchange.Catalogue
 	}
 	if len(never) > 0 {
 		fmt.Fprintf(b, "%s%s%s\n", w.never, w.line, strings.Join(never, w.comma))
+	}
+}
+
+// ownRequests says how people prove their own requests, and what their representatives get.
+func (w *wording) ownRequests(b *strings.Builder, r policy.Rule, c exchange.CatalogueItem) {
+	if !slices.Contains(r.Basis, policy.SubjectRequest) {
+		return
+	}
+	var logins, fields []string
+	for _, login := range r.Logins {
+		logins = append(logins, w.loginNames[login])
+	}
+	fmt.Fprintf(b, w.logins, cmp.Or(strings.Join(logins, w.comma), w.loginNames[""]))
+	for _, name := range r.Representatives {
+		f, _ := c.Field(name)
+		fields = append(fields, w.pick(f.Label(), f.LabelEN(), string(name)))
+	}
+	if fields != nil {
+		fmt.Fprintf(b, w.represented, strings.Join(fields, w.comma))
 	}
 }
 

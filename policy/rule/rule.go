@@ -98,7 +98,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 			o["purposes"].fail("purpose %s goes beyond the catalogue, which shares %s for %s", p, item.Item, item.Conditions.Purposes)
 		}
 	}
-	r.To = recipients(o["to"], r.Provider, r.Basis, v)
+	r.To = recipients(o["to"], r.Provider, !r.OnlyOwnRequests(), v)
 	r.Fields = fields(o["fields"], item, v.Published)
 	r.Params = paramLimits(o["params"], o["item"], item, v.Published)
 	r.Limits = limits(o["limits"], v)
@@ -136,9 +136,9 @@ func bases(n node) []policy.BasisKind {
 	return words[policy.BasisKind](n, "basis", known)
 }
 
-func recipients(n node, provider exchange.Dept, basis []policy.BasisKind, v Vocabulary) []policy.Recipient {
+func recipients(n node, provider exchange.Dept, needRoles bool, v Vocabulary) []policy.Recipient {
 	roles := "roles!"
-	if slices.Equal(basis, []policy.BasisKind{policy.SubjectRequest}) {
+	if !needRoles {
 		roles = "roles"
 	}
 	var out []policy.Recipient

@@ -82,6 +82,8 @@ func (s settings) addRule(r policy.Rule) {
 		"assurance":              formatSet(r.Assurance),
 		"confirm":                formatNonZero(r.Confirm),
 		"watch":                  formatNonZero(r.Watch),
+		"logins":                 formatSet(r.Logins),
+		"representatives":        formatSet(r.Representatives),
 		"retain":                 r.Retain,
 		"onward":                 r.Onward,
 		"valid.from":             r.NotBefore.In(exchange.Zone()).Format(time.RFC3339),

@@ -18,6 +18,8 @@ type ruleForm struct {
 	Title, Notice       string
 	Recipients          [][]web.Field // the last one may be blank
 	Why, Fields, Limits []web.Field
+
+	withoutRoles []string // the names of empty fields, which only some bases require
 }
 
 // editRule shows a rule's form, previews the change, or asks for the first signature.
@@ -44,6 +46,7 @@ func (c *pages) editRule(r *web.Request) error {
 	v.bindRecipients(r, &edited)
 	v.bindWhy(r, &edited)
 	v.bindFields(r, &edited)
+	v.bindOwnRequests(r, &edited)
 	v.bindLimits(r, &edited)
 	statement := signing.Statement{Kind: "rule-revert", Fields: []signing.Field{{Name: "item", Value: v.Title}}}
 	return c.editPage(r, "rules_form", v, revision, statement, func(action string) (approval.Change, error) {
@@ -70,7 +73,9 @@ func (v *ruleForm) bindRecipients(r *web.Request, out *policy.Rule) {
 		to.Matters = web.Bind(field("matters", "checkbox", r.Terms(v.Words.Matters, nil)), to.Matters...)
 		r.Form.CheckLast(to.Dept == "" || to.Matters != nil, "form.required")
 		to.Roles = web.Bind(field("roles", "checkbox", r.Terms(v.Words.Roles, nil)), to.Roles...)
-		r.Form.CheckLast(to.Dept == "" || to.Roles != nil, "form.required")
+		if to.Dept != "" && to.Roles == nil {
+			v.withoutRoles = append(v.withoutRoles, field("roles", "", nil).Name)
+		}
 		v.Recipients = append(v.Recipients, r.Form.Take())
 		if to.Dept != "" {
 			out.To = append(out.To, to)
@@ -140,6 +145,31 @@ func (v *ruleForm) bindFields(r *web.Request, out *policy.Rule) {
 	}
 	v.Fields = r.Form.Take()
 	r.Form.Check(open, v.Fields[0].Name, "rules.error.fields")
+}
+
+// bindOwnRequests reads the settings that go with the basis subject_request.
+func (v *ruleForm) bindOwnRequests(r *web.Request, out *policy.Rule) {
+	for _, name := range v.withoutRoles {
+		r.Form.Check(out.OnlyOwnRequests(), name, "form.required")
+	}
+	if slices.Contains(v.Bases, policy.SubjectRequest) {
+		var options []web.Option
+		for _, f := range v.Item.Fields {
+			if !f.Locates() {
+				options = append(options, web.Option{Value: string(f.Name), Label: r.Either(f.Label(), f.LabelEN())})
+			}
+		}
+		logins := r.Options("rules.logins", string(policy.LoginKey), string(policy.LoginOIDC))
+		out.Logins = web.Bind(r.Field("rules.logins", "checkbox", logins), out.Logins...)
+		out.Representatives = web.Bind(r.Field("rules.representatives", "checkbox", options), out.Representatives...)
+		closed := func(f exchange.Field) bool { return len(out.Fields[f]) == 0 }
+		r.Form.CheckLast(!slices.ContainsFunc(out.Representatives, closed), "rules.error.representatives")
+		v.Fields = append(v.Fields, r.Form.Take()...)
+	}
+	if !slices.Contains(out.Basis, policy.SubjectRequest) {
+		out.Logins = nil
+		out.Representatives = nil
+	}
 }
 
 func (v *ruleForm) bindLimits(r *web.Request, out *policy.Rule) {

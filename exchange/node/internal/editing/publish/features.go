@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 	"xinqiao/policy/catalogue"
 	"xinqiao/policy/rule"
 )
@@ -51,11 +52,19 @@ func (p *Publisher) checkRuleFeatures(b rule.Bundle) error {
 			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": params", ledger.FeatureLists))
 		case r.Watch && !p.host.Ledger.Enabled(ledger.FeatureWatches):
 			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": watch", ledger.FeatureWatches))
+		case needsOwnRecords(r) && !p.host.Ledger.Enabled(ledger.FeatureOwnRecords):
+			return fmt.Errorf("%w: %w", rule.ErrBundle,
+				disabled("rule "+r.ID+": subject_request", ledger.FeatureOwnRecords))
 		case r.IsMatch() && !p.host.Ledger.Enabled(ledger.FeatureMatches):
 			return fmt.Errorf("%w: %w", rule.ErrBundle, disabled("rule "+r.ID+": matches", ledger.FeatureMatches))
 		}
 	}
 	return nil
+}
+
+func needsOwnRecords(r policy.Rule) bool {
+	return len(r.Logins)+len(r.Representatives) > 0 ||
+		slices.ContainsFunc(r.To, func(to policy.Recipient) bool { return len(to.Roles) == 0 })
 }
 
 func disabled(what string, f ledger.Feature) error {

@@ -89,7 +89,8 @@ func settings(r policy.Rule) map[string]any {
 	s := map[string]any{"purposes": fileedit.Sorted(r.Purposes), "basis": fileedit.Sorted(r.Basis),
 		"statute": fileedit.Sorted(r.Statute), "limits batch": r.Limits.Batch, "limits matches": r.Limits.Matches,
 		"limits per_case": r.Limits.PerCase, "limits per_officer_day": r.Limits.PerOfficerDay, "retain": r.Retain,
-		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter)}
+		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter), "logins": fileedit.Sorted(r.Logins),
+		"representatives": fileedit.Sorted(r.Representatives)}
 	if slices.Contains(r.Basis, policy.Consent) { // never edited, but removed together with that basis
 		s["assurance"], s["confirm"], s["minor"] = r.Assurance, r.Confirm, r.GuardianOfYouth
 	}
@@ -130,7 +131,10 @@ func Modes(views []exchange.View) fileedit.Encoded {
 func rewriteRecipients(text []byte, was, now []policy.Recipient) ([]byte, error) {
 	entry := func(to policy.Recipient) fileedit.Mapping {
 		m := fileedit.Mapping{{Key: "dept", Value: string(to.Dept)},
-			{Key: "matters", Value: fileedit.Sorted(to.Matters)}, {Key: "roles", Value: fileedit.Sorted(to.Roles)}}
+			{Key: "matters", Value: fileedit.Sorted(to.Matters)}}
+		if len(to.Roles) > 0 {
+			m = append(m, fileedit.Pair{Key: "roles", Value: fileedit.Sorted(to.Roles)})
+		}
 		if to.Signed {
 			m = append(m, fileedit.Pair{Key: "signed", Value: true})
 		}
