@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/chromedp/cdproto/browser"
@@ -104,7 +105,7 @@ func (c *city) correctMaritalStatus(b *tab) {
 
 	b.followHere(`a[href$="field=marital_status"]`)
 	b.fill("#value", "已婚")
-	b.refuses("#text", "没有\u202e", "#correct", "粘贴")
+	b.refuses("#text", strings.Repeat("字", citizen.MaxText+1), "#correct", "请缩短")
 	b.inspectPhone("correction")
 	b.keeps("#value", "已婚")
 	b.fill("#text", "我没有离婚")
