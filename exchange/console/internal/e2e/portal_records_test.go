@@ -242,7 +242,7 @@ func (c *city) actForChild(b *tab) {
 	b.open("/accesses")
 	b.inspectPhone("acting-accesses")
 	b.unfold("details")
-	b.wants("可以代办", "由代办人", "在门户代办")
+	b.wants("人社申请核实", "可以代办", "公安收到 1 次查询，查的是户籍信息，由代办人", "在门户代办")
 	b.lacks("我要投诉")
 	b.inspect("portal-acting-accesses-open")
 	b.do(chromedp.EmulateViewport(375, 800))

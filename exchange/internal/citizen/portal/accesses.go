@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/policy"
 )
 
 // An accessesView has one page of cases in HTML, and all accesses in JSON.
@@ -54,6 +55,10 @@ func groupByCase(accesses []citizen.Access) (cases []*caseAccesses) {
 	byKey := map[[3]string]*caseAccesses{}
 	for _, a := range accesses {
 		key := [3]string{string(a.Requester), string(a.Matter), string(a.Case)}
+		if a.Basis == string(policy.SubjectRequest) { // its case number means nothing to the person
+			a.Case = ""
+			key[2] = fmt.Sprintln(a.Holder, a.Actor, a.Check)
+		}
 		if byKey[key] == nil {
 			byKey[key] = &caseAccesses{Newest: a, positions: map[string]int{}}
 			cases = append(cases, byKey[key])
