@@ -54,6 +54,6 @@ func (s *story) callPortal(ctx context.Context, method, path, token, body string
 
 // showPortal prints the portal's address and a number to log in with.
 func (s *story) showPortal() {
-	s.suggest("群众门户（演示登录号码 "+Wife().ID+"）：", "Open the citizen portal (demo login: "+Wife().ID+"):",
-		s.cluster.Portal)
+	s.suggest("群众门户（演示登录号码 "+Wife().ID+"，她的孩子："+Child().ID+"）：",
+		"Open the citizen portal (demo login: "+Wife().ID+"; her child: "+Child().ID+"):", s.cluster.Portal)
 }
