@@ -135,6 +135,8 @@ func (r *representing) setUp(t *testing.T) {
 func (r *representing) all(t *testing.T) {
 	r.selfService = newSelfService(r.m.centre)
 	t.Run("a mother sees her child's list and record, without locations", r.mother)
+	t.Run("certificates", r.certificates)
+	t.Run("corrections", r.corrections)
 	t.Run("guesses get one answer, and run out", r.guesses)
 	r.setUp(t)
 	t.Run("an adult's guardian consents until the register changes", r.guardian)

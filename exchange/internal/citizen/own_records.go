@@ -76,7 +76,13 @@ type Corrections interface {
 	// one is a Conflict.
 	File(ctx context.Context, who Login, f CorrectionForm) (Correction, error)
 	// List returns the person's corrections, newest first.
-	List(ctx context.Context, who Login) ([]Correction, error)
+	List(ctx context.Context, who Login) (CorrectionList, error)
+}
+
+// A CorrectionList is what the holders have of a person's corrections.
+type CorrectionList struct {
+	Corrections []Correction    `json:"corrections"`
+	Silent      []exchange.Dept `json:"silent"` // members that did not respond
 }
 
 // A CorrectionForm says what is wrong with a record that the person has fetched.

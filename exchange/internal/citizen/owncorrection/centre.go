@@ -90,27 +90,28 @@ func (s *Service) File(ctx context.Context, who citizen.Login, f citizen.Correct
 }
 
 // List implements citizen.Corrections.
-func (s *Service) List(ctx context.Context, who citizen.Login) ([]citizen.Correction, error) {
-	all := []citizen.Correction{}
+func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.CorrectionList, error) {
+	all := citizen.CorrectionList{Corrections: []citizen.Correction{}, Silent: []exchange.Dept{}}
 	if !s.party.Ledger.Enabled(ledger.FeatureOwnRecords) {
 		return all, nil
 	}
 	names, err := glossary.Read(ctx, s.party)
 	if err != nil {
-		return nil, err
+		return all, err
 	}
 	replies, err := s.network.CallAll(ctx, who, opList, nil)
 	for _, reply := range replies {
 		var list []citizen.Correction
 		if reply.Err != nil || json.Unmarshal(reply.Body, &list) != nil {
+			all.Silent = append(all.Silent, reply.Department)
 			continue
 		}
 		for _, c := range list {
 			c.Holder = reply.Department
-			all = append(all, named(c, names))
+			all.Corrections = append(all.Corrections, named(c, names))
 		}
 	}
-	slices.SortStableFunc(all, func(a, b citizen.Correction) int { return b.Filed.Compare(a.Filed) })
+	slices.SortStableFunc(all.Corrections, func(a, b citizen.Correction) int { return b.Filed.Compare(a.Filed) })
 	return all, err
 }
 
