@@ -56,8 +56,8 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "%s: read the trust file: %v\n", name, err)
 		return exitUsage
 	}
-	report, err := rejudge.CheckWith(file, file.size, trustFile,
-		verify.Options{FullNumbers: c.fullNumbers, Progress: verify.ProgressTo(stderr, name+": ", time.Now)})
+	report, err := rejudge.CheckWith(file, file.size, trustFile, verify.Options{FullNumbers: c.fullNumbers,
+		Now: time.Now(), Progress: verify.ProgressTo(stderr, name+": ", time.Now)})
 	if errors.Is(err, verify.ErrNotZip) {
 		fmt.Fprintf(stderr, "%s: %s: %v\n", name, c.file, err)
 		return exitUsage

@@ -22,7 +22,8 @@ import (
 func certifiable(q request, item exchange.CatalogueItem, t exchange.CertificateTerms, now time.Time) bool {
 	_, fault := ownrequest.CheckTerms(t, now)
 	showsNoValue := func(v exchange.View) bool { return v.Mode != exchange.Value && v.Mode != exchange.Mask }
-	return fault == "" && !q.Watch && item.Table == nil && !item.IsMatch() && !slices.ContainsFunc(q.Views, showsNoValue)
+	return fault == "" && !q.Watch && item.Table == nil && !item.IsMatch() &&
+		!slices.ContainsFunc(q.Views, showsNoValue)
 }
 
 // certifyRecord signs the certificate that a person has asked for, if any. It says what the response discloses.

@@ -96,7 +96,8 @@ func (c correcting) keptValue(t *testing.T) {
 		t.Errorf("the centre sees %+v", x)
 	}
 	entry := got(node.EntryID(c.Nodes[demo.Minzheng], held.Access))(t)
-	got(admin.Erase().Call(ctx, c.Admin(t, demo.Minzheng), admin.EraseRequest{Entry: entry, Reason: ledger.EraseCourt}))(t)
+	got(admin.Erase().Call(ctx, c.Admin(t, demo.Minzheng),
+		admin.EraseRequest{Entry: entry, Reason: ledger.EraseCourt}))(t)
 	wait.Until(t, "erasure takes it off the list", func() bool {
 		return len(got(c.portal.List(ctx, who))(t).Corrections) == 0
 	})

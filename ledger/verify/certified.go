@@ -1,7 +1,6 @@
 package verify
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -157,10 +156,12 @@ func memberName(changes []change, dept exchange.Dept) ListName {
 }
 
 func (c *certificateCheck) checkValidity() error {
-	now := cmp.Or(c.Now, time.Now())
+	now := c.Now
 	issued := time.Unix(c.record.Issued, 0)
 	until := time.Unix(c.record.Until, 0)
 	switch {
+	case now.IsZero():
+		return fail(ReasonExpired, "", "checking a certificate needs the time in Options.Now")
 	case until.Sub(issued) > exchange.MaxCertificateLife:
 		return fail(ReasonExpired, "", "the certificate claims a longer validity than any may have")
 	case issued.After(now.Add(issuedAhead)):

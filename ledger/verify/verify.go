@@ -56,7 +56,7 @@ type Options struct {
 	Progress func(done, total uint64)
 	// FullNumbers unmasks the subjects' identifiers. For a range it lists them, so memory grows with the range.
 	FullNumbers bool
-	// Now is when a certificate must be valid. The default is the present.
+	// Now is when a certificate must be valid. Without it, none is proven.
 	Now time.Time
 }
 

@@ -22,10 +22,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
-	"xinqiao/ledger/verify"
 )
 
 // ownRecords has the wife log in through the identity provider, and use her own records and her child's.
@@ -168,13 +168,19 @@ func (c *city) downloadCertificate(b *tab) {
 	if !bytes.Contains(file, []byte("已婚")) || bytes.Contains(file, []byte("配偶姓名")) {
 		c.t.Errorf("the certificate does not have just the ticked field:\n%s", file)
 	}
-	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))))
-	if _, err := verify.Run(file, trust, nil); err != nil {
-		c.t.Errorf("the certificate: %v", err)
-	}
-	if _, err := verify.Run(bytes.ReplaceAll(file, []byte("已婚"), []byte("未婚")), trust, nil); err == nil {
-		c.t.Error("an edited certificate verifies")
-	}
+	c.verifyCertificate(file)
+}
+
+// verifyCertificate is a landlord with the verify page.
+func (c *city) verifyCertificate(file []byte) {
+	b := newBrowser(c.t)
+	b.openOffline(offline.Verify)
+	b.drop(map[string][]byte{"mine.html": file, "trust.json": must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))})
+	b.untilShown(".verdict.ok")
+	b.wants("仍在有效期内", "民政出具的记录证明", "已婚", "请核对身份证件")
+	b.drop(map[string][]byte{"edited.html": bytes.ReplaceAll(file, []byte("已婚"), []byte("未婚"))})
+	b.untilShown(".verdict.bad")
+	b.wants("“edited.html”被改动")
 }
 
 func (c *city) wifesKey() *gm.PrivateKey {

@@ -27,7 +27,8 @@ func withRequest[T any](fn func(context.Context, citizen.Login, request) (T, err
 	return func(ctx context.Context, who citizen.Login, raw []byte) ([]byte, error) {
 		var r request
 		if err := json.Unmarshal(raw, &r); err != nil {
-			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Msg: "the request is malformed"}
+			return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
+				Msg: "the request is malformed"}
 		}
 		v, err := fn(ctx, who, r)
 		if err != nil {
@@ -134,7 +135,8 @@ func (s *Service) file(ctx context.Context, who citizen.Login, r request) (citiz
 	if err != nil {
 		return citizen.Correction{}, err
 	}
-	c, err := s.register.FileCorrection(ctx, r.Access, exchange.CorrectionForm{Field: r.Field, Value: r.Value, Wish: r.Text})
+	c, err := s.register.FileCorrection(ctx, r.Access,
+		exchange.CorrectionForm{Field: r.Field, Value: r.Value, Wish: r.Text})
 	c.Item = body.Item
 	c.Field = r.Field
 	return s.describe(c), err
@@ -187,7 +189,8 @@ func (s *Service) maySee(ctx context.Context, who citizen.Login, c exchange.Corr
 		}
 		rules, err := s.party.Reader.RulesOf(v, c.Holder, c.Item, words)
 		ok = slices.ContainsFunc(rules, func(r policy.Rule) bool {
-			return slices.Contains(r.Representatives, c.Field) && !v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)
+			return slices.Contains(r.Representatives, c.Field) &&
+				!v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)
 		})
 		return err
 	})

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"errors"
 	"syscall/js"
+	"time"
 
 	"xinqiao/exchange/internal/oversight/offline/wasm/bridge"
 	"xinqiao/exchange/lang"
@@ -32,7 +33,7 @@ func main() {
 func check(args []js.Value) (any, error) {
 	file := bridge.Bytes(args[0])
 	r, err := rejudge.CheckWith(bytes.NewReader(file), int64(len(file)), bridge.Bytes(args[1]),
-		verify.Options{FullNumbers: args[2].Truthy()})
+		verify.Options{FullNumbers: args[2].Truthy(), Now: time.Now()})
 	if errors.Is(err, verify.ErrNotZip) {
 		return nil, errors.New("not-evidence")
 	}
