@@ -106,33 +106,38 @@ func checkResumed(t *testing.T, c nodetest.Processes, draft cases.Case, total in
 	}
 }
 
-// giveOperatorKey signs a new network's roster again, with a key for one operator, and returns the private key's file.
-func giveOperatorKey(t *testing.T, site demo.Site, id exchange.Operator) string {
+// giveOperatorKeys signs a new network's roster again with keys for some operators, and returns their private files.
+func giveOperatorKeys(t *testing.T, site demo.Site, ids ...exchange.Operator) map[exchange.Operator]string {
 	t.Helper()
-	key, keyErr := gm.GenerateKey(rand.Reader)
 	cfg, err := node.Load(site.Config)
-	if err := errors.Join(keyErr, err); err != nil {
+	if err != nil {
 		t.Fatal(err)
 	}
-	private, public := filepath.Join(t.TempDir(), "key"), filepath.Join(t.TempDir(), "key.pem")
-	for i := range cfg.Operators {
-		if cfg.Operators[i].ID == id {
-			cfg.Operators[i].Key = public
+	files := map[exchange.Operator]string{}
+	for i, o := range cfg.Operators {
+		if !slices.Contains(ids, o.ID) {
+			continue
+		}
+		key, err := gm.GenerateKey(rand.Reader)
+		files[o.ID] = filepath.Join(t.TempDir(), "key")
+		cfg.Operators[i].Key = files[o.ID] + ".pem"
+		if err := errors.Join(err, os.WriteFile(files[o.ID], gm.MarshalPrivatePEM(key), 0o600),
+			os.WriteFile(cfg.Operators[i].Key, gm.MarshalPublicPEM(key.Public()), 0o600)); err != nil {
+			t.Fatal(err)
 		}
 	}
 	standing, err := node.FoundingStanding(cfg.Genesis)
-	if err := errors.Join(err, os.WriteFile(private, gm.MarshalPrivatePEM(key), 0o600),
-		os.WriteFile(public, gm.MarshalPublicPEM(key.Public()), 0o600),
-		site.SignRoster(cfg.Operators, standing, time.Now())); err != nil {
+	if err := errors.Join(err, site.SignRoster(cfg.Operators, standing, time.Now())); err != nil {
 		t.Fatal(err)
 	}
-	return private
+	return files
 }
 
 func TestCaseCommands(t *testing.T) {
 	t.Parallel()
 	n := nodetest.BootstrapTLS13(t)
-	key := giveOperatorKey(t, n.Site(demo.Renshe), "op-0417")
+	key := giveOperatorKeys(t, n.Site(demo.Renshe), "op-0417")["op-0417"]
+	officers := giveOperatorKeys(t, n.Site(demo.Weijian), "op-0417", "op-0502")
 	c := clusterWithMatters(t, n, demo.Renshe)
 	dir, site := t.TempDir(), c.Site(demo.Renshe)
 	write := func(name, text string) string {
@@ -183,4 +188,5 @@ func TestCaseCommands(t *testing.T) {
 	xinqiao("applicant/name - -", "withdraw", draft.ID, "--party", "applicant", "--line", "1", "--officer", "op-0417")
 	xinqiao(draft.ID, "list")
 	xinqiao("fund zhujian cancelled", "close", draft.ID, "--operator", "op-0417")
+	t.Run("court orders and blocks", func(t *testing.T) { twoOfficersCommands(t, c, officers) })
 }

@@ -199,6 +199,10 @@ type Config struct {
 	Recalls Recalls
 	// Matches is optional in the same way.
 	Matches Matches
+	// CourtOrders is optional in the same way.
+	CourtOrders CourtOrders
+	// Blocks is optional in the same way.
+	Blocks Blocks
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
 	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a

@@ -28,6 +28,8 @@ func requestTypes() map[string]any {
 		"authorities/search": api.GivenSearch{}, "authorities/{id}/narrowing": api.Narrowing{},
 		"authorities/{id}/withdrawal": api.Withdrawal{}, "confirmations/{id}": api.Reply{},
 		"duties": api.Duty{}, "deceased": api.Deceased{}, "emergencies": api.Emergency{},
+		"court-orders": api.CourtOrder{}, "court-orders/statement": api.CourtOrder{}, "blocks": api.BlockForm{},
+		"blocks/{id}/statement": exchange.Lifting{}, "blocks/{id}/lifting": exchange.Lifting{},
 		"refusals": api.Refusal{}, "refusals/search": api.Refusal{}, "refusals/end": api.Reconsidered{},
 		"notices/{id}/delivery": api.Delivery{}, "notices/{id}/deferral": api.Deferral{},
 		"corrections": exchange.CorrectionForm{}, "corrections/{id}/answer": exchange.CorrectionRuling{},

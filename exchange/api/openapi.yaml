@@ -424,6 +424,132 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Authority'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/court-orders:
+    post:
+      tags: [authorities]
+      operationId: registerCourtOrder
+      summary: 登记司法文书 / Register a court order
+      description: >-
+        Scope `duty`; not for units. A member that the baseline lists under `courts` registers an order that two
+        officers have signed. The holder's rule must accept the basis `legal_claim`. Send the record's id as the
+        request's `authority`. Registering the same order again returns the first record in its present state.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CourtOrder'}
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/court-orders/statement:
+    post:
+      tags: [authorities]
+      operationId: courtOrderToSign
+      summary: 司法文书的待签内容 / Get what officers sign for a court order
+      description: >-
+        Scope `duty`; not for units. Stores nothing, and ignores `signatures`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CourtOrder'}
+      responses:
+        '200':
+          description: The bytes to sign.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OfficersStatement'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks:
+    post:
+      tags: [authorities]
+      operationId: addBlock
+      summary: 禁止代办 / Block a relationship
+      description: >-
+        Scope `block`; only at the holder of an item that the baseline lists under `relationships`. From the response
+        on, no department lets the actor act for the subject, whatever evidence they bring.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BlockForm'}
+      responses:
+        '200':
+          description: The block.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Block'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    get:
+      tags: [authorities]
+      operationId: blocks
+      summary: 禁止代办记录 / List blocks
+      description: >-
+        Scope `block`. This department's blocks and those of its withdrawn predecessors, lifted ones too. Each
+        register's are listed oldest first. The read is audited.
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of blocks.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BlockList'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks/{id}/statement:
+    post:
+      tags: [authorities]
+      operationId: liftingToSign
+      summary: 解除禁止的待签内容 / Get what officers sign to lift a block
+      description: >-
+        Scope `block`. Stores nothing, and ignores `signatures`.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Lifting'}
+      responses:
+        '200':
+          description: The bytes to sign.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OfficersStatement'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks/{id}/lifting:
+    post:
+      tags: [authorities]
+      operationId: liftBlock
+      summary: 解除禁止代办 / Lift a block
+      description: >-
+        Scope `block`. Needs two serving officers' signatures. Other blocks of the same people stay in force. Repeating
+        the request changes nothing.
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Lifting'}
+      responses:
+        '200':
+          description: The lifted block.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Block'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/deceased:
     post:
       tags: [authorities]
@@ -2998,6 +3124,75 @@ components:
               act: {type: string, minLength: 1, examples: [公共租赁住房管理办法]}
               article: {type: string, minLength: 1, examples: [第七条]}
               duty: {type: string, minLength: 1, description: 'The duty that the article assigns to the department.', examples: [审核申请人的婚姻状况]}
+    CourtOrder:
+      type: object
+      additionalProperties: false
+      required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, number, document]
+      properties:
+        provider: {$ref: '#/components/schemas/Dept'}
+        subject: {$ref: '#/components/schemas/Subject'}
+        matter: {$ref: '#/components/schemas/Matter'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
+        periodic: {type: boolean, description: Must not be true.}
+        purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        notAfter: {type: string, format: date-time, description: At most a year from now.}
+        params: {$ref: '#/components/schemas/CoveredParams'}
+        maxReads: {type: integer, minimum: 1, maximum: 4294967295}
+        number: {type: string, minLength: 1, maxLength: 64, description: The person sees it.}
+        document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
+        signatures: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
+    OfficerSignature:
+      type: object
+      additionalProperties: false
+      required: [by, value]
+      properties:
+        by: {type: string, description: Roster ID.}
+        value: {type: string, contentEncoding: base64, description: 'SM2 with SM3 over the message, DER.'}
+    OfficersStatement:
+      type: object
+      required: [message]
+      properties:
+        message: {type: string, contentEncoding: base64, description: 'The bytes to sign, domain included.'}
+    BlockForm:
+      type: object
+      description: Lists every known identifier of the protected person (`subject`) and of the blocked one (`actor`).
+      additionalProperties: false
+      required: [subject, actor, reason, document, officer]
+      properties:
+        subject: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
+        actor: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
+        reason: {type: string, enum: [custody, protection_order]}
+        document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
+        officer: {type: string, description: Roster ID of the officer who has seen the ruling.}
+    Block:
+      type: object
+      description: The people are missing if it is lifted, is a predecessor's, or is newer than a restored backup.
+      required: [id, register, since]
+      properties:
+        id: {type: string}
+        register: {$ref: '#/components/schemas/Dept'}
+        subject: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
+        actor: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
+        reason: {type: string, enum: [custody, protection_order]}
+        document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
+        officer: {type: string, description: Roster ID of the officer who has seen the ruling.}
+        since: {type: string, format: date-time}
+        lifted: {type: string, format: date-time}
+        liftedBy: {type: array, items: {type: string}}
+    BlockList:
+      type: object
+      required: [blocks]
+      properties:
+        blocks: {type: array, items: {$ref: '#/components/schemas/Block'}}
+        next: {type: string}
+    Lifting:
+      type: object
+      additionalProperties: false
+      required: [document]
+      properties:
+        document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
+        signatures: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
     Emergency:
       type: object
       additionalProperties: false

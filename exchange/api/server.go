@@ -62,7 +62,7 @@ func (rt route) readsReplica() bool {
 		return rest != "checkpoint" // it states its own size
 	case "matches":
 		return rest == "{id}/reports/{report}"
-	case "authorities", "licences", "confirmations", "cases":
+	case "authorities", "licences", "confirmations", "cases", "court-orders":
 		return rt.method == http.MethodGet && resource != "cases" ||
 			slices.Contains([]string{"search", "notice", "statement", "plan"}, rest)
 	}
@@ -75,7 +75,7 @@ const pieces = "/api/v1/files/{id}/pieces/{number}"
 // routes lists everything the API answers. A test holds it against openapi.yaml.
 func routes() []route {
 	domains := slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(),
-		oversightRoutes(), matchRoutes())
+		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes())
 	return slices.Concat(domains, []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},

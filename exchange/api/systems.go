@@ -19,7 +19,7 @@ const (
 	ScopeExchange   Scope = "exchange"   // ask, and read own answers
 	ScopeConsent    Scope = "consent"    // register and withdraw authority records
 	ScopePortal     Scope = "portal"     // with consent: say that the person has logged in to it themselves
-	ScopeDuty       Scope = "duty"       // register statutory duties, for which nobody is asked
+	ScopeDuty       Scope = "duty"       // register statutory duties and court orders, for which nobody is asked
 	ScopeEmergency  Scope = "emergency"  // declare emergencies
 	ScopeCatalogue  Scope = "catalogue"  // read the catalogue
 	ScopeLedger     Scope = "ledger"     // search the ledger, take evidence, read flags and reviews
@@ -83,7 +83,7 @@ func (c Config) checkSystem(sys System) error {
 	for _, scope := range sys.Scopes {
 		switch scope {
 		case ScopeExchange, ScopeConsent, ScopePortal, ScopeDuty, ScopeCatalogue, ScopeLedger, ScopeNotice:
-		case ScopeEmergency, ScopeCorrection, ScopeDisposal, ScopeLicence, ScopeChange:
+		case ScopeEmergency, ScopeCorrection, ScopeDisposal, ScopeLicence, ScopeChange, ScopeBlock:
 			if sys.Unit != "" {
 				return fmt.Errorf("the scope %q is not available to a unit's system: remove the scope or the unit",
 					scope)

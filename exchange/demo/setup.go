@@ -305,7 +305,7 @@ func (f *founder) config(dept exchange.Dept, ports []string, token string) node.
 			Scopes: []api.Scope{api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeDuty, api.ScopeEmergency,
 				api.ScopeCatalogue, api.ScopeLedger, api.ScopeNotice, api.ScopeCorrection, api.ScopeDisposal,
 				api.ScopeLicence,
-				api.ScopeChange}}},
+				api.ScopeChange, api.ScopeBlock}}},
 		Engine: f.name, LogLevel: "info"}
 }
 

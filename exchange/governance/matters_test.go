@@ -33,6 +33,13 @@ func TestBaselineKeysWaitForTheirFeatures(t *testing.T) {
 		t.Errorf("before the second feature: %v", err)
 	}
 	s.Features = append(s.Features, ledger.FeatureCitizens)
+	with = append(with, "courts: [gongan]\n"...)
+	for _, f := range []ledger.Feature{ledger.FeatureRepresentatives, ledger.FeatureCourtOrders} {
+		if _, err := s.NewBaseline(with); err == nil || !strings.Contains(err.Error(), "needs the feature "+string(f)) {
+			t.Errorf("before %s: %v", f, err)
+		}
+		s.Features = append(s.Features, f)
+	}
 	if _, err := s.NewBaseline(with); err != nil {
 		t.Errorf("after it: %v", err)
 	}

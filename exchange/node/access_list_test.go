@@ -69,9 +69,13 @@ func TestAccessList(t *testing.T) {
 	t.Run("an erased access is marked", c.erased)
 	t.Run("logins", c.loginMethods)
 	t.Run("every member checks the proof", c.membersCheck)
+	changes := reorganisation{c, founder.keys["authority"]}
+	t.Run("a court order", changes.courtOrder)
+	t.Run("blocks", changes.blocks)
 	t.Run("a deferred access appears when the deferral ends", c.deferred)
 	t.Run("a silent member is named", c.silent)
-	t.Run("reorganisation", reorganisation{c, founder.keys["authority"]}.run)
+	t.Run("reorganisation", changes.run)
+	t.Run("blocks survive withdrawals", changes.inheritedBlocks)
 	t.Run("a login expires", c.expiry)
 }
 

@@ -17,13 +17,21 @@ import (
 
 func (c *centre) giveOfficersKeys(t *testing.T) {
 	c.officers = map[exchange.Operator]*gm.PrivateKey{}
-	config := c.Config(t, demo.Renshe)
-	for i, o := range config.Operators[:2] {
+	for _, o := range c.Config(t, demo.Renshe).Operators[:2] {
 		c.officers[o.ID] = got(gm.GenerateKey(rand.Reader))(t)
+	}
+	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu, demo.Gongan} {
+		c.enrolOfficers(t, dept)
+	}
+}
+
+func (c *centre) enrolOfficers(t *testing.T, dept exchange.Dept) {
+	config := c.Config(t, dept)
+	for i, o := range config.Operators[:2] {
 		config.Operators[i].Key = filepath.Join(t.TempDir(), "key.pem")
 		got(0, os.WriteFile(config.Operators[i].Key, gm.MarshalPublicPEM(c.officers[o.ID].Public()), 0o600))(t)
 	}
-	got(0, c.Site(demo.Renshe).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t),
+	got(0, c.Site(dept).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t),
 		time.Now()))(t)
 }
 

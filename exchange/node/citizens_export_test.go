@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/accesslist"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/block"
 	"xinqiao/exchange/internal/supply/delivery"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/verify"
@@ -73,3 +74,9 @@ func (a alteringNetwork) Handle(op string, honest citizen.Handler) {
 
 // Matters returns a node's registry of matter definitions.
 func Matters(n *Node) *definition.Registry { return n.publisher.Matters() }
+
+// Blocks returns a node's service for blocks.
+func Blocks(n *Node) *block.Service { return n.front.API.Blocks.(*block.Service) }
+
+// Party returns what writes to the ledger for a node.
+func Party(n *Node) *party.Party { return n.broker.Party() }

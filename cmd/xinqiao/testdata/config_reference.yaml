@@ -453,11 +453,11 @@ sections:
       - key: systems[].scopes
         default: *none
         en: "Any of `exchange`, `consent`, `portal`, `duty`, `emergency`, `catalogue`, `ledger`, `notice`, \
-          `disposal`, `licence`, `correction`, `change`. A unit cannot have `emergency`, `disposal`, `licence`, \
-          `correction` or `change`."
+          `disposal`, `licence`, `correction`, `change`, `block`. A unit cannot have `emergency`, `disposal`, \
+          `licence`, `correction`, `change` or `block`."
         zh: "权限范围，可选 `exchange`、`consent`、`portal`、`duty`、`emergency`、`catalogue`、`ledger`、`notice`、\
-          `disposal`、`licence`、`correction`、`change`。下属单位不得使用 `emergency`、`disposal`、`licence`、\
-          `correction` 和 `change`。"
+          `disposal`、`licence`、`correction`、`change`、`block`。下属单位不得使用 `emergency`、`disposal`、`licence`、\
+          `correction`、`change` 和 `block`。"
       - key: systems[].expires
         default: *required
         en: Expiry of the system's access, RFC 3339.

@@ -153,21 +153,17 @@ func parseView(text string) (map[string]string, error) {
 // Hashes reads files of which the node only gets to know the SM3. Nobody could tell later that there was
 // nothing in one: a scan that has failed, or standard input that another flag has read.
 func Hashes() cli.Parser {
-	nothing := fmt.Sprintf("%x", gm.Emmansun().Sum(nil))
 	return func(cmd *cobra.Command, said []string) (any, error) {
-		var list []string
-		for _, path := range said {
-			hash, err := fileio.HashFile(cmd, path)
-			if err == nil && hash == nothing {
-				err = cli.Errorf("evidence file %s is empty", path)
-			}
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, hash)
-		}
-		return list, nil
+		return Each(func(path string) (string, error) { return hashEvidence(cmd, path) })(cmd, said)
 	}
+}
+
+func hashEvidence(cmd *cobra.Command, path string) (string, error) {
+	hash, err := fileio.HashFile(cmd, path)
+	if err == nil && hash == fmt.Sprintf("%x", gm.Emmansun().Sum(nil)) {
+		err = cli.Errorf("evidence file %s is empty", path)
+	}
+	return hash, err
 }
 
 // Subject reads somebody's identifier from a file, so that it stands in no command line or shell history.

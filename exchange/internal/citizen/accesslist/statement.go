@@ -231,6 +231,9 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	if err == nil && q.Authority != nil && e.Access.Outcome != exchange.Refused {
 		if record, err := authority.Decode(q.Authority.Record); err == nil {
 			d.Basis = string(record.Basis)
+			if record.Order != nil && withLaws {
+				d.Laws = []string{singleSpaced(record.Order.Number)}
+			}
 			for _, statute := range record.Statute {
 				if withLaws {
 					d.Laws = append(d.Laws, singleSpaced(statute.Citation()))

@@ -26,7 +26,7 @@ type accessesView struct {
 type caseAccesses struct {
 	Newest                 citizen.Access
 	Alike                  [][]citizen.Access // those of one element differ only in time
-	Items, Laws            []string
+	Items, Laws, Orders    []string
 	Count, Denied, Misused int
 	positions              map[string]int // in Alike
 }
@@ -38,7 +38,11 @@ func (c *caseAccesses) add(a citizen.Access) {
 	if _, ok := c.positions[key]; !ok {
 		c.positions[key], c.Alike = len(c.Alike), append(c.Alike, nil)
 		c.Items = slices.Compact(slices.Sorted(slices.Values(append(c.Items, string(a.Item)))))
-		c.Laws = slices.Compact(slices.Sorted(slices.Values(append(c.Laws, a.Laws...))))
+		cited := &c.Laws
+		if a.Basis == "legal_claim" {
+			cited = &c.Orders
+		}
+		*cited = slices.Compact(slices.Sorted(slices.Values(append(*cited, a.Laws...))))
 	}
 	c.Alike[c.positions[key]] = append(c.Alike[c.positions[key]], a)
 	c.Count++

@@ -304,7 +304,7 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 		return registered{}, err
 	}
 	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: party.Nonce()}}
-	if record.Collection.Own != nil {
+	if record.Collection.Own != nil || record.Order != nil {
 		if rec.Salt, err = m.ownSalt(id, raw); err != nil {
 			return registered{}, err
 		}

@@ -30,7 +30,7 @@ func (m *Manager) checkNotMoved(ctx context.Context, op string, c exchange.Cover
 // old lead may keep a step in it. An emergency is not held up by a matter's code.
 func opensNewWork(form any) bool {
 	switch form.(type) {
-	case exchange.ConsentForm, exchange.DutyForm, exchange.DeceasedForm:
+	case exchange.ConsentForm, exchange.DutyForm, exchange.DeceasedForm, exchange.CourtOrderForm:
 		return true
 	}
 	return false

@@ -146,7 +146,7 @@ func (m *Manager) sameOwn(id ledger.ID, f exchange.ConsentForm, law profile.Prof
 	return err
 }
 
-// ownSalt returns the salt for a consent that its subject has signed: that of the first time,
+// ownSalt returns the salt for a signed consent or a court order: that of the first time,
 // since what was appended then may still come.
 func (m *Manager) ownSalt(id ledger.ID, record []byte) (gm.Digest, error) {
 	before, known, err := m.authorities.Get([]byte(id.String()))

@@ -134,10 +134,12 @@ func (m *Manager) Adopt(ctx context.Context, access ledger.Entry, body ledger.Bo
 		}
 		return nil
 	}
-	// The holder wrote the detail, so only this department's own signature vouches for the unit in it.
+	// The holder wrote the detail, so only this department's own signature vouches for the request in it.
 	key, ok := m.party.Signers(q.RequesterCert)
 	if !ok || party.OpenSigned(m.party.Engine, key.Public, grounds.DomainRequest, body.Request, &q) != nil {
 		q.Operator.Unit = ""
+	} else if err := m.cfg.Notices.Recover(ctx, q, access); err != nil {
+		return err
 	}
 	if err := m.adoptCase(ctx, q); err != nil {
 		return err

@@ -110,6 +110,11 @@ type delivery struct {
 // information and are owed none.
 func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.Entry, outcome exchange.Outcome,
 	retain string) ([]records.Change, error) {
+	return tr.prepareAt(ctx, tr.party.Clock(), q, entry, outcome, retain)
+}
+
+func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Request, entry ledger.Entry,
+	outcome exchange.Outcome, retain string) ([]records.Change, error) {
 	if q.Subject.Kind != exchange.Person {
 		return nil, nil
 	}
@@ -121,8 +126,8 @@ func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.
 	if err := tr.party.Ledger.Read(ctx, func(v *ledger.View) (err error) { words, err = tr.party.Reader.Words(v); return err }); err != nil {
 		tr.party.Log.Debug("failed to read the legal texts for a notice", "err", err)
 	}
-	told, now := tr.textsUnder(words.Baseline), tr.party.Clock()
-	n := notice{Author: entry.Author, Entry: entry.ID, At: now.UnixMilli(), Subject: q.Subject, Item: q.Item,
+	told := tr.textsUnder(words.Baseline)
+	n := notice{Author: entry.Author, Entry: entry.ID, At: at.UnixMilli(), Subject: q.Subject, Item: q.Item,
 		Views: q.Views, Params: q.Params, Outcome: outcome,
 		Purpose: q.Purpose, Matter: q.Matter, Case: q.Case.Case, Unit: q.Operator.Unit, Basis: basis.Basis, Statutes: basis.Statute, Retain: retain,
 		Template: told.newest().hash}
@@ -246,7 +251,7 @@ func (tr *Tracker) loadNotice(id ledger.ID) (n notice, err error) {
 	if len(n.Parts) > 0 {
 		return tr.expand(n)
 	}
-	if known {
+	if known && !n.outlivesErasure() {
 		var gone bool
 		_, gone, err = tr.party.Ledger.Erased(n.Author, n.Entry)
 		known = !gone
@@ -308,6 +313,9 @@ func (tr *Tracker) Lock(id ledger.ID) (unlock func()) {
 
 // Erase returns the changes that delete the notice of a request. The caller holds Lock until they are committed.
 func (tr *Tracker) Erase(id ledger.ID) []records.Change {
+	if n, _, _ := tr.notices.Get(id[:]); n.outlivesErasure() { // one that cannot be read cannot be delivered either
+		return nil
+	}
 	return append(tr.eraseCombined(id), tr.notices.Unset(id[:]), tr.due.Unset(id[:]))
 }
 
@@ -333,7 +341,7 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 		return none, err
 	}
 	if changed {
-		kept, err := tr.notices.Set(id[:], n.stored())
+		kept, err := tr.store(id, n)
 		if err != nil {
 			return none, err
 		}

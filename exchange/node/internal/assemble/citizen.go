@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/citizen/owncorrection"
 	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/internal/citizen/public"
+	"xinqiao/exchange/internal/privacy/block"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/query"
@@ -41,13 +42,15 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
 		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(),
 		MayAct: b.Broker.Consents().MayAct})
-	noBlocks := func(context.Context, exchange.Subject, exchange.Subject) (bool, error) { return false, nil }
-	records, representation := newOwnRequests(b, network, members, noBlocks)
+	predecessors := host.NewPredecessors(h)
+	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Broker.View, Predecessor: predecessors.Keys})
+	network.HandleMember(block.OpCheck, blocks.Answer)
+	records, representation := newOwnRequests(b, network, members, blocks.Blocked)
 	corrections := owncorrection.New(p, network, broker.OwnRequestsOf(b.Broker))
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,
-		Predecessor: host.NewPredecessors(h).Keys})
+		Predecessor: predecessors.Keys})
 	held := holdings.New(holdings.Config{Party: p, Network: network, Consents: b.Broker.Consents(), Cases: work.Cases,
 		Deposits: supply.Deposits, About: b.Query.Subjects().About})
 	complaints := complaint.New(complaint.Config{Party: p, Journal: core.Events.Journal, Access: accesses.Find,
@@ -79,6 +82,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 					Statements: accesses, Topics: topics, Priority: h.Priority, OwnRecords: records,
 					Corrections: corrections, Representation: representation}
 				f.API.Feedback = complaints
+				f.API.Blocks = blocks
 				f.Console.Complaints, f.Console.Disclosures, f.Console.Topics = complaints, register, topics
 				if h.Config.Listen.Portal != "" {
 					f.Console.Inquiries, f.Console.PortalURL = network, host.PortalURL(h.Config)

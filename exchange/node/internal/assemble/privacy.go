@@ -24,6 +24,7 @@ func NewPrivacy(b Base, core Core) Privacy {
 			b.whenCurrent(func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) })},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls
+			f.API.CourtOrders = b.Broker.Consents()
 			f.Peer.Corrector, f.Peer.Details = corrector{b.Broker}, b.Broker.Recovery()
 			admin.ListNotices().Handle(f.Admin, anyCaller(b.Service.Notices))
 			admin.ListInquiries().Handle(f.Admin, anyCaller(b.Service.Inquiries))

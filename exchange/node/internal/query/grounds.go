@@ -164,6 +164,10 @@ func basisOf(r authority.Record) *audit.Basis {
 		b.Incident, b.Reason = i.Number, string(i.Reason)
 		b.Witnesses = []exchange.Operator{i.Officer.Operator, i.Second.Operator}
 	}
+	if o := r.Order; o != nil {
+		b.Order = o.Number
+		b.Witnesses = []exchange.Operator{o.Officers[0].Ticket.Operator, o.Officers[1].Ticket.Operator}
+	}
 	b.Witnesses = slices.DeleteFunc(b.Witnesses, func(o exchange.Operator) bool { return o == "" })
 	return b
 }

@@ -6,5 +6,6 @@ import "github.com/spf13/cobra"
 // Commands returns the commands of this help group.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{newConsentCommand(), newNoticeCommand(), newEmergencyCommand(), newCorrectionCommand(),
-		newRecallCommand(), newDisposalCommand(), newLicenceCommand(), newDepositCommand(), newCaseCommand()}
+		newRecallCommand(), newDisposalCommand(), newLicenceCommand(), newDepositCommand(), newCaseCommand(),
+		newBlockCommand()}
 }

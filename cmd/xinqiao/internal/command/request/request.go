@@ -13,7 +13,7 @@ import (
 // Commands returns the commands of this help group.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{newAskCommand(), newCallCommand(), newCopyCommand(), newDutyCommand(),
-		newEventCommand(), newMatchCommand(), newWatchCommand()}
+		newCourtOrderCommand(), newEventCommand(), newMatchCommand(), newWatchCommand()}
 }
 
 // parseStatute reads ACT:ARTICLE:DUTY.

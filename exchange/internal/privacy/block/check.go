@@ -1,0 +1,83 @@
+package block
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+)
+
+// OpCheck is the member operation that Answer serves.
+const OpCheck = "blocked"
+
+// checkRequest is the request of OpCheck. The response is a Boolean.
+type checkRequest struct {
+	Register exchange.Dept    `cbor:"1,keyasint"`
+	Subject  exchange.Subject `cbor:"2,keyasint"`
+	Actor    exchange.Subject `cbor:"3,keyasint"`
+}
+
+// Blocked reports whether any register has blocked actor from acting for subject. It sees every block that was added
+// before the call. Unless it finds one, it fails with a retryable error while a register does not answer.
+func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject) (bool, error) {
+	registers, failure := s.registers(ctx)
+	for _, r := range registers {
+		blocked, err := s.ask(ctx, r, checkRequest{Register: r.key.Author, Subject: subject, Actor: actor})
+		if err != nil {
+			s.party.Log.Warn("failed to check a register's blocks", "register", r.key.Key, "block_key", r.keyName(),
+				"err", err)
+			failure = unanswered(r.key.Author, err)
+		} else if blocked {
+			return true, nil
+		}
+	}
+	return false, failure
+}
+
+// ask returns the answer of the first of a register's keepers that has one.
+func (s *Service) ask(ctx context.Context, r register, q checkRequest) (blocked bool, err error) {
+	err = errors.New("the register was withdrawn without a successor")
+	for _, keeper := range r.keepers {
+		var response []byte
+		if response, err = s.cfg.Send(ctx, keeper, OpCheck, canon.MustMarshal(q)); err == nil {
+			err = canon.Unmarshal(response, &blocked)
+			break
+		}
+	}
+	return blocked, err
+}
+
+// Answer tells a member whether a pair is blocked. A hit is an audited read.
+func (s *Service) Answer(ctx context.Context, from exchange.Dept, request []byte) ([]byte, error) {
+	var q checkRequest
+	if err := canon.Unmarshal(request, &q); err != nil {
+		return nil, invalid("", "the request is malformed")
+	}
+	registers, err := s.registers(ctx)
+	i := slices.IndexFunc(registers, func(r register) bool { return r.key.Author == q.Register })
+	if i < 0 {
+		return nil, cmp.Or(err, invalid("", "the request names no register with blocks"))
+	}
+	f, err := s.factsOf(ctx, registers[i])
+	if err != nil {
+		return nil, err
+	}
+	id, err := f.inForce(ctx, q.Subject, q.Actor)
+	if err == nil && id != "" {
+		err = s.cfg.Audit(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: string(from),
+			For: map[string]string{"block": id}}, "")
+	}
+	if err != nil {
+		return nil, err
+	}
+	return canon.Marshal(id != "")
+}
+
+func unanswered(register exchange.Dept, cause error) error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: op, Err: cause,
+		Msg:  "cannot check the relationships that the register " + string(register) + " has blocked",
+		Hint: "retry with the same idempotency key; if it persists, see xinqiao manual privacy/blocks"}
+}

@@ -1,0 +1,158 @@
+package block
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"sort"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/normalize"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+)
+
+const (
+	purpose   = "block" // of tags and sealed content
+	allBlocks = "all"   // the list that has every block
+)
+
+// detail is the sealed content of a block's fact. It does not name the two people.
+type detail struct {
+	Form     gm.Digest            `cbor:"1,keyasint"` // a tag of the whole form
+	Reason   exchange.BlockReason `cbor:"2,keyasint"`
+	Document string               `cbor:"3,keyasint"`
+	Officer  exchange.Operator    `cbor:"4,keyasint"`
+}
+
+// lifting is the sealed content of the fact that ends a block.
+type lifting struct {
+	Document string            `cbor:"1,keyasint"`
+	Officers authority.Signers `cbor:"2,keyasint"`
+}
+
+// facts reads one register's blocks with its keys.
+type facts struct {
+	party    *party.Party
+	register exchange.Dept
+	keys     party.Keys
+}
+
+// keyName identifies the master key, so that another keyring fails instead of finding no block.
+func (f facts) keyName() (gm.Digest, error) { return f.keys.LocalTag(purpose, nil) }
+
+// pair names the list of the blocks between two identifiers, however they are spelt.
+func (f facts) pair(subject, actor exchange.Subject) string {
+	key := func(s exchange.Subject) string { return normalize.Subject(s, f.party.Population).Key() }
+	return "pair\x00" + key(subject) + "\x00" + key(actor)
+}
+
+func linkName(list string, n int) string { return fmt.Sprintf("link\x00%d\x00%s", n, list) }
+
+func liftingName(id string) string { return "lifting\x00" + id }
+
+// find returns the key that stands for a name, and its fact or nil.
+func (f facts) find(ctx context.Context, name string) (string, *ledger.Fact, error) {
+	tag, err := f.keys.LocalTag(purpose, []byte(name))
+	if err != nil {
+		return "", nil, err
+	}
+	key := hex.EncodeToString(tag[:len(ledger.ID{})])
+	fact, err := f.party.Fact(ctx, ledger.FactBlock, key)
+	return key, fact, party.LedgerError(op, err)
+}
+
+// block returns the fact of one of the register's blocks, or nil.
+func (f facts) block(ctx context.Context, id string) (*ledger.Fact, error) {
+	fact, err := f.party.Fact(ctx, ledger.FactBlock, id)
+	if fact == nil || fact.Author != f.register || fact.Commitment == (gm.Digest{}) || isLink(fact) {
+		return nil, party.LedgerError(op, err)
+	}
+	return fact, err
+}
+
+func isLink(fact *ledger.Fact) bool { return exchange.ValidID(string(fact.Content)) }
+
+// each calls fn with the blocks of a list and their positions, until it returns false. A link counts only if it has
+// its block's commitment: the others are left from attempts that did not finish.
+func (f facts) each(ctx context.Context, list string, from int, fn func(int, *ledger.Fact) (bool, error)) error {
+	for n := from; ; n++ {
+		_, link, err := f.find(ctx, linkName(list, n))
+		if link == nil || err != nil {
+			return err
+		}
+		block, err := f.block(ctx, string(link.Content))
+		if err != nil {
+			return err
+		}
+		if block == nil || block.Commitment != link.Commitment || link.Author != f.register {
+			continue
+		}
+		if more, err := fn(n, block); !more || err != nil {
+			return err
+		}
+	}
+}
+
+// nextLink returns the key of the first free position in a list. Lists have no gaps.
+func (f facts) nextLink(ctx context.Context, list string) (string, error) {
+	var failure error
+	free := func(n int) bool {
+		_, link, err := f.find(ctx, linkName(list, n))
+		failure = errors.Join(failure, err)
+		return link == nil
+	}
+	bound := 1
+	for !free(bound) {
+		bound *= 2
+	}
+	key, _, err := f.find(ctx, linkName(list, sort.Search(bound, free)))
+	return key, errors.Join(failure, err)
+}
+
+// inForce returns the id of a block of the pair that has not been lifted, or "".
+func (f facts) inForce(ctx context.Context, subject, actor exchange.Subject) (id string, err error) {
+	err = f.each(ctx, f.pair(subject, actor), 0, func(_ int, block *ledger.Fact) (bool, error) {
+		_, lifted, err := f.find(ctx, liftingName(block.Key))
+		if lifted == nil {
+			id = block.Key
+		}
+		return id == "", err
+	})
+	return id, err
+}
+
+// appendSealed sets a fact whose content only the register's keys open.
+func (f facts) appendSealed(ctx context.Context, key string, commitment gm.Digest, content any) error {
+	sealed, err := f.keys.SealLocal(purpose, []byte(key), canon.MustMarshal(content))
+	if err != nil {
+		return err
+	}
+	return f.set(ctx, ledger.FactChange{Type: ledger.FactBlock, Key: key, Content: sealed, Commitment: commitment})
+}
+
+func (f facts) open(fact *ledger.Fact, content any) error {
+	plain, err := f.keys.OpenLocal(purpose, []byte(fact.Key), fact.Content)
+	if err != nil {
+		return err
+	}
+	return canon.Unmarshal(plain, content)
+}
+
+// set sets facts in one frame.
+func (f facts) set(ctx context.Context, changes ...ledger.FactChange) error {
+	var entries []ledger.Entry
+	for _, c := range changes {
+		c.Action = ledger.Set
+		entry, err := f.party.FactEntry(c)
+		if err != nil {
+			return err
+		}
+		entries = append(entries, entry)
+	}
+	return f.party.Append(ctx, op, entries...)
+}

@@ -1,0 +1,201 @@
+package node_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/ledger"
+	"xinqiao/policy"
+)
+
+func passport(number string) exchange.Subject {
+	return exchange.Subject{Kind: exchange.Person, Document: exchange.Passport, Country: "FRA", ID: number,
+		BirthDate: "1990-01-31"}
+}
+
+func blockOf(actor ...exchange.Subject) exchange.BlockForm {
+	return exchange.BlockForm{Subject: []exchange.Subject{demo.Child()}, Actor: actor, Reason: exchange.BlockCustody,
+		Document: strings.Repeat("d8", 32), Officer: handler}
+}
+
+// wantBlocked asks a node that is no register about the demo's child.
+func (c *centre) wantBlocked(t *testing.T, actor exchange.Subject, want bool) {
+	t.Helper()
+	blocked := got(node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), actor))(t)
+	if blocked != want {
+		t.Errorf("blocked is %t", blocked)
+	}
+}
+
+func (c *centre) wantUnanswered(t *testing.T, register exchange.Dept) {
+	t.Helper()
+	_, err := node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), demo.Widow())
+	if !exchange.Is(err, exchange.Unavailable) || !strings.Contains(exchange.AsError(err).Msg, string(register)) {
+		t.Errorf("without an answer of %s: %v", register, err)
+	}
+}
+
+func (c *centre) signLifting(t *testing.T, at exchange.Dept, id string) exchange.Lifting {
+	l := exchange.Lifting{Document: strings.Repeat("e9", 32)}
+	l.Signatures = c.signByOfficers(t, got(c.Clients[at].LiftingToSign(t.Context(), id, l))(t))
+	return l
+}
+
+// setBlockKey writes a department's FactBlockKey with a key that it does not have.
+func (c *centre) setBlockKey(t *testing.T, dept exchange.Dept) {
+	p := node.Party(c.Nodes[dept])
+	baseline := got(p.Fact(t.Context(), ledger.FactBaseline, string(exchange.Authority)))(t)
+	change := ledger.FactChange{Type: ledger.FactBlockKey, Key: string(dept), Action: ledger.Set,
+		Content: canon.MustMarshal([]uint64{baseline.Version})}
+	if old := got(p.Fact(t.Context(), change.Type, change.Key))(t); old != nil {
+		change.Replaces = old.Version
+		change.Content = old.Content
+	}
+	check(t, p.Append(t.Context(), "test", got(p.FactEntry(change))(t)))
+}
+
+func (r reorganisation) blocks(t *testing.T) {
+	register := r.Clients[demo.Shuiwu]
+	order := blockOf(demo.Wife(), passport("TEST12AB34"))
+	if _, err := register.Block(t.Context(), client.NewKey(), order); !exchange.Is(err, exchange.Invalid) {
+		t.Errorf("a member that is no register: %v", err)
+	}
+	r.setBlockKey(t, demo.Zhujian) // nobody asks it, or every check below would fail
+	item := demo.Catalogue(demo.Shuiwu)[0]
+	r.changeBaseline(t, "relationships:\n", fmt.Sprintf(
+		"relationships:\n  - {kind: guardian, holder: shuiwu, item: %s, fields: [%s]}\n",
+		item.Item, item.Fields[0].Name))
+	r.malformedBlocks(t)
+	var backup bytes.Buffer
+	got(r.Nodes[demo.Shuiwu].Backup(t.Context(), node.BackupRequest{}, &backup))(t)
+
+	consent := form(demo.Child(), "ZJ-BLOCKED", 5)
+	consent.Guardian = &exchange.Deputy{Subject: demo.Wife(), Evidence: []string{order.Document}, MinorsView: "agrees"}
+	given := got(r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), consent))(t)
+	q := question(demo.Child(), consent.Case, given.ID)
+	q.Supervisor = "op-0601"
+	key := client.NewKey()
+	first := got(register.Block(t.Context(), key, order))(t)
+	denied := policy.Codes(r.ask(t, demo.Zhujian, nil, q).Reasons)
+	if !slices.Equal(denied, []exchange.Code{exchange.DenyRelationship}) {
+		t.Errorf("a blocked parent's consent on paper: %v", denied)
+	}
+	r.wantBlocked(t, passport("test12 ab34"), true)
+	r.wantBlocked(t, demo.Widow(), false)
+	rows, _, err := register.Search(t.Context(), exchange.LedgerQuery{Kind: "view", Operator: "minzheng"})
+	if err != nil || len(rows) != 1 {
+		t.Errorf("%d audited hits: %v", len(rows), err)
+	}
+	if again := got(register.Block(t.Context(), key, order))(t); again.ID != first.ID {
+		t.Errorf("a retry made another block: %+v", again)
+	}
+	order.Actor = order.Actor[1:]
+	if _, err := register.Block(t.Context(), key, order); !exchange.Is(err, exchange.Conflict) {
+		t.Errorf("another block under the same key: %v", err)
+	}
+	second := got(register.Block(t.Context(), client.NewKey(), order))(t)
+	r.changeBaseline(t) // it is a register no longer
+	r.liftsOne(t, first.ID, second.ID)
+
+	r.restoreRegister(t, backup.Bytes())
+	r.wantBlocked(t, passport("TEST12AB34"), true)
+	if a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t); a.Outcome == exchange.Refused {
+		t.Errorf("after the lifting: %v", a.Reasons)
+	}
+	got(r.Clients[demo.Weijian].Block(t.Context(), client.NewKey(), blockOf(demo.Widow())))(t)
+}
+
+func (c *centre) malformedBlocks(t *testing.T) {
+	for pointer, change := range map[string]func(*exchange.BlockForm){
+		"/officer":    func(f *exchange.BlockForm) { f.Officer = "nobody" },
+		"/reason":     func(f *exchange.BlockForm) { f.Reason = "spite" },
+		"/document":   func(f *exchange.BlockForm) { f.Document = "" },
+		"/subject":    func(f *exchange.BlockForm) { f.Subject = nil },
+		"/actor":      func(f *exchange.BlockForm) { f.Actor = f.Subject },
+		"/actor/0/id": func(f *exchange.BlockForm) { f.Actor[0].ID = "1" },
+	} {
+		f := blockOf(demo.Wife())
+		change(&f)
+		_, err := c.Clients[demo.Shuiwu].Block(t.Context(), client.NewKey(), f)
+		if err == nil || exchange.AsError(err).Pointer != pointer {
+			t.Errorf("%s: %v", pointer, err)
+		}
+	}
+}
+
+func (c *centre) liftsOne(t *testing.T, id, other string) {
+	register := c.Clients[demo.Shuiwu]
+	l := c.signLifting(t, demo.Shuiwu, id)
+	one := l.Signatures[0]
+	for name, signatures := range map[string][]exchange.OfficerSignature{
+		"alone":                 {one},
+		"twice":                 {one, one},
+		"in a colleague's name": {one, {By: l.Signatures[1].By, Value: one.Value}},
+		"for another block":     c.signLifting(t, demo.Shuiwu, other).Signatures,
+	} {
+		_, err := register.LiftBlock(t.Context(), id, exchange.Lifting{Document: l.Document, Signatures: signatures})
+		if !exchange.Is(err, exchange.Invalid) {
+			t.Errorf("signed %s: %v", name, err)
+		}
+	}
+	if _, err := c.Clients[demo.Gongan].LiftBlock(t.Context(), id, l); !exchange.Is(err, exchange.NotFound) {
+		t.Errorf("at another department: %v", err)
+	}
+	for range 2 {
+		got(register.LiftBlock(t.Context(), id, l))(t)
+	}
+	page := got(register.Blocks(t.Context(), exchange.Page{Limit: 1}))(t)
+	rest := got(register.Blocks(t.Context(), exchange.Page{Cursor: page.Next}))(t)
+	all := append(page.Blocks, rest.Blocks...)
+	if len(all) != 2 || len(all[0].LiftedBy) != 2 || all[0].Actor != nil || len(all[1].Actor) != 1 {
+		t.Errorf("listed: %+v", all)
+	}
+}
+
+// restoreRegister loses the register's data, rotates its master keys and restores a backup.
+func (c *centre) restoreRegister(t *testing.T, backup []byte) {
+	cfg := c.Config(t, demo.Shuiwu)
+	certs, _ := node.Party(c.Nodes[demo.Shuiwu]).Ledger.AppliedCerts(demo.Shuiwu)
+	c.Stop(t, demo.Shuiwu)
+	c.wantUnanswered(t, demo.Shuiwu)
+	check(t, os.RemoveAll(cfg.Data))
+	check(t, os.RemoveAll(cfg.Vault))
+	keys := got(node.OpenDepartmentKeys(cfg, certs.Sign))(t)
+	check(t, keys.AddLocal(c.Now()))
+	check(t, keys.AddTag(c.Now().AddDate(0, 2, 0).Format("2006-01"), c.Now()))
+	check(t, keys.Close())
+	request := node.RestoreRequest{Config: c.Site(demo.Shuiwu).Config, From: bytes.NewReader(backup)}
+	got(node.Restore(t.Context(), request, c.Options(demo.Shuiwu)))(t)
+	c.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
+	c.Start(t, demo.Shuiwu)
+	c.Ready(t)
+}
+
+// inheritedBlocks follows the withdrawal of both registers. Their successor has only the keyring of shuiwu.
+func (r reorganisation) inheritedBlocks(t *testing.T) {
+	r.wantBlocked(t, passport("TEST12AB34"), true)
+	r.wantUnanswered(t, demo.Weijian)
+	successor := r.Clients[demo.Gongan]
+	got(successor.Block(t.Context(), client.NewKey(), blockOf(demo.Wife())))(t)
+	lost := got(node.Party(r.Nodes[demo.Gongan]).Fact(t.Context(), ledger.FactBlockKey, string(demo.Weijian)))(t)
+	r.changeBaseline(t, "bases: [", fmt.Sprintf("lost_block_keys: [%x]\nbases: [", lost.Commitment[:]))
+	list := got(successor.Blocks(t.Context(), exchange.Page{}))(t).Blocks
+	if len(list) != 3 || list[2].Register != demo.Shuiwu || list[2].Reason != exchange.BlockCustody {
+		t.Fatalf("listed: %+v", list)
+	}
+	got(successor.LiftBlock(t.Context(), list[2].ID, r.signLifting(t, demo.Gongan, list[2].ID)))(t)
+	r.wantBlocked(t, passport("TEST12AB34"), false)
+	r.wantBlocked(t, demo.Wife(), true)
+
+	r.setBlockKey(t, demo.Gongan) // as if the node had been given a new keyring
+	r.wantUnanswered(t, demo.Gongan)
+}
