@@ -442,7 +442,7 @@ func TestConsent(t *testing.T) {
 		"officers":    {`"zj-0418"`, `"a","b","c","d"`, "/officers"},
 		"subject":     {subject, "1", "/subject/id"},
 		"guardian":    {`"officers"`, `"guardian":{"subject":{"kind":"person","id":"1"},"evidence":["` + leaf + `"]},"officers"`, "/guardian/subject/id"},
-		"unproven":    {`"officers"`, `"guardian":{"subject":{"kind":"person","id":"` + subject + `"},"evidence":[]},"officers"`, "/guardian/evidence"},
+		"unproven":    {`"officers"`, `"agent":{"subject":{"kind":"person","id":"` + subject + `"},"evidence":[]},"officers"`, "/agent/evidence"},
 		"a bad proof": {`"officers"`, `"guardian":{"subject":{"kind":"person","id":"` + subject + `"},"evidence":["x"]},"officers"`, "/guardian/evidence/0"},
 		"no agent":    {`"officers"`, strings.Replace(agent, subject, "1", 1), "/agent/subject/id"},
 		"no matter":   {`"officers"`, strings.Replace(agent, "000725001000", "housing", 1), "/agent/mandate/matter"},

@@ -131,7 +131,7 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int, optional
 	}
 	switch token := token.(type) {
 	case nil:
-		if optional && !strings.HasSuffix(pointer, "/agent/mandate") { // optional only for the other deputies
+		if optional && !requiredOfDeputy(pointer) {
 			return nil
 		}
 		return invalid(exchange.CodeField, pointer, "%s is missing: it is required and cannot be null",
@@ -161,6 +161,12 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int, optional
 		return invalid(exchange.CodeField, pointer, "the field has the wrong type or format")
 	}
 	return nil
+}
+
+// requiredOfDeputy reports whether a field is optional only for other kinds of deputy.
+func requiredOfDeputy(pointer string) bool {
+	return strings.HasSuffix(pointer, "/agent/mandate") || strings.HasSuffix(pointer, "/agent/evidence") ||
+		strings.HasSuffix(pointer, "/relative/evidence")
 }
 
 func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {

@@ -187,7 +187,7 @@ type Deceased struct {
 // Deputy is exchange.Deputy in JSON.
 type Deputy struct {
 	Subject  Subject  `json:"subject"`
-	Evidence []string `json:"evidence"`
+	Evidence []string `json:"evidence,omitempty"`
 	Mandate  *Mandate `json:"mandate,omitempty"`
 
 	MinorsView exchange.MinorsView `json:"minorsView,omitempty"`

@@ -80,6 +80,7 @@ func (w *world) rosterInParts(people ...authority.Ticket) {
 // divide publishes the baseline, the holder's rules and the requester's roster in parts.
 func (w *world) divide() {
 	w.t.Helper()
+	w.delivered() // a feature counts once its entry is verified
 	tree := parts.OfText(w.engine, []byte(baselineText+strings.Repeat("# a comment\n", 5000)))
 	w.putParts(tree)
 	w.decree(ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set,
@@ -129,6 +130,17 @@ func TestDecisionsOnDocumentsInParts(t *testing.T) {
 		w.wantDecided("no rule", id, exchange.DenyNoRule)
 		w.wantJudged("", "", "", "")
 		w.wantRange("", "", "", "")
+	})
+}
+
+func TestEvidenceHasTheRosterPartsOfAnEmergencysOfficers(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.divide()
+		if denied := w.urgently(must[exchange.AuthorityInfo](t)(w.declare(w.urgent("120-1"))).ID, wife()); denied != nil {
+			t.Fatalf("denied because of %v", denied)
+		}
+		w.wantJudged("")
 	})
 }
 

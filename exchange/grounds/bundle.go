@@ -130,7 +130,7 @@ func readParts(e gm.Engine, src parts.Source, v *ledger.View, q Request) (err er
 		ticket := p.Ticket()
 		find(ledger.FactRoster, q.Requester, ticket.Digest(e))
 	}
-	for _, ticket := range q.orderOfficers() {
+	for _, ticket := range q.basisOfficers() {
 		find(ledger.FactRoster, q.Requester, ticket.Digest(e))
 	}
 	return err

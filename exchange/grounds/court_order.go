@@ -13,7 +13,7 @@ func (rd *Reader) readCourtOrder(v *ledger.View, q Request, r *Reading) error {
 	if r.Record.Order == nil || r.Facts.Baseline == nil {
 		return nil
 	}
-	roster, err := rd.roster(v, q.Requester, r, q.orderOfficers()...)
+	roster, err := rd.roster(v, q.Requester, r, q.basisOfficers()...)
 	if err != nil && !errors.Is(err, errNoRoster) {
 		return err
 	}
@@ -22,12 +22,15 @@ func (rd *Reader) readCourtOrder(v *ledger.View, q Request, r *Reading) error {
 	return nil
 }
 
-// orderOfficers returns the tickets of those who are said to have signed the request's court order, if it has one.
-func (q *Request) orderOfficers() []authority.Ticket {
+// basisOfficers returns the tickets of those who are said to have signed a court order or declared an emergency.
+func (q *Request) basisOfficers() []authority.Ticket {
 	if q.Authority == nil {
 		return nil
 	}
 	record, _ := authority.Decode(q.Authority.Record) // a malformed record is no legal basis
+	if record.Incident != nil {
+		return []authority.Ticket{record.Incident.Officer, record.Incident.Second}
+	}
 	if record.Order == nil {
 		return nil
 	}

@@ -141,6 +141,7 @@ func (r *representing) all(t *testing.T) {
 	r.setUp(t)
 	t.Run("an adult's guardian consents until the register changes", r.guardian)
 	t.Run("a former legal representative", r.formerRepresentative)
+	t.Run("a block at any register stops a confirmed parent", r.blockedParent)
 	t.Run("a parent's right ends on the 18th birthday", r.comesOfAge)
 }
 
@@ -275,6 +276,23 @@ func (r *representing) formerRepresentative(t *testing.T) {
 	_, err = r.actFor(t, demo.Wife(), r.firm)
 	wantRefusal(t, "a new one", err, exchange.DenyRelationship)
 	got(r.actFor(t, demo.Husband(), r.firm))(t)
+}
+
+func (r *representing) blockedParent(t *testing.T) {
+	forChild := got(r.actFor(t, demo.Husband(), demo.Child()))(t)
+	paper := strings.Repeat("c8", 32)
+	onPaper := got(r.consentFor(t, demo.Child(), demo.Husband(), paper))(t)
+	got(r.Clients[demo.Minzheng].Block(t.Context(), client.NewKey(), exchange.BlockForm{Officer: "op-0417", Document: paper,
+		Subject: []exchange.Subject{demo.Child()}, Actor: []exchange.Subject{demo.Husband()},
+		Reason: exchange.BlockProtectionOrder}))(t)
+	_, err := r.records.Fetch(t.Context(), forChild, ownHousehold(), citizen.Credentials{})
+	wantRefusal(t, "a record in his open session", err, exchange.DenyRelationship)
+	_, err = r.accesses.List(t.Context(), forChild)
+	wantRefusal(t, "the list", err, exchange.DenyRelationship)
+	_, err = r.actFor(t, demo.Husband(), demo.Child())
+	wantRefusal(t, "a new session", err, exchange.DenyRelationship)
+	r.wantReasons(t, onPaper, exchange.DenyRelationship)
+	got(r.actFor(t, demo.Wife(), demo.Child()))(t)
 }
 
 func (r *representing) comesOfAge(t *testing.T) {

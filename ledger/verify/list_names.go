@@ -33,6 +33,7 @@ func (l AccessList) named(lang string) namedList {
 	texts := listTexts()
 	maps.Copy(texts, matchTexts())
 	maps.Copy(texts, actTexts())
+	texts["order"] = phrase{"文书号", "Order number"}
 	return namedList{l, lang, texts}
 }
 

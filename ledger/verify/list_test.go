@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -118,12 +119,21 @@ func TestFormatOfLists(t *testing.T) {
 	statement.Accesses[0].Unsent = true
 	statement.Accesses[0].Detail.Roll = 500_000
 	statement.Accesses[0].Detail.Hit = true
-	golden.Whole(t, "list-statement-match", statement)
+	golden.Value(t, "list-statement-match", statement)
 	matched := AccessList{Names: names, Accesses: []ListedAccess{{Detail: &StatedDetail{Roll: 500_000}},
 		{Detail: statement.Accesses[0].Detail}}}
 	golden.Value(t, "list-match-digest", gm.Emmansun().Sum(Evidence{List: &matched}.html()))
 	list := AccessList{Names: names, Former: []FormerMember{{Dept: "shuiwu", TagsBy: "minzheng"}, {Dept: "weijian"}}}
 	golden.Value(t, "list-former-digest", gm.Emmansun().Sum(Evidence{List: &list}.html()))
+	statement.Accesses[0].Detail.Actor = "****0023"
+	statement.Accesses[0].Detail.Check = true
+	statement.Acts = []StatedAct{{At: 1, Department: "renshe", Kind: "portal", Login: "01", By: "****0023", For: "****0024"}}
+	golden.Whole(t, "list-statement-acts", statement)
+	golden.Value(t, "list-act-texts-digest", gm.Emmansun().Sum(fmt.Append(nil, actTexts())))
+	acted := AccessList{Names: names, Acts: statement.Acts, Accesses: []ListedAccess{
+		{Outcome: exchange.Allowed, Detail: &StatedDetail{Basis: "subject_request", Actor: "****0023", Check: true}},
+		{Detail: &StatedDetail{Basis: "legal_claim", Laws: []string{"执1号"}}}}}
+	golden.Value(t, "list-acts-digest", gm.Emmansun().Sum(Evidence{List: &acted}.html()))
 }
 
 func TestOnlyASuccessorStatesFormerTags(t *testing.T) {

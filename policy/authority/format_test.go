@@ -48,7 +48,14 @@ func TestFormat(t *testing.T) {
 			NotBefore: 2, NotAfter: 3, MaxReads: 4, Sensitive: true}}
 	whole.Sheet = &authority.Excerpt{Size: 5, Choices: []gm.Digest{{6}},
 		Blocks: []authority.Proven{{Block: block, Index: 1, Path: []gm.Digest{{7}}}}}
-	golden.Whole(t, "record-whole", whole)
+	golden.Value(t, "record-whole", whole)
+	everybody.Ward = true
+	everybody.Relationship = &exchange.RelationshipRef{Register: "weijian", Entry: [16]byte{1}, Secret: [32]byte{2}}
+	whole.Request = &authority.OwnRequest{Login: policy.LoginKey, Proof: []byte{3}, Actor: passport, Secret: [32]byte{4},
+		Relationship: everybody.Relationship, Certificate: &exchange.CertificateTerms{Purpose: "租房", Until: 5}}
+	whole.Order = &authority.CourtOrder{Number: "执1号", Document: gm.Digest{6}, Officers: authority.Signers{
+		{Ticket: incident.Officer, Signature: gm.Signature{7}}, {Ticket: incident.Second, Signature: gm.Signature{8}}}}
+	golden.Whole(t, "record-whole-represented", whole)
 	golden.Value(t, "record", fullRecord())
 	golden.Value(t, "record-guardian", guarded)
 	golden.Value(t, "record-agent", deputed)

@@ -66,6 +66,24 @@ func (w workbench) nodeFile(dept exchange.Dept, name string) string {
 	return string(text)
 }
 
+// editOwnRule changes a rule that has no roles.
+func editOwnRule(w workbench) {
+	b := w.b
+	w.as(demo.Gongan, exchange.OwnerAdmin)
+	b.open("/console/rules/edit/gongan-own-household-01")
+	b.fill(`#logins [value=key]`, "")
+	b.fill(`#representatives [value=ethnicity]`, "")
+	b.click("#preview")
+	b.wants("只能勾选上面已允许的数据项")
+	b.inspect("rule-own")
+	b.press(`#representatives [value=ethnicity]`)
+	b.press(`#representatives [value=sex]`)
+	b.click("#preview")
+	b.wants("logins: [key]", "representatives: [birth_date, name]")
+	w.signPreview("当事人本人或代办人", "代办人可以查看")
+	w.countersign(demo.Gongan, exchange.SecurityAdmin, rulesPage, "本人数字证书")
+}
+
 func editRules(w workbench) {
 	const file, form = "rules/civil-marriage-record.yaml", "/console/rules/edit/minzheng-marriage-01"
 	const signed = "rules/rules.signed"

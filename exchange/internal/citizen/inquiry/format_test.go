@@ -8,6 +8,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/privacy/ownrequest"
+	"xinqiao/ledger"
 )
 
 func TestFormat(t *testing.T) {
@@ -23,4 +25,18 @@ func TestFormat(t *testing.T) {
 	if text := string(c.text(subject)); text != want {
 		t.Errorf("the login text is %q", text)
 	}
+
+	request := ownrequest.Request{ID: ledger.ID{1}, Requester: "renshe", Holder: "shuiwu", Item: "tax/income",
+		Subject: subject, Views: []exchange.View{{Field: "year"}, {Field: "amount"}}, Params: exchange.Params{"year": "2025"},
+		Expect: map[exchange.Field]string{"year": "2"}, Purpose: "own-record", Matter: "3", NotAfter: 4}
+	request.Own.Certificate = &exchange.CertificateTerms{Purpose: "租房\nrecord:", Until: c.Expires}
+	golden.Value(t, "relayed-request", request)
+	c.Records = requestLine(request)
+	const line = "record: 990101199001010011, from shuiwu through renshe; tax/income year=2025: year amount; " +
+		`certificate for "租房\nrecord:" until 2026-11-23T17:30:00+08:00` + "\n"
+	if c.Records != line {
+		t.Errorf("a record's line is %q", c.Records)
+	}
+	golden.Value(t, "proof-represented", proof{Challenge: c, Represented: subject,
+		Relationship: &exchange.RelationshipRef{Register: "weijian", Entry: [16]byte{1}, Secret: [32]byte{2}}})
 }
