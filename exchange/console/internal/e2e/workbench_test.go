@@ -45,6 +45,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("ties", declareTies)
 	w.job("apply", applyAndWithdraw)
 	w.job("rules", editRules)
+	w.job("own rule", editOwnRule)
 	w.job("match rule", draftMatchRule)
 	w.job("breakage", breakAndRepair)
 	w.job("roster", editRoster)
