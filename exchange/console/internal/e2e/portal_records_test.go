@@ -270,6 +270,9 @@ func (c *city) proveTwoRecords() {
 	if r := data[citizen.OwnRecord](c, token, "/records", marriage); !r.Found || time.Since(r.AsOf) > time.Hour {
 		c.t.Errorf("under the demo login: %+v", r)
 	}
+	if _, body := c.call(token, "/corrections", nil); !bytes.Contains(body, []byte("婚姻状况")) {
+		c.t.Errorf("the corrections lack their names: %s", body)
+	}
 	month := exchange.MonthOf(c.Now()) - 1
 	records := []fields{marriage, {"holder": demo.Renshe, "item": demo.Contributions, "fields": []string{"month"},
 		"params": fields{"months": exchange.Period{First: month, Last: month}.String()}}}

@@ -48,8 +48,8 @@ func collectNames(result any, add func(kind string, code any, name lang.Text)) {
 		}
 	case recordView:
 		collectNames([]citizen.Offer{v.Certify.Offer}, add)
-	case []citizen.Correction:
-		for _, c := range v {
+	case citizen.CorrectionList:
+		for _, c := range v.Corrections {
 			collectNames(c, add)
 		}
 	case citizen.Correction:

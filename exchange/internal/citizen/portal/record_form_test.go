@@ -21,7 +21,8 @@ func faultyField(err error) string {
 func TestCertificateForm(t *testing.T) {
 	now := time.Date(2026, time.December, 1, 0, 0, 0, 0, exchange.Zone()).UTC()
 	offer := citizen.Offer{Fields: []citizen.Field{{Name: "amount"}},
-		Params: []exchange.Param{{Name: "months", Type: exchange.ParamMonths}, {Name: "year", Type: exchange.ParamYear}}}
+		Params: []exchange.Param{{Name: "months", Type: exchange.ParamMonths},
+			{Name: "year", Type: exchange.ParamYear}}}
 	for _, c := range []struct{ input, value, fault string }{
 		{"until", "2026-12-01", ""},
 		{"until", "2027-03-01", ""},
