@@ -63,7 +63,7 @@ func (f *Facts) checkRules(r *findings) *Rule {
 			continue
 		}
 		to, ok := rule.recipient(f.Requester)
-		if !ok {
+		if !ok || !f.Own.Present && !rule.ConcernsStaff() {
 			continue
 		}
 		failed := findings{articles: r.articles}

@@ -41,6 +41,12 @@ func (o *OwnRequest) Classify(item exchange.CatalogueItem, views []exchange.View
 // OnlyOwnRequests reports whether the rule permits nothing to the requester's staff, and so needs no roles.
 func (r *Rule) OnlyOwnRequests() bool { return slices.Equal(r.Basis, []BasisKind{SubjectRequest}) }
 
+// ConcernsStaff reports whether the rule takes part in deciding an officer's request. One that names no role would only
+// give misleading reasons.
+func (r *Rule) ConcernsStaff() bool {
+	return !r.OnlyOwnRequests() || slices.ContainsFunc(r.To, func(to Recipient) bool { return len(to.Roles) > 0 })
+}
+
 // AcceptedLogins returns the logins with which a person may fetch their record under the rule.
 func (r *Rule) AcceptedLogins(sensitive bool) []Login {
 	switch {

@@ -50,8 +50,8 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 	run(cli.ExitFailed, `subsidy.yaml:27:\d+: .*never fills a field`, "matter", "check", file)
 	writeFile(t, file, example)
 	run(0, "The form is valid", "matter", "check", file)
-	// The only rule and grant between the two are for people's own requests.
-	matter(cli.ExitDenied, `(?s)subsidy.yaml:17: gap: need marriage.*XQ-DENY-GRANT-SCOPE.*XQ-DENY-MATTER`,
+	// The only grant between the two is for people's own requests.
+	matter(cli.ExitDenied, `(?s)subsidy.yaml:17: gap: need marriage.*XQ-DENY-GRANT-SCOPE.*XQ-DENY-NO-RULE`,
 		"check", "--drafts", in("requests"))
 	run(0, "minzheng", "share", "request", in("requests", "000714003000-marriage-minzheng.yaml"),
 		"--document", "人社函〔2026〕30号", "--config", in("node.yaml"))

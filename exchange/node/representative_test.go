@@ -94,7 +94,7 @@ examples:
   - allow: {dept: zhujian, views: {actor_no: compare}}
   - {deny: {dept: shuiwu, views: {actor_no: compare}}, because: no_rule}
   - {deny: {views: {actor_no: value}}, because: field}
-  - {deny: {basis: consent, views: {actor_no: compare}}, because: [basis, operator]}
+  - {deny: {basis: consent, views: {actor_no: compare}}, because: [no_rule, operator]}
 `
 
 // setUp names the registers in the baseline, and then shares them. Until then, each attempt names what is missing.

@@ -16,6 +16,10 @@ func withPersons(t *rapid.T, w world) world {
 	for i := range l.Rules {
 		l.Rules[i].Logins = pick(t, [][]policy.Login{nil, {policy.LoginOIDC}, {policy.LoginKey, policy.LoginOIDC}})
 		l.Rules[i].Representatives = pick(t, [][]exchange.Field{someFields, someFields, someFields[:1], nil})
+		if r := &l.Rules[i]; !often(t) && len(r.To) > 0 {
+			r.Basis = []policy.BasisKind{policy.SubjectRequest}
+			r.To = []policy.Recipient{{Dept: r.To[0].Dept, Matters: r.To[0].Matters}}
+		}
 	}
 	facts := slices.Clone(w.facts[:len(w.facts)/3])
 	for i := range facts {

@@ -131,6 +131,7 @@ func ownRuleGuards(r *policy.Rule) []guard {
 		shown = oneOf(view("field"), r.Representatives)
 	}
 	return []guard{
+		unless(exchange.DenyNoRule, ast.Boolean(types.Boolean(r.ConcernsStaff())).Or(own("present"))),
 		unless(exchange.DenyAssurance, byStaff().Or(own("relationship")).Or(login(policy.LoginDemo)).Or(accepted)),
 		whenView(exchange.DenyField, own("present").And(own("represented")).And(ast.Not(shown))),
 	}

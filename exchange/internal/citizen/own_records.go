@@ -16,6 +16,8 @@ const MaxProven = 16
 type OwnRecords interface {
 	// Offers lists what the holders' rules let the person fetch. It does not depend on whether they have a record.
 	Offers(ctx context.Context, who Login) ([]Offer, error)
+	// Offer returns one of them. Otherwise it is NotFound, and says what the set-up lacks.
+	Offer(ctx context.Context, who Login, holder exchange.Dept, item exchange.Item) (Offer, error)
 	// Challenge begins a proof that permits each of the requests once. Logins.ToSign takes its token.
 	Challenge(ctx context.Context, who Login, requests ...RecordRequest) (Challenge, error)
 	// Fetch makes one exchange. A demo login needs no credentials. An item without an offer is NotFound. A refused

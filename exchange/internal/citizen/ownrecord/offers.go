@@ -25,15 +25,41 @@ func (s *Service) Offers(ctx context.Context, who citizen.Login) ([]citizen.Offe
 			return nil, err
 		}
 		for _, r := range routes {
-			offer := citizen.Offer{Holder: holder, Item: r.Item.Item, ItemTitle: titleOf(r.Item), Params: r.Item.Params,
-				Methods: methodsOf(r, who)}
-			for _, v := range r.Request.Views {
-				offer.Fields = append(offer.Fields, fieldOf(r.Item, v))
-			}
-			offers = append(offers, offer)
+			offers = append(offers, offerOf(r, who))
 		}
 	}
 	return offers, nil
+}
+
+// Offer implements citizen.OwnRecords.
+func (s *Service) Offer(ctx context.Context, who citizen.Login, holder exchange.Dept,
+	item exchange.Item) (citizen.Offer, error) {
+	route, err := s.route(ctx, who, holder, item)
+	if err != nil {
+		return citizen.Offer{}, err
+	}
+	return offerOf(route, who), nil
+}
+
+func offerOf(r ownrequest.Route, who citizen.Login) citizen.Offer {
+	offer := citizen.Offer{Holder: r.Item.Holder, Item: r.Item.Item, ItemTitle: titleOf(r.Item), Params: r.Item.Params,
+		Methods: methodsOf(r, who)}
+	for _, v := range r.Request.Views {
+		offer.Fields = append(offer.Fields, fieldOf(r.Item, v))
+	}
+	return offer
+}
+
+func (s *Service) route(ctx context.Context, who citizen.Login, holder exchange.Dept,
+	item exchange.Item) (ownrequest.Route, error) {
+	if !holder.Valid() || !item.Valid() {
+		return ownrequest.Route{}, notOffered("the holder or the item is missing or malformed")
+	}
+	routes, err := s.offered(ctx, who, holder, item)
+	if err != nil {
+		return ownrequest.Route{}, err
+	}
+	return routes[0], nil
 }
 
 // offered returns the best route to each item: one that accepts the person's login, and then the widest.

@@ -89,14 +89,10 @@ func (s *Service) Fetch(ctx context.Context, who citizen.Login, r citizen.Record
 
 // plan returns the route of an offer, narrowed to a request. Only the proof is then missing.
 func (s *Service) plan(ctx context.Context, who citizen.Login, r citizen.RecordRequest) (ownrequest.Route, error) {
-	if !r.Holder.Valid() || !r.Item.Valid() {
-		return ownrequest.Route{}, notOffered("the holder or the item is missing or malformed")
-	}
-	routes, err := s.offered(ctx, who, r.Holder, r.Item)
+	route, err := s.route(ctx, who, r.Holder, r.Item)
 	if err != nil {
 		return ownrequest.Route{}, err
 	}
-	route := routes[0]
 	if err := route.Item.CheckParams(r.Params); err != nil {
 		return route, err
 	}

@@ -35,15 +35,7 @@ func (p *portal) offer(q *request, holder exchange.Dept, item exchange.Item) (ci
 	if !q.loggedIn {
 		return citizen.Offer{}, errNoSession()
 	}
-	offers, err := p.OwnRecords.Offers(q.Context(), q.login)
-	if err != nil {
-		return citizen.Offer{}, err
-	}
-	i := slices.IndexFunc(offers, func(o citizen.Offer) bool { return o.Holder == holder && o.Item == item })
-	if i < 0 {
-		return citizen.Offer{}, errNotFound()
-	}
-	return offers[i], nil
+	return p.OwnRecords.Offer(q.Context(), q.login, holder, item)
 }
 
 func (p *portal) checkForm(q *request, form recordForm) (citizen.Offer, citizen.RecordRequest, error) {

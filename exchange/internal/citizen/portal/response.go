@@ -93,6 +93,8 @@ func classify(e *exchange.Error) problem {
 	switch e.Code {
 	case exchange.CodeRate:
 		return problem{Status: http.StatusTooManyRequests, Code: "rate"}
+	case exchange.CodeUnknownItem: // about rules and grants, not about the person
+		return problem{Status: http.StatusNotFound, Code: "not_found", Detail: e.Msg}
 	case exchange.CodeBusy:
 		return problem{Status: http.StatusServiceUnavailable, Code: "busy"}
 	}
