@@ -84,7 +84,7 @@ func house() houseRules {
 				"exchange/node/internal/standby",
 				"ledger/bench"}, // jitter, samples, and what to prove; no secret is drawn from it
 			"testing": {"crypto/canon/golden", "crypto/keyring/sdftest", "exchange/nodetest",
-				"exchange/nodetest/wait", "exchange/internal/scenario/e2etest"},
+				"exchange/nodetest/wait", "exchange/internal/scenario/e2etest", "exchange/internal/scenario/heirtest"},
 			"os": {"cmd/...", "crypto/canon/golden", "crypto/internal/sdf/...", "crypto/keyring/...", "exchange/demo",
 				"exchange/governance", "exchange/node/...", "exchange/nodetest", "exchange/source/...",
 				"exchange/internal/core/event/webhook", "exchange/internal/oversight/offline/...",

@@ -44,4 +44,12 @@ func (sh terminal) ownMatter() {
 	sh.expect("!sed s/name:/nom:/"+edited, "has no field nom", "name 姓名")
 	sh.expect(`sed 's/60000"]}}, basis: consent/50000"]}}, basis: statutory_duty, `+
 		`statute: [{act: 育儿补贴办法, article: 第一条, duty: 审核}]/'`+edited, "Published")
+
+	sh.expect(`sed 's/applicant, child/applicant/; /birth_date: value/s/consent/deceased/'`+edited, "Published")
+	out = sh.expect("xinqiao case plan --form parties.json --matter 000799001000 --case TRIAL-HEIR " + connection)
+	sh.expect("xinqiao case submit --plan "+regexp.MustCompile(`\b[0-9a-f]{32}\b`).FindString(out)+
+		" --sheet applicant="+regexp.MustCompile(`[0-9a-f]{64}`).FindString(out)+":1 --evidence signed.json"+
+		" --operator op-1 --supervisor op-3 --officer op-1 --officer op-2 --deceased child --relative applicant"+
+		" --kinship parent --interest benefits --death-evidence births.csv --kinship-evidence household.csv "+
+		connection, "正在核实死亡事实")
 }

@@ -67,6 +67,7 @@ type Application struct {
 	Materials  []cases.Material  `json:"materials,omitempty"`
 	Form       []cases.FormValue `json:"form,omitempty"`
 	Signatures []cases.Signature `json:"signatures,omitempty"`
+	Heirs      []cases.Heir      `json:"heirs,omitempty"`
 }
 
 // SignedSheet is cases.SignedSheet in JSON.
@@ -146,7 +147,12 @@ func (s *server) submitCase(r call, in Application) (any, error) {
 		return nil, bad("/plan", "plan is not the id that POST /api/v1/cases/plan returned")
 	}
 	a := cases.Application{Plan: in.Plan, Staff: in.Staff, Materials: in.Materials, Form: in.Form,
-		Signatures: in.Signatures}
+		Signatures: in.Signatures, Heirs: in.Heirs}
+	for i, heir := range in.Heirs {
+		if err := checkHeir(fmt.Sprintf("/heirs/%d", i), heir); err != nil {
+			return nil, err
+		}
+	}
 	for i, sheet := range in.Sheets {
 		if err := sheet.check(r.sys, s.cfg.PopulationOf); err != nil {
 			e := *exchange.AsError(err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
 )
 
 func (s *server) deceased(r call, key string, in Deceased) (any, error) {
@@ -18,21 +19,36 @@ func (d Deceased) noun() exchange.DeceasedForm {
 	return exchange.DeceasedForm{Covered: d.Covered.Noun(), Relative: *d.Relative.noun(), Kinship: d.Kinship, Interest: d.Interest, Evidence: d.Evidence, Officers: d.Officers}
 }
 
-func (d *Deceased) check(p populationOf) error {
+func checkHeir(at string, h cases.Heir) error {
+	d := Deceased{Kinship: h.Kinship, Interest: h.Interest, Evidence: h.Evidence, Officers: h.Officers}
+	if n := len(h.KinshipEvidence); n == 0 || n > maxEvidence || slices.ContainsFunc(h.KinshipEvidence, unhashed) {
+		return bad(at+"/kinshipEvidence", "kinshipEvidence does not have 1 to %d hashes in lower case", maxEvidence)
+	}
+	return d.checkClaim(at)
+}
+
+func (d *Deceased) checkClaim(at string) error {
 	switch {
 	case !d.Kinship.Near():
-		return bad("/kinship", "kinship is none of %q", exchange.Kinships())
+		return bad(at+"/kinship", "kinship is none of %q", exchange.Kinships())
 	case !d.Interest.Valid():
-		return bad("/interest", "interest is not a code of a-z, 0-9, _ and - that begins with a letter")
+		return bad(at+"/interest", "interest is not a code of a-z, 0-9, _ and - that begins with a letter")
 	case len(d.Evidence) == 0 || len(d.Evidence) > maxEvidence:
-		return bad("/evidence", "evidence does not have 1 to %d hashes", maxEvidence)
+		return bad(at+"/evidence", "evidence does not have 1 to %d hashes", maxEvidence)
 	case len(d.Officers) != 2 || !d.Officers[0].Valid() || !d.Officers[1].Valid() || d.Officers[0] == d.Officers[1]:
-		return bad("/officers", "officers does not name two people")
+		return bad(at+"/officers", "officers does not name two people")
 	case d.Relative.Mandate != nil:
-		return bad("/relative/mandate", "a relative asks for themselves and has no mandate")
+		return bad(at+"/relative/mandate", "a relative asks for themselves and has no mandate")
 	}
 	if i := slices.IndexFunc(d.Evidence, unhashed); i >= 0 {
-		return bad(fmt.Sprintf("/evidence/%d", i), "not 64 hexadecimal digits in lower case")
+		return bad(fmt.Sprintf("%s/evidence/%d", at, i), "not 64 hexadecimal digits in lower case")
+	}
+	return nil
+}
+
+func (d *Deceased) check(p populationOf) error {
+	if err := d.checkClaim(""); err != nil {
+		return err
 	}
 	if err := d.Relative.check("/relative", p); err != nil {
 		return err

@@ -2616,6 +2616,19 @@ components:
           contentEncoding: base64
           description: >-
             For `subject_key`: see `xinqiao manual integrate/cases`.
+    CaseHeir:
+      type: object
+      description: A near relative's application for the records of a party who has died, as in `POST /api/v1/deceased`.
+      additionalProperties: false
+      required: [deceased, relative, kinship, interest, evidence, kinshipEvidence, officers]
+      properties:
+        deceased: {type: string, description: 'The party who has died.'}
+        relative: {type: string, description: 'The party who applies.'}
+        kinship: {type: string, enum: [spouse, parent, child, sibling, grandparent, grandchild]}
+        interest: {type: string, pattern: '^[a-z][a-z0-9_-]{0,63}$', examples: [inheritance]}
+        evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of death and the signed application.', items: {$ref: '#/components/schemas/Hash'}}
+        kinshipEvidence: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}}
+        officers: {type: array, minItems: 2, maxItems: 2, items: {$ref: '#/components/schemas/Reference'}}
     CaseApplication:
       type: object
       additionalProperties: false
@@ -2628,6 +2641,7 @@ components:
           description: >-
             Required if a request is about a minor.
         sheets: {type: array, items: {$ref: '#/components/schemas/SignedSheet'}}
+        heirs: {type: array, items: {$ref: '#/components/schemas/CaseHeir'}}
         materials: {type: array, items: {$ref: '#/components/schemas/CaseMaterial'}}
         form: {type: array, items: {$ref: '#/components/schemas/FormValue'}}
         signatures: {$ref: '#/components/schemas/BatchSignatures'}
@@ -2841,6 +2855,7 @@ components:
         subject: {$ref: '#/components/schemas/Subject'}
         sheet: {$ref: '#/components/schemas/ConsentSheet'}
         receipt: {type: string, description: 'The receipt to give to the person.'}
+        deceased: {type: boolean, description: 'The person has died. Requests about them need an entry in the application''s `heirs`.'}
         nameCheck: {$ref: '#/components/schemas/NameCheck'}
     NameCheck:
       type: object
@@ -3914,6 +3929,7 @@ components:
           description: A value may be `this-year`, `last-year`, `last-month` or `last-N-months`.
           additionalProperties: {type: string}
         basis: {type: string, enum: [consent, statutory_duty]}
+        deceased: {type: boolean, description: 'True, in place of `basis`, if a near relative applies for the records of a party who has died.'}
         statute:
           type: array
           items:

@@ -82,6 +82,8 @@ type Party struct {
 	NameCheck *NameCheck `json:"nameCheck,omitempty"`
 	// Sheet is nil if nothing about the person needs consent, and at the other departments of a joint case.
 	Sheet *Sheet `json:"sheet,omitempty"`
+	// Deceased is true if the person has died. Requests about them need an Heir.
+	Deceased bool `json:"deceased,omitempty"`
 	// Receipt is the text that the person takes home after signing.
 	Receipt string `json:"receipt,omitempty"`
 }

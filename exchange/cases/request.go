@@ -91,6 +91,19 @@ type Application struct {
 	Form      []FormValue
 	// Signatures are the staff's, of the draft's batch.
 	Signatures []Signature `cbor:",omitempty"`
+	Heirs      []Heir      `cbor:",omitempty"`
+}
+
+// An Heir is a near relative's application for the records of a party who has died. It takes the place of a sheet.
+type Heir struct {
+	Deceased string           `json:"deceased"` // a party
+	Relative string           `json:"relative"` // another party
+	Kinship  exchange.Kinship `json:"kinship"`  // what the relative is to the deceased
+	Interest exchange.Purpose `json:"interest"` // a code of the department's own list
+	// Evidence has the SM3 hashes, hexadecimal, of the proof of death and the signed application.
+	Evidence        []string            `json:"evidence"`
+	KinshipEvidence []string            `json:"kinshipEvidence"`
+	Officers        []exchange.Operator `json:"officers"` // the two who have seen the proofs
 }
 
 // A SignedSheet is one person's answer to their sheet. The fields from Channel on are those of a single consent.

@@ -153,7 +153,10 @@ func (r *representing) actFor(t *testing.T, actor, subject exchange.Subject) (ci
 func (r *representing) consentFor(t *testing.T, subject, by exchange.Subject, paper ...string) (exchange.Question, error) {
 	form, q := got(demo.People())(t).HousingAbout(0, 700)
 	form.Subject = subject
-	form.Guardian = &exchange.Deputy{Subject: by, Evidence: paper, MinorsView: "agrees"}
+	form.Guardian = &exchange.Deputy{Subject: by, Evidence: paper}
+	if subject == demo.Child() {
+		form.Guardian.MinorsView = "agrees"
+	}
 	basis, err := r.Clients[demo.Zhujian].Register(t.Context(), client.NewKey(), form)
 	q.Subject = subject
 	q.Supervisor = "op-0601"

@@ -67,7 +67,7 @@ type Need struct {
 	Views   []exchange.View `cbor:"10,keyasint,omitempty" json:"views,omitempty"`
 	// Params may be relative to the day: see ParamsAt.
 	Params exchange.Params `cbor:"11,keyasint,omitempty" json:"params,omitempty"`
-	// Basis is policy.Consent or policy.StatutoryDuty, which Statute cites.
+	// Basis is policy.Consent, policy.Deceased or policy.StatutoryDuty, which Statute cites.
 	Basis   policy.BasisKind   `cbor:"12,keyasint,omitempty" json:"basis,omitempty"`
 	Statute []exchange.Statute `cbor:"13,keyasint,omitempty" json:"statute,omitempty"`
 	// MaxAgeDays bounds the age of the holder's data, or of the deposit. Zero accepts any.

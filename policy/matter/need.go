@@ -131,7 +131,8 @@ func readRequest(need *Need, o map[string]rule.Node) {
 				"last-N-months, N up to %d", need.Params[name], maxMonths)
 		}
 	})
-	need.Basis = policy.BasisKind(o["basis"].Word("basis", string(policy.Consent), string(policy.StatutoryDuty)))
+	need.Basis = policy.BasisKind(o["basis"].Word("basis", string(policy.Consent), string(policy.StatutoryDuty),
+		string(policy.Deceased)))
 	for _, e := range o["statute"].List() {
 		s := e.Object("act!", "article!", "duty!")
 		need.Statute = append(need.Statute,

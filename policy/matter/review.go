@@ -153,6 +153,9 @@ func (r *review) codes() {
 
 func (r *review) need(n Need) {
 	r.listed(n.ID, "material type", n.Type, r.facts.Baseline.Materials)
+	if n.Basis == policy.Deceased {
+		r.deceased(n)
+	}
 	if n.Origin == Upload {
 		r.guard(n)
 	}

@@ -62,6 +62,13 @@ func TestReview(t *testing.T) {
 			}
 		}
 	}
+	spouseDied := func(edit func(*matter.File)) func(*matter.File, *matter.Facts) {
+		return func(f *matter.File, _ *matter.Facts) {
+			f.Needs[0].Parties = []string{"spouse"}
+			f.Needs[0].Basis = policy.Deceased
+			edit(f)
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(*matter.File, *matter.Facts)
 		want   string // the severity and a part of the only finding
@@ -78,6 +85,15 @@ func TestReview(t *testing.T) {
 			"refused: is of material type household-register"},
 		"a child": {func(f *matter.File, _ *matter.Facts) { f.Parties[1].Role = "child" },
 			"gap: the baseline has no role supervisor"},
+		"an heir":          {spouseDied(func(*matter.File) {}), ""},
+		"a dead applicant": {spouseDied(func(f *matter.File) { f.Parties[0].Min = 0 }), "refused: cannot apply"},
+		"a dead party's consent": {spouseDied(func(f *matter.File) { f.Needs[1].Basis = policy.Consent }),
+			"refused: cannot consent"},
+		"a dead party's referred need": {spouseDied(func(f *matter.File) { f.Needs[1].Step = "pay" }),
+			"refused: cannot agree to a referral"},
+		"a dead party's referred field": {spouseDied(func(f *matter.File) {
+			f.Form = []matter.Field{{Party: "spouse", Steps: []string{"pay"}}}
+		}), "refused: cannot agree to a referral"},
 		"a full roster":   {staff("handler", "supervisor"), ""},
 		"no supervisor":   {staff("handler", "clerk"), "gap: the roster has no supervisor"},
 		"no handler":      {staff("clerk", "supervisor"), "gap: nobody on the roster has a role"},

@@ -182,15 +182,9 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	case b.Consent != nil:
 		err = s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
 	case slices.ContainsFunc(needs, takenOn):
-		scope := r.scope(b)
 		var info exchange.AuthorityInfo
 		info, err = s.cfg.Consents.RegisterCaseDuty(ctx, r.System,
-			"case\x00"+b.ID, exchange.DutyForm{Statutes: scope.Statute,
-				Covered: exchange.Covered{Provider: b.Provider, Subject: scope.Subject, Matter: scope.Matter,
-					Case:     scope.Case,
-					Purposes: scope.Purposes, Views: scope.Views, Params: scope.Params,
-					NotAfter: r.basisEnd(b),
-					MaxReads: b.MaxReads, Unit: r.Unit}})
+			"case\x00"+b.ID, exchange.DutyForm{Statutes: r.scope(b).Statute, Covered: r.covered(b)})
 		b.Authority = info.ID
 	default:
 		return nil
@@ -232,11 +226,8 @@ func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got
 		n.Cause = holderUnavailable
 		return err
 	case a.Outcome == exchange.Undecided:
-		n.Task, n.Cause = a.ID, holderUnavailable
-		if info, err := s.cfg.Consents.Status(ctx,
-			b.Authority); err == nil && info.State == string(policy.StatePending) {
-			n.Cause = unconfirmed
-		}
+		n.Task = a.ID
+		n.Cause = s.awaited(ctx, b)
 	case a.Outcome == exchange.Refused:
 		n.Task, n.Exchange = "", a.ID
 		n.verdict = verdictOf(a)
@@ -247,6 +238,25 @@ func (s *Service) request(ctx context.Context, r *record, b *basis, n *need, got
 		r.take(n, a, got)
 	}
 	return nil
+}
+
+// awaited returns why a request on a basis has no response yet.
+func (s *Service) awaited(ctx context.Context, b *basis) cause {
+	if b.Consent == nil {
+		return holderUnavailable
+	}
+	if actor, ref := b.Consent.Representative(); ref != nil && ctx.Err() == nil {
+		if _, err := s.cfg.Consents.MayAct(ctx, b.Consent.Subject, actor, ref); err != nil {
+			return registerDown
+		}
+	}
+	switch info, err := s.cfg.Consents.Status(ctx, b.Authority); {
+	case err != nil || info.State != string(policy.StatePending):
+		return holderUnavailable
+	case b.Kind == policy.Deceased:
+		return heirUnconfirmed
+	}
+	return unconfirmed
 }
 
 // cancelTask stops the broker's retries for a need that is no longer wanted.

@@ -39,6 +39,8 @@ const (
 	dutySwitchedOff   cause = "duty-not-at-counter"
 	noClerk           cause = "no-clerk"
 	notProvided       cause = "no-longer-provided"
+	registerDown      cause = "register-unavailable"
+	heirUnconfirmed   cause = "kinship-pending"
 )
 
 func remedies() map[cause]lang.Text {
@@ -52,6 +54,15 @@ func remedies() map[cause]lang.Text {
 			EN: "The holder has not responded. The node retries for seven days; paper can be taken instead."},
 		unconfirmed: {ZH: "提供部门正在向当事人核实同意，核实后自动查询。",
 			EN: "The holder is asking the person to confirm the consent. The request follows their reply."},
+		heirUnconfirmed: {ZH: "提供部门正在核实死亡事实和亲属关系，核实后自动查询。",
+			EN: "The holder is verifying the death and the kinship. The request follows its confirmation."},
+		registerDown: {ZH: "登记代签关系的部门暂未答复，节点会自动重试七天；也可以改收纸质材料。",
+			EN: "The register that confirms the signer has not responded. The node retries for seven days; " +
+				"paper can be taken instead."},
+		cause(exchange.DenyRelationship): {
+			ZH: "签字人已不能代当事人办理。请由有权签字的人重新签字为办件续期，或者改收纸质材料。",
+			EN: "Whoever signed may no longer act for this person. Extend the case with the signature of " +
+				"somebody who may, or take paper."},
 		notAgreed: {ZH: "当事人未同意查询，可以自行提交。", EN: "The person did not agree to the request, and can bring it."},
 		consentWithdrawn: {ZH: "授权已撤回，当事人可以自行提交。",
 			EN: "The legal basis was withdrawn. The person can bring it."},

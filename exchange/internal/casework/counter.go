@@ -73,10 +73,13 @@ func (d Desk) Subject(typed exchange.Subject) (exchange.Subject, bool) {
 
 // Check returns the error that submitting a draft would give, so that nobody is asked to sign in vain.
 func (d Desk) Check(ctx context.Context, a cases.Application) error {
-	r, err := d.get(d.Caller, a.Plan)
-	if err != nil {
-		return err
-	}
+	_, err := d.change(ctx, d.Caller, a.Plan, func(r *record) (cases.Case, error) {
+		return cases.Case{}, d.check(ctx, r, a)
+	})
+	return err
+}
+
+func (d Desk) check(ctx context.Context, r *record, a cases.Application) (err error) {
 	if r.Extends == nil {
 		_, err = d.unusedNumber(r.Number)
 	} else if c, missing := d.owned(d.Caller, r.Extends.ID); missing != nil {

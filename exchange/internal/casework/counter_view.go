@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
 )
@@ -14,6 +15,7 @@ import (
 type View struct {
 	cases.Case
 	People []PersonView
+	Wards  bool // an adult's guardian can sign
 	// Names has the names of the codes in each need's request.
 	Names map[cases.Ref]map[string]string
 }
@@ -27,6 +29,7 @@ type PersonView struct {
 	Items     []exchange.Item // that the sheet can cover
 	Materials []MaterialView
 	Duties    []string // the titles of the needs that are to be requested on a statutory duty
+	ForHeir   []string // and of those on a near relative's application
 }
 
 // A MaterialView is a need with the labels of its response.
@@ -45,7 +48,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 	} else if r.System != d.Caller.System {
 		return View{}, noCase()
 	}
-	v := View{Names: map[cases.Ref]map[string]string{}}
+	v := View{Names: map[cases.Ref]map[string]string{}, Wards: d.party.Ledger.Enabled(ledger.FeatureRepresentatives)}
 	if v.Case, err = d.permitted(ctx, r); err != nil {
 		return v, err
 	}
@@ -73,6 +76,9 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		for _, n := range r.Needs {
 			if n.Party == p.Party && r.onDuty(&n) {
 				out.Duties = append(out.Duties, title(r.spec(n.ID).Title, r.Lang))
+			}
+			if n.Party == p.Party && r.forHeir(&n) {
+				out.ForHeir = append(out.ForHeir, title(r.spec(n.ID).Title, r.Lang))
 			}
 			if n.Party == p.Party && n.Basis != "" {
 				out.Items = union(out.Items, r.spec(n.ID).Item)

@@ -302,7 +302,7 @@ func (s *Service) dropUnobtainable(ctx context.Context, r *record) error {
 			n.set(cases.MustBring, noRule)
 		} else if !item.FindsBy(scope.Subject) {
 			n.set(cases.MustBring, otherDocument)
-		} else if spec.Basis == policy.Consent && alone.Grantee == r.Self {
+		} else if spec.Basis != policy.StatutoryDuty && alone.Grantee == r.Self {
 			refusal := exchange.Refusal{Provider: n.Holder, Subject: scope.Subject, Purposes: scope.Purposes}
 			if until, err := s.cfg.Consents.Refused(ctx, r.System, refusal); err != nil {
 				return err

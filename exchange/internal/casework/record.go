@@ -90,6 +90,7 @@ type sheet struct {
 	Evidence   []string           `cbor:"7,keyasint,omitempty"`
 	Witnesses  []authority.Ticket `cbor:"8,keyasint,omitempty"`
 	Reused     bool               `cbor:"9,keyasint,omitempty"` // an earlier case has one of its scans
+	Signer     *confirmedSigner   `cbor:"10,keyasint,omitempty"`
 }
 
 // The states of a line.
@@ -110,7 +111,7 @@ type line struct {
 	Carried string `cbor:"6,keyasint,omitempty"`
 }
 
-// A basis is one consent or statutory duty: one person, provider and grantee.
+// A basis is one consent, statutory duty or near relative's application: one person, provider and grantee.
 type basis struct {
 	ID       string           `cbor:"1,keyasint"`
 	Kind     policy.BasisKind `cbor:"2,keyasint"`
@@ -118,7 +119,7 @@ type basis struct {
 	Provider exchange.Dept    `cbor:"4,keyasint"`
 	Grantee  exchange.Dept    `cbor:"5,keyasint"`
 	MaxReads uint32           `cbor:"6,keyasint"`
-	// Consent is the record to register. It is nil for a duty, and unless the line was ticked.
+	// Consent is the record to register. It is nil for a duty, and unless the line was ticked or a relative applied.
 	Consent    *authority.Record `cbor:"7,keyasint,omitempty"`
 	Authority  string            `cbor:"8,keyasint,omitempty"` // its id on the ledger
 	Registered bool              `cbor:"9,keyasint,omitempty"`
@@ -259,6 +260,14 @@ func (r *record) scope(b *basis) authority.Record {
 		}
 	}
 	return rec
+}
+
+// covered returns the scope of a basis as a form states it.
+func (r *record) covered(b *basis) exchange.Covered {
+	scope := r.scope(b)
+	return exchange.Covered{Provider: b.Provider, Subject: scope.Subject, Matter: scope.Matter, Case: scope.Case,
+		Purposes: scope.Purposes, Views: scope.Views, Params: scope.Params, NotAfter: r.basisEnd(b),
+		MaxReads: b.MaxReads, Unit: r.Unit}
 }
 
 // askedOn returns the day to which a need's periods are relative. Holders' rules permit only recent periods, so an

@@ -306,8 +306,12 @@ func (s *Service) checkReferredConsent(ctx context.Context, r *record, b *basis,
 		s.party.Log.Warn("rejected a referred consent", "lead", string(r.Matter.Lead), "witnessed", witnessed,
 			"err", err)
 		b.Consent, b.Authority = nil, ""
+		why := badConsent
+		if exchange.Is(err, exchange.Denied) { // the signer has been blocked meanwhile
+			why = cause(exchange.AsError(err).Code)
+		}
 		for _, n := range r.needsOn(b) {
-			n.set(cases.MustBring, badConsent)
+			n.set(cases.MustBring, why)
 		}
 	}
 	return nil

@@ -144,7 +144,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language) (list []cases.Party, err error) {
 	for _, p := range r.People {
 		out := cases.Party{Party: p.Party, Person: cases.Person{Role: p.Role, Name: p.Name, Subject: p.Subject},
-			NameCheck: r.reportName(p.Party, l)}
+			NameCheck: r.reportName(p.Party, l), Deceased: r.Matter.Deceased(p.Role)}
 		if p.Sheet != nil {
 			out.Sheet = s.reportSheet(r, p.Sheet)
 			out.Sheet.EvidenceReused = p.Sheet.Reused

@@ -235,9 +235,9 @@ func conflict(hint, format string, args ...any) error {
 		Msg: fmt.Sprintf(format, args...)}
 }
 
-// under moves an input error to a place in the request.
+// under moves an input error, or any other with a pointer, to a place in the request.
 func under(pointer string, err error) error {
-	if !exchange.Is(err, exchange.Invalid) {
+	if err == nil || !exchange.Is(err, exchange.Invalid) && exchange.AsError(err).Pointer == "" {
 		return err
 	}
 	e := *exchange.AsError(err)

@@ -61,7 +61,7 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 				b.MaxReads = min(uint32(readsPerNeed*len(r.needsOn(b))), offer.MaxReads)
 				if b.Kind == policy.Consent {
 					sh.addConsent(w, r, b, offer.Retain, catalogue)
-				} else {
+				} else if b.Kind == policy.StatutoryDuty {
 					duties = append(duties, w.Duty(r.scope(b)))
 				}
 			}

@@ -43,7 +43,8 @@ func (s *Service) Submit(ctx context.Context, by cases.Caller, a cases.Applicati
 	})
 }
 
-// apply checks an application and enters it in r. It stores nothing.
+// apply checks an application and enters it in r. It stores only what confirmSigner keeps.
+// The caller holds the lock.
 func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a cases.Application) error {
 	planned, err := s.batch(r, cases.ForApplication, "") // before the sheets rule out any need
 	if err != nil {
@@ -53,6 +54,9 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 		return err
 	}
 	if err := r.skipDeclinedSteps(); err != nil {
+		return err
+	}
+	if _, err := s.operator(ctx, r, a.Operator); err != nil { // the registers are asked in this name
 		return err
 	}
 	for i, signed := range a.Sheets {
@@ -66,6 +70,9 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 			"the sheets agree to no material, so there is nothing to extend")
 	}
 	if err := r.supply(a.Materials); err != nil {
+		return err
+	}
+	if err := s.readHeirs(ctx, r, a.Heirs); err != nil {
 		return err
 	}
 	if err := r.enter(a.Form); err != nil {
@@ -191,8 +198,8 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		if len(excerpt.Covered().Views) == 0 { // every field is sensitive, and that line is empty
 			continue
 		}
-		if err := s.confirmSigner(ctx, &signed, clerk, excerpt.Covered()); err != nil {
-			return err
+		if err := s.confirmSigner(ctx, r, &signed, clerk, excerpt.Covered()); err != nil {
+			return aboutPerson(signerField(signed), err)
 		}
 		b := r.basis(l.Basis)
 		consent, err := s.consentOf(r, law, b, excerpt, signed)
@@ -200,7 +207,7 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 			err = s.cfg.Consents.CheckSheet(ctx, consent)
 		}
 		if err != nil {
-			return err
+			return aboutPerson(signerField(signed), err)
 		}
 		b.Consent, b.Authority, verified = &consent, ledger.ID(consent.ID).String(), true
 	}
@@ -209,17 +216,6 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 			"a digital signature is accepted only on a sheet that agrees to at least one request")
 	}
 	return nil
-}
-
-// confirmSigner asks the registers, once, about a guardian or representative who signed without paper evidence.
-func (s *Service) confirmSigner(ctx context.Context, signed *cases.SignedSheet, clerk exchange.Operator,
-	c exchange.Covered) (err error) {
-	confirm := s.cfg.Consents.ConfirmDeputy
-	if signed.Guardian, err = confirm(ctx, signed.Guardian, clerk, c.Subject, c.NotAfter); err != nil {
-		return err
-	}
-	signed.Representative, err = confirm(ctx, signed.Representative, clerk, c.Subject, c.NotAfter)
-	return err
 }
 
 // checkSigner checks who has signed and witnessed a sheet, and keeps the evidence.
@@ -308,18 +304,24 @@ func (r *record) declineUncovered() {
 	}
 }
 
+// operator returns the roster entry of an officer who can handle the case.
+func (s *Service) operator(ctx context.Context, r *record, o exchange.Operator) (t authority.Ticket, err error) {
+	if !o.Valid() {
+		return t, invalid("/operator", "name the officer who handles the case", "operator is missing or malformed")
+	}
+	t, err = s.party.ActiveTicket(ctx, "casework.staff", "/operator", o, false)
+	if err == nil && r.Unit != "" && t.Unit != r.Unit {
+		err = otherUnit("/operator")
+	}
+	return t, err
+}
+
 // checkStaff refuses staff whom every holder would deny. The empty step stands for every need of this department.
 func (s *Service) checkStaff(ctx context.Context, r *record, law profile.Profile, st cases.Staff, step string) error {
 	const op = "casework.staff"
-	if !st.Operator.Valid() {
-		return invalid("/operator", "name the officer who handles the case", "operator is missing or malformed")
-	}
-	ticket, err := s.party.ActiveTicket(ctx, op, "/operator", st.Operator, false)
+	ticket, err := s.operator(ctx, r, st.Operator)
 	if err != nil {
 		return err
-	}
-	if r.Unit != "" && ticket.Unit != r.Unit {
-		return otherUnit("/operator")
 	}
 	r.notePost(s.postOf(ticket, false))
 	if st.Supervisor == "" {

@@ -39,6 +39,10 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("withdrawal and rejection", lead.withdrawalAndRejection)
 	t.Run("a referral is withdrawn before it arrives", lead.withdrawnOnTheWay)
 	t.Run("the father is listed first", lead.fatherFirst)
+	t.Run("a guardian is blocked before a referral arrives", lead.blockedOnTheWay)
+	housing := counter{c, c.Clients[demo.Zhujian].In("en")}
+	t.Run("a register confirms the signer once, fails, and blocks her", housing.registeredSigner)
+	t.Run("an heir", housing.heir)
 	t.Run("a wrong name holds every department", lead.jointName)
 	draft := must(lead.PlanCase(t.Context(), birthPlan("WJ-CASE-9")))(t)
 	t.Run("a cancelled step and an ended consent", lead.cancelledStep)
@@ -126,7 +130,7 @@ func (c counter) fourDepartments(t *testing.T) {
 	b, got := c.apply(t, "WJ-CASE-1", func(_ cases.Case, a *cases.Application) {
 		a.Sheets[1].Guardian = &exchange.Deputy{Subject: demo.Unmarried()}
 		_, err := c.SubmitCase(t.Context(), *a)
-		wantError(t, err, exchange.DenyRelationship, "")
+		wantError(t, err, exchange.DenyRelationship, "/sheets/1/guardian")
 		a.Sheets[1].Guardian.Subject = demo.Wife()
 	})
 	if !got.Ready || stepOf(got, "certificate").State != cases.Accepted || stepOf(got,

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/scenario/heirtest"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 )
@@ -43,8 +44,15 @@ func TestListsAreRefusedWhileDisabled(t *testing.T) {
 	t.Parallel()
 	c := nodetest.NewTLS13(t)
 	bootstrapWithout(t, c, ledger.FeatureLists)
+	bootstrapWithout(t, c, ledger.FeatureRepresentatives)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Shuiwu)
 	c.Ready(t)
+	c.WriteMatter(t, demo.Zhujian, heirtest.File, heirtest.Definition)
+	c.SignMatters(t, demo.Zhujian)
+	_, err := admin.PublishMatters().Call(t.Context(), c.Admin(t, demo.Zhujian), admin.None{})
+	if err == nil || !strings.Contains(err.Error(), "deceased needs the feature representatives") {
+		t.Errorf("an heir's matter: %v", err)
+	}
 	_, catalogue := admin.PublishCatalogue().Call(t.Context(), c.Admin(t, demo.Shuiwu), admin.None{})
 	_, rules := admin.PublishRules().Call(t.Context(), c.Admin(t, demo.Shuiwu), admin.None{})
 	const refusal = " needs the feature lists, which the sharing authority enables with xinqiao feature enable"

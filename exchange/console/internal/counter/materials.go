@@ -48,6 +48,7 @@ func remedy(r *web.Request, n cases.Need) string {
 		return text
 	}
 	switch {
+	case n.Cause == string(exchange.DenyRelationship): // no administrator can fix it
 	case strings.HasPrefix(n.Cause, "XQ-DENY-"):
 		return r.T("counter.denied", r.Denial(exchange.Code(n.Cause)))
 	case strings.HasPrefix(n.Cause, "XQ-"):

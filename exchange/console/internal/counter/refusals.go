@@ -61,7 +61,7 @@ func (r counter) explain(err error, places ...place) error {
 	fields := map[string]string{"/case": "case", "/notAfter": "ends", "/parties/n/name": "name",
 		"/parties/n/subject": "number", "/sheets/n": "deputy", "/sheets/n/guardian": "number",
 		"/sheets/n/evidence": "scan", "/names/n/reason": "name-reason", "/witness": "witness",
-		"/supervisor": "supervisor", "/reason": "reason", "/result": "result"}
+		"/supervisor": "supervisor", "/reason": "reason", "/result": "result", "/heirs/n": "relative"}
 	i, err := strconv.Atoi(strings.TrimPrefix(pointerIndex.FindString(pointer), "/"))
 	if err == nil && i < len(places) {
 		if places[i].name == nil { // the label names it
@@ -70,4 +70,37 @@ func (r counter) explain(err error, places ...place) error {
 		return web.Invalid(places[i].prefix+fields[pattern], "form.about", places[i].name, webui.Key(key))
 	}
 	return web.Invalid(fields[pattern], key)
+}
+
+var signerPointer = regexp.MustCompile(`^/\w+/(\d+)/(guardian|representative|agent|relative)(/evidence)?$`)
+
+// explainApplication is explain for a submission. It puts what a register has said beside the signer's field.
+func (r counter) explainApplication(err error, sheets, heirs []place) error {
+	if err == nil {
+		return nil
+	}
+	e := exchange.AsError(err)
+	places := sheets
+	if strings.HasPrefix(e.Pointer, "/heirs") {
+		places = heirs
+	}
+	match := signerPointer.FindStringSubmatch(e.Pointer)
+	if match == nil || e.Kind == exchange.Invalid && match[3] == "" {
+		return r.explain(err, places...)
+	}
+	key := "counter.signer." + string(e.Code)
+	switch {
+	case e.Kind == exchange.Unavailable || e.Kind == exchange.Undetermined:
+		key = "counter.signer.unavailable"
+	case match[2] == "relative":
+		key = "counter.signer.relative"
+	case r.Optional(key) == "":
+		key = "counter.signer.no-register"
+	}
+	field := "number"
+	if match[2] == "relative" {
+		field = "relative"
+	}
+	i, _ := strconv.Atoi(match[1])
+	return web.Invalid(places[i].prefix+field, "form.about", places[i].name, webui.Key(key))
 }

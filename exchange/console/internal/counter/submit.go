@@ -67,10 +67,13 @@ func (r counter) scans(p casework.PersonView, field string) ([]string, error) {
 	return list, nil
 }
 
+func (r counter) officers() []exchange.Operator {
+	return []exchange.Operator{r.desk.Clerk.Operator, exchange.Operator(r.Form.Text("witness"))}
+}
+
 func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.SignedSheet, err error) {
 	prefix := p.Party.Party + "-"
-	s = cases.SignedSheet{Party: p.Party.Party, Root: p.Sheet.Root, Channel: "window",
-		Officers: []exchange.Operator{r.desk.Clerk.Operator, exchange.Operator(r.Form.Text("witness"))}}
+	s = cases.SignedSheet{Party: p.Party.Party, Root: p.Sheet.Root, Channel: "window", Officers: r.officers()}
 	s.Agreed = slices.DeleteFunc(p.Sheet.Numbers(), func(n int) bool {
 		return !slices.Contains(r.Form.Values[prefix+"agreed"], strconv.Itoa(n))
 	})
@@ -80,7 +83,7 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 		return s, nil
 	}
 	s.Evidence, err = r.scans(p, "scan")
-	if err != nil || r.Form.Text(prefix+"number")+r.Form.Text(prefix+"proof-hash") == "" {
+	if err != nil || r.Form.Text(prefix+"number")+r.Form.Text(prefix+"proof-hash")+r.Form.Text(prefix+"capacity") == "" {
 		return s, err
 	}
 	d := &exchange.Deputy{MinorsView: exchange.MinorsView(r.Form.Text(prefix + "view"))}
@@ -91,24 +94,37 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 		d.Mandate = &exchange.Mandate{Matter: m, Items: p.Items, NotBefore: r.Form.Time(prefix+"from", time.DateOnly),
 			NotAfter: r.Form.EndOfDay(prefix + "until")}
 	}
-	switch {
-	case p.Minor:
+	switch ward := r.Form.Text(prefix+"capacity") == "guardian"; {
+	case ward && d.Mandate != nil:
+		return s, web.Invalid(prefix+"capacity", "counter.guardian-mandate")
+	case ward, p.Minor:
 		s.Guardian = d
 	case p.Subject.Kind == exchange.Organisation:
 		s.Representative = d
 	default:
 		s.Agent = d
 	}
-	d.Evidence, err = r.scans(p, "proof")
+	if s.Agent != nil || d.Mandate != nil || r.Form.Has(prefix+"proof-hash") { // otherwise the registers are asked
+		d.Evidence, err = r.scans(p, "proof")
+	}
 	return s, err
 }
 
 // submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets and duties.
 func (r counter) submit(v casework.View) error {
 	a := cases.Application{Plan: v.ID, Staff: r.staff()}
-	var places []place
+	var sheets, heirs []place
 	var witnessed []signing.Field
 	for _, p := range v.People {
+		if len(p.ForHeir) > 0 {
+			heir, fields, err := r.heir(v, p)
+			if err != nil {
+				return err
+			}
+			a.Heirs = append(a.Heirs, heir)
+			heirs = append(heirs, place{p.Name, p.Party.Party + "-"})
+			witnessed = append(witnessed, fields...)
+		}
 		if p.Sheet == nil {
 			witnessed = append(witnessed, r.witnessFields(p, cases.SignedSheet{})...)
 			continue
@@ -118,7 +134,7 @@ func (r counter) submit(v casework.View) error {
 			return err
 		}
 		a.Sheets = append(a.Sheets, sheet)
-		places = append(places, place{p.Name, p.Party.Party + "-"})
+		sheets = append(sheets, place{p.Name, p.Party.Party + "-"})
 		witnessed = append(witnessed, r.witnessFields(p, sheet)...)
 	}
 	requests, err := r.batchRequests(v, cases.ForApplication, "", &a.Signatures)
@@ -135,16 +151,19 @@ func (r counter) submit(v casework.View) error {
 		}
 		requests = append(requests, witness)
 	}
-	if err := r.desk.Check(r.Context(), a); exchange.Is(err, exchange.Conflict) && v.Extends != "" {
+	err = r.desk.Check(r.Context(), a)
+	conflict := exchange.Is(err, exchange.Conflict) && !signerPointer.MatchString(exchange.AsError(err).Pointer)
+	switch {
+	case conflict && v.Extends != "":
 		return web.Invalid("", "counter.extension-outdated")
-	} else if exchange.Is(err, exchange.Conflict) {
+	case conflict:
 		return web.Invalid("", "counter.number-taken")
-	} else if err != nil {
-		return r.explain(err, places...)
+	case err != nil:
+		return r.explainApplication(err, sheets, heirs)
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Submit(ctx, r.desk.Caller, a)
-		return caseAddress(cmp.Or(v.Extends, v.ID)), r.explain(err, places...)
+		return caseAddress(cmp.Or(v.Extends, v.ID)), r.explainApplication(err, sheets, heirs)
 	})
 }
 
@@ -167,7 +186,9 @@ func (r counter) witnessFields(p casework.PersonView, s cases.SignedSheet) []sig
 	}
 	files := r.files(p, "scan")
 	maps.Copy(files, r.files(p, "proof"))
-	if d := cmp.Or(s.Guardian, s.Agent, s.Representative); d != nil {
+	if s.Guardian != nil && !p.Minor {
+		fields = append(fields, signing.Field{Name: "sheet-guardian", Value: s.Guardian.Subject.Key()})
+	} else if d := cmp.Or(s.Guardian, s.Agent, s.Representative); d != nil {
 		fields = append(fields, signing.Field{Name: "sheet-deputy", Value: d.Subject.Key()})
 	}
 	var lines []string

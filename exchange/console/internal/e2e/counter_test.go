@@ -59,6 +59,11 @@ func counterFamily(w workbench) {
 			w.t.Errorf("an access is not signed by the clerk and the supervisor: %+v", row)
 		}
 	}
+	rows, _, err = w.Clients[demo.Zhujian].Search(ctx,
+		exchange.LedgerQuery{Kind: "access", Item: "health/birth-certificate"})
+	if err != nil || len(rows) != 2 {
+		w.t.Errorf("%d requests to the register, want the stranger's and the mother's: %v", len(rows), err)
+	}
 	b.click("#applicant-print")
 	b.wants("办件回执", "已同意")
 	b.click("#back")
@@ -179,14 +184,21 @@ func (w workbench) submitFamily() {
 	b.lacks(`value="`+townClerk+`"`, `value="`+firstClerk+`"`, string(clerk))
 	b.fill("#witness", secondClerk)
 	refused("须由监护人签字")
-	b.fill("#child-1-number", demo.Wife().ID)
+	b.fill("#child-1-number", demo.Unmarried().ID)
 	b.fill("#child-1-view", "agrees")
-	b.choose("#child-1-proof", writeTemp(w.t, "empty.jpg", nil))
-	refused("代签资格证明")
+	refused("尚不能向登记部门核实")
+	w.Start(w.t, demo.Weijian) // which keeps the register of births
+	defer w.Stop(w.t, demo.Weijian)
+	w.Ready(w.t)
+	refused("未能确认此人可以代签")
+	b.wantsValue("#child-1-number[aria-invalid]", demo.Unmarried().ID)
+	b.inspect("counter-not-confirmed")
+	b.fill("#child-1-number", demo.Wife().ID)
 	b.choose("#child-1-proof", writeTemp(w.t, "text.jpg", []byte("a text")))
 	refused("“text.jpg”不是扫描件")
-	b.choose("#child-1-proof", writeTemp(w.t, "户口簿.jpg", scanOf("register")))
 	b.fill("#applicant-number", demo.Husband().ID)
+	b.choose("#applicant-proof", writeTemp(w.t, "empty.jpg", nil))
+	refused("代签资格证明")
 	b.choose("#applicant-proof", writeTemp(w.t, "委托书.jpg", scanOf("mandate")))
 	b.fill("#applicant-from", day(0))
 	b.fill("#applicant-until", day(1))

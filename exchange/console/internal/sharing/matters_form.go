@@ -256,6 +256,9 @@ func (v *matterForm) review() {
 		var field string
 		if i := slices.IndexFunc(v.Definition.Needs, func(n matter.Need) bool { return n.ID == f.Need }); i >= 0 {
 			field = rows[i].ID + "-material-type"
+			if f.Check == "deceased" {
+				field = rows[i].ID + "-basis"
+			}
 		}
 		v.r.Form.Check(f.Severity != matter.Refused, field, findingKey(f))
 	}

@@ -188,6 +188,9 @@ func (v *matterForm) bindTerms(prefix string, n *matter.Need) {
 // bindBasis edits the first statute of a duty, and keeps any others.
 func (v *matterForm) bindBasis(prefix string, n *matter.Need) {
 	bases := v.r.Options("basis", string(policy.Consent), string(policy.StatutoryDuty))
+	if n.Basis == policy.Deceased || slices.Contains(v.facts.Baseline.Bases, policy.Deceased) {
+		bases = append(bases, v.r.Options("basis", string(policy.Deceased))...)
+	}
 	n.Basis = policy.BasisKind(v.field(prefix, "basis", "select*", bases).BindText(string(n.Basis)))
 	if n.Statute == nil {
 		n.Statute = []exchange.Statute{{}}

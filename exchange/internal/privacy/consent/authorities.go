@@ -217,30 +217,38 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 func (m *Manager) RegisterDeceased(ctx context.Context, system, key string, f exchange.DeceasedForm) (exchange.AuthorityInfo, error) {
 	const op = "broker.RegisterDeceased"
 	return m.register(ctx, op, "deceased\x00"+system+"\x00"+key, f, f.Covered, func(id ledger.ID) (registered, error) {
-		if err := m.party.CheckSubject(f.Relative.Subject); err != nil {
-			err.Pointer = "/relative/subject/id"
-			return registered{}, err
-		}
-		if err := m.mayAsk(ctx, system, f.Covered); err != nil {
-			return registered{}, err
-		}
-		if err := m.witnessed(ctx, op, f.Officers); err != nil {
-			return registered{}, err
-		}
-		law, err := m.party.Law(ctx)
+		record, err := m.CheckDeceased(ctx, system, id, f)
 		if err != nil {
-			return registered{}, err
-		}
-		record, err := authority.FromDeceased(id, m.party.Self, f, law, m.party.Clock())
-		if err != nil {
-			return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
-				Hint: "see the API description for the fields of a near relative's request", Err: err}
-		}
-		if err := m.checkDeputy(ctx, record); err != nil {
 			return registered{}, err
 		}
 		return m.prepareGiven(ctx, system, record)
 	})
+}
+
+// CheckDeceased is the guard of a near relative's application, alone or in a case. It returns the record to register.
+func (m *Manager) CheckDeceased(ctx context.Context, system string, id ledger.ID,
+	f exchange.DeceasedForm) (none authority.Record, _ error) {
+	const op = "broker.RegisterDeceased"
+	if err := m.party.CheckSubject(f.Relative.Subject); err != nil {
+		err.Pointer = "/relative/subject/id"
+		return none, err
+	}
+	if err := m.mayAsk(ctx, system, f.Covered); err != nil {
+		return none, err
+	}
+	if err := m.witnessed(ctx, op, f.Officers); err != nil {
+		return none, err
+	}
+	law, err := m.party.Law(ctx)
+	if err != nil {
+		return none, err
+	}
+	record, err := authority.FromDeceased(id, m.party.Self, f, law, m.party.Clock())
+	if err != nil {
+		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
+			Hint: "see the API description for the fields of a near relative's request", Err: err}
+	}
+	return record, m.checkDeputy(ctx, record)
 }
 
 func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f exchange.ConsentForm) (registered, error) {

@@ -63,6 +63,11 @@ func (m *Manager) confirmDeputies(ctx context.Context, f *exchange.ConsentForm) 
 // checkDeputy refuses a legal basis whose deputy every holder would deny.
 func (m *Manager) checkDeputy(ctx context.Context, r authority.Record) error {
 	d := r.Collection.Deputy
+	if d != nil && d.Ward && d.MinorsView != "" { // the notices would call the person a minor
+		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/guardian/minorsView",
+			Msg:  "the subject is an adult",
+			Hint: "an adult signs in person; for an appointed guardian, omit minorsView"}
+	}
 	if d == nil || d.Relationship != nil { // the register has just answered
 		return nil
 	}

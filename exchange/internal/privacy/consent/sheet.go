@@ -61,7 +61,7 @@ func (m *Manager) CheckSheet(ctx context.Context, r authority.Record) error {
 	return m.checkDeputy(ctx, r)
 }
 
-// RegisterSheet records a consent that has passed CheckSheet, and opens its case. It is idempotent.
+// RegisterSheet records a basis that has passed CheckSheet or CheckDeceased, and opens its case. It is idempotent.
 func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchange.Unit, r authority.Record) error {
 	id := ledger.ID(r.ID)
 	c := exchange.Covered{Provider: r.Provider, Subject: r.Subject, Case: r.Case, Purposes: r.Purposes, Unit: unit}

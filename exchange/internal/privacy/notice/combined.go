@@ -70,7 +70,10 @@ func (tr *Tracker) expand(n notice) (notice, error) {
 	whole := parts[0].notice
 	whole.At, whole.Deferral, whole.Deferred, whole.Delivery = n.At, n.Deferral, n.Deferred, n.Delivery
 	whole.Within, whole.Parts, whole.parts = ledger.ID{}, n.Parts, parts
-	for _, p := range parts { // an access on a statutory duty names no guardian or agent
+	for _, p := range parts { // an access on a statutory duty names no guardian, agent or relative
+		if p.Relative != nil {
+			whole.Relative = p.Relative
+		}
 		if p.Guardian != nil || p.Agent != nil {
 			whole.Guardian, whole.Agent, whole.MinorsView = p.Guardian, p.Agent, p.MinorsView
 		}

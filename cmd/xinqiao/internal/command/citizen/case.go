@@ -60,7 +60,10 @@ With --extends, the sheets are for an open case and its parties. case submit the
 			}},
 		{Use: "submit", Short: "Submit a planned case with its signed sheets",
 			Long: `Register the consents and request every material. The flags describe sheets that were signed on paper.
-For a guardian, an agent or a digital signature, give the sheets in the file of --form instead.`,
+For a guardian, an agent or a digital signature, give the sheets in the file of --form instead.
+
+A guardian or legal representative without evidence is checked in the registers, and that is recorded.
+A party who has died has no sheet: give --deceased, --relative, --kinship, --interest and both proofs.`,
 			Example: `  xinqiao case submit --plan ID --operator op-1 --sheet applicant=CHECKSUM:1,2,3 \
     --evidence signed.pdf --officer op-1 --officer op-2`,
 			Method: http.MethodPost, Path: path, Print: cli.Decoded(printCase), Finish: witnessSheets,
@@ -71,6 +74,16 @@ For a guardian, an agent or a digital signature, give the sheets in the file of 
 				apiform.EvidenceField("evidence"),
 				apiform.WitnessesField("officers"),
 				material, value, signatureField(),
+				cli.NewField("deceased", "`party` who has died", "heir.deceased", apiform.Text()),
+				cli.NewField("relative", "`party` who applies as their near relative", "heir.relative", apiform.Text()),
+				cli.NewField("kinship", "`relation` to the deceased: spouse, parent, child, …", "heir.kinship",
+					apiform.Text()),
+				cli.NewField("interest", "`code` of the lawful interest, defined by this department", "heir.interest",
+					apiform.Text()),
+				cli.NewField("death-evidence", "`file` with the proof of death or the signed application; repeatable",
+					"heir.evidence", apiform.Hashes()),
+				cli.NewField("kinship-evidence", "`file` that proves kinship; repeatable", "heir.kinshipEvidence",
+					apiform.Hashes()),
 			}},
 		{Use: "show ID", Short: "Show a case with its materials, form and steps",
 			Example: "  xinqiao case show ID -o json",
@@ -205,8 +218,15 @@ func parseSheet(text string) (api.SignedSheet, error) {
 	return sheet, nil
 }
 
-// witnessSheets gives the evidence and the officers to each sheet that a flag describes.
+// witnessSheets gives the evidence and the officers to each sheet that a flag describes, and the officers to an heir.
 func witnessSheets(_ context.Context, _ *client.Client, form map[string]any) error {
+	if heir, given := form["heir"].(map[string]any); given {
+		heir["officers"] = form["officers"]
+		others, _ := form["heirs"].([]any)
+		form["heirs"] = append(others, heir)
+		delete(form, "heir")
+		defer delete(form, "officers")
+	}
 	sheets, fromFlags := form["sheets"].([]api.SignedSheet)
 	if !fromFlags {
 		return nil

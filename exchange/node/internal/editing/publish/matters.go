@@ -60,6 +60,12 @@ func (p *Publisher) ReviewMatters(ctx context.Context, texts map[string][]byte) 
 		slices.ContainsFunc(files, func(f matter.File) bool { return f.UsesMustExist }) {
 		return nil, disabled("publishing a matter with must_exist", ledger.FeatureNameChecks)
 	}
+	for _, f := range files {
+		if !p.host.Ledger.Enabled(ledger.FeatureRepresentatives) &&
+			slices.ContainsFunc(f.Parties, func(party matter.Party) bool { return f.Deceased(party.Role) }) {
+			return nil, disabled("publishing a matter with the basis deceased", ledger.FeatureRepresentatives)
+		}
+	}
 	return p.matters.Review(ctx, texts)
 }
 

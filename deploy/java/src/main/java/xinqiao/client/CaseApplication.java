@@ -12,6 +12,18 @@ public final class CaseApplication extends Body<CaseApplication> {
     /** Adds a sheet that was signed before two officers, with the ticked lines. Only the scan's hash is sent. */
     public CaseApplication signedOnPaper(Case.Sheet sheet, List<Integer> agreed, byte[] scan, String... officers) {
         return add("sheets", Json.object("party", sheet.getParty(), "root", sheet.text("root"), "agreed", agreed,
-                "channel", "window", "evidence", new String[] {Hex.toHexString(Sm.hash(scan))}, "officers", officers));
+                "channel", "window", "evidence", hashes(scan), "officers", officers));
+    }
+
+    /** Adds one party's application for the records of another, who has died. Only the scans' hashes are sent. */
+    public CaseApplication heir(String deceased, String relative, String kinship, String interest,
+            byte[] deathAndApplication, byte[] kinshipProof, String... officers) {
+        return add("heirs", Json.object("deceased", deceased, "relative", relative, "kinship", kinship,
+                "interest", interest, "evidence", hashes(deathAndApplication), "kinshipEvidence", hashes(kinshipProof),
+                "officers", officers));
+    }
+
+    private static String[] hashes(byte[] scan) {
+        return new String[] {Hex.toHexString(Sm.hash(scan))};
     }
 }

@@ -1,0 +1,74 @@
+package casework
+
+import (
+	"cmp"
+	"context"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+)
+
+// A confirmedSigner is a guardian or legal representative whom a register has confirmed for a draft's sheet.
+type confirmedSigner struct {
+	Actor exchange.Subject         `cbor:"1,keyasint"`
+	Ref   exchange.RelationshipRef `cbor:"2,keyasint"`
+}
+
+// signerField returns the pointer to whoever has signed a sheet in another's place.
+func signerField(signed cases.SignedSheet) string {
+	switch {
+	case signed.Guardian != nil:
+		return "/guardian"
+	case signed.Representative != nil:
+		return "/representative"
+	case signed.Agent != nil:
+		return "/agent"
+	}
+	return ""
+}
+
+// aboutPerson points a refusal, or a register's outage, to the person who wants to act for another.
+func aboutPerson(pointer string, err error) error {
+	if exchange.Is(err, exchange.Invalid) || exchange.Is(err, exchange.Internal) {
+		return err
+	}
+	e := *exchange.AsError(err)
+	e.Pointer = pointer
+	return &e
+}
+
+// confirmSigner asks the registers about a guardian or representative who signed without paper evidence. The stored
+// draft keeps the confirmation, so that a dry run or a corrected application records no second request.
+func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.SignedSheet, clerk exchange.Operator,
+	c exchange.Covered) error {
+	claimed := cmp.Or(signed.Guardian, signed.Representative)
+	if claimed == nil || len(claimed.Evidence) > 0 || claimed.Relationship != nil {
+		return nil
+	}
+	d := *claimed
+	if known := r.person(signed.Party).Sheet.Signer; known != nil && known.Actor == d.Subject {
+		if holds, err := s.cfg.Consents.MayAct(ctx, c.Subject, d.Subject, &known.Ref); err != nil {
+			return err
+		} else if holds {
+			d.Relationship = &known.Ref
+		}
+	}
+	confirmed, err := s.cfg.Consents.ConfirmDeputy(ctx, &d, clerk, c.Subject, c.NotAfter)
+	if err != nil {
+		return under(signerField(*signed)+"/evidence", err) // while the feature is disabled, that is what is missing
+	}
+	if signed.Guardian != nil {
+		signed.Guardian = confirmed
+	} else {
+		signed.Representative = confirmed
+	}
+	if confirmed.Relationship == d.Relationship {
+		return nil
+	}
+	draft, err := s.load(r.ID) // r has the application entered, which may yet be refused
+	if err != nil {
+		return err
+	}
+	draft.person(signed.Party).Sheet.Signer = &confirmedSigner{d.Subject, *confirmed.Relationship}
+	return s.commit(draft)
+}
