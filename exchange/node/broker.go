@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
@@ -62,7 +63,8 @@ func (n *Node) openBroker(ctx context.Context) error {
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash, Stopping: ctx.Done(),
 		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
-			noCase := author != h.Config.Department && n.domains.casework.Cases.Unknown(d.Case)
+			noCase := author != h.Config.Department && n.domains.casework.Cases.Unknown(d.Case) &&
+				!ownrequest.Is(d.Case, d.Request)
 			n.query.DetailOpened(author, entry, d, noCase, func() {
 				n.domains.oversight.Flags.Opened(author, entry, ledger.Body{Item: d.Item, Subject: d.Subject,
 					Case: d.Case, Operator: d.Operator, Unit: d.Unit, Supervisor: d.Supervisor, Authority: d.Authority,

@@ -55,7 +55,7 @@ type Request struct {
 // Covered returns the scope of the request's legal basis. Each request is a case of its own.
 func (r Request) Covered() exchange.Covered {
 	c := exchange.Covered{Provider: r.Holder, Subject: r.Subject, Matter: r.Matter,
-		Case: exchange.Case("OWN-" + strings.ToUpper(r.ID.String()[:12])), Purposes: []exchange.Purpose{r.Purpose},
+		Case: exchange.Case(casePrefix + strings.ToUpper(r.ID.String()[:12])), Purposes: []exchange.Purpose{r.Purpose},
 		NotAfter: time.Unix(r.NotAfter, 0), MaxReads: 1}
 	for _, v := range r.Views {
 		c.Views = append(c.Views, exchange.ItemView{Item: r.Item, View: v})
@@ -149,4 +149,16 @@ func (s *Service) Relay(ctx context.Context, from exchange.Dept, request []byte)
 		return nil, err
 	}
 	return canon.Marshal(a)
+}
+
+// casePrefix begins the case number that a node makes up for a request.
+const casePrefix = "OWN-"
+
+// Is reports whether a signed request is a person's own, or asks about a relationship. Its number is then no case's.
+func Is(number exchange.Case, signed []byte) bool {
+	if !strings.HasPrefix(string(number), casePrefix) { // spares decoding every other request
+		return false
+	}
+	q, err := party.ReadUnverified(signed)
+	return err == nil && q.OwnRequest() != nil
 }
