@@ -187,6 +187,13 @@ func (r reorganisation) inheritedBlocks(t *testing.T) {
 	successor := r.Clients[demo.Gongan]
 	got(successor.Block(t.Context(), client.NewKey(), blockOf(demo.Wife())))(t)
 	lost := got(node.Party(r.Nodes[demo.Gongan]).Fact(t.Context(), ledger.FactBlockKey, string(demo.Weijian)))(t)
+	if found := r.findings(t, demo.Gongan, node.ReasonBlockKey); found !=
+		fmt.Sprintf("blocks weijian: %x\n", lost.Commitment[:]) {
+		t.Errorf("doctor at the successor: %q", found)
+	}
+	if keys := got(node.Blocks(r.Nodes[demo.Minzheng]).Unanswered(t.Context()))(t); len(keys) > 0 {
+		t.Errorf("at a member that cannot repair it: %v", keys)
+	}
 	r.changeBaseline(t, "bases: [", fmt.Sprintf("lost_block_keys: [%x]\nbases: [", lost.Commitment[:]))
 	list := got(successor.Blocks(t.Context(), exchange.Page{}))(t).Blocks
 	if len(list) != 3 || list[2].Register != demo.Shuiwu || list[2].Reason != exchange.BlockCustody {
@@ -198,4 +205,7 @@ func (r reorganisation) inheritedBlocks(t *testing.T) {
 
 	r.setBlockKey(t, demo.Gongan) // as if the node had been given a new keyring
 	r.wantUnanswered(t, demo.Gongan)
+	if keys := got(node.Blocks(r.Nodes[demo.Gongan]).Unanswered(t.Context()))(t); len(keys) != 1 {
+		t.Errorf("with another keyring: %v", keys)
+	}
 }

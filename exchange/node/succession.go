@@ -22,6 +22,12 @@ const (
 	ReasonSignersReplaced = maintain.ReasonSignersReplaced
 )
 
+// Reasons of the findings about registers of relationships, and their successors.
+const (
+	ReasonRegisterDown = maintain.ReasonRegisterDown
+	ReasonBlockKey     = maintain.ReasonBlockKey
+)
+
 // DraftInheritance writes the drafts that successions call for at a department, and returns their paths. s must have
 // the estates. The share requests go into the directory requests.
 func DraftInheritance(c Config, s governance.Standing, requests string, now time.Time) ([]string, error) {

@@ -37,6 +37,25 @@ func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject) 
 	return false, failure
 }
 
+// Unanswered returns the block key of each register for which nobody answers, unless only other members could.
+func (s *Service) Unanswered(ctx context.Context) (map[exchange.Dept]string, error) {
+	registers, err := s.knownRegisters(ctx)
+	keys := map[exchange.Dept]string{}
+	for _, r := range registers {
+		if len(r.keepers) > 0 && !slices.Contains(r.keepers, s.party.Self) {
+			continue
+		}
+		if _, err := s.factsOf(ctx, r); err == nil {
+			continue
+		}
+		// Another successor may have the keyring. No block has the empty pair.
+		if _, err := s.ask(ctx, r, checkRequest{Register: r.key.Author}); err != nil {
+			keys[r.key.Author] = r.keyName()
+		}
+	}
+	return keys, err
+}
+
 // ask returns the answer of the first of a register's keepers that has one.
 func (s *Service) ask(ctx context.Context, r register, q checkRequest) (blocked bool, err error) {
 	err = errors.New("the register was withdrawn without a successor")

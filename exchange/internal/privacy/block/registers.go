@@ -31,24 +31,40 @@ func isRegister(v *ledger.View, base *policy.Baseline, dept exchange.Dept) bool 
 	})
 }
 
+// claimedRegisters lists the departments that say that they have blocks, except those whose keys are lost.
+func claimedRegisters(v *ledger.View, base *policy.Baseline) (claimed []register) {
+	for _, key := range v.All(ledger.FactBlockKey) {
+		r := register{key: key, keepers: []exchange.Dept{key.Author}}
+		if !v.Fact(ledger.FactMember, key.Key).In(v.Now()) {
+			r.keepers = v.Successions().Successors(key.Author)
+		}
+		if base == nil || !slices.Contains(base.LostBlockKeys, r.keyName()) {
+			claimed = append(claimed, r)
+		}
+	}
+	return claimed
+}
+
+// IsAsked reports whether the members ask a department about relationships or blocks.
+func IsAsked(v *ledger.View, base *policy.Baseline, dept exchange.Dept) bool {
+	keeps := func(r register) bool { return slices.Contains(r.keepers, dept) }
+	return isRegister(v, base, dept) || slices.ContainsFunc(claimedRegisters(v, base), keeps)
+}
+
 // registers catches up with the leader, and lists the registers whose blocks count.
 func (s *Service) registers(ctx context.Context) ([]register, error) {
 	if err := s.party.Sync(ctx); err != nil {
 		return nil, err
 	}
+	return s.knownRegisters(ctx)
+}
+
+// knownRegisters is registers without catching up.
+func (s *Service) knownRegisters(ctx context.Context) ([]register, error) {
 	var claimed, proven []register
 	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
-		claimed = nil
 		words, err := s.party.Reader.Words(v)
-		for _, key := range v.All(ledger.FactBlockKey) {
-			r := register{key: key, keepers: []exchange.Dept{key.Author}}
-			if !v.Fact(ledger.FactMember, key.Key).In(v.Now()) {
-				r.keepers = v.Successions().Successors(key.Author)
-			}
-			if words.Baseline == nil || !slices.Contains(words.Baseline.LostBlockKeys, r.keyName()) {
-				claimed = append(claimed, r)
-			}
-		}
+		claimed = claimedRegisters(v, words.Baseline)
 		return err
 	})
 	if err != nil {

@@ -91,6 +91,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 				f.Peer.Citizen = network.Serve
 				admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
 				admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))
+				admin.ListUnansweredBlocks().Handle(f.Admin, NoInput(blocks.Unanswered))
 				admin.BuildSite().Handle(f.Admin, site.Build)
 			},
 			Metrics: func(s metrics.Scrape) {

@@ -115,7 +115,8 @@ func Reasons() []Reason {
 		ReasonSourceContract,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
-		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced}
+		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
+		ReasonRegisterDown, ReasonBlockKey}
 }
 
 // When a look is not well.
@@ -190,6 +191,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.restoreHolds(ctx)
 	d.published(ctx)
 	d.memberChanges(ctx)
+	d.unansweredBlocks(ctx)
 	return d.found
 }
 

@@ -68,6 +68,7 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 	if h.Withdrawn() {
 		d.add("membership", FindingFail, ReasonWithdrawn, string(d.cfg.Department))
 	}
+	d.stoppedRegister(ctx, h)
 	held, _ := h.Ledger.AppliedCerts(d.cfg.Department)
 	if who, err := cert.Inspect(held.Sign); err == nil && !slices.Contains(h.ID.Keys.SignKeys(), who.Key) {
 		d.add("ledger key", FindingFail, ReasonCertKey, who.Serial)
