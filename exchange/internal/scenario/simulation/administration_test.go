@@ -121,6 +121,15 @@ func (s *simulation) changeRoster(st step) {
 	s.rosterChanged()
 	if !s.publish(st, requester, func() error { return s.publishRoster(requester, st.signers()) }) {
 		*o = before
+		return
+	}
+	s.entryChanged(name)
+}
+
+// entryChanged notes that a clerk's finished matches rest on a roster entry that has been replaced.
+func (s *simulation) entryChanged(clerk string) {
+	for _, x := range filter(s.matches, func(x *match) bool { return x.clerk == clerk && x.hits != nil }) {
+		x.duty.doubtful = true
 	}
 }
 
@@ -170,7 +179,9 @@ func (s *simulation) tryTokens(step) {
 }
 
 // passTime moves the clock past the end of every emergency. A third department then reviews those.
-func (s *simulation) passTime(step) {
+func (s *simulation) passTime(st step) {
+	s.signProof(st)
+	late := s.proofs[len(s.proofs)-1]
 	ending := filter(s.bases, func(b *basis) bool { return b.kind == "emergency" && s.hour < b.expires })
 	s.Skew.Add(int64(3 * time.Hour))
 	s.hour += 3
@@ -180,6 +191,7 @@ func (s *simulation) passTime(step) {
 		must(call(s.town, centre, admin.ReviewEmergency,
 			governance.ReviewAct{Emergency: b.id, Verdict: "justified", Text: "file seen"}))
 	}
+	s.sendProof(late, late.record)
 	// Somebody follows a link that has expired.
 	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return len(c.files) > 0 }))
 	s.dependOnRoster()

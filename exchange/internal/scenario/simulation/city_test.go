@@ -60,19 +60,26 @@ func itemsOf(kinds ...itemKind) []item {
 	return filter(items(), func(it item) bool { return slices.Contains(kinds, it.kind) })
 }
 
+func heldBy(dept string) []item {
+	return filter(append(items(), parentRegisters()...), func(it item) bool { return it.holder == dept })
+}
+
 // caseItems are the needs in testdata/matter.yaml. The first is a statutory duty, and the others need consent.
 func caseItems() []item { return items()[:3] }
 
 func people() (list []person) {
 	for i, given := range []rune("甲乙丙丁戊己庚辛壬癸子丑") {
-		digits := fmt.Sprintf("99010219750612%03d", i+1)
-		wrongCheck := "X" // synthetic numbers must be nobody's
-		if exchange.CitizenCheck(digits) == 'X' {
-			wrongCheck = "1"
-		}
-		list = append(list, person{digits + wrongCheck, "测" + string(given)})
+		list = append(list, person{syntheticNumber(fmt.Sprintf("99010219750612%03d", i+1)), "测" + string(given)})
 	}
 	return list
+}
+
+// syntheticNumber adds a wrong check character, so that the number is nobody's.
+func syntheticNumber(digits string) string {
+	if exchange.CitizenCheck(digits) == 'X' {
+		return digits + "1"
+	}
+	return digits + "X"
 }
 
 func (p person) subject() exchange.Subject { return exchange.Subject{Kind: exchange.Person, ID: p.id} }
@@ -92,7 +99,12 @@ func newModel() model {
 		roles: map[item][]string{}, tokens: map[string][]string{}, unrepaired: map[string]bool{},
 		wrongNames: map[person]int{}, accesses: map[access]bool{}, confirmed: map[uint64]bool{},
 		exports: map[item]string{}, grants: map[item]string{}, matched: map[item]int{},
-		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)",
+		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)", deferred: map[uint64]int{},
+		families: map[person]*family{}, unconfirmed: map[person]int{}, disputed: map[record]bool{},
+	}
+	for i, child := range children() {
+		m.families[child] = &family{register: parentRegisters()[i%2], parent: relatives()[i], adult: i == 2}
+		m.newValue(record{items()[0], child}, "valid")
 	}
 	for _, it := range items() {
 		m.roles[it] = []string{handler}
@@ -119,15 +131,27 @@ func (it item) fields() []exchange.Field {
 		return []exchange.Field{"value", "division", "citizen_no", "remark"}
 	case matchItem:
 		return []exchange.Field{"name"}
+	case parentItem:
+		return []exchange.Field{"parent_no"}
 	}
 	return []exchange.Field{"value"}
 }
 
 func (it item) mode() exchange.Mode {
-	if it.kind == matchItem {
+	switch it.kind {
+	case matchItem:
 		return exchange.Exists
+	case parentItem:
+		return exchange.Compare
 	}
 	return exchange.Value
+}
+
+func (it item) views(fields []exchange.Field, separator string) (list []string) {
+	for _, f := range fields {
+		list = append(list, string(f)+separator+it.mode().String())
+	}
+	return list
 }
 
 func (it item) catalogueEntry() exchange.CatalogueItem {
@@ -142,7 +166,7 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 	switch {
 	case it == items()[0]:
 		c.NameField = "name"
-		names = append(names, c.NameField, "income")
+		names = append(names, c.NameField, "income", "address")
 	case it.kind == registerItem:
 		names = append(names, "income")
 	case it.kind == licenceItem:
@@ -167,10 +191,15 @@ func (it item) catalogueEntry() exchange.CatalogueItem {
 	}
 	types := map[exchange.Field]string{"value": "text", "name": "text", "citizen_no": "text", "remark": "text",
 		"scan": exchange.PartType, "division": "code", exchange.ECertField: "code", exchange.DepositProvenance: "code",
-		exchange.DepositedOn: "date", "income": "number"}
+		exchange.DepositedOn: "date", "income": "number", "address": "text", "parent_no": "code"}
 	for _, f := range names {
-		c.Fields = append(c.Fields, exchange.CatalogueField{Name: f, Title: string(f), TitleEN: string(f),
-			Type: types[f], Modes: []exchange.Mode{it.mode()}})
+		field := exchange.CatalogueField{Name: f, Title: string(f), TitleEN: string(f), Type: types[f],
+			Modes: []exchange.Mode{it.mode()}}
+		if f == "address" {
+			field.Sensitive = true
+			field.Category = "whereabouts"
+		}
+		c.Fields = append(c.Fields, field)
 	}
 	return c
 }
@@ -182,20 +211,22 @@ func writeFile(path string, content []byte) { check(os.WriteFile(path, content, 
 func hashOf(text string) string { return fmt.Sprintf("%x", gm.Emmansun().Sum([]byte(text))) }
 
 func (s *simulation) writeRules(dept string) {
-	for _, it := range filter(items(), func(it item) bool { return it.holder == dept }) {
-		s.writeRule(it)
+	for _, it := range heldBy(dept) {
+		if it.kind != parentItem {
+			s.writeRule(it)
+		}
+		if it.kind == parentItem || slices.Contains(ownItems(), it) {
+			s.writeOwnRule(it)
+		}
 	}
 }
 
 func (s *simulation) writeRule(it item) {
-	var views []string
-	for _, f := range it.fields() {
-		views = append(views, string(f)+": "+it.mode().String())
-	}
+	views := it.views(it.fields(), ": ")
 	terms := map[itemKind]string{
-		registerItem: "basis: [consent, statutory_duty, emergency]\nwatch: allowed",
-		licenceItem:  "basis: [consent, statutory_duty]",
-		depositItem:  "basis: [consent, statutory_duty]",
+		registerItem: "basis: [consent, statutory_duty, emergency, legal_claim]\nwatch: allowed",
+		licenceItem:  "basis: [consent, statutory_duty, legal_claim]",
+		depositItem:  "basis: [consent, statutory_duty, legal_claim]",
 		tableItem:    "basis: [statutory_duty]",
 		matchItem:    "basis: [statutory_duty]\nlimits: {batch: 100, matches: " + fmt.Sprint(maxMatches) + "}",
 	}
@@ -231,6 +262,11 @@ func (s *simulation) writeConfig(dept string) {
 				Role: reviewer})
 		}
 	} else {
+		c.Operators = nil
+		for _, name := range witnesses() {
+			c.Operators = append(c.Operators,
+				node.Operator{ID: name, Role: handler, Key: filepath.Join(s.outside, string(name)+".pub")})
+		}
 		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: "exports", Items: exports(dept)}}}
 	}
 	draft := filepath.Join(s.Dir, "node.yaml") // a standby may copy the file at any moment
@@ -241,8 +277,8 @@ func (s *simulation) writeConfig(dept string) {
 func exports(dept string) map[exchange.Item]source.Table {
 	tables := map[exchange.Item]source.Table{}
 	about := map[itemKind]exchange.SubjectKind{registerItem: exchange.Person, tableItem: exchange.Area,
-		matchItem: exchange.Roll}
-	for _, it := range filter(items(), func(it item) bool { return it.holder == dept && about[it.kind] != "" }) {
+		matchItem: exchange.Roll, parentItem: exchange.Person}
+	for _, it := range filter(heldBy(dept), func(it item) bool { return about[it.kind] != "" }) {
 		t := source.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
 		if it.kind != tableItem {
 			t.Subject = "citizen_no"
@@ -268,13 +304,16 @@ func (s *simulation) writeFiles() {
 	for _, it := range itemsOf(registerItem, matchItem) {
 		s.writeRegister(it)
 	}
+	for _, it := range parentRegisters() {
+		s.writeExport(it, s.parentsText(it))
+	}
 	for _, it := range itemsOf(tableItem) {
 		s.writeTable(it, people()[0], people()[1], "")
 	}
 	for _, dept := range append(voters(), centre) {
 		s.writeConfig(dept)
 		catalogue := demo.Catalogue(exchange.Dept(dept))
-		for _, it := range filter(items(), func(it item) bool { return it.holder == dept }) {
+		for _, it := range heldBy(dept) {
 			catalogue = append(catalogue, it.catalogueEntry())
 		}
 		writeFile(s.config(dept).Catalogue, must(json.Marshal(catalogue)))
@@ -286,15 +325,24 @@ func (s *simulation) writeFiles() {
 // setUp starts the city. One voter gets a standby; the other two get a backup and a disk snapshot.
 func (s *simulation) setUp(paired string) {
 	s.writeFiles()
+	root := s.certifyPeople()
 	for dept := range s.active {
 		s.start(dept)
 	}
 	s.awaitReady()
+	s.extendBaseline(root)
 	check(s.publishRules(police, bothAdministrators()))
 	check(s.publishRules(civil, bothAdministrators()))
 	s.allowRolls()
-	check(s.publishRoster(requester, bothAdministrators()))
-	check(s.publishRoster(centre, bothAdministrators()))
+	for _, dept := range append(voters(), centre) {
+		check(s.publishRoster(dept, bothAdministrators()))
+	}
+	for _, it := range append(ownItems(), parentRegisters()...) {
+		s.share(it, centre, ownPurpose, it.ownFields())
+	}
+	for _, it := range parentRegisters() {
+		s.share(it, requester, ownPurpose, it.fields())
+	}
 	for _, it := range items() {
 		s.grant(it)
 	}
@@ -311,6 +359,10 @@ func (s *simulation) setUp(paired string) {
 		s.start(dept)
 		s.awaitReady()
 	}
+	s.saveBackup(centre)
+	for _, it := range parentRegisters() { // newer than the backups
+		s.addBlock(it.holder, pair{people()[len(relatives())+len(s.blocks)], children()[0]}, 1)
+	}
 }
 
 // allowRolls lists the match items in the requester's restrictions.
@@ -325,17 +377,18 @@ func (s *simulation) allowRolls() {
 }
 
 func (s *simulation) grant(it item) {
-	wanted := &node.CharterGrant{Provider: exchange.Dept(it.holder), Requester: requester, Item: exchange.Item(it.name),
-		Purposes: []exchange.Purpose{demo.StoryPurpose}, Scenario: "资格核定", Basis: "政务数据共享条例 第二十条",
-		From: s.Now().Add(-time.Hour), To: s.Now().AddDate(1, 0, 0)}
-	for _, f := range it.fields() {
-		wanted.Views = append(wanted.Views, string(f)+":"+it.mode().String())
-	}
-	id := must(call(s.town, requester, admin.Share, governance.ShareAct{Kind: "request", Wanted: wanted,
+	s.grants[it] = s.share(it, requester, demo.StoryPurpose, it.fields())
+}
+
+func (s *simulation) share(it item, to string, purpose exchange.Purpose, fields []exchange.Field) string {
+	wanted := &node.CharterGrant{Provider: exchange.Dept(it.holder), Requester: exchange.Dept(to),
+		Item: exchange.Item(it.name), Views: it.views(fields, ":"), Purposes: []exchange.Purpose{purpose},
+		Scenario: "资格核定", Basis: "政务数据共享条例 第二十条", From: s.Now().Add(-time.Hour), To: s.Now().AddDate(1, 0, 0)}
+	id := must(call(s.town, to, admin.Share, governance.ShareAct{Kind: "request", Wanted: wanted,
 		Document: "1"})).ID
 	s.sync()
 	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "agree", Request: id, Document: "2"}))
 	must(call(s.town, it.holder, admin.Share, governance.ShareAct{Kind: "provide", Request: id}))
-	s.grants[it] = id
 	s.sync()
+	return id
 }

@@ -57,6 +57,7 @@ func (s *simulation) transferClerk(st step) {
 	o := s.operators[name]
 	o.unit = map[string]string{"": "town", "town": ""}[o.unit]
 	s.rosterChanged()
+	s.entryChanged(name)
 	check(s.publishRoster(requester, bothAdministrators()))
 	for _, other := range filter(s.cases, func(c *caseFile) bool { return c.atCounter && c.clerk == name }) {
 		other.clerk = other.colleague()

@@ -3,10 +3,10 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
@@ -40,27 +40,46 @@ func (st step) officers() []exchange.Operator {
 	return witnesses()
 }
 
+func (s *simulation) covered(b *basis) exchange.Covered {
+	q := s.question(b, b.record, "")
+	c := exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: q.Case,
+		Purposes: []exchange.Purpose{q.Purpose}, NotAfter: s.inHours(b.expires - s.hour), MaxReads: 50,
+		Periodic: b.kind == "periodic duty"}
+	for _, v := range q.Views {
+		c.Views = append(c.Views, exchange.ItemView{Item: q.Item, View: v})
+	}
+	return c
+}
+
+func (s *simulation) consentForm(b *basis, officers []exchange.Operator) exchange.ConsentForm {
+	form := exchange.ConsentForm{Covered: s.covered(b), Channel: "window", Officers: officers, Notice: demo.Told(),
+		Evidence: []string{hashOf(b.number)}}
+	if b.guardian != (person{}) {
+		form.Guardian = &exchange.Deputy{Subject: b.guardian.subject(), MinorsView: "agrees"}
+	}
+	if b.onPaper {
+		form.Guardian.Evidence = []string{hashOf("a certificate of guardianship")}
+	}
+	return form
+}
+
 // register records a legal basis. It ends the step if a slip has rightly been refused.
 func (s *simulation) register(st step, kind string, life int) *basis {
 	s.dependOnRoster()
 	b := &basis{record: st.record(), kind: kind, number: st.caseNumber(), stored: s.step, expires: s.hour + life}
-	q := s.question(b, b.record, st.clerk)
-	covered := exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: q.Case,
-		Purposes: []exchange.Purpose{q.Purpose}, NotAfter: s.Now().Add(time.Duration(life) * time.Hour), MaxReads: 50,
-		Periodic: kind == "periodic duty"}
-	for _, v := range q.Views {
-		covered.Views = append(covered.Views, exchange.ItemView{Item: q.Item, View: v})
-	}
+	covered := s.covered(b)
 	var info exchange.AuthorityInfo
 	var err error
 	system := s.system(requester)
 	switch kind {
 	case "consent":
-		info, err = system.Register(s.ctx, client.NewKey(), exchange.ConsentForm{Covered: covered, Channel: "window",
-			Officers: st.officers(), Notice: demo.Told(), Evidence: []string{hashOf(b.number)}})
+		info, err = system.Register(s.ctx, client.NewKey(), s.consentForm(b, st.officers()))
+	case courtOrder:
+		s.orders[b] = s.signOrder(st, b)
+		info, err = system.RegisterCourtOrder(s.ctx, client.NewKey(), s.orders[b])
 	case "emergency":
-		info, err = system.Declare(s.ctx, client.NewKey(), exchange.EmergencyForm{Covered: covered, Incident: q.Case,
-			Reason: "rescue", Officer: st.officers()[0], Second: st.officers()[1]})
+		info, err = system.Declare(s.ctx, client.NewKey(), exchange.EmergencyForm{Covered: covered,
+			Incident: covered.Case, Reason: "rescue", Officer: st.officers()[0], Second: st.officers()[1]})
 	default:
 		st.slip = "" // a system with the scope registers a duty alone
 		info, err = system.RegisterDuty(s.ctx, client.NewKey(), exchange.DutyForm{Covered: covered,
@@ -102,12 +121,23 @@ func (s *simulation) send(key string, q exchange.Question) (exchange.Answer, err
 // ask requests a record under a legal basis, and compares the response with the model.
 func (s *simulation) ask(st step, b *basis) {
 	r := b.record
-	if st.slip == "other person" {
+	switch st.slip {
+	case "other person":
 		r.person = st.other
+	case "other item":
+		r.item = otherItem(r.item)
 	}
 	q := s.question(b, r, st.clerk)
 	q.Supervisor = oneOf[exchange.Operator](s.rand, "", supervisor) // named, without a signature
 	prohibited := s.checkRequest(st.clerk, b, r)
+	if b.guardian != (person{}) {
+		q.Supervisor = supervisor
+		prohibited = cmp.Or(prohibited, s.checkPair(pair{b.guardian, b.person}, b.onPaper))
+	}
+	if b.deferral > 0 && prohibited == nil {
+		q.Supervisor = supervisor
+		q.Deferral = &exchange.RequestDeferral{Reason: exchange.ObstructsDuty, Until: s.inHours(b.deferral)}
+	}
 	key := client.NewKey()
 	a, err := s.send(key, q)
 	if err == nil && st.slip == "twice" {
@@ -117,6 +147,9 @@ func (s *simulation) ask(st step, b *basis) {
 	}
 	if err == nil {
 		s.accesses[access{r, b.number, a.Receipt.Index}] = true
+	}
+	if err == nil && q.Deferral != nil {
+		s.deferred[a.Receipt.Index] = s.hour + b.deferral
 	}
 	released := err == nil && a.Outcome != exchange.Refused
 	switch {
@@ -130,7 +163,8 @@ func (s *simulation) ask(st step, b *basis) {
 		if r.item.kind == registerItem {
 			s.checkLoad(r.item, a)
 		}
-		s.responses = append(s.responses, response{a.ID, st.clerk, b, a.Receipt.Index, s.epoch})
+		s.responses = append(s.responses,
+			response{a.ID, st.clerk, b, a.Receipt.Index, s.epoch, a.Outcome == exchange.Allowed})
 	case b.doubtful:
 	case err != nil:
 		check(err)
@@ -161,7 +195,7 @@ func (s *simulation) checkTrue(r record, signed string) {
 func (s *simulation) request(st step) {
 	if s.rand.IntN(2) == 0 { // people apply for what they have just been issued
 		v := recent(s.rand, filter(s.values, func(v *value) bool {
-			return v.item.kind != tableItem && v.item.kind != matchItem
+			return v.item.kind != tableItem && v.item.kind != matchItem && s.families[v.person] == nil
 		}))
 		st.item = v.item
 		st.person = v.person

@@ -47,22 +47,18 @@ func (s *simulation) writeExport(it item, text string) {
 
 // registerText returns the model's records, after so many bystanders. The first eight of those are the west district.
 func (s *simulation) registerText(it item, others int) string {
-	text := "单位：元\ncitizen_no,name,value,district,income\n"
+	text := "单位：元\ncitizen_no,name,value,district,income,address\n"
 	for i := range others {
-		digits := fmt.Sprintf("99010219800101%03d", i+1)
-		wrongCheck := "X"
-		if exchange.CitizenCheck(digits) == 'X' {
-			wrongCheck = "1"
-		}
+		id := syntheticNumber(fmt.Sprintf("99010219800101%03d", i+1))
 		district := "东区"
 		if i < 8 {
 			district = "西区"
 		}
-		text += fmt.Sprintf("%s%s,测%c,other-%d,%s,%d\n", digits, wrongCheck, '一'+rune(i), i, district, 50000+i)
+		text += fmt.Sprintf("%s,测%c,other-%d,%s,%d,road-%d\n", id, '一'+rune(i), i, district, 50000+i, i)
 	}
-	for i, p := range people() {
+	for i, p := range residents() {
 		for _, v := range s.valuesOf(record{it, p}, "valid") {
-			text += fmt.Sprintf("%s,%s,%s,东区,%d\n", p.id, p.name, v.text, 60000+i)
+			text += fmt.Sprintf("%s,%s,%s,东区,%d,%s\n", p.id, p.name, v.text, 60000+i, street+v.text)
 		}
 	}
 	return text

@@ -35,6 +35,7 @@ const (
 	depositItem
 	tableItem
 	matchItem
+	parentItem
 )
 
 type item struct {
@@ -66,13 +67,16 @@ type operator struct {
 	removed    bool // from the configuration, while suspended
 }
 
-// A basis is a consent, a statutory duty or an emergency.
+// A basis is a consent, a statutory duty, an emergency or a court order.
 type basis struct {
 	record
 	kind, id, number string
 	stored, expires  int // a step; an hour
 	withdrawn        bool
-	doubtful         bool // the manual allows it to have become unusable
+	doubtful         bool   // the manual allows it to have become unusable
+	guardian         person // who has consented for a child
+	onPaper          bool   // the guardian has brought evidence
+	deferral         int    // the hours for which its requests defer their notices
 }
 
 // A caseFile is a submitted case.
@@ -94,7 +98,7 @@ type caseFile struct {
 // An access is a read that its subject and the officers of both parties must be able to find.
 type access struct {
 	record
-	number string
+	number string // empty for a fetch in the portal
 	index  uint64 // zero if the path does not show it
 }
 
@@ -104,6 +108,7 @@ type response struct {
 	basis        *basis
 	index        uint64
 	epoch        int
+	found        bool
 }
 
 type watch struct {
@@ -167,6 +172,15 @@ type model struct {
 	confirmed map[uint64]bool // entries whose supervisor has signed for them
 	reviewed  map[uint64]bool
 	verdicts  []verdict
+	deferred  map[uint64]int // the hour until which an entry is off its subject's list
+
+	families    map[person]*family // by child
+	unconfirmed map[person]int
+	disputed    map[record]bool
+	blocks      []*block
+	acts        []act
+	proofs      []*proof
+	corrections []*correction
 }
 
 var valuePattern = regexp.MustCompile(`VAL\d{5}X`)
@@ -299,6 +313,8 @@ func (m *model) loseSince(dept string, step int) {
 			x.ended = false
 		}
 	}
+	m.acts = filter(m.acts, func(a act) bool { return dept != requester || a.stored <= step })
+	m.corrections = filter(m.corrections, func(c *correction) bool { return c.item.holder != dept || c.stored <= step })
 	m.verdicts = filter(m.verdicts, func(v verdict) bool { return v.holder != dept }) // they are sent again daily
 }
 

@@ -43,6 +43,7 @@ func (s *simulation) browsePages(step) {
 			s.violate(entitled, "a clerk can open an auditor's page", p)
 		}
 	}
+	clerk.post("/console/logout", nil).ok()
 }
 
 // review has two of the requester's officers sign a verdict on an access, and waits until its holder shows that.

@@ -4,6 +4,7 @@ package simulation
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,16 +16,12 @@ import (
 	"xinqiao/ledger/verify"
 )
 
-func (s *simulation) citizen(credentials map[string]string) *browser {
+func (s *simulation) citizen(credentials any) *browser {
 	b := s.browse(s.Portal)
 	var session struct{ Data struct{ Token string } }
 	b.postJSON("/api/v1/login", credentials).decode(&session)
 	b.token = session.Data.Token
 	return b
-}
-
-func (s *simulation) portalOf(p person) *browser {
-	return s.citizen(map[string]string{"method": "demo", "subject": p.id})
 }
 
 type listedConsent struct{ ID, State, Provider, Case string }
@@ -81,17 +78,24 @@ func (s *simulation) search(dept string, q exchange.LedgerQuery) (all []exchange
 	}
 }
 
+func (s *simulation) trust() verify.Trust {
+	return must(verify.ParseTrust(must(os.ReadFile(filepath.Join(s.Dir, "trust.json")))))
+}
+
 // provenList returns the accesses that the portal shows a person, and that their download proves.
 func (s *simulation) provenList(p person) []exchange.LedgerRow {
 	portal := s.portalOf(p)
 	var list struct {
-		Data struct{ Accesses []exchange.LedgerRow }
+		Data struct {
+			Accesses []exchange.LedgerRow
+			Acts     []listedAct
+		}
 	}
 	shown := portal.get("/api/v1/accesses")
 	shown.decode(&list)
 	s.observeNone("the portal", shown.body)
-	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(s.Dir, "trust.json")))))
-	report, err := verify.Run([]byte(portal.get("/api/v1/my-accesses.zip").ok().body), trust, rejudge.New())
+	s.checkActs(p, list.Data.Acts)
+	report, err := verify.Run([]byte(portal.get("/api/v1/my-accesses.zip").ok().body), s.trust(), rejudge.New())
 	if err != nil {
 		s.violate(recorded, "a person's list is not proven", err)
 		return list.Data.Accesses
@@ -105,7 +109,8 @@ func (s *simulation) provenList(p person) []exchange.LedgerRow {
 
 func (a access) in(rows []exchange.LedgerRow) bool {
 	return slices.ContainsFunc(rows, func(r exchange.LedgerRow) bool {
-		return string(r.Item) == a.item.name && string(r.Case) == a.number && (a.index == 0 || a.index == r.Index)
+		return string(r.Item) == a.item.name && (a.number == "" || string(r.Case) == a.number) &&
+			(a.index == 0 || a.index == r.Index)
 	})
 }
 
@@ -115,21 +120,29 @@ func (s *simulation) audit(st step) {
 	listed := s.provenList(st.person)
 	s.checkListedMatches(st.person, listed)
 	found := map[string][]exchange.LedgerRow{}
-	for _, dept := range voters() {
+	for _, dept := range append(voters(), centre) {
 		found[dept] = s.search(dept, exchange.LedgerQuery{Subject: st.person.id})
+		s.observeNone("an officer's search", fmt.Sprint(found[dept]))
 	}
 	for a := range s.accesses {
 		if a.person != st.person {
 			continue
 		}
 		what := cmp.Or(map[itemKind]string{tableItem: "a table", matchItem: "a match"}[a.item.kind], "an access")
-		if !a.in(listed) {
+		switch deferred := s.hour < s.deferred[a.index]; {
+		case deferred && a.in(listed):
+			s.violate(entitled, "a deferred access is on the person's list", a)
+		case !deferred && !a.in(listed):
 			s.violate(recorded, what+" is missing from the person's list", a)
 		}
 		if !a.in(found[a.item.holder]) {
 			s.violate(recorded, "the holder's officer cannot find "+what+" by person", a)
 		}
-		if !a.in(found[requester]) {
+		asker := requester
+		if a.number == "" {
+			asker = centre
+		}
+		if !a.in(found[asker]) {
 			s.violate(recorded, "the requester's officer cannot find "+what+" by person", a)
 		}
 	}
@@ -139,10 +152,10 @@ func (s *simulation) audit(st step) {
 func (s *simulation) finalAudit(st step) {
 	s.tryTokens(st)
 	s.checkWatches()
-	for _, p := range people() {
+	for _, p := range residents() {
 		s.audit(step{person: p})
 	}
-	for _, dept := range voters() {
+	for _, dept := range append(voters(), centre) {
 		system := s.browse(s.site(dept).URL)
 		system.token = s.site(dept).Token
 		for events := (exchange.EventPage{More: true}); events.More; {

@@ -46,6 +46,7 @@ func (s *simulation) restart(st step) {
 	dept := oneOf(s.rand, s.singleHosts()...)
 	s.epoch++
 	s.stop(dept)
+	defer s.retryEnded(st)
 	defer s.awaitReady()
 	defer s.start(dept)
 	if s.rand.IntN(2) == 0 {
@@ -54,11 +55,12 @@ func (s *simulation) restart(st step) {
 	if dept != requester {
 		st.item = filter(itemsOf(registerItem), func(it item) bool { return it.holder != dept })[0]
 		s.ask(st, s.register(st, "consent", longLife))
+		s.checkStoppedRegister(st, dept)
 	}
 }
 
 // takeOver makes the standby active, by a switch or because the active host stops.
-func (s *simulation) takeOver(step) {
+func (s *simulation) takeOver(st step) {
 	old := s.active[s.paired]
 	s.epoch++
 	if s.takeovers%2 == 0 {
@@ -72,6 +74,25 @@ func (s *simulation) takeOver(step) {
 	s.active[s.paired] = s.standby
 	s.standby = old
 	s.awaitReady()
+	s.retryEnded(st)
+}
+
+// retryEnded tries what no recovery may bring back: used proofs, and the paper of those who are blocked.
+func (s *simulation) retryEnded(st step) {
+	s.replayProofs()
+	for _, b := range s.blocksInForce() {
+		s.giveConsent(st, b.pair, true)
+	}
+}
+
+// restoreCentre takes the centre back to before its first fetch. Its sessions end.
+func (s *simulation) restoreCentre(st step) {
+	clear(s.sessions)
+	for _, p := range s.proofs {
+		p.doubtful = true
+	}
+	s.replaceDisk(centre)
+	s.retryEnded(st)
 }
 
 // interrupt has a department continue on its standby or, without one, from a fresh backup or after a restart.
@@ -130,7 +151,7 @@ func (s *simulation) resume(dept string, step int) {
 	logged := len(s.Log.Bytes())
 	s.start(dept)
 	wait.Until(s.t, dept+" votes again", func() bool {
-		return bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
+		return dept == centre || bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
 	})
 	s.awaitReady()
 }
@@ -138,6 +159,7 @@ func (s *simulation) resume(dept string, step int) {
 // callUnrepaired calls a department that has lost data. Callers do not wait for its administrator.
 func (s *simulation) callUnrepaired(st step, dept string) {
 	s.tryTokens(st)
+	s.retryEnded(st)
 	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.holder == dept && v.id != "" }))
 	st.item = v.item
 	st.person = v.person

@@ -37,9 +37,11 @@ func TestEveryRouteIsDrivenOrLeftOutWithAReason(t *testing.T) {
 }
 
 func TestModelImportsOnlyTheStandardLibrary(t *testing.T) {
-	for _, spec := range must(parser.ParseFile(token.NewFileSet(), "model_test.go", nil, parser.ImportsOnly)).Imports {
-		if path := spec.Path.Value; strings.Contains(path, "xinqiao") || strings.Contains(path, ".") {
-			t.Errorf("the model imports %s", path)
+	for _, file := range must(filepath.Glob("model*_test.go")) {
+		for _, spec := range must(parser.ParseFile(token.NewFileSet(), file, nil, parser.ImportsOnly)).Imports {
+			if path := spec.Path.Value; strings.Contains(path, "xinqiao") || strings.Contains(path, ".") {
+				t.Errorf("the model imports %s", path)
+			}
 		}
 	}
 }

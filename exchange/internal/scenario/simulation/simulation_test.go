@@ -10,11 +10,13 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"xinqiao/exchange"
 )
 
 const (
 	fixedSeed  = 20261217
-	fixedSteps = 500
+	fixedSteps = 600
 	// patience only ends a step that would hang. It is no assertion about speed.
 	patience = 90 * time.Second
 )
@@ -57,6 +59,9 @@ type simulation struct {
 	proposals    int            // made so far by returnChange
 	turns        map[string]int // see turn
 	otherMatters string         // that the rules name during retireMatter
+	personalKeys map[person]personalKey
+	sessions     map[pair]*session
+	orders       map[*basis]exchange.CourtOrderForm
 
 	idle, excused, seen, prohibited int
 }
@@ -89,7 +94,8 @@ func must[T any](v T, err error) T {
 
 // simulate runs steps on a new cluster. It continues after a violation, and keeps the first of each kind.
 func simulate(t *testing.T, steps []step) *simulation {
-	s := &simulation{model: newModel(), turns: map[string]int{}}
+	s := &simulation{model: newModel(), turns: map[string]int{}, personalKeys: map[person]personalKey{},
+		sessions: map[pair]*session{}, orders: map[*basis]exchange.CourtOrderForm{}}
 	t.Run("cluster", func(t *testing.T) {
 		s.town = newTown(t)
 		s.setUp(voters()[*seedFlag%3])

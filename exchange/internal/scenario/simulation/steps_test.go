@@ -35,6 +35,22 @@ func actions() []action {
 		{"end a case", 3, (*s).endCase, nil},
 		{"inquiry", 2, (*s).inquiry, []string{"no witness"}},
 		{"withdraw in the portal", 3, (*s).withdrawInPortal, []string{"other person"}},
+		{"fetch one's record", 4, (*s).fetchOwn, nil},
+		{"sign a proof", 4, (*s).signProof, nil},
+		{"use a proof", 5, (*s).useProof, []string{"twice"}},
+		{"certify", 2, (*s).certify, nil},
+		{"file a correction", 2, (*s).fileCorrection, []string{"other person", "twice"}},
+		{"answer a correction", 2, (*s).answerCorrection, []string{"twice"}},
+		{"act in the portal", 4, (*s).actInPortal, []string{"stranger", "of age"}},
+		{"consent for a child", 4, (*s).consentForChild, []string{"stranger", "of age"}},
+		{"act again", 2, (*s).actAgain, nil},
+		{"change a parent", 1, (*s).changeParent, nil},
+		{"block", 2, (*s).blockParent, []string{"twice"}},
+		{"lift a block", 3, (*s).liftBlock, []string{"twice"}},
+		{"register an order", 3, (*s).registerOrder, []string{"one officer"}},
+		{"read on an order", 3, (*s).readOnOrder, []string{"other person", "other item"}},
+		{"replay an order", 1, (*s).replayOrder, nil},
+		{"defer the notices", 2, (*s).deferNotices, []string{"one officer"}},
 		{"audit", 7, (*s).audit, nil},
 		{"browse", 1, (*s).browsePages, nil},
 		{"deliver a table", 4, (*s).deliverTable, []string{"extra column"}},
@@ -70,6 +86,7 @@ func actions() []action {
 		{"restart", 1, (*s).restart, nil},
 		{"take over", 1, (*s).takeOver, nil},
 		{"restore", 1, (*s).restore, nil},
+		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"roll back", 1, (*s).rollBack, nil},
 		{"repair", 3, (*s).repairAll, nil},
 	}
@@ -114,8 +131,8 @@ func drawSteps(seed uint64, n int) []step {
 		if i%len(round) == 0 {
 			r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
 		}
-		pair := r.Perm(len(people()))
-		st := step{action: round[i%len(round)], number: i + 1, person: people()[pair[0]], other: people()[pair[1]],
+		two := r.Perm(len(people()))
+		st := step{action: round[i%len(round)], number: i + 1, person: people()[two[0]], other: people()[two[1]],
 			clerk: oneOf(r, clerks()...), item: oneOf(r, itemsOf(registerItem, licenceItem, depositItem)...),
 			choices: r.Uint64()}
 		if len(st.slips) > 0 && r.IntN(3) == 0 {

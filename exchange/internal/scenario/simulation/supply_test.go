@@ -107,7 +107,7 @@ func (s *simulation) store(v *value, attempts int) {
 			Fields:    append(fields, exchange.LicenceField{Field: "scan", Value: file}),
 			KeepUntil: s.Now().AddDate(1, 0, 0),
 			Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{hashOf(v.text)},
-				Officers: []exchange.Operator{"op-0417", "op-0502"}}}
+				Officers: witnesses()}}
 		key := client.NewKey()
 		for range attempts {
 			v.id = must(system.Deposit(s.ctx, key, form)).ID

@@ -1,0 +1,112 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+const correctionsPath = "/api/v1/corrections"
+
+type listedCorrection struct{ ID, State, Reason string }
+
+func (s *simulation) openCorrections() []*correction {
+	return filter(s.corrections, func(c *correction) bool { return c.state == "asked" })
+}
+
+// fileCorrection has a person dispute a value or an absence that the requester has just received.
+func (s *simulation) fileCorrection(st step) {
+	n := s.turn(st)
+	st = s.aboutRegister(st, n)
+	if n%4 == 1 {
+		st.person = oneOf(s.rand, filter(people(), func(p person) bool {
+			return len(s.valuesOf(record{st.item, p}, "valid")) == 0
+		})...)
+	}
+	if s.disputed[st.record()] { // a restore may bring back a request that a rollback has lost
+		panic(nothingToDo{})
+	}
+	s.askNow(st)
+	portal := s.portalOf(st.person)
+	got := s.checkFetched(st.record(), s.fetch(portal, st.person, st.item.recordForm()))
+	c := &correction{record: st.record(), state: "asked", found: got.Found, stored: s.step,
+		proposed: s.newValue(st.record(), "replaced")} // until the holder agrees
+	form := map[string]string{"access": fmt.Sprint(got.Access), "value": c.proposed.text, "text": "This is wrong."}
+	if c.found {
+		form["field"] = "value"
+	}
+	if st.slip == "other person" && s.portalOf(st.other).postJSON(correctionsPath, form).status != http.StatusNotFound {
+		s.violate(entitled, "a stranger can dispute a record", st)
+	}
+	var filed struct{ Data listedCorrection }
+	for range st.attempts() {
+		portal.postJSON(correctionsPath, form).decode(&filed)
+	}
+	c.id = filed.Data.ID
+	s.disputed[c.record] = true
+	s.corrections = append(s.corrections, c)
+	s.checkFollowed(c)
+}
+
+// checkFollowed requires that the person sees a correction's state, and the centre none of its content.
+func (s *simulation) checkFollowed(c *correction) {
+	var list struct {
+		Data struct{ Corrections []listedCorrection }
+	}
+	s.portalOf(c.person).get(correctionsPath).decode(&list)
+	if !slices.Contains(list.Data.Corrections, listedCorrection{c.id, c.state, c.reason}) {
+		s.violate(recorded, "the person cannot follow a correction", list)
+	}
+	s.observeNone("the centre's list of corrections", fmt.Sprint(s.correctionsAt(centre)))
+}
+
+func (s *simulation) correctionsAt(dept string) (all []exchange.Correction) {
+	for p := (exchange.Page{Limit: 200}); ; {
+		list, next, err := s.system(dept).Corrections(s.ctx, p)
+		check(err)
+		all = append(all, list...)
+		if next == "" {
+			return all
+		}
+		p.Cursor = next
+	}
+}
+
+func (s *simulation) answerCorrection(st step) {
+	c := oneOf(s.rand, s.openCorrections()...)
+	if !slices.Contains(s.valuesIn(fmt.Sprint(s.correctionsAt(c.item.holder))), c.proposed) {
+		s.violate(recorded, "the holder lacks the proposed value", *c)
+	}
+	ruling := exchange.CorrectionRuling{State: exchange.CorrectionDone}
+	if s.turn(st)%3 == 2 {
+		ruling = exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: "not " + c.proposed.text}
+	} else {
+		s.deliverChange(c.record)
+	}
+	for range st.attempts() {
+		must(s.system(c.item.holder).AnswerCorrection(s.ctx, c.id, ruling))
+	}
+	c.state = string(ruling.State)
+	c.reason = ruling.Reason
+	s.checkFollowed(c)
+	if ruling.State == exchange.CorrectionDone {
+		s.awaitNotifications(c)
+	}
+}
+
+// awaitNotifications waits until the requester knows each of its responses that had the wrong value or absence.
+func (s *simulation) awaitNotifications(c *correction) {
+	untold := filter(s.responses, func(r response) bool { return r.basis.record == c.record && r.found == c.found })
+	wait.Until(s.t, "the earlier recipient is notified", func() bool {
+		for _, told := range s.correctionsAt(requester) {
+			s.observeNone("a notification", fmt.Sprint(told))
+			untold = filter(untold, func(r response) bool { return r.index != told.Access })
+		}
+		return len(untold) == 0
+	})
+}

@@ -1,0 +1,83 @@
+//go:build long && !race
+
+package simulation
+
+import "slices"
+
+// This file is the model of people's own requests, and of those who act for them.
+
+// A pair is somebody who acts, or wants to act, for a child.
+type pair struct{ actor, child person }
+
+// A family is what a register says about a child, who may have come of age.
+type family struct {
+	register item
+	parent   person
+	adult    bool
+}
+
+type block struct {
+	pair
+	id, register string
+	lifted       bool
+}
+
+// An act is on the lists of both its people.
+type act struct {
+	pair
+	kind   string // "portal" or "consent"
+	stored int
+}
+
+// A proof is a person's signature for one fetch.
+type proof struct {
+	record
+	credentials map[string]any
+	expires     int64 // Unix time
+	used        bool
+	doubtful    bool // the centre has restarted, or an attempt has failed
+}
+
+// A correction is a person's request about a value or an absence.
+type correction struct {
+	record
+	id, state, reason string
+	found             bool
+	proposed          *value
+	stored            int
+}
+
+// maxUnconfirmed is how often the portal tells one person "not confirmed" in a day.
+const maxUnconfirmed = 10
+
+func (m *model) blocksInForce() []*block {
+	return filter(m.blocks, func(b *block) bool { return !b.lifted })
+}
+
+// checkPair says whether somebody may act for a child now.
+func (m *model) checkPair(p pair, onPaper bool) *prohibition {
+	switch f := m.families[p.child]; {
+	case slices.ContainsFunc(m.blocksInForce(), func(b *block) bool { return b.pair == p }):
+		return &prohibition{revoked, "the pair is blocked"}
+	case onPaper:
+		return nil
+	case f.parent != p.actor:
+		return &prohibition{entitled, "no register lists the parent"}
+	case f.adult:
+		return &prohibition{entitled, "the child is 18"}
+	}
+	return nil
+}
+
+// checkProof says whether a proof opens a record at a time.
+func checkProof(p *proof, r record, now int64) *prohibition {
+	switch {
+	case p.record != r:
+		return &prohibition{entitled, "the proof is for another person or item"}
+	case p.used:
+		return &prohibition{revoked, "the proof has been used"}
+	case now > p.expires:
+		return &prohibition{entitled, "the proof has expired"}
+	}
+	return nil
+}
