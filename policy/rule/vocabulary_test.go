@@ -55,6 +55,7 @@ func vocabulary() rule.Vocabulary {
 			if rest != "" {
 				f.Predicates = strings.Split(strings.TrimSuffix(rest, ")"), "|")
 			}
+			f.Sensitive = f.Name == "address" || f.Name == "amount"
 			c.Fields = append(c.Fields, f)
 		}
 		v.Items = append(v.Items, c)
