@@ -25,7 +25,7 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 	var origin lookup.Origin
 	source := readerFor(q)
 	if d.inputs.Facts.Own.Relationship {
-		source = relationshipReader{q, source}
+		source = relationshipReader{q}
 	}
 	r, err := source.read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &origin))
 	r.load = origin.Load

@@ -15,10 +15,7 @@ import (
 
 // relationshipReader answers only whether somebody may act for the subject. A missing or damaged record, another
 // person and a block all give the same denial.
-type relationshipReader struct {
-	*sourceQuery
-	register reader
-}
+type relationshipReader struct{ *sourceQuery }
 
 func (r relationshipReader) read(ctx context.Context) (result, error) {
 	d := r.decision
@@ -33,7 +30,6 @@ func (r relationshipReader) read(ctx context.Context) (result, error) {
 	if a := d.inputs.accounts; a.probes != nil {
 		denied.usesQuota = accounts{probes: a.probes.forWrongName(), names: a.names.forWrongName()}
 	}
-	r.dataTime = 0 // a source need not state it for a damaged record
 	return denied, nil
 }
 
@@ -53,21 +49,40 @@ func (r relationshipReader) related(ctx context.Context) (bool, error) {
 	if at < 0 || r.req.SubjectName != "" {
 		return false, nil
 	}
-	compared, err := r.register.read(ctx)
-	if err != nil {
-		return false, err
+	register := base.Relationships[at]
+	for _, field := range register.Fields { // one at a time, so that the father's damaged cell does not stop the mother
+		switch listed, err := r.matches(ctx, field, register.Born); {
+		case err != nil:
+			return false, err
+		case listed:
+			return r.consents.MayAct(ctx, r.req.Subject, actor, nil)
+		}
 	}
-	confirms := func(row []material.Finding) bool { return confirmedBy(row, base.Relationships[at].Born) }
-	if !slices.ContainsFunc(compared.content.findings(), confirms) {
-		return false, nil
-	}
-	return r.consents.MayAct(ctx, r.req.Subject, actor, nil)
+	return false, nil
 }
 
-// confirmedBy reports whether one of a row's identifiers matches, and the date of birth if that was compared.
-func confirmedBy(row []material.Finding, born exchange.Field) bool {
-	return slices.ContainsFunc(row, func(f material.Finding) bool { return f.Field != born && f.Holds }) &&
-		!slices.ContainsFunc(row, func(f material.Finding) bool { return f.Field == born && !f.Holds })
+// matches reports whether one row equals the request in those of the fields that it compares.
+func (r relationshipReader) matches(ctx context.Context, fields ...exchange.Field) (bool, error) {
+	x := *r.incoming
+	x.req.Views = nil
+	x.req.Expect = map[exchange.Field]string{}
+	for _, v := range r.req.Views {
+		if slices.Contains(fields, v.Field) {
+			x.req.Views = append(x.req.Views, v)
+			x.req.Expect[v.Field] = r.req.Expect[v.Field]
+		}
+	}
+	facts := r.decision.inputs.Facts
+	facts.Views = x.req.Views
+	permit, ok := policy.Decide(facts).Permit()
+	if !ok {
+		return false, nil
+	}
+	compared, err := readerFor(&sourceQuery{incoming: &x, decision: r.decision, permit: permit, item: r.item}).read(ctx)
+	allEqual := func(row []material.Finding) bool {
+		return !slices.ContainsFunc(row, func(f material.Finding) bool { return !f.Holds })
+	}
+	return slices.ContainsFunc(compared.content.findings(), allEqual), err
 }
 
 // findings returns the results of the comparisons in a record, or in each row of a list.
@@ -127,7 +142,8 @@ func (o OwnRequests) StillRelated(ctx context.Context, ref exchange.Relationship
 		return false, party.LedgerError(opAnswer, err)
 	}
 	d.inputs.Facts.Signing = policy.Asserted
-	d.Decision = policy.Decide(uncounted(d.inputs.Facts))
+	d.inputs.Facts = uncounted(d.inputs.Facts)
+	d.Decision = policy.Decide(d.inputs.Facts)
 	r, err := x.fetch(ctx, d)
 	return r.content.admitted, err
 }

@@ -95,6 +95,14 @@ func (r reorganisation) blocks(t *testing.T) {
 	if err != nil || len(rows) != 1 {
 		t.Errorf("%d audited hits: %v", len(rows), err)
 	}
+	if twice := got(register.Block(t.Context(), client.NewKey(), order))(t); twice.ID != first.ID {
+		t.Errorf("the same form has made a second block: %+v", twice)
+	}
+	swapped := order
+	swapped.Subject, swapped.Actor = order.Actor, order.Subject
+	if _, err := register.Block(t.Context(), client.NewKey(), swapped); !exchange.Is(err, exchange.Invalid) {
+		t.Errorf("a child as the actor: %v", err)
+	}
 	if again := got(register.Block(t.Context(), key, order))(t); again.ID != first.ID {
 		t.Errorf("a retry made another block: %+v", again)
 	}

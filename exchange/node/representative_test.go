@@ -38,10 +38,17 @@ func registerItems() map[policy.RelationshipKind]exchange.Item {
 		policy.AppointedGuardian: "civil/guardians", policy.LegalRepresentative: "civil/organisations"}
 }
 
+func registerFields(kind policy.RelationshipKind) []string {
+	if kind == policy.Parent {
+		return []string{"actor_no", "other_no"}
+	}
+	return []string{"actor_no"}
+}
+
 func (r *representing) write(t testing.TB, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {
-	text := "对象,代表\n"
+	text := "对象,代表,另一代表\n"
 	for _, cell := range cells {
-		text += of.ID + "," + cell + "\n"
+		text += of.ID + "," + cell + ",9.90102E+17\n" // as Excel leaves a number; only the parents' register reads it
 	}
 	path := filepath.Join(r.m.exports, string(kind)+".csv")
 	check(t, os.WriteFile(path, []byte(text), 0o600))
@@ -66,15 +73,19 @@ func (r *representing) configure(t testing.TB, f *flowBack) {
 		item.NameField = ""
 		item.Fields = []exchange.CatalogueField{{Name: "actor_no", Title: "代表", TitleEN: "Representative", Type: "code",
 			Modes: []exchange.Mode{exchange.Compare}}}
+		columns := map[exchange.Field]string{"actor_no": "代表"}
 		switch kind {
+		case policy.Parent:
+			item.Fields = append(item.Fields, item.Fields[0])
+			item.Fields[1].Name = "other_no"
+			columns["other_no"] = "另一代表"
 		case policy.AppointedGuardian:
 			item.Rows = &exchange.RowSpec{Key: "actor_no", Max: 4}
 		case policy.LegalRepresentative:
 			item.About = []exchange.SubjectKind{exchange.Organisation}
 		}
 		items = append(items, item)
-		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象",
-			Fields: map[exchange.Field]string{"actor_no": "代表"}}
+		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象", Fields: columns}
 	}
 	check(t, os.WriteFile(path, got(json.Marshal(items))(t), 0o600))
 }
@@ -85,7 +96,7 @@ provider: minzheng
 to: [{dept: renshe, matters: [000799001000]}, {dept: zhujian, matters: [000799001000]}]
 purposes: [own-record]
 basis: [subject_request]
-fields: {actor_no: compare}
+fields: {%s: compare}
 retain: P1D
 onward: deny
 valid: {from: 2025-08-01, to: 2126-01-01}
@@ -101,14 +112,18 @@ examples:
 func (r *representing) setUp(t *testing.T) {
 	listed := "relationships:\n"
 	for kind, item := range registerItems() {
-		listed += fmt.Sprintf("  - {kind: %s, holder: minzheng, item: %s, fields: [actor_no]}\n", kind, item)
-		rule := fmt.Appendf(nil, registerRule, kind[:5], item)
+		listed += fmt.Sprintf("  - {kind: %s, holder: minzheng, item: %s, fields: [%s]}\n", kind, item,
+			strings.Join(registerFields(kind), ", "))
+		rule := fmt.Appendf(nil, registerRule, kind[:5], item, strings.Join(registerFields(kind), ": compare, "))
 		check(t, os.WriteFile(filepath.Join(r.Config(t, demo.Minzheng).Rules, string(kind[:5])+".yaml"), rule, 0o600))
 	}
 	authority := reorganisation{r.centre, r.signers(t, demo.Zhujian, "../authority").keys["authority"]}
-	standing := authority.standing(t, demo.Renshe, admin.StandingQuery{})
 	baseline := strings.Replace(string(mustRead(t, "../demo/rules/baseline.yaml")), "relationships:\n", listed, 1)
-	authority.order(t, standing, got(standing.NewBaseline([]byte(baseline)))(t))
+	setBaseline := func(text string) {
+		standing := authority.standing(t, demo.Renshe, admin.StandingQuery{})
+		authority.order(t, standing, got(standing.NewBaseline([]byte(text)))(t))
+	}
+	setBaseline(strings.Replace(baseline, "organisations, fields: [actor_no", "organisations, fields: [actor_nr", 1))
 	wantMissing := func(cause string) {
 		r.Sync(t, r.All()...)
 		if _, err := r.actFor(t, demo.Wife(), r.firm); !strings.Contains(fmt.Sprint(err), cause) {
@@ -116,12 +131,18 @@ func (r *representing) setUp(t *testing.T) {
 		}
 	}
 	wantMissing("no rule in force")
+	if found := authority.findings(t, demo.Minzheng, node.ReasonBrokenUse); strings.Count(found, "relationships:") != 1 ||
+		!strings.Contains(found, "actor_nr of civil/organisations") {
+		t.Errorf("doctor on a misspelt field: %s", found)
+	}
+	setBaseline(baseline)
 	r.m.publish(t, demo.Minzheng)
 	wantMissing("no grant to renshe covers actor_no")
-	for _, item := range registerItems() {
+	for kind, item := range registerItems() {
+		views := strings.Fields(strings.Join(registerFields(kind), ":compare ") + ":compare")
 		for _, dept := range []exchange.Dept{demo.Renshe, demo.Zhujian} {
 			wanted := &node.CharterGrant{Provider: demo.Minzheng, Requester: dept, Item: item, Scenario: "核实代办关系",
-				Purposes: []exchange.Purpose{"own-record"}, Views: []string{"actor_no:compare"}, Basis: "民法典 第三十四条",
+				Purposes: []exchange.Purpose{"own-record"}, Views: views, Basis: "民法典 第三十四条",
 				From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}
 			id := got(r.Nodes[dept].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
 			for _, step := range []node.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {

@@ -32,7 +32,9 @@ func certificateIn(file io.ReaderAt, size int64) ([]byte, error) {
 	}
 	raw, err := io.ReadAll(io.NewSectionReader(file, 0, size))
 	page := withPlainLineEnds(bytes.TrimPrefix(raw, []byte("\ufeff")))
-	if err != nil || !bytes.Contains(page, []byte(certificateStart)) {
+	// A page that an editor has saved as UTF-16 is still recognised, and then fails as altered.
+	ascii := withPlainLineEnds(bytes.ReplaceAll(page, []byte{0}, nil))
+	if err != nil || !bytes.Contains(ascii, []byte(certificateStart)) {
 		return nil, err
 	}
 	return page, nil

@@ -54,6 +54,15 @@ func (r *Record) checkOwnRequest() error {
 	return nil
 }
 
+// Actor returns the representative, or whoever asks whether they may be one.
+func (r Record) Actor() exchange.Subject {
+	if r.Request != nil {
+		return r.Request.Actor
+	}
+	actor, _ := r.Representative()
+	return actor
+}
+
 // Representative returns who has consented or asks in the subject's place, or the zero subject. ref is nil if their
 // evidence is paper.
 func (r Record) Representative() (actor exchange.Subject, ref *exchange.RelationshipRef) {

@@ -151,6 +151,8 @@ func Parameter(r *web.Request, name, value string) string {
 		return r.Name(exchange.Dept(value))
 	case "name-confirmed":
 		return r.T("counter.name-reason." + value)
+	case "representation":
+		return r.T("filter.representation." + value)
 	case "citizen-act":
 		return r.T("counter.act." + value)
 	case "purpose", "about":

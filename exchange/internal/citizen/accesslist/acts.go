@@ -5,7 +5,6 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/ledger/verify"
-	"xinqiao/policy/authority"
 )
 
 // maxActs is how many of the latest acts by or for the person a statement lists.
@@ -20,16 +19,6 @@ func actsIn(rows []exchange.LedgerRow) (acts []verify.StatedAct) {
 		}
 	}
 	return acts
-}
-
-// addActor names who consented or asked in the person's place, or tried to.
-func addActor(d *verify.StatedDetail, r authority.Record) {
-	actor, _ := r.Representative()
-	d.Check = r.Request.AsksRelationship()
-	if d.Check {
-		actor = r.Request.Actor
-	}
-	d.Actor = viewlog.Masked(actor)
 }
 
 // omitLocations takes out of a representative's statement what could tell where the person lives. The number of a case

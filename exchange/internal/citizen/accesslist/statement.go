@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/citizen/inquiry"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -225,7 +226,8 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	d.Hit = d.Roll > 0 && q.Admission != nil
 	if q.Authority != nil && s.party.Ledger.Enabled(ledger.FeatureRepresentatives) {
 		claimed, _ := authority.Decode(q.Authority.Record) // a malformed record names nobody
-		addActor(d, claimed)
+		d.Actor = viewlog.Masked(claimed.Actor())
+		d.Check = claimed.Request.AsksRelationship()
 	}
 	// Only an answered request has a basis that the holder accepted.
 	if err == nil && q.Authority != nil && e.Access.Outcome != exchange.Refused {

@@ -44,7 +44,7 @@ func (r *Representation) ActFor(ctx context.Context, who citizen.Login,
 	}
 	ref, err := r.registers.Confirm(ctx, relationship.Claim{Subject: subject, Actor: person, Until: who.Expires,
 		Login: policy.Login(who.Method), Proof: who.Proof})
-	if exchange.Is(err, exchange.Denied) {
+	if exchange.Is(err, exchange.Denied) && exchange.AsError(err).Code != exchange.DenyNoRule { // which asked nobody
 		r.unconfirmed.Take(person.Key(), now)
 	}
 	if err != nil {

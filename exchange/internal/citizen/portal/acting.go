@@ -55,6 +55,9 @@ func (p *portal) actFor(q *request) (any, error) {
 	if exchange.Is(err, exchange.Denied) && hasCode(exchange.AsError(err), exchange.DenyProbes) {
 		return nil, errDenied("daily", exchange.AsError(err).Msg)
 	}
+	if exchange.Is(err, exchange.Denied) && !hasCode(exchange.AsError(err), exchange.DenyRelationship) {
+		return nil, errDenied("register", exchange.AsError(err).Msg)
+	}
 	if err != nil {
 		return nil, err
 	}

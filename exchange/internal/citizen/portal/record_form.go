@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/fieldname"
 	"xinqiao/exchange/normalize"
 )
 
@@ -101,6 +102,11 @@ func (f recordForm) request(offer citizen.Offer, now time.Time) (r citizen.Recor
 	for _, field := range offer.Fields {
 		if slices.Contains(f.Fields, field.Name) {
 			r.Fields = append(r.Fields, field.Name)
+		}
+	}
+	for _, name := range f.Fields {
+		if !slices.Contains(r.Fields, name) {
+			return r, errField("fields", "fields", "fields: the offer has no "+fieldname.Quote("", string(name)))
 		}
 	}
 	if len(r.Fields) != len(f.Fields) || f.Certificate && len(r.Fields) == 0 {

@@ -3,7 +3,6 @@ package portal
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"mime"
@@ -85,6 +84,9 @@ func (q *request) readFields(known []string) error {
 		return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge,
 			Msg: fmt.Sprintf("the request has more than %d bytes", maxBody)}
 	}
+	if exchange.Is(err, exchange.Invalid) {
+		return err
+	}
 	if err != nil {
 		return errInvalid("cannot parse the request body")
 	}
@@ -110,7 +112,7 @@ func parseJSON(body []byte, fields map[string]string) error {
 			fields[name] = fmt.Sprint(value)
 		default:
 			if name != "params" && name != "fields" && name != "records" {
-				return errors.New("want a string or a number")
+				return errInvalid("field " + fieldname.Quote("", name) + " is unknown, or is no string or number")
 			}
 			raw, _ := json.Marshal(value) // it came from JSON; decode reads it
 			fields[name] = string(raw)

@@ -63,6 +63,8 @@ type Basis struct {
 	Incident    exchange.Case
 	Reason      string // of an emergency
 	Order       string // the number of a court order
+	Actor       string // masked: who consented or asked in the subject's place
+	Check       bool   // the request only asked whether Actor may do so
 	Entry       uint64 // that registered it; 0 if the ledger does not have it
 }
 

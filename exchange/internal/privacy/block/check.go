@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/ledger"
 )
 
 // OpCheck is the member operation that Answer serves.
@@ -84,7 +85,7 @@ func (s *Service) Answer(ctx context.Context, from exchange.Dept, request []byte
 	if err != nil {
 		return nil, err
 	}
-	id, err := f.inForce(ctx, q.Subject, q.Actor)
+	id, err := f.inForce(ctx, q.Subject, q.Actor, func(*ledger.Fact) bool { return true })
 	if err == nil && id != "" {
 		err = s.cfg.Audit(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: string(from),
 			For: map[string]string{"block": id}}, "")

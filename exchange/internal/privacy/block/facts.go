@@ -114,11 +114,12 @@ func (f facts) nextLink(ctx context.Context, list string) (string, error) {
 	return key, errors.Join(failure, err)
 }
 
-// inForce returns the id of a block of the pair that has not been lifted, or "".
-func (f facts) inForce(ctx context.Context, subject, actor exchange.Subject) (id string, err error) {
+// inForce returns the id of a wanted block of the pair that has not been lifted, or "".
+func (f facts) inForce(ctx context.Context, subject, actor exchange.Subject,
+	wanted func(*ledger.Fact) bool) (id string, err error) {
 	err = f.each(ctx, f.pair(subject, actor), 0, func(_ int, block *ledger.Fact) (bool, error) {
 		_, lifted, err := f.find(ctx, liftingName(block.Key))
-		if lifted == nil {
+		if lifted == nil && wanted(block) {
 			id = block.Key
 		}
 		return id == "", err

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 )
 
 const (
@@ -75,7 +76,7 @@ func (s *Service) Add(ctx context.Context, system, key string, form exchange.Blo
 	if earlier != nil {
 		err = checkRepeated(own, earlier, d)
 	} else {
-		err = s.record(ctx, own, id, form, d)
+		id, err = s.recordOnce(ctx, own, id, form, d)
 	}
 	if err != nil {
 		return none, err
@@ -90,6 +91,16 @@ func checkRepeated(own facts, earlier *ledger.Fact, d detail) error {
 	}
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: op,
 		Msg: "the idempotency key was used for another block", Hint: "use a new key for each block"}
+}
+
+// recordOnce returns the block in force that has the same form, or records one. A duplicate would outlast the lifting.
+func (s *Service) recordOnce(ctx context.Context, own facts, id string, form exchange.BlockForm,
+	d detail) (string, error) {
+	isSame := func(block *ledger.Fact) bool { return checkRepeated(own, block, d) == nil }
+	if same, err := own.inForce(ctx, form.Subject[0], form.Actor[0], isSame); same != "" || err != nil {
+		return same, err
+	}
+	return id, s.record(ctx, own, id, form, d)
 }
 
 // record appends a block's links, and then its own fact, which puts all of them in force at once.
@@ -127,12 +138,22 @@ func (s *Service) checkForm(ctx context.Context, f exchange.BlockForm) error {
 			return err
 		}
 	}
+	law, err := s.party.Law(ctx)
+	if err != nil {
+		return err
+	}
+	isMinor := func(who exchange.Subject) bool {
+		_, dated := who.Born()
+		return dated && policy.AgeOf(law, who, s.party.Clock()) != policy.Adult
+	}
 	isActor := func(subject exchange.Subject) bool { return slices.ContainsFunc(f.Actor, subject.Same) }
 	switch {
 	case f.Reason != exchange.BlockCustody && f.Reason != exchange.BlockProtectionOrder:
 		return invalid("/reason", "reason is neither custody nor protection_order")
 	case slices.ContainsFunc(f.Subject, isActor):
 		return invalid("/actor", "subject and actor have an identifier in common")
+	case slices.ContainsFunc(f.Actor, isMinor) && !slices.ContainsFunc(f.Subject, isMinor):
+		return invalid("/actor", "the actor is a minor and the subject is not: the two may be swapped")
 	}
 	return cmp.Or(s.checkPerson("/subject", f.Subject), s.checkPerson("/actor", f.Actor), checkDocument(f.Document),
 		s.party.RequireOfficer(ctx, op, f.Officer))

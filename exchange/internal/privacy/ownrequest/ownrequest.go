@@ -13,7 +13,9 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
+	"xinqiao/policy"
 	"xinqiao/policy/authority"
+	"xinqiao/policy/profile"
 )
 
 // OpRelay is the operation between members that Service.Relay answers.
@@ -89,8 +91,9 @@ func (s *Service) Ask(ctx context.Context, r Request) (Answer, error) {
 	if err != nil || len(a.Reasons) == 0 {
 		return a, err
 	}
+	why, _, hint := policy.Explain(profile.Profile{}, a.Reasons[0].Code, policy.LangEN)
 	return Answer{}, &exchange.Error{Kind: exchange.Denied, Code: a.Reasons[0].Code, Reasons: a.Reasons,
-		Msg: string(r.Holder) + " has denied the request for " + string(r.Item), Hint: "see the reasons"}
+		Msg: string(r.Holder) + " has denied the request for " + string(r.Item) + ". " + why, Hint: hint}
 }
 
 func (s *Service) ask(ctx context.Context, r Request) (Answer, error) {

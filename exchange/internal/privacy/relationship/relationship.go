@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"errors"
+	"fmt"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -90,7 +91,8 @@ func (s *Service) ask(ctx context.Context, register policy.Relationship, c Claim
 	routes, err := s.cfg.Requests.Routes(ctx, register.Holder, register.Item, c.Subject.Kind, ownrequest.Exactly(views))
 	if exchange.Is(err, exchange.NotFound) {
 		return nil, &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyNoRule,
-			Msg:  "cannot ask the register " + string(register.Item) + ": " + exchange.AsError(err).Msg,
+			Msg: fmt.Sprintf("cannot compare %s of the register %s: %s", register.Fields, register.Item,
+				exchange.AsError(err).Msg),
 			Hint: "take paper evidence, or see xinqiao manual privacy/representatives"}
 	}
 	for _, route := range routes {

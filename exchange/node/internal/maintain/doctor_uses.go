@@ -28,6 +28,7 @@ func (d *doctor) published(ctx context.Context) {
 	}
 	d.outdatedFiles(s)
 	d.brokenUses(s)
+	d.baselineNeeds(s)
 	d.nearLimits(s)
 }
 

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -159,7 +160,8 @@ func (a Auditor) factsOf(leaf ledger.Leaf, e ledger.Entry, body ledger.Body,
 func basisOf(r authority.Record) *audit.Basis {
 	b := &audit.Basis{Kind: r.Basis, Assurance: r.Collection.Assurance, From: time.Unix(r.NotBefore, 0),
 		Until: time.Unix(r.NotAfter, 0), MaxReads: r.Use.MaxReads, Statutes: r.Statute, Notice: r.Notice,
-		Witnesses: []exchange.Operator{r.Collection.Officer, r.Collection.Second}}
+		Witnesses: []exchange.Operator{r.Collection.Officer, r.Collection.Second},
+		Actor:     viewlog.Masked(r.Actor()), Check: r.Request.AsksRelationship()}
 	if i := r.Incident; i != nil {
 		b.Incident, b.Reason = i.Number, string(i.Reason)
 		b.Witnesses = []exchange.Operator{i.Officer.Operator, i.Second.Operator}

@@ -137,7 +137,8 @@ The read is recorded in the ledger first.`,
 			}
 			w := cli.NewColumnWriter(cmd.OutOrStdout())
 			if c.Subject == nil {
-				cli.Printf(cmd, w, "\nThe detail has not arrived, or was erased.\n")
+				cli.Printf(cmd, w,
+					"\nThe detail has not arrived, was erased, or is a person's own request, which only the holder sees.\n")
 				return w.Flush()
 			}
 			cli.Printf(cmd, w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n",

@@ -32,7 +32,9 @@ func (d *draft) askRule() {
 	t.departments = d.someOf("to", d.otherDepartments())
 	t.purposes = d.someOf("purpose", words.Purposes)
 	t.matters = d.someOf("matter", words.Matters)
-	t.roles = d.someOf("role", words.Roles)
+	if !slices.Equal(d.answers["basis"], []string{string(policy.SubjectRequest)}) {
+		t.roles = d.someOf("role", words.Roles)
+	}
 	var bases []policy.Term
 	for _, basis := range d.Book.Baseline.Bases {
 		bases = append(bases, policy.Term{Code: string(basis)})
