@@ -76,7 +76,7 @@ func TestPolicyCommands(t *testing.T) {
 	}
 	out, code = policy("who-sees-what", "--config", config, "-o", "json")
 	var can []rule.Access
-	if err := json.Unmarshal([]byte(out), &can); err != nil || code != 0 || len(can) != 25 {
+	if err := json.Unmarshal([]byte(out), &can); err != nil || code != 0 || len(can) != 31 {
 		t.Errorf("exit %d, %v, %d accesses", code, err, len(can))
 	}
 	standing, err := node.FoundingStanding(filepath.Join(n.Dir, pki.GenesisFile))

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 	"xinqiao/policy"
 )
@@ -267,10 +268,27 @@ func (r *representing) guesses(t *testing.T) {
 	_, err := r.consentFor(t, demo.Child(), demo.Husband())
 	wantRefusal(t, "the right guess, too late", err, exchange.DenyProbes)
 	got(r.actFor(t, demo.Husband(), demo.Child()))(t)
+	r.wantOnlyGuessesFlagged(t)
 	for range 10 {
 		_, err = r.actFor(t, demo.Unmarried(), demo.Elder())
 	}
 	wantRefusal(t, "the stranger's eleventh attempt", err, exchange.DenyProbes)
+}
+
+func (r *representing) wantOnlyGuessesFlagged(t *testing.T) {
+	var flagged []uint64
+	wait.Until(t, "the register flags the clerk", func() bool {
+		flags, _, err := node.Detector(r.Nodes[demo.Weijian]).Flags(t.Context(), exchange.FlagQuery{})
+		for _, f := range got(flags, err)(t) {
+			flagged = append(flagged, f.Entries...)
+		}
+		return flagged != nil
+	})
+	for _, a := range got(r.accesses.List(t.Context(), r.logIn(t, demo.Child())))(t).Accesses {
+		if slices.Contains(flagged, a.Index) && (a.Outcome != exchange.Refused || a.Requester != demo.Zhujian) {
+			t.Errorf("flagged: %+v", a)
+		}
+	}
 }
 
 func (r *representing) change(t *testing.T, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -125,7 +126,8 @@ func (d *Detector) evaluate() error {
 			e, err := d.accessEvent(row, a.detail)
 			if failure = cmp.Or(failure, err); exchange.Is(err, exchange.Unavailable) {
 				early = append(early, a)
-			} else if e.System = a.system; d.seen.add(row.Index) {
+			} else if d.seen.add(row.Index) && !isRoutineCheck(e, a.detail) {
+				e.System = a.system
 				events = append(events, e)
 			}
 		}
@@ -187,6 +189,12 @@ func (d *Detector) accessEvent(row exchange.LedgerRow, detail *ledger.Body) (e m
 	_, e.Approved = supervision(detail.Supervisor, detail.Signed, detail.Reasons)
 	e.Withdrawn = slices.Contains(policy.Codes(detail.Reasons), exchange.DenyWithdrawn)
 	return e, err
+}
+
+// isRoutineCheck reports whether a register has confirmed a relationship to a clerk who has no tie to the subject. Its
+// made-up case number would count the application twice.
+func isRoutineCheck(e misuse.Event, detail *ledger.Body) bool {
+	return e.Outcome == exchange.Allowed && !e.Watched && e.Relation == 0 && ownrequest.Is(detail.Case, detail.Request)
 }
 
 // basisOf reads the legal basis that the request presented. One that cannot be read counts as self-registered.

@@ -126,12 +126,18 @@ func wantsEveryField[T any](t *testing.T, write func(wording, T) []string, sampl
 func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 	t.Parallel()
 	// A request has one subject whatever Batch says, and the parser copies a view's field from its key.
-	wantsEveryField(t, wording.rule, must(rule.ReadRule("a.yaml", ruleWith("column_4: value, ", ""))),
+	withOwnRequests := func(r policy.Rule) policy.Rule {
+		r.Basis = append(r.Basis, policy.SubjectRequest)
+		r.Logins = []policy.Login{policy.LoginKey}
+		r.Representatives = []exchange.Field{"birth_date"}
+		return r
+	}
+	wantsEveryField(t, wording.rule, withOwnRequests(must(rule.ReadRule("a.yaml", ruleWith("column_4: value, ", "")))),
 		".Limits.Batch", ".Fields.Field")
 	// A match discloses no field, and its names are no guesses.
 	match := must(rule.ReadRule("a.yaml", []byte(sampleRule)))
 	match.Limits = policy.Limits{Batch: 500, Matches: 4}
-	wantsEveryField(t, wording.rule, match, ".Fields", ".Fields.Field", ".Fields.Mode",
+	wantsEveryField(t, wording.rule, withOwnRequests(match), ".Fields", ".Fields.Field", ".Fields.Mode",
 		".Fields.Predicate", ".Limits.Probes")
 	wantsEveryField(t, wording.restrictions, policy.Restrictions{Limit: []policy.Restriction{{Item: "a/bc", Unit: "u",
 		Units: []exchange.Unit{"u"}, Roles: []exchange.Role{"r"}, Purposes: []exchange.Purpose{"p"}, PerDay: 2,

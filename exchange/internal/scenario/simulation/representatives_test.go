@@ -151,7 +151,8 @@ func (s *simulation) blockParent(st step) {
 
 func (s *simulation) addBlock(register string, p pair, attempts int) {
 	form := exchange.BlockForm{Subject: []exchange.Subject{p.child.subject()}, Officer: witnesses()[0],
-		Actor: []exchange.Subject{p.actor.subject()}, Reason: exchange.BlockCustody, Document: hashOf("a ruling")}
+		Actor: []exchange.Subject{p.actor.subject()}, Reason: exchange.BlockCustody,
+		Document: hashOf(fmt.Sprint("ruling ", len(s.blocks)))}
 	b := &block{pair: p, register: register}
 	key := client.NewKey()
 	for range attempts {
