@@ -55,7 +55,10 @@ func (s *simulation) consentForm(b *basis, officers []exchange.Operator) exchang
 	form := exchange.ConsentForm{Covered: s.covered(b), Channel: "window", Officers: officers, Notice: demo.Told(),
 		Evidence: []string{hashOf(b.number)}}
 	if b.guardian != (person{}) {
-		form.Guardian = &exchange.Deputy{Subject: b.guardian.subject(), MinorsView: "agrees"}
+		form.Guardian = &exchange.Deputy{Subject: b.guardian.subject()}
+		if !s.families[b.person].adult {
+			form.Guardian.MinorsView = "agrees"
+		}
 	}
 	if b.onPaper {
 		form.Guardian.Evidence = []string{hashOf("a certificate of guardianship")}
