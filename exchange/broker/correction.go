@@ -46,3 +46,8 @@ func (o OwnRequests) FileCorrection(ctx context.Context, access uint64,
 func (o OwnRequests) Corrections(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error) {
 	return o.b.corrections.OfSubject(ctx, subject)
 }
+
+// DeliveredCorrections returns the requests that this department has passed on about a person's own fetch.
+func (o OwnRequests) DeliveredCorrections(ctx context.Context, access uint64) ([]exchange.Correction, error) {
+	return o.b.corrections.Delivered(ctx, access)
+}

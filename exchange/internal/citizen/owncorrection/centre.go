@@ -29,18 +29,24 @@ const (
 type Register interface {
 	FileCorrection(ctx context.Context, access uint64, f exchange.CorrectionForm) (exchange.Correction, error)
 	Corrections(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error)
+	DeliveredCorrections(ctx context.Context, access uint64) ([]exchange.Correction, error)
 }
+
+// A Search returns up to limit rows about a subject, newest first, once size entries are indexed.
+type Search func(ctx context.Context, subject string, kind ledger.Kind, size uint64,
+	limit int) ([]exchange.LedgerRow, error)
 
 // A Service responds to the centre as a member, and implements citizen.Corrections at the centre.
 type Service struct {
 	party    *party.Party
 	network  citizen.Network
 	register Register
+	about    Search
 }
 
 // New returns a Service and registers its operations.
-func New(p *party.Party, n citizen.Network, r Register) *Service {
-	s := &Service{p, n, r}
+func New(p *party.Party, n citizen.Network, r Register, about Search) *Service {
+	s := &Service{p, n, r, about}
 	n.Handle(opCheck, withRequest(s.check))
 	n.Handle(opFile, withRequest(s.file))
 	n.Handle(opList, s.list)
@@ -100,6 +106,7 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.Correcti
 		return all, err
 	}
 	replies, err := s.network.CallAll(ctx, who, opList, nil)
+	var delivered []citizen.Correction
 	for _, reply := range replies {
 		var list []citizen.Correction
 		if reply.Err != nil || json.Unmarshal(reply.Body, &list) != nil {
@@ -107,12 +114,31 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.Correcti
 			continue
 		}
 		for _, c := range list {
-			c.Holder = reply.Department
-			all.Corrections = append(all.Corrections, named(c, names))
+			if c.Holder == reply.Department {
+				all.Corrections = append(all.Corrections, named(c, names))
+			} else {
+				delivered = append(delivered, named(c, names))
+			}
 		}
 	}
+	addMissing(&all, delivered)
 	slices.SortStableFunc(all.Corrections, func(a, b citizen.Correction) int { return b.Filed.Compare(a.Filed) })
 	return all, err
+}
+
+// addMissing adds the requests that their holders have not listed. A holder that responds without one has lost it in a
+// restore, and will void it on its last day; the person should not have to wait for that.
+func addMissing(all *citizen.CorrectionList, delivered []citizen.Correction) {
+	for _, c := range delivered {
+		if slices.ContainsFunc(all.Corrections, func(listed citizen.Correction) bool { return listed.ID == c.ID }) {
+			continue
+		}
+		if !c.State.Rules() && !slices.Contains(all.Silent, c.Holder) {
+			c.State = exchange.CorrectionVoid
+			c.Overdue = false
+		}
+		all.Corrections = append(all.Corrections, c)
+	}
 }
 
 func (s *Service) call(ctx context.Context, to exchange.Dept, who citizen.Login, op string, r request, out any) error {

@@ -149,7 +149,7 @@ func (s *Service) describe(c exchange.Correction) citizen.Correction {
 }
 
 func (s *Service) list(ctx context.Context, who citizen.Login, _ []byte) ([]byte, error) {
-	all, err := s.register.Corrections(ctx, who.Subject)
+	all, err := s.known(ctx, who.Subject)
 	if err != nil {
 		return nil, err
 	}
@@ -169,6 +169,26 @@ func (s *Service) list(ctx context.Context, who citizen.Login, _ []byte) ([]byte
 	return json.Marshal(list)
 }
 
+// known returns a person's requests that this member has received, and those that it has delivered lately.
+func (s *Service) known(ctx context.Context, subject exchange.Subject) ([]exchange.Correction, error) {
+	all, err := s.register.Corrections(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := s.about(ctx, subject.Key(), ledger.KindAccess, s.party.Ledger.Size(), citizen.MaxRecords)
+	for _, row := range rows {
+		if row.Requester != s.party.Self || row.Operator != exchange.PortalOperator {
+			continue
+		}
+		delivered, err := s.register.DeliveredCorrections(ctx, row.Index)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, delivered...)
+	}
+	return all, err
+}
+
 // maySee restricts a representative to the fields that they may fetch now. The answer about an absence may name any
 // field, so they see only those that representatives have disputed.
 func (s *Service) maySee(ctx context.Context, who citizen.Login, c exchange.Correction) (ok bool, _ error) {
@@ -178,7 +198,7 @@ func (s *Service) maySee(ctx context.Context, who citizen.Login, c exchange.Corr
 	if c.Field == "" {
 		return c.FiledBy == exchange.FiledByRepresentative, nil
 	}
-	item, err := s.party.Item(ctx, s.party.Self, c.Item)
+	item, err := s.party.Item(ctx, c.Holder, c.Item)
 	if field, known := item.Field(c.Field); err != nil || !known || field.Locates() {
 		return false, err
 	}

@@ -75,6 +75,38 @@ func (s *Service) FileOwn(ctx context.Context, access uint64, f exchange.Correct
 	return s.Get(ctx, id.String())
 }
 
+// Delivered returns what the ledger has of the requests that this department has filed about a person's own fetch, and
+// that their holder has acknowledged. It needs no record of them, because their IDs derive from the access.
+func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange.Correction, _ error) {
+	_, e, err := s.party.EntryAt(access)
+	if err != nil {
+		return nil, err
+	}
+	body, _, err := s.party.BodyOf(e)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range append(body.Views, exchange.View{}) { // the last stands for an absence
+		id, err := s.correctionID(ctx, e.Author, e.ID, v.Field)
+		if err != nil {
+			return nil, err
+		}
+		stands, ledgerErr := s.correctionBetween(ctx, id.String())
+		kept, _, err := s.corrections.Get(id[:])
+		if err := errors.Join(ledgerErr, err); err != nil {
+			return nil, err
+		}
+		if _, pending := kept.unheard(s.party.Self); stands.ID != "" && pending == nil {
+			c := stands.Correction
+			c.Item = body.Item
+			c.Field = v.Field
+			c.FiledBy = filedBy(body)
+			list = append(list, c)
+		}
+	}
+	return list, nil
+}
+
 // takeOwn keeps a person's request, and indexes it by its subject.
 func (s *Service) takeOwn(ctx context.Context, c correction, w Message, body ledger.Body) error {
 	if err := s.party.Sync(ctx); err != nil { // its entry is a moment old, and the person is waiting
