@@ -171,7 +171,8 @@ func deputyOf(f exchange.ConsentForm, own policy.Assurance) (*Deputy, policy.Ass
 		return nil, level, nil
 	}
 	evidence, err := digests(from.Evidence)
-	d := &Deputy{Subject: from.Subject, Evidence: evidence, MinorsView: from.MinorsView, Relationship: from.Relationship}
+	d := &Deputy{Subject: from.Subject, Evidence: evidence, MinorsView: from.MinorsView,
+		Relationship: from.Relationship}
 	if m := from.Mandate; m != nil {
 		d.Mandate = &Mandate{Matter: m.Matter, Items: m.Items, NotBefore: m.NotBefore.Unix(), NotAfter: m.NotAfter.Unix()}
 	}

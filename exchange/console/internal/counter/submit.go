@@ -83,7 +83,8 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 		return s, nil
 	}
 	s.Evidence, err = r.scans(p, "scan")
-	if err != nil || r.Form.Text(prefix+"number")+r.Form.Text(prefix+"proof-hash")+r.Form.Text(prefix+"capacity") == "" {
+	if err != nil ||
+		r.Form.Text(prefix+"number")+r.Form.Text(prefix+"proof-hash")+r.Form.Text(prefix+"capacity") == "" {
 		return s, err
 	}
 	d := &exchange.Deputy{MinorsView: exchange.MinorsView(r.Form.Text(prefix + "view"))}

@@ -138,7 +138,7 @@ The read is recorded in the ledger first.`,
 			w := cli.NewColumnWriter(cmd.OutOrStdout())
 			if c.Subject == nil {
 				cli.Printf(cmd, w,
-					"\nThe detail has not arrived, was erased, or is a person's own request, which only the holder sees.\n")
+					"\nThe detail has not arrived, was erased, or is from a person, for the holder alone.\n")
 				return w.Flush()
 			}
 			cli.Printf(cmd, w, "\nabout\t%s\nshould be\t%s\nwish\t%s\n",
