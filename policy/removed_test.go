@@ -103,7 +103,7 @@ func TestEveryGuardCounts(t *testing.T) {
 		return name
 	}
 	var guards []removal
-	for _, name := range []string{"guards.go", "rule.go", "facts.go", "age.go"} {
+	for _, name := range []string{"guards.go", "rule.go", "facts.go", "age.go", "own_request.go"} {
 		var src []byte
 		src, guards = switchable(t, name, guards)
 		replace[filepath.Join(here, name)] = write(name, src)

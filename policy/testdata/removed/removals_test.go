@@ -36,5 +36,5 @@ func noticed(cases [][]deviation) (wrong bool) {
 			return true
 		}
 	}
-	return len(taken()) > 0 || len(agelessMinors()) > 0
+	return len(taken()) > 0 || len(agelessMinors()) > 0 || len(misjudgedPersons()) > 0
 }
