@@ -1463,7 +1463,7 @@ class Decision:
             try:
                 self.check_bundle(2, "rules", a[1], at, signers.trust.origin)
                 self.check_bundle(3, "restrictions", a[2], at, signers.trust.origin)
-                return self.check_roster(request[15], at, signers.trust.origin)
+                return self.check_roster(request, at, signers.trust.origin)
             except NotProven as e:
                 failed.append(e)
         raise failed[0]
@@ -1536,7 +1536,23 @@ class Decision:
             part = {} if branch == ZERO else parts[branch]
         return part.get(3, b"")
 
-    def check_roster(self, operator, at, origin):
+    def is_own_request(self, request: dict) -> bool:
+        """Whether the request opens the legal basis in slot 9, and that is a subject_request."""
+        fact, _ = self.fact(9)
+        proof = request.get(16)
+        if not proof or not proof[2]:
+            return False
+        # A withdrawn basis shows no commitment, and permits nothing.
+        commitment = sm3(preimage("xinqiao/authority/v1", proof[3] + proof[2]))
+        opened = commitment == fact[10] if fact else bool(self.body.get(11))
+        try:
+            record = cbor(proof[2])
+        except Malformed:
+            return False
+        return opened and isinstance(record, dict) and record.get(4) == "subject_request"
+
+    def check_roster(self, request, at, origin):
+        operator = request[15]
         digests = None
         try:
             files = self.check_bundle(11, "roster", self.access[2], at, origin)
@@ -1555,6 +1571,8 @@ class Decision:
         gone = {s[i:i + 32] for s in struck for i in range(0, len(s), 32)}
         reasons = [(r[1], r.get(3, "")) for r in self.body.get(11, [])]
         need((digests is None) == any(code == "XQ-DENY-ROSTER" for code, _ in reasons), "decision", "whether there was a roster")
+        if self.is_own_request(request):
+            return
         listed = ticket_digest(operator) in set(digests or []) - gone
         need(listed != (("XQ-DENY-OPERATOR", "") in reasons), "decision", "whether the operator was on the roster")
 
