@@ -242,6 +242,7 @@ func (r *representing) mother(t *testing.T) {
 }
 
 func (r *representing) guesses(t *testing.T) {
+	r.AvoidMidnight()
 	unknown := func(n int) exchange.Subject {
 		return exchange.PersonOf(wrongCheck(fmt.Sprintf("%s%03d", demo.Child().ID[:14], 500+n)))
 	}
