@@ -242,7 +242,9 @@ func (r *representing) mother(t *testing.T) {
 }
 
 func (r *representing) guesses(t *testing.T) {
-	r.AvoidMidnight()
+	if left := r.Now().Truncate(24 * time.Hour).Add(24 * time.Hour).Sub(r.Now()); left < 2*time.Minute {
+		r.Skew.Add(int64(left)) // attempts count by the day in UTC
+	}
 	unknown := func(n int) exchange.Subject {
 		return exchange.PersonOf(wrongCheck(fmt.Sprintf("%s%03d", demo.Child().ID[:14], 500+n)))
 	}

@@ -64,6 +64,11 @@ func startCity(t *testing.T) *city {
 }
 
 func sleep(ctx context.Context, d time.Duration) error {
+	// A timer that is already due runs in the goroutine that selects on it. All timers of a synctest bubble share one
+	// context of the race detector, which can crash when two goroutines do that at once.
+	if d <= 0 {
+		return ctx.Err()
+	}
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
