@@ -80,8 +80,6 @@ func (w *world) rosterInParts(people ...authority.Ticket) {
 // divide publishes the baseline, the holder's rules and the requester's roster in parts.
 func (w *world) divide() {
 	w.t.Helper()
-	l := w.sites[holder].ledger
-	w.ok(l.AwaitVerified(w.t.Context(), l.Size())) // a feature counts once its entry is verified
 	tree := parts.OfText(w.engine, []byte(baselineText+strings.Repeat("# a comment\n", 5000)))
 	w.putParts(tree)
 	w.decree(ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set,

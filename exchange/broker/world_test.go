@@ -189,6 +189,9 @@ func (c *cast) play(t *testing.T, fn func(t *testing.T, w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w := c.newWorld(t)
+		for _, s := range w.sites { // a feature counts only once its entry is verified
+			w.ok(s.ledger.AwaitVerified(t.Context(), s.ledger.Size()))
+		}
 		fn(t, w)
 	})
 }
