@@ -190,7 +190,7 @@ check-js: .ci/node_modules/.package-lock.json
 	@cd .ci && npm ci
 
 interop: .ci/node_modules/.package-lock.json
-	@$(TESTSUM) $(GOTEST) -tags e2e $$(find cmd exchange -name '*interop_test.go')
+	@$(TESTSUM) $(GOTEST) -tags e2e $$(find cmd crypto exchange -name '*interop_test.go')
 
 compat:
 	@.ci/compat $(TESTFLAGS)

@@ -54,6 +54,10 @@ func clientHello(version uint16, session []byte, suites []uint16, tail ...byte) 
 
 func goodHello() []byte { return handshake(1, clientHello(0x0101, nil, []uint16{0xe013})) }
 
+func extended(tail ...byte) []byte {
+	return handshake(1, clientHello(0x0101, nil, []uint16{0xe013}, tail...))
+}
+
 func serverHello(version uint16, session []byte, suite uint16, tail ...byte) []byte {
 	b := binary.BigEndian.AppendUint16(nil, version)
 	b = append(b, make([]byte, 32)...)
@@ -121,8 +125,13 @@ func packetsAgainstListener(t testing.TB, member, target party) map[string][][]b
 	huge := new(big.Int).Lsh(one, 300)
 	return map[string][][]byte{
 		"first packet with suite 0xe011": {handshake(1, clientHello(0x0101, nil, []uint16{0xe011}))},
-		"suite 0xe011 before ours":       {handshake(1, clientHello(0x0101, nil, []uint16{0xe011, 0xe013}))},
-		"suite 0xe011 behind ours":       {handshake(1, clientHello(0x0101, nil, []uint16{0xe013, 0xe011}))},
+		"repeated extension":             {extended(0, 8, 0, 23, 0, 0, 0, 23, 0, 0)},
+		"extension longer than its list": {extended(0, 4, 0, 23, 0, 1)},
+		"bytes behind the extensions":    {extended(0, 0, 0)},
+		"malformed server name":          {extended(0, 5, 0, 0, 0, 1, 9)},
+		"renegotiation":                  {extended(0, 6, 0xff, 1, 0, 2, 1, 7)},
+		"oversize hello":                 {extended(prefixed(append([]byte{0, 21}, prefixed(make([]byte, 4096))...))...)},
+		"our suite across two others":    {handshake(1, clientHello(0x0101, nil, []uint16{0x00e0, 0x1300}))},
 		"client version 0x0200": {handshake(1, clientHello(0x0200, nil, []uint16{0xe013})),
 			versioned(22, 0x0200, certs[5:]), versioned(22, 0x0200, message(16, prefixed(secret)))},
 		"client version 0x0303":           {handshake(1, clientHello(0x0303, nil, []uint16{0xe013}))},
@@ -300,7 +309,7 @@ func serverPlays(t testing.TB, p party) map[string][][]byte {
 		"no hello":                     {certs, forged, request, done},
 		"suite 0xe011":                 {handshake(2, serverHello(0x0101, nil, 0xe011)), certs, forged, request, done},
 		"version 0x0303":               {handshake(2, serverHello(0x0303, nil, 0xe013)), certs, forged, request, done},
-		"session":                      {handshake(2, serverHello(0x0101, make([]byte, 32), 0xe013)), certs, forged, request, done},
+		"resumed session":              {handshake(2, serverHello(0x0101, make([]byte, 32), 0xe013)), record(20, []byte{1})},
 		"extension":                    {handshake(2, serverHello(0x0101, nil, 0xe013, 0, 4, 0, 35, 0, 0)), certs, forged, request, done},
 		"renegotiation":                {handshake(0, nil)},
 		"early change cipher spec":     {hello, record(20, []byte{1})},

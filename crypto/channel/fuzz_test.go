@@ -19,12 +19,11 @@ import (
 // tape is a connection on which everything that a peer will ever say is recorded.
 type tape struct {
 	io.Reader
-	written int
+	written bytes.Buffer
 }
 
 func (t *tape) Write(p []byte) (int, error) {
-	t.written += len(p)
-	return len(p), nil
+	return t.written.Write(p)
 }
 
 func (*tape) Close() error                     { return nil }
@@ -35,7 +34,7 @@ func (*tape) SetReadDeadline(time.Time) error  { return nil }
 func (*tape) SetWriteDeadline(time.Time) error { return nil }
 
 // fuzzed is an endpoint, and a key of another department that it would admit.
-func fuzzed(f *testing.F, mode Mode) (e *Endpoint, peer *gm.PrivateKey, peerCert []byte) {
+func fuzzed(f testing.TB, mode Mode) (e *Endpoint, peer *gm.PrivateKey, peerCert []byte) {
 	f.Helper()
 	at := time.Date(2031, 5, 1, 12, 0, 0, 0, time.UTC)
 	key := func() *gm.PrivateKey {
@@ -91,8 +90,8 @@ func FuzzHandshake(f *testing.F) {
 		if err == nil {
 			t.Fatalf("a channel to %+v", c.Peer())
 		}
-		if sent.written > 64<<10 {
-			t.Errorf("%d bytes are answered to %d", sent.written, len(said))
+		if sent.written.Len() > 64<<10 {
+			t.Errorf("%d bytes are answered to %d", sent.written.Len(), len(said))
 		}
 	})
 }

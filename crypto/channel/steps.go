@@ -3,7 +3,6 @@ package channel
 import (
 	"fmt"
 
-	"github.com/tjfoc/gmsm/gmtls"
 	"golang.org/x/crypto/cryptobyte"
 	cbasn1 "golang.org/x/crypto/cryptobyte/asn1"
 
@@ -11,7 +10,7 @@ import (
 )
 
 // A step is the one thing that a peer may send next. Nothing in this handshake is
-// optional, so the order is a list: no resumption, no extensions, certificates on
+// optional, so the order is a list: no resumption, certificates on
 // both sides, and always the ServerKeyExchange, whose signature alone shows that a
 // server holds its signing key.
 type step struct {
@@ -35,7 +34,8 @@ const (
 )
 
 const (
-	maxHello        = 128
+	maxClientHello  = 4 << 10
+	maxServerHello  = 128
 	maxCertificates = 12 << 10
 	maxAuthorities  = 4 << 10
 	maxSignature    = 2 + 72 // length and DER of two 256-bit numbers
@@ -45,7 +45,7 @@ const (
 // stepsOfClient is what a listener receives.
 func stepsOfClient() []step {
 	return []step{
-		{"ClientHello", recordHandshake, msgClientHello, maxHello, checkClientHello},
+		{"ClientHello", recordHandshake, msgClientHello, maxClientHello, checkClientHello},
 		{"Certificate", recordHandshake, msgCertificate, maxCertificates, checkCertificate},
 		{"ClientKeyExchange", recordHandshake, msgClientKeyExchange, maxKeyExchange, checkClientKeyExchange},
 		{"CertificateVerify", recordHandshake, msgCertificateVerify, maxSignature, checkSignature},
@@ -57,7 +57,7 @@ func stepsOfClient() []step {
 // stepsOfServer is what a dialer receives.
 func stepsOfServer() []step {
 	return []step{
-		{"ServerHello", recordHandshake, msgServerHello, maxHello, checkServerHello},
+		{"ServerHello", recordHandshake, msgServerHello, maxServerHello, checkServerHello},
 		{"Certificate", recordHandshake, msgCertificate, maxCertificates, checkCertificate},
 		{"ServerKeyExchange", recordHandshake, msgServerKeyExchange, maxSignature, checkSignature},
 		{"CertificateRequest", recordHandshake, msgCertificateRequest, maxAuthorities, checkCertificateRequest},
@@ -68,38 +68,6 @@ func stepsOfServer() []step {
 }
 
 func malformed(what string) error { return fmt.Errorf("%w: malformed %s", ErrProtocol, what) }
-
-// checkClientHello wants version 0x0101, no session, exactly our suite, no
-// compression, no extensions.
-func checkClientHello(_ *guard, body []byte) error {
-	in := cryptobyte.String(body)
-	var version, id uint16
-	var session, suites, compression cryptobyte.String
-	if !in.ReadUint16(&version) || !in.Skip(32) || !in.ReadUint8LengthPrefixed(&session) ||
-		!in.ReadUint16LengthPrefixed(&suites) || !suites.ReadUint16(&id) || !suites.Empty() ||
-		!in.ReadUint8LengthPrefixed(&compression) || !in.Empty() {
-		return malformed("ClientHello, or one with more suites or extensions than ours")
-	}
-	if version != gmtls.VersionGMSSL || id != suite || !session.Empty() || string(compression) != "\x00" {
-		return fmt.Errorf("%w: version %#04x and suite %#04x offered", ErrProtocol, version, id)
-	}
-	return nil
-}
-
-func checkServerHello(_ *guard, body []byte) error {
-	in := cryptobyte.String(body)
-	var version, id uint16
-	var session cryptobyte.String
-	var compression uint8
-	if !in.ReadUint16(&version) || !in.Skip(32) || !in.ReadUint8LengthPrefixed(&session) ||
-		!in.ReadUint16(&id) || !in.ReadUint8(&compression) || !in.Empty() {
-		return malformed("ServerHello")
-	}
-	if version != gmtls.VersionGMSSL || id != suite || !session.Empty() || compression != 0 {
-		return fmt.Errorf("%w: version %#04x and suite %#04x chosen", ErrProtocol, version, id)
-	}
-	return nil
-}
 
 func checkCertificate(g *guard, body []byte) error {
 	in, list := cryptobyte.String(body), cryptobyte.String(nil)

@@ -34,6 +34,7 @@ const (
 	magic          = "xinqiao keyring\n"
 	version        = 2
 	versionWrapped = 3
+	versionSession = 4
 	maxWraps       = 9
 	fileDomain     = "xinqiao/keyring/v2"
 	checkSize      = 16
@@ -76,9 +77,13 @@ type header struct {
 type wrap struct {
 	Public     []byte `cbor:"1,keyasint"`
 	Ciphertext []byte `cbor:"2,keyasint"`
+	Session    bool   `cbor:"3,keyasint,omitempty"` // the plaintext is a session key, whose secret is the wrapping key
 }
 
 func (h header) version() byte {
+	if len(h.Wraps) > 0 && h.Wraps[0].Session {
+		return versionSession
+	}
 	if len(h.Wraps) > 0 {
 		return versionWrapped
 	}
@@ -384,7 +389,7 @@ func parse(engine gm.Engine, file []byte) (b box, h header, err error) {
 	if sum := engine.Sum(file[:body]); !bytes.Equal(sum[:], file[body:]) {
 		return b, h, ErrDamaged
 	}
-	if file[len(magic)] != version && file[len(magic)] != versionWrapped {
+	if file[len(magic)] < version || file[len(magic)] > versionSession {
 		return b, h, ErrVersion
 	}
 	if canon.Unmarshal(file[len(magic)+1:body], &b) != nil || canon.Unmarshal(b.Header, &h) != nil || h.Cost.check() != nil {

@@ -31,8 +31,8 @@ type SDF struct {
 
 func (s SDF) config(slot Slot) sdf.Config {
 	return sdf.Config{Program: s.Program, Library: slot.Library, Index: slot.Index, Engine: s.Engine, Output: s.Output,
-		Algorithm: slot.Algorithm,
-		Timeout:   cmp.Or(s.Timeout, sdfTimeout), PIN: func() ([]byte, error) { return readPIN(slot.PINFile) }}
+		Algorithm: slot.Algorithm, Variant: slot.DecryptVariant,
+		Timeout: cmp.Or(s.Timeout, sdfTimeout), PIN: func() ([]byte, error) { return readPIN(slot.PINFile) }}
 }
 
 // Test checks that a slot signs and decrypts correctly. It tries the PIN once and changes nothing.
@@ -43,6 +43,9 @@ func (s SDF) Test(slot Slot) error {
 
 // test returns the slot with absolute paths, and its keys.
 func (s SDF) test(slot Slot) (_ Slot, keys sdf.Keys, err error) {
+	if err := slot.checkVariant(); err != nil {
+		return slot, keys, err
+	}
 	for _, path := range []*string{&slot.Library, &slot.PINFile} {
 		if *path, err = filepath.Abs(*path); err != nil {
 			return slot, keys, err
@@ -125,7 +128,7 @@ func (d *sdfDevice) replace(bindings []binding) (slots []*boundSlot) {
 	for _, b := range bindings {
 		i := slices.IndexFunc(unused, func(old *boundSlot) bool { return old.Slot == b.Slot && old.keys == b.keys })
 		if i < 0 {
-			slots = append(slots, &boundSlot{b, b.describe(d.sdf.Engine), sdf.NewSlot(d.sdf.config(b.Slot), b.keys)})
+			slots = append(slots, &boundSlot{b, b.served(d.sdf.Engine), sdf.NewSlot(d.sdf.config(b.Slot), b.keys)})
 			continue
 		}
 		slots = append(slots, unused[i])

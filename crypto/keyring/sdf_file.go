@@ -14,6 +14,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/internal/sdf"
+	"xinqiao/crypto/internal/sdf/wire"
 )
 
 const (
@@ -28,6 +29,19 @@ type Slot struct {
 	PINFile string `json:"pin_file"`
 	// Algorithm is the value of SGD_SM2_3 in the vendor's header. Zero means 0x00020800.
 	Algorithm uint32 `json:"algorithm_id,omitempty"`
+	// DecryptVariant names the parameters of the vendor's SDF_InternalDecrypt_ECC between session and ciphertext:
+	// "index-algorithm" (the default), "algorithm-index" or "index". With "absent" the device only signs and wraps, and
+	// the keyring keeps the encryption key.
+	DecryptVariant string `json:"decrypt_variant,omitempty"`
+}
+
+func (s Slot) checkVariant() error {
+	switch s.DecryptVariant {
+	case "", wire.IndexAlgorithm, wire.AlgorithmIndex, wire.IndexOnly, wire.Absent:
+		return nil
+	}
+	return fmt.Errorf("the decrypt variant %q is not index-algorithm, algorithm-index, index or absent",
+		s.DecryptVariant)
 }
 
 // binding is one entry of a device file. It holds nothing secret.
@@ -47,6 +61,13 @@ func (b binding) describe(engine gm.Engine) []Key {
 		{ID: publicID(engine, KindSign, b.keys.Sign), Kind: KindSign, Public: b.keys.Sign, Made: b.Bound, InDevice: true},
 		{ID: publicID(engine, KindEnc, b.keys.Enc), Kind: KindEnc, Public: b.keys.Enc, Made: b.Bound, InDevice: true},
 	}
+}
+
+// served returns the keys that the binding adds to a keyring.
+func (b binding) served(engine gm.Engine) []Key {
+	return slices.DeleteFunc(b.describe(engine), func(k Key) bool {
+		return k.Kind == KindEnc && b.DecryptVariant == wire.Absent
+	})
 }
 
 // readOwnFile is readPrivate with errors that do not speak of a keyring.
@@ -95,6 +116,9 @@ func parseBindings(file []byte) (list []binding, err error) {
 	}
 	for i := range list {
 		b := &list[i]
+		if err := b.checkVariant(); err != nil {
+			return nil, err
+		}
 		var errSign, errEnc error
 		b.keys.Sign, errSign = gm.ParsePublicKey(b.Sign)
 		b.keys.Enc, errEnc = gm.ParsePublicKey(b.Enc)

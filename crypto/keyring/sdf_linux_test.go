@@ -288,8 +288,8 @@ func sdfSelfTest(r *rig) {
 			r.Errorf("%v at %s, want %q at %s", err, last, cause, step)
 		}
 	}
-	fails(Slot{r.slot.Library, 9, r.slot.PINFile, 0}, wire.ExportSignKey, "SDR_KEYNOTEXIST 0x01000008")
-	fails(Slot{r.file, 1, r.slot.PINFile, 0}, wire.Load, r.file)
+	fails(Slot{r.slot.Library, 9, r.slot.PINFile, 0, ""}, wire.ExportSignKey, "SDR_KEYNOTEXIST 0x01000008")
+	fails(Slot{r.file, 1, r.slot.PINFile, 0, ""}, wire.Load, r.file)
 	for function, cause := range map[string]string{
 		wire.ExportEncKey: "key", wire.Sign: "does not verify", wire.Decrypt: "data is wrong",
 	} {

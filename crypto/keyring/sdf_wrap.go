@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/internal/sdf"
 )
 
 // Errors that prevent the loss of a wrapped keyring.
@@ -34,7 +35,7 @@ func (s SDF) Open(path string, passphrase []byte, with Unwrap) (*Keyring, error)
 	unwrap := func(wraps []wrap) ([]byte, error) {
 		for _, w := range wraps {
 			if with.Recovery != nil && w.isFor(with.Recovery.Public()) {
-				return s.Engine.Decrypt(with.Recovery, w.Ciphertext)
+				return w.openWithKey(s.Engine, with.Recovery)
 			}
 		}
 		if with.Recovery != nil || d.file == "" {
@@ -62,7 +63,7 @@ func (d *sdfDevice) unwrap(wraps []wrap) (key []byte, err error) {
 	slots := d.replace(bindings)
 	for _, w := range wraps {
 		if i := slices.IndexFunc(slots, func(b *boundSlot) bool { return w.isFor(b.keys.Enc) }); i >= 0 {
-			if key, err = slots[i].slot.Decrypt(w.Ciphertext); err == nil {
+			if key, err = w.openWithDevice(slots[i].slot); err == nil {
 				return key, d.Close()
 			}
 			err = slots[i].failure(err)
@@ -105,13 +106,19 @@ func (s SDF) Wrap(k *Keyring, file string, recovery ...gm.PublicKey) error {
 }
 
 // wrap gives l a new wrapping key, and proves that the device decrypts it.
-func (s SDF) wrap(l *lock, file string, to []wrap) error {
-	l.wraps, l.wrappingKey = to, make([]byte, masterSize)
-	_, _ = rand.Read(l.wrappingKey) // never fails
+func (s SDF) wrap(l *lock, file string, to []wrap) (err error) {
+	sessionKey := make([]byte, gm.SM4KeySize)
+	defer clear(sessionKey)
+	_, _ = rand.Read(sessionKey) // never fails
+	if l.wrappingKey, err = sdf.Derive(s.Engine, sessionKey); err != nil {
+		return err
+	}
+	l.wraps = to
 	for i := range to {
+		to[i].Session = true
 		public, err := gm.ParsePublicKey(to[i].Public)
 		if err == nil {
-			to[i].Ciphertext, err = s.Engine.Encrypt(public, l.wrappingKey)
+			to[i].Ciphertext, err = s.Engine.Encrypt(public, sessionKey)
 		}
 		if err != nil {
 			return err
@@ -125,6 +132,22 @@ func (s SDF) wrap(l *lock, file string, to []wrap) error {
 		return gm.ErrDecrypt
 	}
 	return err
+}
+
+func (w wrap) openWithDevice(slot *sdf.Slot) ([]byte, error) {
+	if w.Session {
+		return slot.Derive(w.Ciphertext)
+	}
+	return slot.Decrypt(w.Ciphertext)
+}
+
+func (w wrap) openWithKey(engine gm.Engine, key *gm.PrivateKey) ([]byte, error) {
+	plain, err := engine.Decrypt(key, w.Ciphertext)
+	if err != nil || !w.Session {
+		return plain, err
+	}
+	defer clear(plain)
+	return sdf.Derive(engine, plain)
 }
 
 func (w wrap) isFor(key gm.PublicKey) bool {

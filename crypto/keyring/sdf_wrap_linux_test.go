@@ -39,12 +39,14 @@ func testWrap(r *rig) {
 	}
 	for _, fault := range []sdftest.Fault{sdftest.Corrupt, sdftest.CommFail} {
 		r.device.Inject("SDF_InternalDecrypt_ECC", fault)
+		r.device.Inject("SDF_ImportKeyWithISK_ECC", fault)
 		if s.Wrap(k, r.file, recovery.Public()) == nil || !bytes.Equal(content(), before) {
 			r.Fatalf("wrapped despite the fault %#x", fault)
 		}
 	}
 	r.device.Inject("SDF_InternalDecrypt_ECC", 0)
-	r.want("wrap", s.Wrap(k, r.file, recovery.Public()), nil)
+	r.want("wrap with the vendor's call alone", s.Wrap(k, r.file, recovery.Public()), nil)
+	r.device.Inject("SDF_ImportKeyWithISK_ECC", 0)
 	r.want("rotate in a process that opened the file earlier", agent.AddLocal(noon()), nil)
 	r.want("passphrase alone", opens(Unwrap{}), ErrWrapped)
 	r.want("change the passphrase", k.Rekey(passphrase(), cheap()), nil)

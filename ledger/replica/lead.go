@@ -219,13 +219,15 @@ func unsigned(conf []Peer, members []Peer) []exchange.Dept {
 // reconcile makes at most one change, waits for it, and reports whether it was
 // made: then there may be another.
 func (r *Replica) reconcile(round int) bool {
-	conf, index := r.configuration()
+	conf := r.configuration()
 	members := r.cfg.Members()
 	if bad := unsigned(conf, members); len(bad) > 0 {
 		r.cfg.Log.Warn("the raft configuration has voters that no signed member entry names", "voters", bad)
 	}
 	c := nextChange(conf, members, circle{r.cfg.Self, r.cfg.CaughtUp, r.silent, round})
 	id, addr := raft.ServerID(c.peer.Dept), raft.ServerAddress(c.peer.Addr)
+	// raft does not report a configuration's index, so no change is conditional on it. Only this goroutine makes any.
+	const anyIndex = 0
 	var f raft.Future
 	switch {
 	case c.what == "":
@@ -241,13 +243,13 @@ func (r *Replica) reconcile(round int) bool {
 		}
 		return false
 	case c.what == "remove":
-		f = r.raft.RemoveServer(id, index, changeWithin)
+		f = r.raft.RemoveServer(id, anyIndex, changeWithin)
 	case c.what == "demote":
-		f = r.raft.DemoteVoter(id, index, changeWithin)
+		f = r.raft.DemoteVoter(id, anyIndex, changeWithin)
 	case c.peer.Voter:
-		f = r.raft.AddVoter(id, addr, index, changeWithin)
+		f = r.raft.AddVoter(id, addr, anyIndex, changeWithin)
 	default:
-		f = r.raft.AddNonvoter(id, addr, index, changeWithin)
+		f = r.raft.AddNonvoter(id, addr, anyIndex, changeWithin)
 	}
 	if err := r.await(f); err != nil {
 		r.cfg.Log.Warn("raft configuration not changed", "change", c.what, "dept", string(c.peer.Dept), "err", err)
@@ -273,15 +275,15 @@ func (r *Replica) silent(id exchange.Dept) bool {
 	return !f.alive.Load() || time.Since(*f.responded.Load()) > r.cfg.Heartbeat
 }
 
-// configuration returns raft's latest configuration and its position in the log.
-func (r *Replica) configuration() ([]Peer, uint64) {
+// configuration returns raft's latest configuration.
+func (r *Replica) configuration() []Peer {
 	f := r.raft.GetConfiguration()
 	if f.Error() != nil {
-		return nil, 0
+		return nil
 	}
 	var list []Peer
 	for _, s := range f.Configuration().Servers {
 		list = append(list, Peer{Dept: exchange.Dept(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter})
 	}
-	return list, f.Index()
+	return list
 }

@@ -9,7 +9,7 @@ import (
 
 // VotingHost returns which of a department's hosts has its vote in Raft's latest configuration, or 0 if neither has.
 func (r *Replica) VotingHost(dept exchange.Dept) ledger.Host {
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	for _, h := range []ledger.Host{ledger.FirstHost, ledger.SecondHost} {
 		if hasVote(conf, ServerID(dept, h)) {
 			return h

@@ -169,7 +169,7 @@ func (r *Replica) ReportForgotten() error {
 	if r.mute.used.Load() {
 		return nil
 	}
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	if !r.cfg.Passive && !slices.ContainsFunc(conf, func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter }) {
 		return ErrForgotten
 	}

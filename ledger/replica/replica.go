@@ -439,7 +439,7 @@ func (r *Replica) isVoter(dept exchange.Dept) bool {
 	if !r.started.Load() {
 		return false
 	}
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	return eitherVotes(conf, dept)
 }
 

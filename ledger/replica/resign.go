@@ -22,7 +22,7 @@ func (r *Replica) Resign(healthy func(exchange.Dept) bool) bool {
 	if r.raft.State() != raft.Leader || r.net.silentIn(term) {
 		return false
 	}
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	var voters, able int
 	for _, p := range conf {
 		if !p.Voter {

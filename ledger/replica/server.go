@@ -46,7 +46,7 @@ func eitherVotes(list []Peer, id exchange.Dept) bool {
 
 // Peers returns the departments in Raft's latest configuration. Of two hosts it lists the voter, or else the first.
 func (r *Replica) Peers() (list []Peer) {
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	for _, p := range conf {
 		if dept := departmentOf(p.Dept); p.Voter || p.Dept == dept && !hasVote(conf, sibling(dept)) {
 			list = append(list, Peer{dept, p.Addr, p.Voter})

@@ -65,7 +65,7 @@ func (r *Replica) Stats() Stats {
 	if at := r.raft.LastContact(); !at.IsZero() && r.raft.State() != raft.Leader {
 		s.LastContact = time.Since(at)
 	}
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	members := r.cfg.Members()
 	s.Unsigned = unsigned(conf, members)
 	for _, p := range conf {

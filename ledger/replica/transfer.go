@@ -11,7 +11,7 @@ import (
 // abstain, so the others are tried after it.
 func (r *Replica) transfer() error {
 	err := r.await(r.raft.LeadershipTransfer())
-	conf, _ := r.configuration()
+	conf := r.configuration()
 	for _, p := range conf {
 		if err == nil || r.raft.State() != raft.Leader {
 			break

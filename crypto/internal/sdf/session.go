@@ -37,7 +37,8 @@ type session struct {
 // step calls a function and, if check is not nil, checks its output.
 func (s *session) step(function string, input []byte, check func(output []byte) (detail string, err error)) error {
 	var detail string
-	output, err := s.call(wire.Request{Function: function, Index: s.Index, Input: input, Algorithm: s.Algorithm})
+	output, err := s.call(wire.Request{Function: function, Index: s.Index, Input: input, Algorithm: s.Algorithm,
+		Variant: s.Variant})
 	if err == nil && check != nil {
 		detail, err = check(output)
 	}
@@ -112,15 +113,21 @@ func (s *session) decrypt(c ciphertext, want []byte) (plain []byte, err error) {
 	return plain, err
 }
 
-// testDecryption has the device decrypt a known value of the size of a TLS premaster secret.
-func (s *session) testDecryption() error {
-	want := make([]byte, 48)
-	rand.Read(want)
-	der, err := s.Engine.Encrypt(s.keys.Enc, want)
+// challenge returns a random value and its encryption to the device's key.
+func (s *session) challenge(size int) ([]byte, ciphertext, error) {
+	plain := make([]byte, size)
+	rand.Read(plain)
+	der, err := s.Engine.Encrypt(s.keys.Enc, plain)
 	if err != nil {
-		return err
+		return nil, ciphertext{}, err
 	}
 	c, err := parseCiphertext(der)
+	return plain, c, err
+}
+
+// testDecryption has the device decrypt a known value of the size of a TLS premaster secret.
+func (s *session) testDecryption() error {
+	want, c, err := s.challenge(48)
 	if err == nil {
 		_, err = s.decrypt(c, want)
 	}
@@ -155,6 +162,9 @@ func SelfTest(c Config, report Reporter) (Keys, error) {
 	}
 	if _, err := s.sign(gm.Preimage("xinqiao/device-test/v1", nil)); err != nil {
 		return Keys{}, err
+	}
+	if c.Variant == wire.Absent {
+		return s.keys, s.testDerivation()
 	}
 	return s.keys, s.testDecryption()
 }

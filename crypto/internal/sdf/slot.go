@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/internal/sdf/wire"
 )
 
 // Config locates the keys at one index of a device.
@@ -23,6 +24,7 @@ type Config struct {
 	Output  io.Writer              // receives what the library prints; nil discards it
 
 	Algorithm uint32 // as in wire.Request
+	Variant   string // likewise
 }
 
 // A Slot uses the signing and encryption keys at one index, one call at a time. It connects on first use and after each
@@ -58,6 +60,9 @@ func (s *Slot) Sign(msg []byte) (sig gm.Signature, err error) {
 
 // Decrypt decrypts a ciphertext in the form of GM/T 0009. It returns gm.ErrDecrypt only if the ciphertext is at fault.
 func (s *Slot) Decrypt(der []byte) (plain []byte, err error) {
+	if s.config.Variant == wire.Absent {
+		return nil, errors.New("this needs SDF_InternalDecrypt_ECC, and the device is bound without it")
+	}
 	c, err := parseCiphertext(der)
 	if err != nil {
 		return nil, err

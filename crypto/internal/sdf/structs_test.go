@@ -3,6 +3,7 @@ package sdf
 import (
 	"crypto/rand"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"slices"
 	"strings"
@@ -57,4 +58,12 @@ func FuzzStructs(f *testing.F) {
 			t.Error("wrong size of an ECCCipher")
 		}
 	})
+}
+
+// The secret is what openssl enc -sm4-cbc gives for the block, with a zero IV.
+func TestDerive(t *testing.T) {
+	secret, err := Derive(gm.Emmansun(), []byte("0123456789abcdef"))
+	if err != nil || hex.EncodeToString(secret) != "61fdeefbecc0eb9c9ca9717a90af726f" {
+		t.Errorf("%x, %v", secret, err)
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -68,6 +69,12 @@ func BuildProgram(t testing.TB, dir string) string {
 // New builds the library and starts a device with keys at index 1.
 func New(t testing.TB) *Device {
 	t.Helper()
+	return NewVariant(t, "")
+}
+
+// NewVariant is New with a library for a keyring.Slot's DecryptVariant.
+func NewVariant(t testing.TB, variant string) *Device {
+	t.Helper()
 	if _, err := exec.LookPath("cc"); err != nil {
 		t.Skip("cc is not installed (Debian: gcc)")
 	}
@@ -76,7 +83,8 @@ func New(t testing.TB) *Device {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	d := &Device{Library: filepath.Join(dir, "libsdf.so"), PINFile: filepath.Join(dir, "pin"),
 		keys: map[uint32][2]*gm.PrivateKey{}, faults: map[string]Fault{}, calls: map[string]int{}}
-	cc := exec.Command("cc", "-shared", "-fPIC", "-Wall", "-o", d.Library, "-x", "c", "-")
+	define := "-DVARIANT_" + strings.ReplaceAll(variant, "-", "_")
+	cc := exec.Command("cc", define, "-shared", "-fPIC", "-Wall", "-o", d.Library, "-x", "c", "-")
 	cc.Stdin = bytes.NewReader(source)
 	if out, err := cc.CombinedOutput(); err != nil {
 		t.Fatalf("build the SDF library: %v\n%s", err, out)
@@ -184,6 +192,8 @@ func answer(function string, keys [2]*gm.PrivateKey, unlocked map[uint32]bool, m
 	switch {
 	case function == "SDF_OpenDevice":
 		return nil, 0
+	case function == "SDF_Encrypt":
+		return encryptBlock(in[:16], in[16:])
 	case keys[0] == nil:
 		return nil, NoKey
 	case function == "SDF_ExportSignPublicKey_ECC":
@@ -224,4 +234,15 @@ func signDigest(key *gm.PrivateKey, digest []byte) ([]byte, Fault) {
 	s := new(big.Int).ModInverse(new(big.Int).Add(d, big.NewInt(1)), n)
 	s.Mul(s, k.Sub(k, d.Mul(d, r))).Mod(s, n)
 	return append(r.FillBytes(make([]byte, 32)), s.FillBytes(make([]byte, 32))...), 0
+}
+
+// encryptBlock reads an SM4 block from GCM's key stream, which has only those that end in a counter from 2 up.
+func encryptBlock(key, block []byte) ([]byte, Fault) {
+	counter := int(binary.BigEndian.Uint32(block[gm.NonceSize:]))
+	aead, err := gm.Tjfoc().NewAEAD(key)
+	if err != nil || counter < 2 || counter > 255 {
+		return nil, KeyOpFailed
+	}
+	stream := aead.Seal(nil, block[:gm.NonceSize], make([]byte, 16*counter), nil)
+	return stream[16*(counter-2):][:16], 0
 }

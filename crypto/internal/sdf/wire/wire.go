@@ -19,6 +19,9 @@ const (
 	GetAccessRight     = "SDF_GetPrivateKeyAccessRight"
 	Sign               = "SDF_InternalSign_ECC"
 	Decrypt            = "SDF_InternalDecrypt_ECC"
+	ImportKey          = "SDF_ImportKeyWithISK_ECC"
+	Encrypt            = "SDF_Encrypt"
+	DestroyKey         = "SDF_DestroyKey"
 	ReleaseAccessRight = "SDF_ReleasePrivateKeyAccessRight"
 	CloseSession       = "SDF_CloseSession"
 	CloseDevice        = "SDF_CloseDevice"
@@ -31,12 +34,21 @@ const BufferSize = 1024
 // DefaultAlgorithm is the identifier SGD_SM2_3. Many vendors' headers define it as 0x00020400 instead.
 const DefaultAlgorithm = 0x00020800
 
+// The variants of Decrypt, which is not in the standard, named by the parameters between session and ciphertext.
+const (
+	IndexAlgorithm = "index-algorithm"
+	AlgorithmIndex = "algorithm-index"
+	IndexOnly      = "index"
+	Absent         = "absent" // the library has no such function
+)
+
 // A Request calls one function.
 type Request struct {
 	Function  string
 	Index     uint32 // of the key
-	Input     []byte // the library's path, a PIN, a digest or an ECCCipher
+	Input     []byte // the library's path, a PIN, a digest, an SM4 block or an ECCCipher
 	Algorithm uint32 // for Decrypt; zero is DefaultAlgorithm
+	Variant   string // of Decrypt; empty is IndexAlgorithm
 }
 
 // A Response is the result of one call.

@@ -79,14 +79,56 @@ u32 SDF_InternalSign_ECC(void *session, u32 index, u8 *digest, u32 size, signatu
 	return code;
 }
 
-u32 SDF_InternalDecrypt_ECC(void *session, u32 index, u32 algorithm, cipher *in, u8 *out, u32 *size) {
+static u32 decrypt(void *session, const char *function, u32 index, cipher *in, u8 *out, u32 *size) {
 	u8 data[256];
-	if (algorithm != (index == 4 ? 0x00020400 : 0x00020800)) return ALGNOTSUPPORT; // vendors differ
 	if (in->size > 136) return INARGERR;
 	memcpy(data, in->x + 32, 32), memcpy(data + 32, in->y + 32, 32), memcpy(data + 64, in->hash, 32);
 	memcpy(data + 96, in->data, in->size);
 	message m;
-	u32 code = call(session, __func__, index, data, 96 + in->size, &m);
+	u32 code = call(session, function, index, data, 96 + in->size, &m);
 	if (code == 0) memcpy(out, m.data, *size = m.size);
+	return code;
+}
+
+#if defined(VARIANT_index)
+u32 SDF_InternalDecrypt_ECC(void *session, u32 index, cipher *in, u8 *out, u32 *size) {
+	return decrypt(session, __func__, index, in, out, size);
+}
+#elif defined(VARIANT_algorithm_index)
+u32 SDF_InternalDecrypt_ECC(void *session, u32 algorithm, u32 index, cipher *in, u8 *out, u32 *size) {
+	return algorithm == 0x00020800 ? decrypt(session, __func__, index, in, out, size) : ALGNOTSUPPORT;
+}
+#elif !defined(VARIANT_absent)
+u32 SDF_InternalDecrypt_ECC(void *session, u32 index, u32 algorithm, cipher *in, u8 *out, u32 *size) {
+	if (algorithm != (index == 4 ? 0x00020400 : 0x00020800)) return ALGNOTSUPPORT; // vendors differ
+	return decrypt(session, __func__, index, in, out, size);
+}
+#endif
+
+// There is room for one session key, so that a handle which is not destroyed shows.
+static u8 session_key[16];
+static u32 session_key_size;
+
+u32 SDF_ImportKeyWithISK_ECC(void *session, u32 index, cipher *in, void **key) {
+	if (in->size != sizeof session_key || session_key_size) return INARGERR;
+	*key = session_key;
+	return decrypt(session, __func__, index, in, session_key, &session_key_size);
+}
+
+u32 SDF_DestroyKey(void *session, void *key) {
+	session_key_size = 0;
+	return session && key == session_key ? 0 : INARGERR;
+}
+
+// SDF_Encrypt encrypts one block in CBC mode.
+u32 SDF_Encrypt(void *session, void *key, u32 algorithm, u8 *iv, u8 *in, u32 size, u8 *out, u32 *out_size) {
+	if (algorithm != 0x00000402) return ALGNOTSUPPORT;
+	if (key != session_key || !session_key_size || size != 16) return INARGERR;
+	u8 data[32];
+	memcpy(data, key, 16);
+	for (int i = 0; i < 16; i++) data[16 + i] = in[i] ^ iv[i];
+	message m;
+	u32 code = call(session, __func__, 0, data, sizeof data, &m);
+	if (code == 0) memcpy(out, m.data, *out_size = m.size);
 	return code;
 }
