@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -32,6 +33,10 @@ type Login struct {
 	Refused   []map[string]Literal `yaml:"refused,omitempty"`    // the items' responses that refuse the token
 	// RefusesByStatus declares that status 200 is never a refusal, for a service without a success code.
 	RefusesByStatus bool `yaml:"refuses_by_status,omitempty"`
+	// Unavailable lists the login's responses that report an outage with a code of the service's own.
+	Unavailable []map[string]Literal `yaml:"unavailable,omitempty"`
+	// RejectedStatus lists the statuses with which the login rejects a password without saying so.
+	RejectedStatus []int `yaml:"rejected_status,omitempty"`
 }
 
 var errNoToken = errors.New("{login.token} needs a login, and cannot be part of it")
@@ -52,32 +57,47 @@ func (w *web) openLogin(s Service) error {
 		if err != nil {
 			return "", 0, withoutURL(err)
 		}
-		res, err := w.do(req)
-		if errors.Is(err, ErrAnswer) || res.status == http.StatusInternalServerError { // such as a SOAP fault
-			return "", 0, fmt.Errorf("%w: %w", session.ErrRejected, err)
-		} else if err != nil {
-			return "", 0, err
-		}
-		return l.read(res, w.clock())
+		return w.logIn(req)
 	}}
 	return err
 }
 
-func (l *Login) read(r response, now time.Time) (token string, lifetime time.Duration, err error) {
-	token, lifetime = textAt(r.body, l.Token), l.Lifetime
-	if d, err := time.ParseDuration(textAt(r.body, l.ExpiresIn) + "s"); err == nil && d > 0 {
-		lifetime = d
-	} else if at, err := parseTime(normalize.Format{}, textAt(r.body, l.ExpiresAt)); err == nil && at.After(now) {
-		lifetime = at.Sub(now)
+func (w *web) logIn(req *http.Request) (token string, lifetime time.Duration, err error) {
+	res, err := w.client.Do(req)
+	if err != nil {
+		return "", 0, withoutURL(err)
 	}
+	defer res.Body.Close()
+	raw, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	if err != nil && res.StatusCode < 300 { // a refusal counts even if its body is cut off
+		return "", 0, withoutURL(err)
+	}
+	l := w.login
+	r, malformed := parseResponse(res.StatusCode, raw, w.charsetOf(res))
+	token = textAt(r.body, l.Token)
 	if r.status >= 300 || token == "" || len(l.Found) > 0 && !document.Condition(texts(l.Found)).Matches(r.body) {
-		err = fmt.Errorf("%w: %w", session.ErrRejected,
-			badAnswer(r.status, "no token: check the secrets and login.token"))
-	} else if lifetime <= 0 {
-		err = badAnswer(r.status,
+		return "", 0, w.loginError(loginFailure{res.StatusCode, raw, r.body, malformed})
+	}
+	if lifetime = l.lifetimeOf(r.body, w.clock()); lifetime <= 0 {
+		return "", 0, badAnswer(r.status,
 			"the token's expiry is missing or past: check its path and the clock, or set lifetime")
 	}
-	return token, lifetime, err
+	return token, lifetime, nil
+}
+
+func (l *Login) lifetimeOf(body document.Value, now time.Time) time.Duration {
+	if d, err := time.ParseDuration(textAt(body, l.ExpiresIn) + "s"); err == nil && d > 0 {
+		return d
+	} else if at, err := parseTime(normalize.Format{}, textAt(body, l.ExpiresAt)); err == nil && at.After(now) {
+		return at.Sub(now)
+	}
+	return l.Lifetime
+}
+
+func matchesAny(conditions []map[string]Literal, body document.Value) bool {
+	return slices.ContainsFunc(conditions, func(c map[string]Literal) bool {
+		return document.Condition(texts(c)).Matches(body)
+	})
 }
 
 // refusal returns err, or a session.ErrRefused for a response that is not positively a result. Services refuse tokens
@@ -85,8 +105,7 @@ func (l *Login) read(r response, now time.Time) (token string, lifetime time.Dur
 func (w *web) refusal(e *endpoint, r response, first bool, err error) error {
 	if w.session == nil {
 		return err
-	} else if r.status != 0 && slices.ContainsFunc(w.login.Refused,
-		func(c map[string]Literal) bool { return document.Condition(texts(c)).Matches(r.body) }) {
+	} else if r.status != 0 && matchesAny(w.login.Refused, r.body) {
 		err = badAnswer(r.status, "it matches login.refused")
 	} else if err == nil {
 		err = e.classify(r)

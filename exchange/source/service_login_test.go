@@ -2,10 +2,13 @@ package source_test
 
 import (
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -149,6 +152,56 @@ func TestServiceWithoutSuccessCode(t *testing.T) {
 		"refused the token": result(401, declared), "no_record": result(200, declared)} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestServiceLoginFailures(t *testing.T) {
+	t.Parallel()
+	type reply struct {
+		status int
+		body   string
+	}
+	const page = "<html><body>系统维护中<br>canary</body></html>"
+	for want, replies := range map[string][]reply{
+		"the login is unavailable": {{200, page}, {302, page}, {401, page}, {403, page}, {404, ""}, {500, page},
+			{503, ""}, {429, "{}"}, {200, "<p>\xce\xac\xbb\xa4"}, {200, `{"code":-1,"msg":"\u7ef4\u62a4"}`},
+			{404, `{"message":"x"}`}, {200, `{"code":77}`}, {500, `{"error":"server_error"}`},
+			{500, "<Fault><faultstring>Service Unavailable</faultstring></Fault>"}},
+		"without a stated cause": {{200, ""}, {204, ""}, {302, ""}, {200, "{}"}, {200, "back soon"},
+			{403, "<html><body>canary</body></html>"}, {200, `<?xml version="1.0"?><html><p>x</p></html>`},
+			{403, `{"message":"Forbidden"}`}, {200, `{"code":502}`}, {500, `{"error":"Internal Server Error"}`}},
+		"token: rejected": {{401, ""}, {401, "<html>"}, {418, ""}, {200, `{"code":40001,"timeout":0}`},
+			{200, "<p>用户名或密码错误，请联系维护人员"}, {403, "Bad credentials"}, {500, `{"message":"wrong password"}`},
+			{500, "<Fault><code>1</code></Fault>"}, {400, `{"error":"id:canary"}`}},
+		`status 401: error "invalid_client"`: {
+			{401, `{"error":"invalid_client","error_description":"canary"}`}},
+		`unavailable: status 400: error "temporarily_unavailable"`: {{400, `{"error":"temporarily_unavailable"}`}},
+	} {
+		for _, r := range replies {
+			keys := loginKeys + ", unavailable: [{/code: 77}], rejected_status: [418]}"
+			got := newMapped(t, responding(r.status, "", r.body), keys, "").result(source.TrialRequest{})
+			if !strings.Contains(got, want) || strings.Contains(got, "canary") {
+				t.Errorf("%v: got %q, want %q", r, got, want)
+			}
+		}
+	}
+}
+
+func TestServiceBasicSecret(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(file, []byte("a+b %:"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for format, want := range map[string]string{"": "id:a+b %:", ":form": "id:a%2Bb+%25%3A"} {
+		keys := fmt.Sprintf(`%s, headers: {Authorization: "Basic {signature.s}"}}, secrets: {c: {file: %q}}, `+
+			`signatures: {s: {text: "id:{secret.c%s}", hash: none, encoding: base64}}`, loginKeys, file, format)
+		var got atomic.Value
+		newMapped(t, func(_ http.ResponseWriter, r *http.Request) { got.Store(r.Header.Get("Authorization")) },
+			keys, "").result(source.TrialRequest{})
+		if got.Load() != "Basic "+base64.StdEncoding.EncodeToString([]byte(want)) {
+			t.Errorf("got %v, want %s", got.Load(), want)
 		}
 	}
 }

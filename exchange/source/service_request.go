@@ -195,6 +195,8 @@ func (w *web) sharedValues(in inputs) template.Values {
 		switch secret, ok := w.secrets[name]; {
 		case p.Name == "request.time":
 			return formatTime(in.now.In(exchange.Zone()), cmp.Or(p.Format, "yyyy-MM-dd HH:mm:ss"))
+		case isSecret && ok && p.Format == "form": // RFC 6749, section 2.3.1
+			return url.QueryEscape(secret), nil
 		case p.Format != "":
 			return "", fmt.Errorf("{%s:%s} is not a placeholder that can be used here", p.Name, p.Format)
 		case p.Name == "request.id":

@@ -48,7 +48,7 @@ func (w *web) do(req *http.Request) (response, error) {
 		return response{}, withoutURL(err)
 	}
 	defer res.Body.Close()
-	charset, failure := w.encoding, error(nil)
+	var failure error
 	switch status := res.StatusCode; {
 	case status >= 500 || status == http.StatusTooManyRequests:
 		failure = fmt.Errorf("the service fails with status %d", status)
@@ -62,11 +62,15 @@ func (w *web) do(req *http.Request) (response, error) {
 	if err != nil {
 		return response{}, cmp.Or(failure, withoutURL(err))
 	}
-	if m := charsetParam.FindStringSubmatch(res.Header.Get("Content-Type")); m != nil {
-		charset = cmp.Or(charset, m[1])
-	}
-	r, err := parseResponse(res.StatusCode, raw, charset)
+	r, err := parseResponse(res.StatusCode, raw, w.charsetOf(res))
 	return r, cmp.Or(failure, err)
+}
+
+func (w *web) charsetOf(res *http.Response) string {
+	if m := charsetParam.FindStringSubmatch(res.Header.Get("Content-Type")); m != nil {
+		return cmp.Or(w.encoding, m[1])
+	}
+	return w.encoding
 }
 
 func parseResponse(status int, raw []byte, charset string) (response, error) {

@@ -10,9 +10,11 @@ import (
 )
 
 // ErrRefused marks a request that a new token may help. ErrRejected marks a login that may count towards a lock-out.
+// ErrUnexplained marks a login that has probably met an outage, but may have been rejected.
 var (
-	ErrRefused  = errors.New("the service refused the token or the request")
-	ErrRejected = errors.New("rejected")
+	ErrRefused     = errors.New("the service refused the token or the request")
+	ErrRejected    = errors.New("rejected")
+	ErrUnexplained = errors.New("failed without a stated cause")
 )
 
 const loginTimeout, shortPause = 15 * time.Second, 5 * time.Second
@@ -28,6 +30,7 @@ type Session struct {
 	running                chan struct{} // closed when the login in progress ends
 	err                    error         // of the last login
 	rejections             int
+	unexplained            time.Duration // the sum of the pauses after ErrUnexplained
 }
 
 // Do calls send with the token, and after ErrRefused once more with a new one. A nil Session has an empty token.
@@ -88,12 +91,16 @@ func (s *Session) login(began time.Time) {
 	close(s.running)
 	if s.running, s.err = nil, nil; err == nil {
 		s.token, s.renew, s.expires, s.rejections = &token, began.Add(lifetime/4*3), began.Add(lifetime), 0
+		s.unexplained = 0
 		return
 	}
 	pause := shortPause
 	if errors.Is(err, ErrRejected) {
 		pause = []time.Duration{2 * shortPause, time.Minute, 10 * time.Minute, time.Hour}[min(s.rejections, 3)]
 		s.rejections++
+	} else if errors.Is(err, ErrUnexplained) { // prolongs an outage by a tenth at most
+		pause = min(max(s.unexplained/10, 2*shortPause), 10*time.Minute).Round(time.Second)
+		s.unexplained += pause
 	}
 	s.paused = s.Clock().Add(pause)
 	s.err = fmt.Errorf("log in for a token: %w; logins pause for %v, or until xinqiao source reload", err, pause)
