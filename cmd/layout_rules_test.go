@@ -134,7 +134,7 @@ func house() houseRules {
 			"exchange/internal/oversight/detect", "exchange/internal/oversight/review",
 			"exchange/internal/oversight/approval"},
 		skips: []string{"standardwebhooks", "openssl", "chromium", "promtool", "prometheus", "systemd-analyze", "curl",
-			"rsyslog", "java", "go", "cc",
+			"rsyslog", "syslog-ng", "java", "go", "cc",
 			"make", "bash", "python3", "postgresql", "mariadb", "pgbouncer", "nginx", "ptrace", "root", "socat", "axe",
 			"oidc-provider", "soap", "pdftoppm", "zbarimg", "haproxy"},
 	}

@@ -193,6 +193,10 @@ sections:
         default: *required
         en: The collector's `HOST:PORT`.
         zh: 日志平台的 `HOST:PORT`。
+      - key: syslog.framing
+        default: {en: "`octets`", zh: "`octets`"}
+        en: "`octets` puts its length before each message; `line` ends it with a line feed."
+        zh: "`octets` 在每条消息前加上长度；`line` 以换行符结束每条消息。"
       - key: syslog.plain_tcp
         default: {en: "`false`", zh: "`false`"}
         en: Sends without TLS.
@@ -676,6 +680,14 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: Declares that the service never refuses a token with status 200, so "no record" needs no success code.
         zh: 声明该服务从不以状态码 200 拒绝令牌，因此“无记录”不需要成功码。
+      - key: login.unavailable
+        default: *none
+        en: Responses of the login that report an outage, each as paths and values.
+        zh: 登录接口表示停机的响应，每种写成路径及取值。
+      - key: login.rejected_status
+        default: *none
+        en: Statuses with which the login rejects a password without saying so.
+        zh: 登录接口拒绝口令而不作说明时的状态码。
       - key: signatures
         default: *none
         en: Values for `{signature.NAME}`, by name.

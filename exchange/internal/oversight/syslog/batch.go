@@ -39,7 +39,7 @@ func (b *batch) add(e event) {
 	if b.count++; b.count == 1 || e.Time.Before(b.oldest) {
 		b.oldest = e.Time
 	}
-	b.frames = e.appendTo(b.frames, b.Self)
+	b.frames = e.appendTo(b.frames, b.Self, b.Collector.Framing)
 }
 
 // addGap reports events that cannot be sent.

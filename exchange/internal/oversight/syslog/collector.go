@@ -23,6 +23,7 @@ type Collector struct {
 	CA       string `yaml:"ca,omitempty"`
 	Cert     string `yaml:"cert,omitempty"`
 	Key      string `yaml:"key,omitempty"`
+	Framing  string `yaml:"framing,omitempty"` // "octets", the default, or "line"
 }
 
 // Check validates the settings, if there are any.
@@ -33,6 +34,8 @@ func (c *Collector) Check() error {
 		return fmt.Errorf("syslog.address: %w", err)
 	} else if c.PlainTCP == (c.CA != "") || (c.Cert == "") != (c.Key == "") || c.PlainTCP && c.Cert != "" {
 		return errors.New("syslog: want ca, optionally with cert and key, or else plain_tcp: true")
+	} else if c.Framing != "" && c.Framing != byOctets && c.Framing != byLine {
+		return errors.New("syslog.framing: want octets or line")
 	}
 	return nil
 }

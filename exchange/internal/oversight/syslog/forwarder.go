@@ -1,5 +1,5 @@
 // Package syslog forwards a node's audit events to a collector, at least once. It has no queue of its own: it follows
-// the search index and the log of administrators' acts with a stored cursor, so nothing waits for it.
+// the search index, the log of administrators' acts and the flags, and stores its progress, so nothing waits for it.
 package syslog
 
 import (
@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"iter"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -16,9 +17,11 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"
+	"xinqiao/policy/misuse"
 )
 
 const (
@@ -35,25 +38,36 @@ type Config struct {
 	IndexLag  func() (lag, of uint64)
 	Viewed    func(ledger.ID, exchange.Viewing) (exchange.Viewing, error)
 	Acts      *adminlog.Log
+	Flags     iter.Seq[detect.Summary]
 	Restore   func() (recovery.State, error)
 	Yield     func(context.Context)
 	Clock     func() time.Time
 	Log       *slog.Logger
 }
 
+const cursorKey = "cursor"
+
+// progress is the cursor under cursorKey, or the delivered rules under a flag's ID. An older standby reads only the
+// former, which therefore gains no field.
+type progress struct {
+	cursor
+	Rules []misuse.Rule `cbor:"6,keyasint,omitempty"`
+}
+
 // A Forwarder sends audit events while Run runs.
 type Forwarder struct {
 	cfg             Config
 	settle, timeout time.Duration // of a delivery
-	table           records.Table[cursor]
+	table           records.Table[progress]
 	cursor          cursor // ahead of the stored one by entries that make no event
+	sent            sentFlags
 	status          atomic.Pointer[audit.SyslogStatus]
 }
 
 // New declares the cursor's table.
 func New(cfg Config) *Forwarder {
 	f := &Forwarder{cfg: cfg, settle: time.Second, timeout: 20 * time.Second,
-		table: records.NewTable[cursor](cfg.DB, "syslog", records.Indefinite, records.Kept)}
+		table: records.NewTable[progress](cfg.DB, "syslog", records.Indefinite, records.Kept)}
 	if c := cfg.Collector; c != nil {
 		f.status.Store(&audit.SyslogStatus{Address: c.Address, TLS: !c.PlainTCP})
 	}
@@ -89,27 +103,31 @@ func (f *Forwarder) Run(ctx context.Context) {
 
 // forward fills and delivers a batch, and only then moves the cursor. A source that fails holds up no other.
 func (f *Forwarder) forward(ctx context.Context, b *batch, s *audit.SyslogStatus) error {
-	key, now := []byte("cursor"), f.cfg.Clock()
+	key, now := []byte(cursorKey), f.cfg.Clock()
 	if f.cursor.Drained == 0 { // not loaded yet; after damage, it is zero and everything is sent again
 		stored, found, err := f.table.Get(key)
 		if _, size := f.cfg.IndexLag(); !found && err == nil {
-			stored = cursor{Next: size - min(size, history), EntryAt: now.UnixMilli(), Drained: now.UnixMilli()}
+			stored.cursor = cursor{Next: size - min(size, history), EntryAt: now.UnixMilli(), Drained: now.UnixMilli()}
 			err = f.table.Put(key, stored)
 		}
 		if err != nil && (!found || exchange.Is(err, exchange.Unavailable)) {
 			return err
 		}
-		f.cursor = stored
+		if err := f.loadFlags(); err != nil {
+			return err
+		}
+		f.cursor = stored.cursor
 	}
 	b.cursor = f.cursor
 	unread := errors.Join(b.addRestore(), b.addActs(now), b.addEntries(ctx, now))
+	flags := b.addFlags(f.sent)
 	if b.count > 0 || now.Sub(s.LastDelivery) >= time.Hour { // a trailer alone tests the connection
 		s.OldestPending = cmp.Or(b.oldest, s.OldestPending)
 		f.status.Store(new(*s))
 		trailer := event{ID: "batch/" + rand.Text(), Time: now, Type: "batch", Result: "sent", Count: b.count}
-		if err := f.deliver(ctx, b.frames, trailer.appendTo(nil, f.cfg.Self)); err != nil {
+		if err := f.deliver(ctx, b.frames, trailer.appendTo(nil, f.cfg.Self, f.cfg.Collector.Framing)); err != nil {
 			return err
-		} else if err := f.table.Put(key, b.cursor); err != nil {
+		} else if err := f.commit(b.cursor, flags); err != nil {
 			return err
 		}
 		s.LastDelivery = now

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/ledger/index"
 	"xinqiao/ledger/store"
@@ -60,6 +61,8 @@ func newSite(t *testing.T) *site {
 		IndexLag: func() (_, _ uint64) { return 0, s.size.Load() }, Yield: func(context.Context) {},
 		Restore: func() (r recovery.State, _ error) { return r, nil },
 		Log:     slog.New(slog.NewTextHandler(t.Output(), nil))}
+	s.cfg.Collector = &Collector{}
+	s.cfg.Flags = func(func(detect.Summary) bool) {}
 	s.cfg.Acts, err = adminlog.Open(s.cfg.DB, store.KindAdminLog, time.Now, s.cfg.Log)
 	ok(t, err)
 	return s
@@ -132,6 +135,7 @@ func TestCheck(t *testing.T) {
 	const at = "logs.example:6514"
 	for c, valid := range map[Collector]bool{{Address: at, CA: "a"}: true, {Address: at, PlainTCP: true}: true,
 		{Address: at}: false, {Address: "tls://" + at, CA: "a"}: false, {Address: at, CA: "a", Cert: "b"}: false,
+		{Address: at, CA: "a", Framing: "line"}: true, {Address: at, CA: "a", Framing: "lf"}: false,
 		{Address: at, PlainTCP: true, CA: "a"}: false, {Address: at, PlainTCP: true, Cert: "a", Key: "b"}: false} {
 		if err := c.Check(); (err == nil) != valid {
 			t.Errorf("%+v: %v", c, err)
@@ -145,7 +149,12 @@ func FuzzMessage(f *testing.F) {
 	}
 	frame := regexp.MustCompile(`^(\d+) (<108>1 \S+Z zhujian xinqiao - [!-~]{1,32} - ([^\x00-\x1f\x{2028}]+))$`)
 	f.Fuzz(func(t *testing.T, text string) {
-		raw := event{Type: "t" + text, Actor: text, Action: text, Result: "denied"}.appendTo(nil, "zhujian")
+		sent := event{Type: "t" + text, Actor: text, Action: text, Result: "denied"}
+		raw := sent.appendTo(nil, "zhujian", "")
+		_, message, _ := strings.Cut(string(raw), " ")
+		if line := sent.appendTo(nil, "zhujian", byLine); string(line) != message+"\n" {
+			t.Errorf("%q", line)
+		}
 		var e event
 		if m := frame.FindSubmatch(raw); m == nil || string(m[1]) != strconv.Itoa(len(m[2])) ||
 			json.Unmarshal(m[3], &e) != nil || e.Result != "denied" || strings.Contains(e.Actor, "13800000000") {

@@ -94,7 +94,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	stopping, stop := context.WithCancel(context.Background())
 	forwarder := syslog.New(syslog.Config{Collector: h.Config.Syslog, Self: h.Config.Department, DB: db,
 		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag, Viewed: b.Broker.Viewed,
-		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log})
+		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
+		Flags: flags.Summaries})
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
 		Jobs: []Job{flags.Run, reviews.Run, rememberLinks, func(ctx context.Context) { <-ctx.Done(); stop() },
 			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire),
