@@ -101,7 +101,7 @@ func (sh terminal) startHAProxy(program, first, second string) string {
 	t, addr := sh.t, free(sh.t)
 	config := manualPage(t, "haproxy/haproxy.cfg")
 	for old, replacement := range map[string]string{
-		"bind :8443": "bind " + addr, "10.1.0.5:8443": first, "10.1.0.6:8443": second,
+		"bind 127.0.0.1:8443": "bind " + addr, "10.1.0.5:8443": first, "10.1.0.6:8443": second,
 		"/etc/haproxy/": "xinqiao-trial/ca/",
 	} {
 		if !strings.Contains(config, old) {

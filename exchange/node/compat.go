@@ -495,6 +495,9 @@ type Webhook = host.Webhook
 // Syslog is the collector that receives the audit events.
 type Syslog = syslog.Collector
 
+// ReasonForwardedCert means that a certificate in a header is a system's only credential.
+const ReasonForwardedCert = maintain.ReasonForwardedCert
+
 // ReasonWebhookSilent means that a webhook's address accepts no connection.
 const ReasonWebhookSilent = maintain.ReasonWebhookSilent
 

@@ -25,6 +25,7 @@ type Nginx struct {
 	Cert, Key   string // files of the gateway's certificate
 	WebCA       string // file of the nodes' CA
 	ClientsCA   string // file of the client certificates' CA; optional
+	Dir         string // receives the logs; optional
 }
 
 // Start runs nginx until the test ends, and returns the URLs that lead to Web and Portal.
@@ -46,7 +47,8 @@ func (n Nginx) Start(t *testing.T) (web, portal string) {
 		t.Fatal(err)
 	}
 	const etc = "/etc/nginx/xinqiao/"
-	dir, conf := t.TempDir(), strings.Replace(string(example), "listen 443", "listen "+ports.Addrs[0], 1)
+	dir := cmp.Or(n.Dir, t.TempDir())
+	conf := strings.Replace(string(example), "listen 443", "listen "+ports.Addrs[0], 1)
 	for placeholder, value := range map[string]string{
 		"10.1.0.5:8443": n.Web, "10.1.0.5:9443": cmp.Or(n.Portal, n.Web), "listen 443": "listen " + ports.Addrs[1],
 		"node.zhujian.example": "localhost", "TLSv1.2 TLSv1.3": "TLSv1.2", "/var/log/nginx": dir,
@@ -62,7 +64,7 @@ func (n Nginx) Start(t *testing.T) (web, portal string) {
 		conf += fmt.Sprintf("%s_temp_path %[1]s;\n", module)
 	}
 	conf = fmt.Sprintf("daemon off; master_process off; pid nginx.pid; events {}\n"+
-		"http { access_log off; proxy_bind %s;\n%s}", NginxSource, conf)
+		"error_log stderr; error_log error.log; http { access_log off; proxy_bind %s;\n%s}", NginxSource, conf)
 	if err := os.WriteFile(filepath.Join(dir, "nginx.conf"), []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -108,7 +108,7 @@ func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonRestoreHold, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
-		ReasonBrokenUse, ReasonNearLimit,
+		ReasonBrokenUse, ReasonNearLimit, ReasonForwardedCert,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
@@ -175,6 +175,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 		defer d.keys.Close()
 	}
 	d.certificates()
+	d.forwardedCertificates()
 	d.ownFiles()
 	d.data()
 	d.ports(ctx)
