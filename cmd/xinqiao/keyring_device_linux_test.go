@@ -279,4 +279,5 @@ func TestKeysInADevice(t *testing.T) {
 	}
 	answered("question-4")
 	findsAccesses(4)
+	requester.outlastLateDevice(c)
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -173,7 +174,7 @@ const (
 // variables that is set. It takes no flag value: those show in process lists.
 func ReadPassphrase(file string, variables ...string) ([]byte, error) {
 	if file != "" {
-		b, err := os.ReadFile(file)
+		b, err := readFileOrStdin(file)
 		if err != nil {
 			return nil, cli.Errorf("read the passphrase: %w", err)
 		}
@@ -186,6 +187,15 @@ func ReadPassphrase(file string, variables ...string) ([]byte, error) {
 	}
 	return nil, cli.Exit(cli.ExitUsage,
 		cli.Errorf("no passphrase: use --passphrase-file or set %s", strings.Join(variables, " or ")))
+}
+
+// readFileOrStdin also reads a standard input that this user could not open, such as root's file from systemd.
+func readFileOrStdin(file string) ([]byte, error) {
+	b, err := os.ReadFile(file)
+	if err != nil && file == "/dev/stdin" {
+		return io.ReadAll(os.Stdin)
+	}
+	return b, err
 }
 
 // NewestKeys are those that were made last: the ones for which certificates are

@@ -28,6 +28,8 @@ func slotFlags(cmd *cobra.Command, slot *keyring.Slot) {
 	cmd.Flags().StringVar(&slot.PINFile, "pin-file", "", "file with the PIN of the key index, mode 0600")
 	cmd.Flags().Uint32Var(&slot.Algorithm, "algorithm-id", 0,
 		"value of SGD_SM2_3 in the vendor's header, such as 0x00020400 (default: 0x00020800)")
+	cmd.Flags().StringVar(&slot.DecryptVariant, "decrypt-variant", "",
+		"parameters of SDF_InternalDecrypt_ECC: index-algorithm (default), algorithm-index, index or absent")
 	cli.OutputFlag(cmd)
 	cli.Require(cmd, "library", "index", "pin-file")
 }
@@ -56,7 +58,10 @@ func testDevice(cmd *cobra.Command, run func(keyring.SDF) error) error {
 	if err = run(s); len(steps) == 0 {
 		return err
 	}
-	if last := steps[len(steps)-1]; !last.OK {
+	if last := steps[len(steps)-1]; !last.OK && last.Step == "SDF_InternalDecrypt_ECC" {
+		err = cli.Hint(err, "set --decrypt-variant and --algorithm-id by the vendor's header; "+
+			"see xinqiao manual operate/devices")
+	} else if !last.OK {
 		err = cli.Hint(err, "look up the failed step in xinqiao manual operate/devices; "+
 			"check the PIN before you try again, because wrong PINs lock the device")
 	}
@@ -105,6 +110,9 @@ PIN file.`,
 				keys, err = s.Bind(file, slot, time.Now())
 				return err
 			})
+			if err == nil && slot.DecryptVariant == "absent" {
+				cli.Notef(cmd, "this device only signs and wraps; the keyring keeps decrypting with its own key\n")
+			}
 			if err == nil {
 				cli.Notef(cmd, "bound the signing key %s and the encryption key %s; back up %s\n"+
 					"next: run `xinqiao keyring device wrap` and `xinqiao keyring serve --device`, "+
