@@ -70,7 +70,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
 	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
 
-.PHONY: install dist java test-install test-arch
+.PHONY: install dist java java-client test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
 .PHONY: simulate simulate-faults chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -92,7 +92,7 @@ help:
 	@echo 'make drill      loses a whole exchange with its disks, and brings it back from backups'
 	@echo 'make decisions  two judges on random requests, one verdict (REQUESTS=200000 SEED=...)'
 	@echo 'make build      xinqiao, xqverify, the signer pages and the verify page in bin/'
-	@echo 'make java       the Java library in bin/xinqiao-client.jar (needs a JDK, Bouncy Castle and Gson)'
+	@echo 'make java       the Java library and the JDBC exporter in bin/ (needs a JDK, Bouncy Castle and Gson)'
 	@echo 'make install    installs under PREFIX (default /usr/local), below DESTDIR if set'
 	@echo 'make dist       archives, .deb and .rpm packages and checksums in dist/ (PLATFORMS=linux/amd64 SIGN_KEY=...)'
 	@echo 'make test-install  runs the demo from make install, the .deb and the container image'
@@ -110,7 +110,10 @@ build:
 # Debian's bcprov.jar names optional jars.
 JAVA_LIBS = /usr/share/java/bcprov.jar:/usr/share/java/gson.jar
 JAVA_OUT  = bin
-java:
+java: java-client
+	@sh deploy/java/exporter/build.sh '$(JAVA_OUT)/xinqiao-export.jar' -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror
+
+java-client:
 	@rm -rf '$(JAVA_OUT)/.classes'
 	@javac -J-XX:TieredStopAtLevel=1 --release 8 -encoding UTF-8 -g -Xlint:all,-path -Xdoclint:all,-missing -Werror \
 		-cp '$(JAVA_LIBS)' -d '$(JAVA_OUT)/.classes' \

@@ -10,10 +10,10 @@ import (
 
 // Before you add a directive, look up in systemd's NEWS which version has introduced it.
 const (
-	inSystemd243 = `After AmbientCapabilities Before CapabilityBoundingSet Description Documentation ExecReload
-	ExecStart Group InaccessiblePaths LimitCORE LimitMEMLOCK LimitNOFILE LockPersonality MemoryDenyWriteExecute
-	MemorySwapMax NoNewPrivileges OnCalendar Persistent PrivateDevices PrivateNetwork PrivateTmp PrivateUsers
-	ProtectControlGroups ProtectHome ProtectHostname ProtectKernelModules ProtectKernelTunables ProtectSystem
+	inSystemd243 = `After AmbientCapabilities Before CapabilityBoundingSet Description Documentation Environment
+	ExecReload ExecStart Group InaccessiblePaths LimitCORE LimitMEMLOCK LimitNOFILE LockPersonality
+	MemoryDenyWriteExecute MemorySwapMax NoNewPrivileges OnCalendar Persistent PrivateDevices PrivateNetwork PrivateTmp
+	PrivateUsers ProtectControlGroups ProtectHome ProtectHostname ProtectKernelModules ProtectKernelTunables ProtectSystem
 	RandomizedDelaySec ReadWritePaths RemoveIPC Restart RestartSec RestrictAddressFamilies RestrictNamespaces
 	RestrictRealtime RestrictSUIDSGID RuntimeDirectory RuntimeDirectoryMode StandardInput StandardOutput StartLimitBurst
 	StartLimitIntervalSec StateDirectory StateDirectoryMode SystemCallArchitectures SystemCallErrorNumber
@@ -25,7 +25,8 @@ func TestNodeUnitsNeedOnlySystemd243(t *testing.T) {
 	t.Parallel()
 	known := strings.Fields(inSystemd243 + " " + safelyIgnored)
 	credential := regexp.MustCompile(`CREDENTIALS_DIRECTORY|%d|\s/run/credentials`)
-	for _, name := range []string{".service", "-keyring.service", "-backup.service", "-backup.timer"} {
+	for _, name := range []string{".service", "-keyring.service", "-backup.service", "-backup.timer",
+		"-export@.service", "-export@.timer"} {
 		unit, err := os.ReadFile("../deploy/systemd/xinqiao" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -3,6 +3,13 @@
 set -eu
 if { [ "$1" = remove ] || [ "$1" = 0 ]; } && [ -d /run/systemd/system ]; then
 	for unit in /usr/lib/systemd/system/xinqiao*; do
-		systemctl disable --now "${unit##*/}"
+		name=${unit##*/}
+		case $name in
+		*@.*) # a template itself cannot be stopped
+			systemctl stop "${name%@*}@*.${name##*.}"
+			systemctl disable "$name"
+			;;
+		*) systemctl disable --now "$name" ;;
+		esac
 	done
 fi

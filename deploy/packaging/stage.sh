@@ -36,6 +36,7 @@ GOOS=$host_os GOARCH=$host_arch go run ./exchange/internal/oversight/offline/bui
 
 put share/xinqiao/java deploy/java/pom.xml
 put share/xinqiao/java/src/main/java/xinqiao/client deploy/java/src/main/java/xinqiao/client/*.java
+put share/xinqiao/java/exporter deploy/java/exporter/*
 put share/doc/xinqiao README.md README.zh-CN.md LICENSE deploy/CHANGELOG*.md
 {
 	echo "Go $(go env GOROOT)"

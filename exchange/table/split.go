@@ -20,6 +20,7 @@ type splitter struct {
 	// Of the last record:
 	cells     []string
 	multiline bool
+	quoted    int // cells
 	endedByCR bool
 }
 
@@ -45,6 +46,7 @@ func (s *splitter) scan() (record, error) {
 	}
 	rec := record{Row: Row{Line: s.line}}
 	s.cells, s.multiline, s.endedByCR = s.cells[:0], false, false
+	s.quoted = 0
 	for {
 		cell, wellFormed, err := s.cell()
 		if err != nil {
@@ -104,6 +106,7 @@ func (s *splitter) cell() (cell string, wellFormed bool, err error) {
 	if !quoted {
 		return s.unquoted(s.rest), true, nil
 	}
+	s.quoted++
 	end, escaped := 0, false
 	for {
 		i := strings.IndexByte(body[end:], '"')

@@ -167,6 +167,9 @@ func (t *textTable) rejoin(from splitter, rec record) record {
 // swallowsRows reports whether a quoted cell of several lines is really rows between two stray quotes, which is
 // valid CSV. It is if it has an identifier in a column where this row has one, or in lines shaped like rows.
 func (t *textTable) swallowsRows(cells []string) bool {
+	if len(cells) > 1 && t.quoted == len(cells) {
+		return false // the writer quotes every cell, so a swallowed row would have ended the quote
+	}
 	delimiter := t.delimiter
 	for column, cell := range cells {
 		if !isMultiline(cell) || len(cells) > 1 && !strings.Contains(cell, delimiter) {
