@@ -157,7 +157,7 @@ func (s Subject) checkDocument(p Population) *Error {
 	}
 	born, known := s.Born()
 	if !known {
-		return badSubject("the subject's birthDate is missing or is no date since 1900; the rules for minors need it",
+		return badSubject("the subject's birthDate is missing or is no YYYY-MM-DD since 1900; rules for minors need it",
 			"state it as on the document, as in 2026-03-01")
 	}
 	if s.Document == ForeignResident && strings.TrimPrefix(s.ID, SyntheticPrefix)[7:13] != born.Format("060102") {

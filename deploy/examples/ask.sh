@@ -16,7 +16,7 @@ output, everything else to standard error.
   --key FILE             its SM2 private key: openssl genpkey -algorithm SM2 -out FILE
                          The node gets the public one: openssl pkey -in FILE -pubout
   --ca FILE              root of the node's web certificate; default: the machine's roots
-  --idempotency-key KEY  8 to 128 of A-Z a-z 0-9 . _ : - ; keep it with the case and give
+  --idempotency-key KEY  8 or more characters of any script; keep it with the case and give
                          it again to ask again. Default: a new one, printed
   --lang zh-CN|en        language of texts; default zh-CN
 
@@ -64,7 +64,9 @@ authority=${authority%:443}
 [[ $system =~ ^[a-z][a-z0-9-]{1,31}$ ]] || wrong 'the name of the system has other characters than a-z, 0-9 and -'
 [[ $lang == zh-CN || $lang == en ]] || wrong 'the language is neither zh-CN nor en'
 : "${idempotency:=$(openssl rand -hex 16)}"
-[[ $idempotency =~ ^[A-Za-z0-9._:-]{8,128}$ ]] || wrong 'the idempotency key is malformed'
+[[ ! $idempotency =~ ^[A-Za-z0-9._:\ -]{0,7}$|[[:cntrl:]] ]] || wrong 'the idempotency key is malformed'
+(LC_ALL=C && [[ $idempotency =~ ^[A-Za-z0-9._:-]{8,128}$ ]]) ||
+  idempotency=sm3:$(printf %s "$idempotency" | openssl dgst -sm3 -r | cut -c1-64)
 
 umask 077
 work=$(mktemp -d)

@@ -14,6 +14,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"xinqiao/exchange"
@@ -158,9 +159,26 @@ func walk(dec *json.Decoder, t reflect.Type, pointer string, depth int, optional
 		err = json.Unmarshal(raw, reflect.New(t).Interface())
 	}
 	if err != nil {
-		return invalid(exchange.CodeField, pointer, "the field has the wrong type or format")
+		return wrongType(t, pointer, "the field has the wrong type or format")
 	}
 	return nil
+}
+
+// timeFormat describes the API's times in an error.
+const timeFormat = "a time in RFC 3339, with seconds and a zone, as in 2026-03-01T09:30:00+08:00"
+
+// wrongType names the format of what may be a time or date, which libraries also write as numbers, arrays or objects.
+func wrongType(t reflect.Type, pointer, cause string) error {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	switch t {
+	case reflect.TypeFor[time.Time]():
+		cause += ": expected " + timeFormat
+	case reflect.TypeFor[string]():
+		cause += ": expected a string; write a date as YYYY-MM-DD"
+	}
+	return invalid(exchange.CodeField, pointer, "%s", cause)
 }
 
 // requiredOfDeputy reports whether a field is optional only for other kinds of deputy.
@@ -172,7 +190,7 @@ func requiredOfDeputy(pointer string) bool {
 func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	members, isMap := membersOf(t), t.Kind() == reflect.Map
 	if members == nil && !isMap {
-		return invalid(exchange.CodeField, pointer, "unexpected object")
+		return wrongType(t, pointer, "unexpected object")
 	}
 	seen := map[string]bool{}
 	for dec.More() {
@@ -210,7 +228,7 @@ func walkObject(dec *json.Decoder, t reflect.Type, pointer string, depth int) er
 
 func walkArray(dec *json.Decoder, t reflect.Type, pointer string, depth int) error {
 	if t.Kind() != reflect.Slice {
-		return invalid(exchange.CodeField, pointer, "unexpected array")
+		return wrongType(t, pointer, "unexpected array")
 	}
 	for i := 0; dec.More(); i++ {
 		if err := walk(dec, t.Elem(), fmt.Sprintf("%s/%d", pointer, i), depth+1, false); err != nil {

@@ -144,3 +144,36 @@ func TestUnknownFieldIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestBadTimeNamesTheFormat(t *testing.T) {
+	t.Parallel()
+	const notText = `763401600000|[1994,3,12]|{"year":1994}`
+	for _, c := range []struct{ route, body, values, want string }{
+		{"duties", `{"notAfter":@}`, notText + `|"2026-03-01T09:30"|"2026-03-01T01:30:00.000+0000"`, "RFC 3339"},
+		{"licences", `{"validTo":@}`, notText + `|"2026-03-01"|""`, "RFC 3339"},
+		{"exchanges", `{"subject":{"birthDate":@}}`, notText, "YYYY-MM-DD"},
+		{"exchanges", `{"fields":[{"expect":@}]}`, notText, "YYYY-MM-DD"},
+	} {
+		for value := range strings.SplitSeq(c.values, "|") {
+			body := strings.Replace(c.body, "@", value, 1)
+			err := api.Decode([]byte(body), reflect.New(reflect.TypeOf(requestTypes()[c.route])).Interface())
+			if err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("%s: got %v, want %s", body, err, c.want)
+			}
+		}
+	}
+}
+
+func TestDamagedNameIsRefused(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for name, whole := range map[string]bool{
+		"陈?": false, "陈？": false, "Jos?": false, "陈\ufffd": false, "å¼\u00a0ä¸‰": false, "陈&#183382;": false,
+		"陈𬱖": true, "José Müller": true, "阿依古丽·买买提": true, "陈\ue863": true, "Иван": true,
+	} {
+		w := r.call(t, "POST", "/api/v1/exchanges", `{"subjectName":"`+name+`",`+question[1:])
+		if (w.Code == http.StatusOK) != whole || !whole && problemOf(t, w).Pointer != "/subjectName" {
+			t.Errorf("%s: %d %s", name, w.Code, w.Body)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html/template"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 
@@ -128,6 +129,7 @@ type schema struct {
 	Required    []string
 	Items       *schema
 	AllOf       []schema `yaml:"allOf"`
+	OneOf       []schema `yaml:"oneOf"`
 	Properties  properties
 }
 
@@ -148,6 +150,12 @@ func (s schema) Of() schema {
 		return s.Items.Of()
 	case len(s.AllOf) == 1:
 		return s.AllOf[0]
+	case len(s.OneOf) == 2 && s.OneOf[1].Type == "null":
+		return s.OneOf[0]
+	}
+	if types, nullable := s.Type.([]any); nullable { // the page says once that null means absent
+		s.Type = types[0]
+		s.Enum = slices.DeleteFunc(slices.Clone(s.Enum), func(v any) bool { return v == nil })
 	}
 	return s
 }

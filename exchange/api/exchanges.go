@@ -55,6 +55,9 @@ func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
 		return err
 	}
 	q.SubjectName = cmp.Or(normalize.Trim(q.SubjectName), q.SubjectName) // a blank name must not turn the check off
+	if err := normalize.CheckName("/subjectName", q.SubjectName); err != nil {
+		return err
+	}
 	noun := q.noun()
 	if err := noun.Check(s.cfg.PopulationOf(noun.Subject)); err != nil {
 		return err

@@ -28,7 +28,7 @@ func (s *server) entries(w http.ResponseWriter, r *http.Request, sys System) err
 	for name, t := range map[string]*time.Time{"from": &in.From, "to": &in.To} {
 		if v := q.Get(name); v != "" {
 			if *t, err = time.Parse(time.RFC3339, v); err != nil {
-				return invalid(exchange.CodeField, "/"+name, "%s is not a time in the form of RFC 3339", name)
+				return invalid(exchange.CodeField, "/"+name, "%s is not %s", name, timeFormat)
 			}
 		}
 	}

@@ -1535,7 +1535,7 @@ paths:
               additionalProperties: false
               required: [form, file]
               properties:
-                form: {$ref: '#/components/schemas/MatchForm'}
+                form: {$ref: '#/components/schemas/MatchFormInput'}
                 file:
                   type: string
                   format: binary
@@ -1623,7 +1623,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/MatchConfirmForm'}
+            schema: {$ref: '#/components/schemas/MatchConfirmFormInput'}
       responses:
         '200': {$ref: '#/components/responses/MatchResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
@@ -1722,7 +1722,7 @@ paths:
               additionalProperties: false
               required: [subject, item, sm3, size]
               properties:
-                subject: {$ref: '#/components/schemas/Subject'}
+                subject: {$ref: '#/components/schemas/SubjectInput'}
                 item: {$ref: '#/components/schemas/Item'}
                 sm3: {type: string, pattern: '^[0-9a-f]{64}$', description: 'The hash of the whole file.'}
                 size: {type: integer, minimum: 1, maximum: 536870912}
@@ -1871,6 +1871,7 @@ components:
       description: >-
         Use a new key for each request or consent, and the same key for retries. The node keeps a key for at least 14
         days, and until the legal basis expires. A later retry counts as a new request and is denied or rejected.
+        For other text, such as a Chinese case number, send `sm3:` and the lower-case hexadecimal SM3 hash of its UTF-8.
       schema: {type: string, pattern: '^[A-Za-z0-9._:-]{8,128}$'}
     PathID: {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/ID'}}
     Index: {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Count'}}
@@ -2040,6 +2041,17 @@ components:
         document: {$ref: '#/components/schemas/Document'}
         country: {type: string, description: 'The three-letter code of a passport''s issuing state.', examples: [FRA]}
         birthDate: {type: string, format: date, description: 'Required with `document`. It determines the person''s age.'}
+    SubjectInput:
+      description: '`Subject` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [kind, id]
+      properties:
+        kind: {type: string, enum: [person, organisation, area]}
+        id: {type: string, minLength: 5, maxLength: 19}
+        document: {oneOf: [{$ref: '#/components/schemas/Document'}, {type: 'null'}]}
+        country: {type: [string, 'null']}
+        birthDate: {type: [string, 'null'], format: date}
     Document:
       type: string
       description: 身份证件类型. `foreign_resident` is the foreign permanent resident's card with 15 characters.
@@ -2052,6 +2064,15 @@ components:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
         predicate: {type: string, minLength: 1, description: 'Required in the mode `predicate`, and forbidden otherwise.', examples: ['age>=18']}
+    FieldInput:
+      description: '`Field` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [field, mode]
+      properties:
+        field: {$ref: '#/components/schemas/Name'}
+        mode: {$ref: '#/components/schemas/Mode'}
+        predicate: {type: [string, 'null'], minLength: 1}
     Wanted:
       type: object
       additionalProperties: false
@@ -2059,9 +2080,9 @@ components:
       properties:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
-        predicate: {type: string, minLength: 1, description: 'Required in the mode `predicate`, and forbidden otherwise.', examples: ['age>=18']}
+        predicate: {type: [string, 'null'], minLength: 1, description: 'Required in the mode `predicate`, and forbidden otherwise.', examples: ['age>=18']}
         expect:
-          type: string
+          type: [string, 'null']
           minLength: 1
           maxLength: 1024
           description: >-
@@ -2075,13 +2096,13 @@ components:
       properties:
         holder: {$ref: '#/components/schemas/Dept'}
         item: {$ref: '#/components/schemas/Item'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         subjectName:
           description: >-
             The subject's name, to check against the holder's record. Only for items with a `nameField`. The check
             ignores width, spacing and middle dots. A mismatch is denied with `XQ-DENY-IDENTITY` and counts towards the
             record's comparison limit. At the limit, the request is denied with `XQ-DENY-PROBES` without comparing.
-          type: string
+          type: [string, 'null']
           minLength: 1
           maxLength: 1024
         fields:
@@ -2089,7 +2110,7 @@ components:
           minItems: 1
           maxItems: 64
           items: {$ref: '#/components/schemas/Wanted'}
-        params: {$ref: '#/components/schemas/Params'}
+        params: {oneOf: [{$ref: '#/components/schemas/ParamsInput'}, {type: 'null'}]}
         purpose: {$ref: '#/components/schemas/Name'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
@@ -2098,20 +2119,20 @@ components:
           description: >-
             The approver, who must have the roster role `supervisor` and differ from the operator. Required if the
             subject is under 18.
-          allOf: [{$ref: '#/components/schemas/Reference'}]
-        authority: {$ref: '#/components/schemas/ID'}
+          oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
+        authority: {oneOf: [{$ref: '#/components/schemas/ID'}, {type: 'null'}]}
         signatures:
           description: >-
             The operator's and supervisor's signatures, which a holder's rule can require. Without a signature, the
             calling system asserts the operator's identity.
-          type: array
+          type: [array, 'null']
           maxItems: 2
           items: {$ref: '#/components/schemas/QuestionSignature'}
         deferral:
           description: >-
             Defers the notice, and keeps the access off the subject's list in the citizen portal, until a time at most
             a year ahead. It needs a `supervisor` and the feature `citizens`. Signatures cover `until` in UTC.
-          type: object
+          type: [object, 'null']
           additionalProperties: false
           required: [reason, until]
           properties:
@@ -2124,10 +2145,19 @@ components:
       type: object
       maxProperties: 4
       additionalProperties: {type: string, pattern: '^[0-9]{4}(-[0-9]{2}/[0-9]{4}-[0-9]{2})?$'}
+    ParamsInput:
+      description: '`Params` in a request, where null means absent.'
+      type: object
+      maxProperties: 4
+      additionalProperties: {type: [string, 'null'], pattern: '^[0-9]{4}(-[0-9]{2}/[0-9]{4}-[0-9]{2})?$'}
     CoveredParams:
       description: The permitted periods for each item. Required for every item with parameters.
       type: object
       additionalProperties: {$ref: '#/components/schemas/Params'}
+    CoveredParamsInput:
+      description: '`CoveredParams` in a request, where null means absent.'
+      type: object
+      additionalProperties: {oneOf: [{$ref: '#/components/schemas/ParamsInput'}, {type: 'null'}]}
     QuestionSignature:
       type: object
       description: >-
@@ -2227,14 +2257,14 @@ components:
       required: [item, subject, type, serial, fields]
       properties:
         item: {$ref: '#/components/schemas/Item'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         type:
           type: string
           pattern: '^[0-9A-Z]{18}[0-9]{3}$'
           description: 证照类型代码. The code of the organisation responsible for the type, and three digits.
         serial: {type: string, pattern: '^[0-9A-Z]{1,32}$', description: 'The department''s own serial number. It must not be reused for another licence.'}
-        validFrom: {type: string, format: date-time}
-        validTo: {type: string, format: date-time, description: 'The expiry time (exclusive).'}
+        validFrom: {type: [string, 'null'], format: date-time}
+        validTo: {type: [string, 'null'], format: date-time, description: 'The expiry time (exclusive).'}
         fields:
           type: array
           minItems: 1
@@ -2250,7 +2280,7 @@ components:
               value: {type: string}
         replaces:
           description: The current version, which this one replaces.
-          allOf: [{$ref: '#/components/schemas/ECertID'}]
+          oneOf: [{$ref: '#/components/schemas/ECertID'}, {type: 'null'}]
     MatchForm:
       type: object
       additionalProperties: false
@@ -2285,6 +2315,40 @@ components:
             nameColumn: {type: string}
             sheet: {type: string}
             encoding: {type: string, examples: [utf-8, utf-16, gb18030]}
+    MatchFormInput:
+      description: '`MatchForm` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [holder, item, purpose, matter, case, operator, supervisor, statutes, notAfter]
+      properties:
+        holder: {$ref: '#/components/schemas/Dept'}
+        item: {$ref: '#/components/schemas/Item'}
+        purpose: {$ref: '#/components/schemas/Name'}
+        matter: {$ref: '#/components/schemas/Matter'}
+        case: {$ref: '#/components/schemas/CaseNumber'}
+        operator: {$ref: '#/components/schemas/Reference'}
+        supervisor: {$ref: '#/components/schemas/Reference'}
+        statutes:
+          type: array
+          minItems: 1
+          maxItems: 16
+          items:
+            type: object
+            additionalProperties: false
+            required: [act, article, duty]
+            properties:
+              act: {type: string, minLength: 1}
+              article: {type: string, minLength: 1}
+              duty: {type: string, minLength: 1}
+        notAfter: {type: string, format: date-time}
+        layout:
+          type: [object, 'null']
+          additionalProperties: false
+          properties:
+            idColumn: {type: [string, 'null']}
+            nameColumn: {type: [string, 'null']}
+            sheet: {type: [string, 'null']}
+            encoding: {type: [string, 'null']}
     Match:
       type: object
       additionalProperties: false
@@ -2376,17 +2440,27 @@ components:
         fields: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/Field'}}
         params: {$ref: '#/components/schemas/Params'}
         supervisor: {$ref: '#/components/schemas/Reference'}
+    MatchConfirmFormInput:
+      description: '`MatchConfirmForm` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [item, fields]
+      properties:
+        item: {$ref: '#/components/schemas/Item'}
+        fields: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/FieldInput'}}
+        params: {oneOf: [{$ref: '#/components/schemas/ParamsInput'}, {type: 'null'}]}
+        supervisor: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
     DepositForm:
       type: object
       additionalProperties: false
       required: [item, subject, provenance, fields, keepUntil, consent]
       properties:
         item: {$ref: '#/components/schemas/Item'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         provenance: {$ref: '#/components/schemas/Provenance'}
         fields: {$ref: '#/components/schemas/DepositFields'}
         keepUntil: {type: string, format: date-time, description: At most five years from now.}
-        consent: {$ref: '#/components/schemas/KeepConsent'}
+        consent: {$ref: '#/components/schemas/KeepConsentInput'}
     Provenance:
       type: string
       description: '`submitted`: the person handed in a copy. `original_seen`: an officer compared it with the original.'
@@ -2416,6 +2490,16 @@ components:
           items: {type: string, pattern: '^[0-9a-f]{64}$'}
         officers: {type: array, maxItems: 2, items: {type: string}, description: 'The two witnesses at a service counter.'}
         guardian: {$ref: '#/components/schemas/Subject'}
+    KeepConsentInput:
+      description: '`KeepConsent` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [channel, evidence]
+      properties:
+        channel: {type: string, enum: [window, authenticated]}
+        evidence: {type: array, minItems: 1, maxItems: 8, items: {type: string, pattern: '^[0-9a-f]{64}$'}}
+        officers: {type: [array, 'null'], maxItems: 2, items: {type: string}}
+        guardian: {oneOf: [{$ref: '#/components/schemas/SubjectInput'}, {type: 'null'}]}
     Deposit:
       type: object
       additionalProperties: false
@@ -2509,7 +2593,7 @@ components:
       properties:
         role: {type: string, description: 'A role in the matter''s definition.'}
         name: {type: string, description: 'At most 100 characters. It is printed on the sheet.'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
     NeedRef:
       type: object
       description: >-
@@ -2530,11 +2614,11 @@ components:
         party: {type: string}
         need: {type: string}
         reason:
-          allOf: [{$ref: '#/components/schemas/Name'}]
+          oneOf: [{$ref: '#/components/schemas/Name'}, {type: 'null'}]
           description: >-
             The reason for accepting paper although the material can be shared. Required unless its request has failed.
         fields:
-          type: array
+          type: [array, 'null']
           items: {$ref: '#/components/schemas/CaseValue'}
           description: >-
             Values that prefill the form.
@@ -2570,25 +2654,25 @@ components:
       description: A new case needs `matter`, `case` and `parties`. An extension needs `extends` instead.
       properties:
         extends:
-          allOf: [{$ref: '#/components/schemas/ID'}]
+          oneOf: [{$ref: '#/components/schemas/ID'}, {type: 'null'}]
           description: >-
             An open case to extend. Only `lang`, `notAfter` and `deposits` go with it. Submitting the draft returns that
             case, with its materials requested again.
-        matter: {$ref: '#/components/schemas/Matter'}
-        case: {$ref: '#/components/schemas/CaseNumber'}
-        parties: {type: array, items: {$ref: '#/components/schemas/CasePerson'}, description: 'The parties, starting with the applicant.'}
-        lang: {type: string, description: 'The language of the consent sheets: `zh-CN` (default) or `en`.'}
+        matter: {oneOf: [{$ref: '#/components/schemas/Matter'}, {type: 'null'}]}
+        case: {oneOf: [{$ref: '#/components/schemas/CaseNumber'}, {type: 'null'}]}
+        parties: {type: [array, 'null'], items: {$ref: '#/components/schemas/CasePerson'}, description: 'The parties, starting with the applicant.'}
+        lang: {type: [string, 'null'], description: 'The language of the consent sheets: `zh-CN` (default) or `en`.'}
         notAfter:
-          type: string
+          type: [string, 'null']
           format: date-time
           description: >-
             An earlier expiry for the consents than the default of 30 days. It is rounded down to midnight in Beijing.
-        deposits: {type: array, items: {$ref: '#/components/schemas/CaseDeposit'}}
+        deposits: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseDeposit'}}
         materials:
-          type: array
+          type: [array, 'null']
           items: {$ref: '#/components/schemas/CaseMaterial'}
           description: Materials that are already available. They are omitted from the consent sheets.
-        without: {type: array, items: {type: string}, description: 'Optional steps that the applicant does not want.'}
+        without: {type: [array, 'null'], items: {type: string}, description: 'Optional steps that the applicant does not want.'}
     SignedSheet:
       type: object
       description: >-
@@ -2600,19 +2684,19 @@ components:
         party: {type: string}
         root: {type: string, description: 'The checksum that is printed on the signed sheet.'}
         agreed: {type: array, items: {type: integer, minimum: 0}, description: 'The numbers of the ticked lines.'}
-        channel: {type: string, enum: [window, authenticated, subject_key]}
-        evidence: {type: array, items: {$ref: '#/components/schemas/Hash'}}
-        officers: {type: array, items: {$ref: '#/components/schemas/Reference'}}
-        guardian: {$ref: '#/components/schemas/Guardian'}
-        agent: {$ref: '#/components/schemas/Agent'}
-        representative: {$ref: '#/components/schemas/Representative'}
+        channel: {type: [string, 'null'], enum: [window, authenticated, subject_key, null]}
+        evidence: {type: [array, 'null'], items: {$ref: '#/components/schemas/Hash'}}
+        officers: {type: [array, 'null'], items: {$ref: '#/components/schemas/Reference'}}
+        guardian: {oneOf: [{$ref: '#/components/schemas/Guardian'}, {type: 'null'}]}
+        agent: {oneOf: [{$ref: '#/components/schemas/Agent'}, {type: 'null'}]}
+        representative: {oneOf: [{$ref: '#/components/schemas/Representative'}, {type: 'null'}]}
         certificate:
-          type: string
+          type: [string, 'null']
           contentEncoding: base64
           description: >-
             For `subject_key`: the signer's certificate and those of its CAs, in DER.
         signature:
-          type: string
+          type: [string, 'null']
           contentEncoding: base64
           description: >-
             For `subject_key`: see `xinqiao manual integrate/cases`.
@@ -2637,14 +2721,14 @@ components:
         plan: {$ref: '#/components/schemas/ID'}
         operator: {$ref: '#/components/schemas/Reference'}
         supervisor:
-          allOf: [{$ref: '#/components/schemas/Reference'}]
+          oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
           description: >-
             Required if a request is about a minor.
-        sheets: {type: array, items: {$ref: '#/components/schemas/SignedSheet'}}
-        heirs: {type: array, items: {$ref: '#/components/schemas/CaseHeir'}}
-        materials: {type: array, items: {$ref: '#/components/schemas/CaseMaterial'}}
-        form: {type: array, items: {$ref: '#/components/schemas/FormValue'}}
-        signatures: {$ref: '#/components/schemas/BatchSignatures'}
+        sheets: {type: [array, 'null'], items: {$ref: '#/components/schemas/SignedSheet'}}
+        heirs: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseHeir'}}
+        materials: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseMaterial'}}
+        form: {type: [array, 'null'], items: {$ref: '#/components/schemas/FormValue'}}
+        signatures: {oneOf: [{$ref: '#/components/schemas/BatchSignatures'}, {type: 'null'}]}
     CaseBatch:
       type: object
       description: >-
@@ -2693,14 +2777,14 @@ components:
       type: object
       additionalProperties: false
       properties:
-        materials: {type: array, items: {$ref: '#/components/schemas/CaseMaterial'}}
-        form: {type: array, items: {$ref: '#/components/schemas/FormValue'}}
+        materials: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseMaterial'}}
+        form: {type: [array, 'null'], items: {$ref: '#/components/schemas/FormValue'}}
         retry:
-          type: array
+          type: [array, 'null']
           items: {$ref: '#/components/schemas/NeedRef'}
           description: The materials to request again after a denial, correction or revocation.
         names:
-          type: array
+          type: [array, 'null']
           description: Names that a holder has not accepted, and that two officers confirm from the identity document.
           items:
             type: object
@@ -2710,13 +2794,13 @@ components:
               party: {type: string}
               reason: {type: string, enum: [rare-character, changed-name, quota]}
               officers: {type: array, minItems: 2, maxItems: 2, items: {$ref: '#/components/schemas/Reference'}}
-        signatures: {$ref: '#/components/schemas/BatchSignatures'}
+        signatures: {oneOf: [{$ref: '#/components/schemas/BatchSignatures'}, {type: 'null'}]}
         operator:
-          allOf: [{$ref: '#/components/schemas/Reference'}]
+          oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
           description: >-
             The operator for the retry. Defaults to the case's officers. Required with `signatures`. With or without a
             retry, this operator takes over from officers who have left their posts or are suspended.
-        supervisor: {$ref: '#/components/schemas/Reference'}
+        supervisor: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
     LineWithdrawal:
       type: object
       additionalProperties: false
@@ -2725,7 +2809,7 @@ components:
         party: {type: string}
         line: {type: integer, minimum: 0}
         officer:
-          allOf: [{$ref: '#/components/schemas/Reference'}]
+          oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
           description: The officer who served the person. Optional with the scope `portal`.
     StepReport:
       type: object
@@ -2734,18 +2818,18 @@ components:
       properties:
         step: {type: string}
         state: {type: string, enum: [accepted, supplement_needed, decided, overdue]}
-        result: {type: string, enum: [approved, rejected]}
+        result: {type: [string, 'null'], enum: [approved, rejected, null]}
         reason:
-          type: string
+          type: [string, 'null']
           description: >-
             An explanation for the applicant, of at most 500 characters. Required unless the step is accepted or
             approved.
         operator: {$ref: '#/components/schemas/Reference'}
         supervisor:
-          allOf: [{$ref: '#/components/schemas/Reference'}]
+          oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
           description: >-
             Required to accept a step with a request about a minor.
-        signatures: {$ref: '#/components/schemas/BatchSignatures'}
+        signatures: {oneOf: [{$ref: '#/components/schemas/BatchSignatures'}, {type: 'null'}]}
     CaseClosing:
       type: object
       additionalProperties: false
@@ -2753,10 +2837,10 @@ components:
       properties:
         operator: {$ref: '#/components/schemas/Reference'}
         result:
-          type: string
-          enum: [approved, rejected, withdrawn]
+          type: [string, 'null']
+          enum: [approved, rejected, withdrawn, null]
           description: The lead's decision. Omit it to close the case without one.
-        reason: {type: string, maxLength: 500, description: 'Shown to every party. A rejection needs one.'}
+        reason: {type: [string, 'null'], maxLength: 500, description: 'Shown to every party. A rejection needs one.'}
     CaseDecision:
       type: object
       description: How a case ended.
@@ -2772,7 +2856,7 @@ components:
       required: [case, subject]
       properties:
         case: {$ref: '#/components/schemas/CaseNumber'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
     CaseSummary:
       type: object
       additionalProperties: false
@@ -3049,22 +3133,32 @@ components:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
         predicate: {type: string, minLength: 1}
+    ConsentViewInput:
+      description: '`ConsentView` in a request, where null means absent.'
+      type: object
+      additionalProperties: false
+      required: [item, field, mode]
+      properties:
+        item: {$ref: '#/components/schemas/Item'}
+        field: {$ref: '#/components/schemas/Name'}
+        mode: {$ref: '#/components/schemas/Mode'}
+        predicate: {type: [string, 'null'], minLength: 1}
     ToShow:
       type: object
       additionalProperties: false
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
-        periodic: {type: boolean, description: 'Also permits watches. Not for a consent at a service counter.'}
+        periodic: {type: [boolean, 'null'], description: 'Also permits watches. Not for a consent at a service counter.'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
         notAfter: {type: string, format: date-time}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
-        template: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$', description: 'The name of a department''s own notice template. Defaults to `consent`.'}
+        template: {type: [string, 'null'], pattern: '^[A-Za-z0-9._-]{1,64}$', description: 'The name of a department''s own notice template. Defaults to `consent`.'}
     Shown:
       type: object
       additionalProperties: false
@@ -3089,15 +3183,15 @@ components:
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, notice, channel]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
-        periodic: {type: boolean, description: 'Also permits watches. Not for a consent at a service counter.'}
+        periodic: {type: [boolean, 'null'], description: 'Also permits watches. Not for a consent at a service counter.'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
-        notBefore: {type: string, format: date-time, description: 'Defaults to the time of registration.'}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
+        notBefore: {type: [string, 'null'], format: date-time, description: 'Defaults to the time of registration.'}
         notAfter: {type: string, format: date-time}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         notice: {$ref: '#/components/schemas/Notice'}
         channel:
@@ -3106,26 +3200,26 @@ components:
           description: >-
             `window`: two officers witnessed the consent at a service counter. `authenticated`: the person logged in to
             the calling system. `subject_key`: the subject signed digitally; omit `evidence` and `officers`.
-        signature: {$ref: '#/components/schemas/OwnSignature'}
-        evidence: {type: array, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}}
-        officers: {type: array, maxItems: 4, description: 'The witnesses. A service counter needs two people on the roster.', items: {$ref: '#/components/schemas/Reference'}}
-        guardian: {$ref: '#/components/schemas/Guardian'}
-        agent: {$ref: '#/components/schemas/Agent'}
-        representative: {$ref: '#/components/schemas/Representative'}
+        signature: {oneOf: [{$ref: '#/components/schemas/OwnSignature'}, {type: 'null'}]}
+        evidence: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Hash'}}
+        officers: {type: [array, 'null'], maxItems: 4, description: 'The witnesses. A service counter needs two people on the roster.', items: {$ref: '#/components/schemas/Reference'}}
+        guardian: {oneOf: [{$ref: '#/components/schemas/Guardian'}, {type: 'null'}]}
+        agent: {oneOf: [{$ref: '#/components/schemas/Agent'}, {type: 'null'}]}
+        representative: {oneOf: [{$ref: '#/components/schemas/Representative'}, {type: 'null'}]}
     Duty:
       type: object
       additionalProperties: false
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, statutes]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
-        periodic: {type: boolean, description: 'Also permits watches. Not for a consent at a service counter.'}
+        periodic: {type: [boolean, 'null'], description: 'Also permits watches. Not for a consent at a service counter.'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
         notAfter: {type: string, format: date-time, description: At most a year from now.}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         statutes:
           type: array
@@ -3145,18 +3239,18 @@ components:
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, number, document]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
-        periodic: {type: boolean, description: Must not be true.}
+        periodic: {type: [boolean, 'null'], description: Must not be true.}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
         notAfter: {type: string, format: date-time, description: At most a year from now.}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         number: {type: string, minLength: 1, maxLength: 64, description: The person sees it.}
         document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
-        signatures: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
+        signatures: {type: [array, 'null'], maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
     OfficerSignature:
       type: object
       additionalProperties: false
@@ -3175,8 +3269,8 @@ components:
       additionalProperties: false
       required: [subject, actor, reason, document, officer]
       properties:
-        subject: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
-        actor: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/Subject'}}
+        subject: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/SubjectInput'}}
+        actor: {type: array, minItems: 1, maxItems: 4, items: {$ref: '#/components/schemas/SubjectInput'}}
         reason: {type: string, enum: [custody, protection_order]}
         document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
         officer: {type: string, description: Roster ID of the officer who has seen the ruling.}
@@ -3207,20 +3301,20 @@ components:
       required: [document]
       properties:
         document: {type: string, pattern: '^[0-9a-f]{64}$', description: SM3 of the order or ruling.}
-        signatures: {type: array, maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
+        signatures: {type: [array, 'null'], maxItems: 2, items: {$ref: '#/components/schemas/OfficerSignature'}}
     Emergency:
       type: object
       additionalProperties: false
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, incident, reason, officer, second]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
         notAfter: {type: string, format: date-time, description: 'At most four hours from now, and at most four hours after the first declaration for this incident and person.'}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         incident: {$ref: '#/components/schemas/Reference'}
         reason:
@@ -3236,13 +3330,13 @@ components:
       required: [provider, subject, matter, case, purposes, views, notAfter, maxReads, relative, kinship, interest, evidence, officers]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         matter: {$ref: '#/components/schemas/Matter'}
         case: {$ref: '#/components/schemas/CaseNumber'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentView'}}
+        views: {type: array, minItems: 1, maxItems: 64, items: {$ref: '#/components/schemas/ConsentViewInput'}}
         notAfter: {type: string, format: date-time, description: At most 30 days from now.}
-        params: {$ref: '#/components/schemas/CoveredParams'}
+        params: {oneOf: [{$ref: '#/components/schemas/CoveredParamsInput'}, {type: 'null'}]}
         maxReads: {type: integer, minimum: 1, maximum: 4294967295}
         relative:
           type: object
@@ -3250,7 +3344,7 @@ components:
           additionalProperties: false
           required: [subject, evidence]
           properties:
-            subject: {$ref: '#/components/schemas/Subject'}
+            subject: {$ref: '#/components/schemas/SubjectInput'}
             evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the proof of kinship.', items: {$ref: '#/components/schemas/Hash'}}
         kinship: {type: string, enum: [spouse, parent, child, sibling, grandparent, grandchild], description: 'The relative''s relationship to the deceased.'}
         interest:
@@ -3270,11 +3364,11 @@ components:
       additionalProperties: false
       required: [subject]
       properties:
-        subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, maxItems: 16, description: 'Hashes of the proof of guardianship.', items: {$ref: '#/components/schemas/Hash'}}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
+        evidence: {type: [array, 'null'], maxItems: 16, description: 'Hashes of the proof of guardianship.', items: {$ref: '#/components/schemas/Hash'}}
         minorsView:
-          type: string
-          enum: [agrees, objects, unable]
+          type: [string, 'null']
+          enum: [agrees, objects, unable, null]
           description: >-
             未成年人本人意见. The minor's own view, or their inability to form or express one. Required from the age of 8 (Civil
             Code Art. 35).
@@ -3286,7 +3380,7 @@ components:
       additionalProperties: false
       required: [subject, evidence, mandate]
       properties:
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         evidence: {type: array, minItems: 1, maxItems: 16, description: 'Hashes of the signed mandate.', items: {$ref: '#/components/schemas/Hash'}}
         mandate: {$ref: '#/components/schemas/Mandate'}
     Representative:
@@ -3297,9 +3391,9 @@ components:
       additionalProperties: false
       required: [subject]
       properties:
-        subject: {$ref: '#/components/schemas/Subject'}
-        evidence: {type: array, maxItems: 16, description: 'Hashes of the documents that bear the organisation''s seal.', items: {$ref: '#/components/schemas/Hash'}}
-        mandate: {$ref: '#/components/schemas/Mandate'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
+        evidence: {type: [array, 'null'], maxItems: 16, description: 'Hashes of the documents that bear the organisation''s seal.', items: {$ref: '#/components/schemas/Hash'}}
+        mandate: {oneOf: [{$ref: '#/components/schemas/Mandate'}, {type: 'null'}]}
     Mandate:
       type: object
       description: 授权委托书. The scope of a written mandate. The consent must stay within it.
@@ -3340,10 +3434,10 @@ components:
       additionalProperties: false
       required: [subject, channel]
       properties:
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         channel: {type: string, enum: [window, authenticated]}
-        officer: {$ref: '#/components/schemas/Reference'}
-        evidence: {type: array, minItems: 1, maxItems: 16, description: 'The SM3 hash of the proof of login, such as the identity service''s assertion. Keep the original, so that auditors can compare it with the audit record.', items: {$ref: '#/components/schemas/Hash'}}
+        officer: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
+        evidence: {type: [array, 'null'], minItems: 1, maxItems: 16, description: 'The SM3 hash of the proof of login, such as the identity service''s assertion. Keep the original, so that auditors can compare it with the audit record.', items: {$ref: '#/components/schemas/Hash'}}
     GivenList:
       type: object
       additionalProperties: false
@@ -3368,11 +3462,11 @@ components:
       additionalProperties: false
       minProperties: 1
       properties:
-        purposes: {type: array, minItems: 1, maxItems: 16, description: 'A subset of the current purposes.', items: {$ref: '#/components/schemas/Name'}}
-        views: {type: array, minItems: 1, maxItems: 64, description: 'A subset of the current views. A `value` view can be replaced by a mode that discloses less.', items: {$ref: '#/components/schemas/ConsentView'}}
-        notAfter: {type: string, format: date-time, description: 'No later than the current expiry.'}
-        maxReads: {type: integer, minimum: 1, maximum: 4294967295, description: 'At most the current limit. Reads already used count towards it.'}
-        officer: {$ref: '#/components/schemas/Reference'}
+        purposes: {type: [array, 'null'], minItems: 1, maxItems: 16, description: 'A subset of the current purposes.', items: {$ref: '#/components/schemas/Name'}}
+        views: {type: [array, 'null'], minItems: 1, maxItems: 64, description: 'A subset of the current views. A `value` view can be replaced by a mode that discloses less.', items: {$ref: '#/components/schemas/ConsentViewInput'}}
+        notAfter: {type: [string, 'null'], format: date-time, description: 'No later than the current expiry.'}
+        maxReads: {type: [integer, 'null'], minimum: 1, maximum: 4294967295, description: 'At most the current limit. Reads already used count towards it.'}
+        officer: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
     OwnSignature:
       type: object
       description: A signature made with the subject's own key. See `/api/v1/authorities/statement`.
@@ -3405,10 +3499,10 @@ components:
       description: Send either a reason, or a signature by the consent's signer.
       additionalProperties: false
       properties:
-        officer: {$ref: '#/components/schemas/Reference'}
-        signature: {$ref: '#/components/schemas/OwnSignature'}
+        officer: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
+        signature: {oneOf: [{$ref: '#/components/schemas/OwnSignature'}, {type: 'null'}]}
         reason:
-          type: string
+          type: [string, 'null']
           pattern: '^[a-z][a-z0-9_-]{0,63}$'
           description: A code from the department's own list, not free text.
           examples: [subject-request]
@@ -3570,7 +3664,7 @@ components:
           description: The exchange id.
           allOf: [{$ref: '#/components/schemas/ID'}]
         field: {$ref: '#/components/schemas/Name'}
-        value: {type: string, maxLength: 1024, description: 'The correct value, at most 1024 bytes. Omit it if the field should be empty.'}
+        value: {type: [string, 'null'], maxLength: 1024, description: 'The correct value, at most 1024 bytes. Omit it if the field should be empty.'}
         evidence: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Hash'}, description: 'Hashes of the supporting documents.'}
         wish: {type: string, minLength: 1, maxLength: 1000, description: 'The outcome that the person requests, at most 1000 bytes.'}
     CorrectionRuling:
@@ -3584,7 +3678,7 @@ components:
           description: >-
             `kept`: the value is correct. `void`: the request cannot be assessed, because its detail did not arrive or
             was erased.
-        reason: {type: string, maxLength: 1000, description: 'The reason for keeping the value, at most 1000 bytes. Required with `kept`, and forbidden otherwise. Do not include values that the requester has not received.'}
+        reason: {type: [string, 'null'], maxLength: 1000, description: 'The reason for keeping the value, at most 1000 bytes. Required with `kept`, and forbidden otherwise. Do not include values that the requester has not received.'}
     Correction:
       type: object
       description: >-
@@ -3710,7 +3804,7 @@ components:
       required: [provider, subject, purposes]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
     Reconsidered:
       type: object
@@ -3718,7 +3812,7 @@ components:
       required: [provider, subject, purposes, officer]
       properties:
         provider: {$ref: '#/components/schemas/Dept'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         purposes: {type: array, minItems: 1, maxItems: 16, items: {$ref: '#/components/schemas/Name'}}
         officer: {$ref: '#/components/schemas/Reference'}
     Silence:
@@ -3738,7 +3832,7 @@ components:
           description: >-
             The contact channel. A code from the department's own list, not free text. `window` requires an officer.
           examples: [sms]
-        officer: {$ref: '#/components/schemas/Reference'}
+        officer: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
     CataloguePage:
       type: object
       additionalProperties: false
@@ -4010,21 +4104,21 @@ components:
       type: object
       additionalProperties: false
       properties:
-        department: {$ref: '#/components/schemas/Dept'}
-        outcome: {$ref: '#/components/schemas/EndedOutcome'}
-        kind: {$ref: '#/components/schemas/Name'}
-        from: {type: string, format: date-time}
-        to: {type: string, format: date-time}
-        item: {$ref: '#/components/schemas/Item'}
-        purpose: {$ref: '#/components/schemas/Name'}
-        case: {$ref: '#/components/schemas/CaseNumber'}
-        operator: {$ref: '#/components/schemas/Reference'}
-        unit: {$ref: '#/components/schemas/Unit'}
-        authority: {$ref: '#/components/schemas/ID'}
-        reason: {$ref: '#/components/schemas/Code'}
-        subject: {type: string, minLength: 18, maxLength: 18}
-        cursor: {type: string, maxLength: 256}
-        limit: {type: integer, minimum: 1, maximum: 200}
+        department: {oneOf: [{$ref: '#/components/schemas/Dept'}, {type: 'null'}]}
+        outcome: {oneOf: [{$ref: '#/components/schemas/EndedOutcome'}, {type: 'null'}]}
+        kind: {oneOf: [{$ref: '#/components/schemas/Name'}, {type: 'null'}]}
+        from: {type: [string, 'null'], format: date-time}
+        to: {type: [string, 'null'], format: date-time}
+        item: {oneOf: [{$ref: '#/components/schemas/Item'}, {type: 'null'}]}
+        purpose: {oneOf: [{$ref: '#/components/schemas/Name'}, {type: 'null'}]}
+        case: {oneOf: [{$ref: '#/components/schemas/CaseNumber'}, {type: 'null'}]}
+        operator: {oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]}
+        unit: {oneOf: [{$ref: '#/components/schemas/Unit'}, {type: 'null'}]}
+        authority: {oneOf: [{$ref: '#/components/schemas/ID'}, {type: 'null'}]}
+        reason: {oneOf: [{$ref: '#/components/schemas/Code'}, {type: 'null'}]}
+        subject: {type: [string, 'null'], minLength: 18, maxLength: 18}
+        cursor: {type: [string, 'null'], maxLength: 256}
+        limit: {type: [integer, 'null'], minimum: 1, maximum: 200}
     LedgerPage:
       type: object
       additionalProperties: false
@@ -4346,7 +4440,7 @@ components:
       required: [item, subject, fields]
       properties:
         item: {$ref: '#/components/schemas/Item'}
-        subject: {$ref: '#/components/schemas/Subject'}
+        subject: {$ref: '#/components/schemas/SubjectInput'}
         fields: {type: array, minItems: 1, items: {$ref: '#/components/schemas/Name'}}
     Reason:
       type: object

@@ -82,7 +82,7 @@ func (s *server) changesOf(r *http.Request, sys System, filters ...string) (c ch
 			c.since, err = time.Parse(time.RFC3339, v)
 		}
 		if err != nil {
-			return c, invalid(exchange.CodeField, "/since", "since is not a date or a time in the form of RFC 3339")
+			return c, invalid(exchange.CodeField, "/since", "since is not a date as YYYY-MM-DD, or %s", timeFormat)
 		}
 	}
 	c.listing = s.listing(sys, r.URL.Path, c.values.Get("state"), c.values.Get("rule"), c.since.UnixMilli())

@@ -158,7 +158,8 @@ func (c *Client) OnRetry(fn func(exchange.Error)) *Client {
 }
 
 // NewKey returns a fresh idempotency key. Keep it with the case until the
-// question has an answer: it is what makes asking again safe.
+// question has an answer: it is what makes asking again safe. Any other
+// text that is unique to the request, in any script, is a key too.
 func NewKey() string {
 	var b [16]byte
 	rand.Read(b[:]) // never fails

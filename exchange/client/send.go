@@ -125,7 +125,7 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 		req.Header.Set("Content-Type", cmp.Or(in.pieceType, "application/octet-stream"))
 	}
 	if in.key != "" {
-		req.Header.Set("Idempotency-Key", in.key)
+		req.Header.Set("Idempotency-Key", headerKey(in.key))
 	}
 	if c.later {
 		req.Header.Set("Prefer", "respond-async")

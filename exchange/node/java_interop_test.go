@@ -36,7 +36,7 @@ import (
 
 type javaCommand func(ctx context.Context, args ...string) *exec.Cmd
 
-// buildJava runs make java. XINQIAO_TEST_JAVA names another JVM to run the result, such as Java 8.
+// buildJava builds the library. XINQIAO_TEST_JAVA names another JVM to run the result, such as Java 8.
 func buildJava(t *testing.T) javaCommand {
 	t.Helper()
 	path := []string{"/usr/share/java/bcprov.jar", "/usr/share/java/gson.jar"}
@@ -49,7 +49,7 @@ func buildJava(t *testing.T) javaCommand {
 		t.Skip("java is not installed")
 	}
 	dir := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "java", "JAVA_OUT="+dir).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "java-client", "JAVA_OUT="+dir).CombinedOutput()
 	if err != nil {
 		t.Fatalf("make java: %v\n%s", err, out)
 	}
@@ -57,6 +57,32 @@ func buildJava(t *testing.T) javaCommand {
 	options := []string{"-XX:TieredStopAtLevel=1", "-Dfile.encoding=ISO-8859-1", "-cp", strings.Join(path, ":")}
 	return func(ctx context.Context, args ...string) *exec.Cmd {
 		return exec.CommandContext(ctx, cmp.Or(os.Getenv("XINQIAO_TEST_JAVA"), "java"), slices.Concat(options, args)...)
+	}
+}
+
+// runInSpring uses the default JVM, because Debian's Jackson needs Java 17.
+func runInSpring(t *testing.T, java javaCommand, properties ...string) {
+	t.Helper()
+	options := java(t.Context()).Args[1:]
+	classes := t.TempDir()
+	path := options[len(options)-1] + ":" + classes
+	for name := range strings.FieldsSeq("jackson-core jackson-databind jackson-annotations servlet-api " +
+		"commons-logging spring3-core spring3-beans spring3-context spring3-aop spring3-expression spring3-web " +
+		"spring3-web.servlet spring3-test") {
+		jar := "/usr/share/java/" + name + ".jar"
+		if _, err := os.Stat(jar); err != nil {
+			t.Skip("java is not installed with Spring and Jackson")
+		}
+		path += ":" + jar
+	}
+	for _, args := range [][]string{
+		{"javac", "-J-XX:TieredStopAtLevel=1", "-encoding", "UTF-8", "-cp", path, "-d", classes,
+			"testdata/spring/InSpring.java"},
+		slices.Concat([]string{"java"}, options, properties, []string{"-cp", path, "InSpring"}),
+	} {
+		if out, err := exec.CommandContext(t.Context(), args[0], args[1:]...).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 	}
 }
 
@@ -247,6 +273,7 @@ func TestJavaOnBothSides(t *testing.T) {
 	if err != nil || !bytes.Contains(out, []byte("case: closed")) {
 		t.Fatalf("%v\n%s", err, out)
 	}
+	runInSpring(t, java, "-Ddir="+file(""), "-Dgateway="+gateway, "-Dknown="+demo.Wife().ID)
 	n.Sync(t, demo.Zhujian)
 	rows, _, err := n.Clients[demo.Zhujian].Search(soon(t), exchange.LedgerQuery{Kind: "access"})
 	accesses := map[exchange.Case]int{}
@@ -256,7 +283,7 @@ func TestJavaOnBothSides(t *testing.T) {
 		}
 	}
 	want := map[exchange.Case]int{"ZJ-JAVA-known": 1, "ZJ-JAVA-unknown": 1, "ZJ-JAVA-TOKEN": 4, "ZJ-JAVA-SIGNED": 4,
-		"比对〔1〕号": 3}
+		"ZJ-JAVA-SPRING": 4, "比对〔1〕号": 3}
 	if err != nil || !maps.Equal(accesses, want) {
 		t.Errorf("accesses after lost responses: %v, want %v: %v", accesses, want, err)
 	}

@@ -268,7 +268,7 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 		return fail("the value is not in the catalogue's list", "map it with codes, or correct the cell")
 	case f.Pattern != "" && !m.patterns[f.Name].MatchString(value):
 		return fail("the value does not match the catalogue's pattern", "correct the cell or the pattern")
-	case f.Name == m.NameField && strings.Contains(value, "?"):
+	case f.Name == m.NameField && normalize.DamagedName(value):
 		return fail("a character of the name was replaced by a question mark",
 			"store and export the column in UTF-8 or GB 18030, not GBK")
 	}

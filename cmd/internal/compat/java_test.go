@@ -47,6 +47,10 @@ func javaDeclarations(t *testing.T, v tree) map[string]bool {
 		switch {
 		case strings.HasPrefix(line, "public "):
 			class = strings.TrimSuffix(line, " {")
+			if name, supertypes, found := strings.Cut(class, " extends "); found { // a class may get its first
+				class = name
+				declarations[class+": extends "+supertypes] = true
+			}
 			declarations[class] = true
 		case line == "}":
 			class = ""

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
@@ -174,6 +175,9 @@ func (r *record) addPeople(people []cases.Person, population func(exchange.Subje
 		}
 		name, err := oneLine(at+"/name", p.Name, maxName)
 		if err != nil {
+			return err
+		}
+		if err := normalize.CheckName(at+"/name", name); err != nil {
 			return err
 		}
 		if name == "" {

@@ -35,6 +35,8 @@ public final class Interop {
     private static volatile Runnable webhookForgeries;
 
     public static void main(String[] args) throws Exception {
+        Bodies.structures("captured");
+        Bodies.times();
         HttpServer receiver = receiveWebhooks();
         try {
             String url = setting("gateway");
@@ -95,9 +97,13 @@ public final class Interop {
         equal(answer.getId(), node.askLater(question, lost.getIdempotencyKey()));
         equal(answer.toJson(), node.getAnswer(answer.getId()).toJson());
 
+        Question damaged = income("known", null).set("subjectName", "陈?");
+        equal("sm3:ff0c208085f106315feca54ed30c760a795fda047d5da35bd96da8e9ddc76a20",
+                fails(RejectedException.class, () -> node.ask(damaged, "住保〔2026〕1号:marriage")).getIdempotencyKey());
+
         Question unknown = income("unknown", consent(node, "unknown"));
         Files.createFile(lose);
-        equal(false, node.ask(unknown).hasRecord());
+        equal(false, node.ask(unknown, "住保〔2026〕2号:income").hasRecord());
         DeniedException denied = fails(DeniedException.class, () -> node.ask(income("known", null)));
         equal(setting("denial"), denied.getReasons().get(0).text("code"));
 
@@ -219,6 +225,10 @@ public final class Interop {
         Question question = income("known", null).set("姓名", "");
         equal(true, fails(RejectedException.class, () -> node.ask(question)).getMessage().contains("/姓名"));
         equal(false, node.call("GET", "/api/v1/catalogue?q=婚姻", null, null).list("items").isEmpty());
+        CasePlan plan = new CasePlan(MATTER, "ZJ-JAVA-GBK").party("applicant", "陈?", Subject.person(setting("known")));
+        equal(true, fails(RejectedException.class, () -> node.planCase(plan)).getMessage().contains("/parties/0/name"));
+        plan.set("notAfter", OffsetDateTime.now().toLocalDateTime());
+        equal(true, fails(RejectedException.class, () -> node.planCase(plan)).getMessage().contains("RFC 3339"));
         String absent = "/api/v1/events/dead-letters/0123456789abcdef0123456789abcdef";
         equal(404, fails(RejectedException.class, () -> node.call("DELETE", absent, null, null)).getStatus());
         XinqiaoClient stranger = at(url).signer("archive", key).build();
@@ -260,13 +270,13 @@ public final class Interop {
         return Objects.requireNonNull(System.getProperty(name), name);
     }
 
-    private static void equal(Object want, Object got) {
+    static void equal(Object want, Object got) {
         if (!want.equals(got)) {
             throw new AssertionError("got " + got + ", want " + want);
         }
     }
 
-    private static <T extends Throwable> T fails(Class<T> want, Runnable call) {
+    static <T extends Throwable> T fails(Class<T> want, Runnable call) {
         try {
             call.run();
         } catch (RuntimeException | AssertionError e) {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/material"
+	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/schema"
 	"xinqiao/ledger"
 )
@@ -221,6 +222,9 @@ func (r *Registry) conforms(f exchange.LicenceForm, item exchange.CatalogueItem)
 				" appears twice, or is the identifier, which the node generates: remove it")
 		}
 		at[field.Field], values[field.Field] = i, field.Value
+	}
+	if err := normalize.CheckName(fmt.Sprintf("/fields/%d", at[item.NameField]), values[item.NameField]); err != nil {
+		return err
 	}
 	if flaws := itemSchema.Check(values); flaws != nil {
 		return bad(flaws[0].Field, flaws.Error())

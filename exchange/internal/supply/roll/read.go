@@ -168,6 +168,8 @@ func readName(cell string) (string, matches.Cause) {
 		return "", matches.DamagedName
 	case !strings.ContainsFunc(name, isLetter):
 		return "", matches.NoName
+	case normalize.DamagedName(name):
+		return "", matches.DamagedName
 	}
 	return name, ""
 }

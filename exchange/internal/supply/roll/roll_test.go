@@ -61,6 +61,7 @@ func TestBadLines(t *testing.T) {
 		second + ",":                    matches.NoName,
 		second + ",同上":                  matches.DamagedName,
 		second + ",#N/A":                matches.DamagedName,
+		second + ",陈?":                  matches.DamagedName,
 		second + ",李*":                  matches.DamagedName,
 		second + ",李,四":                 matches.Malformed,
 	} {

@@ -3,14 +3,20 @@ package xinqiao.client;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.lang.reflect.Method;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
-/** A JSON object of the API. Fields without a getter are read by their names in openapi.yaml. */
-public class Document {
+/**
+ * A JSON object of the API. Fields without a getter are read by their names in openapi.yaml. It is a read-only map so
+ * that Jackson and similar libraries write the API's JSON, but it equals only itself.
+ */
+public class Document extends AbstractMap<String, Object> {
     final JsonObject json;
 
     Document(JsonObject json, String... required) {
@@ -43,6 +49,34 @@ public class Document {
         return list;
     }
 
-    /** Returns the JSON text. Unlike {@code toString}, it can contain personal data. */
-    public final String toJson() { return json.toString(); }
+    /** Returns the JSON in ASCII, which survives any charset. Unlike {@code toString}, it can contain personal data. */
+    public final String toJson() { return Json.ascii(json); }
+
+    @Override
+    public final Set<Entry<String, Object>> entrySet() { return Json.plainFields(json).entrySet(); }
+
+    /** Prefers a getter to the field of that name, because page templates read a map's properties with this method. */
+    @Override
+    public final Object get(Object name) {
+        for (Method getter : getClass().getDeclaredMethods()) {
+            String prefix = getter.getReturnType() == boolean.class ? "is" : "get";
+            if (getter.getName().equalsIgnoreCase(prefix + name) && getter.getParameterCount() == 0) {
+                try {
+                    return getter.invoke(this);
+                } catch (ReflectiveOperationException e) {
+                    throw new XinqiaoException("cannot read " + name, null, e);
+                }
+            }
+        }
+        return super.get(name);
+    }
+
+    @Override
+    public final boolean equals(Object other) { return this == other; }
+
+    @Override
+    public final int hashCode() { return System.identityHashCode(this); }
+
+    @Override
+    public final String toString() { return getClass().getName() + "@" + Integer.toHexString(hashCode()); }
 }

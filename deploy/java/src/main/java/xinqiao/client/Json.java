@@ -3,44 +3,28 @@ package xinqiao.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonSerializer;
-import java.time.Instant;
-import java.time.temporal.ChronoField;
-import java.time.temporal.Temporal;
-import java.util.Base64;
-import java.util.Date;
-import java.util.function.Function;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Converts between Java values and the API's JSON. */
 final class Json {
-    private static final Gson GSON = new GsonBuilder()
-            .registerTypeHierarchyAdapter(Document.class, (JsonSerializer<Document>) (v, type, c) -> v.json)
-            .registerTypeHierarchyAdapter(Date.class, asText((Date v) -> Instant.ofEpochMilli(v.getTime())))
-            .registerTypeHierarchyAdapter(Temporal.class,
-                    asText((Temporal v) -> v.isSupported(ChronoField.INSTANT_SECONDS) ? Instant.from(v) : v))
-            .registerTypeAdapter(byte[].class, asText(Base64.getEncoder()::encodeToString))
-            .create();
+    private static final Gson GSON = new Gson();
 
     private Json() {}
-
-    private static <T> JsonSerializer<T> asText(Function<T, Object> convert) {
-        return (value, type, context) -> new JsonPrimitive(convert.apply(value).toString());
-    }
-
-    static JsonElement tree(Object value) {
-        return GSON.toJsonTree(value);
-    }
 
     /** Builds an object from alternating names and values. */
     static JsonObject object(Object... pairs) {
         JsonObject object = new JsonObject();
         for (int i = 0; i < pairs.length; i += 2) {
-            object.add((String) pairs[i], tree(pairs[i + 1]));
+            object.add((String) pairs[i], Values.tree("/" + pairs[i], pairs[i + 1]));
         }
         return object;
     }
@@ -49,7 +33,43 @@ final class Json {
         if (body instanceof byte[]) {
             return (byte[]) body;
         }
-        return (body instanceof String ? (String) body : tree(body).toString()).getBytes(UTF_8);
+        String text = body instanceof String ? Values.whole("", (String) body) : Values.tree("", body).toString();
+        return text.getBytes(UTF_8);
+    }
+
+    /** Returns a read-only copy made of the JDK's maps, lists and scalars. */
+    static Object plain(JsonElement value) {
+        if (value instanceof JsonObject) {
+            return plainFields((JsonObject) value);
+        } else if (value instanceof JsonArray) {
+            List<Object> list = new ArrayList<>();
+            value.getAsJsonArray().forEach(element -> list.add(plain(element)));
+            return Collections.unmodifiableList(list);
+        } else if (!(value instanceof JsonPrimitive)) {
+            return null;
+        }
+        JsonPrimitive scalar = (JsonPrimitive) value;
+        if (!scalar.isNumber()) {
+            return scalar.isBoolean() ? scalar.getAsBoolean() : scalar.getAsString();
+        } else if (scalar.getAsString().matches("-?\\d{1,18}")) {
+            return scalar.getAsLong();
+        }
+        return Double.isFinite(scalar.getAsDouble()) ? scalar.getAsBigDecimal() : scalar.getAsNumber();
+    }
+
+    static Map<String, Object> plainFields(JsonObject object) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        object.entrySet().forEach(field -> map.put(field.getKey(), plain(field.getValue())));
+        return Collections.unmodifiableMap(map);
+    }
+
+    /** Writes JSON with escapes for everything outside ASCII. */
+    static String ascii(JsonElement value) {
+        StringBuilder text = new StringBuilder();
+        for (char c : value.toString().toCharArray()) {
+            text.append(c < 0x80 ? String.valueOf(c) : "\\u" + Integer.toHexString(0x10000 | c).substring(1));
+        }
+        return text.toString();
     }
 
     /** Returns null unless the bytes are a JSON object. */

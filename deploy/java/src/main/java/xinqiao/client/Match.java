@@ -39,6 +39,6 @@ public final class Match extends Document {
         fields.put("fields", Collections.singletonList(Json.object("field", "name", "mode", "exists")));
         fields.put("signedBy", officer);
         fields.put("signedAt", at.truncatedTo(ChronoUnit.SECONDS));
-        return ("SM-1\0xinqiao/question/v1\0" + Json.tree(fields)).getBytes(UTF_8);
+        return ("SM-1\0xinqiao/question/v1\0" + Values.tree("", fields)).getBytes(UTF_8);
     }
 }

@@ -11,6 +11,7 @@ import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.bouncycastle.util.Arrays;
+import org.bouncycastle.util.encoders.Hex;
 
 /** One call. Every attempt sends the same bytes and the same idempotency key. */
 final class Request {
@@ -33,13 +34,10 @@ final class Request {
         if (!method.matches("GET|POST|PUT|DELETE") || !path.matches("/api/[^#]+") || !writes && content != null) {
             throw new IllegalArgumentException("want POST, PUT, DELETE or GET without a body, and a path under /api/");
         }
-        if (givenKey != null && !givenKey.matches("[A-Za-z0-9._:-]{8,128}")) {
-            throw new IllegalArgumentException("an idempotency key has 8 to 128 ASCII letters, digits and ._:-");
-        }
         this.method = method;
         this.path = URI.create(path).toASCIIString();
         boolean keyed = writes && KEYED.matcher(path).matches();
-        key = !keyed ? null : givenKey == null ? UUID.randomUUID().toString() : givenKey;
+        key = !keyed ? null : givenKey == null ? UUID.randomUUID().toString() : headerKey(givenKey);
         repeatable = keyed || !method.equals("POST") || IDEMPOTENT.matcher(path).matches();
         body = content == null ? new byte[0] : Json.encode(content);
         if (writes) {
@@ -49,6 +47,15 @@ final class Request {
         if (keyed) {
             headers.put("idempotency-key", key);
         }
+    }
+
+    /** Hashes a key that the API does not allow, such as one with a Chinese case number, as the Go client does. */
+    private static String headerKey(String key) {
+        if (key.trim().matches("[A-Za-z0-9._:-]{0,7}")) {
+            throw new IllegalArgumentException("an idempotency key has at least 8 characters");
+        }
+        return key.trim().matches("[A-Za-z0-9._:-]{8,128}") ? key.trim()
+                : "sm3:" + Hex.toHexString(Sm.hash(Values.whole("the idempotency key", key).getBytes(UTF_8)));
     }
 
     /** Returns a POST whose body has the parts form and file. */

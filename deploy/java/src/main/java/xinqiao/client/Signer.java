@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import org.bouncycastle.asn1.gm.GMObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
-import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 
 /** The SM2 key of a system or an officer. Implement it for a key in a device; it must be thread-safe. */
@@ -16,11 +15,13 @@ public interface Signer {
 
     /** Reads an unencrypted PKCS #8 key, as {@code openssl genpkey -algorithm SM2} writes it. */
     static Signer fromPem(Path file) throws IOException {
+        Sm.requireSm2();
         PrivateKeyInfo info = PrivateKeyInfo.getInstance(Sm.readPem(file, "PRIVATE KEY").get(0));
-        if (!GMObjectIdentifiers.sm2p256v1.equals(info.getPrivateKeyAlgorithm().getParameters())) {
+        Object curve = info.getPrivateKeyAlgorithm().getParameters(); // Bouncy Castle 1.61 has only equals(Object)
+        if (!GMObjectIdentifiers.sm2p256v1.equals(curve)) {
             throw new IOException(file + " is not an SM2 key");
         }
         AsymmetricKeyParameter key = PrivateKeyFactory.createKey(info);
-        return message -> Sm.start(StandardDSAEncoding.INSTANCE, key, message).generateSignature();
+        return message -> Sm2.sign(key, message);
     }
 }

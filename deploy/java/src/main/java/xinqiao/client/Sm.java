@@ -12,12 +12,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.digests.SM3Digest;
-import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
-import org.bouncycastle.crypto.params.ParametersWithID;
 import org.bouncycastle.crypto.signers.DSAEncoding;
 import org.bouncycastle.crypto.signers.SM2Signer;
 
-/** SM3, SM2's signer id, and their encodings. No JCA provider is registered. */
+/** SM3, and the encodings of keys. No JCA provider is registered. */
 final class Sm {
     private Sm() {}
 
@@ -31,11 +29,28 @@ final class Sm {
         return sum;
     }
 
-    static SM2Signer start(DSAEncoding encoding, AsymmetricKeyParameter key, byte[] message) {
-        SM2Signer sm2 = new SM2Signer(encoding);
-        sm2.init(key.isPrivate(), new ParametersWithID(key, "1234567812345678".getBytes(UTF_8)));
-        sm2.update(message, 0, message.length);
-        return sm2;
+    /** Fails early if Bouncy Castle is too old for {@link Sm2}, as an application server's own copy may be. */
+    static void requireSm2() {
+        try {
+            String signers = "org.bouncycastle.crypto.signers.";
+            Class.forName(signers + "SM2Signer").getConstructor(Class.forName(signers + "DSAEncoding"));
+        } catch (ReflectiveOperationException | LinkageError | SecurityException e) {
+            throw tooOld(e);
+        }
+    }
+
+    /** A client with a token needs only this. */
+    static void requireSm3() {
+        try {
+            hash();
+        } catch (LinkageError e) {
+            throw tooOld(e);
+        }
+    }
+
+    private static XinqiaoException tooOld(Throwable cause) {
+        return new XinqiaoException("Bouncy Castle (bcprov) 1.61 or later is required, ahead of any older copy on the "
+                + "class path; in use: " + Sm.class.getResource("/org/bouncycastle/crypto/Digest.class"), null, cause);
     }
 
     static String base64(byte[] bytes) { return Base64.getEncoder().encodeToString(bytes); }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
-import org.bouncycastle.crypto.signers.PlainDSAEncoding;
 import org.bouncycastle.crypto.util.PublicKeyFactory;
 import org.bouncycastle.util.encoders.Hex;
 
@@ -26,6 +25,7 @@ public final class Witnesses {
 
     /** Reads every witness's signing certificate, as DEPARTMENT.pem. Get them from the sharing authority. */
     public Witnesses(Path directory) throws IOException {
+        Sm.requireSm2();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.pem")) {
             for (Path file : files) {
                 Certificate certificate = Certificate.getInstance(Sm.readPem(file, "CERTIFICATE").get(0));
@@ -86,8 +86,7 @@ public final class Witnesses {
         String statement = "SM-1\0xinqiao/cosignature/v1\0cosignature/sm2/v1\nname " + name
                 + "\ntime " + ByteBuffer.wrap(line).getLong(4) + "\n" + head;
         return ByteBuffer.wrap(line).getInt() == ByteBuffer.wrap(keyHash).getInt()
-                && Sm.start(PlainDSAEncoding.INSTANCE, key, statement.getBytes(UTF_8))
-                        .verifySignature(Arrays.copyOfRange(line, 12, line.length));
+                && Sm2.verify(key, statement.getBytes(UTF_8), Arrays.copyOfRange(line, 12, line.length));
     }
 
     private static void require(boolean condition, String failure) {

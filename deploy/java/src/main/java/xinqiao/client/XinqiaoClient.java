@@ -28,7 +28,7 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * <p>A request body is a {@link Body}, JSON as a string or bytes, a map, or an object whose fields have the names in
  * openapi.yaml. Calls block, retry where that is safe, and fail with {@link XinqiaoException}. If an idempotency key is
- * null, the client makes one; pass your own to repeat a call safely after your system restarts.
+ * null, the client makes one; pass your own to repeat a call safely after your system restarts. It can be Chinese.
  */
 public final class XinqiaoClient {
     private static final int MAX_ROLL_BYTES = 128 << 20;
@@ -220,7 +220,7 @@ public final class XinqiaoClient {
         Duration readTimeout = Duration.ofSeconds(90);
         Duration retryFor = Duration.ofMinutes(2);
 
-        private Builder() {}
+        private Builder() { Sm.requireSm3(); }
 
         /** Adds the department's other host. The client changes hosts when one is unreachable, silent or not active. */
         public Builder standby(String url) {
