@@ -47,7 +47,7 @@ SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/* cmd/xinqiao/inter
 	$(addprefix crypto/,canon cert gm internal/armor) \
 	$(addprefix exchange/,governance grounds impact lang material normalize schema table node/internal/systemlog) \
 	$(addprefix exchange/internal/,core/audit core/memo privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
-		oversight/signer oversight/signing readable/stamp core/strictyaml supply/tablefile core/viewlog) \
+		oversight/signer oversight/signing readable/stamp core/seal core/strictyaml supply/tablefile core/viewlog) \
 	$(addprefix exchange/source/internal/,document gateway template) \
 	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle parts) \
 	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)

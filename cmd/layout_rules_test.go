@@ -59,7 +59,7 @@ func house() houseRules {
 				"exchange/source/internal/profile",
 				"exchange/source/internal/document", "exchange/source/internal/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
-				"exchange/internal/readable/stamp",
+				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
 				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli"},
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},

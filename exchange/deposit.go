@@ -111,4 +111,6 @@ type Deposit struct {
 	// Consent and Fields are only in the list for a person, which is audited. Fields are deleted when the deposit ends.
 	Consent *KeepConsent   `json:"consent,omitempty"`
 	Fields  []LicenceField `json:"fields,omitempty"`
+	// Seals is only in the response to depositing an OFD file.
+	Seals *SealReport `json:"seals,omitempty"`
 }

@@ -207,6 +207,8 @@ type Licence struct {
 	ValidTo   time.Time    `json:"validTo,omitzero"`
 	Reason    string       `json:"reason,omitempty"`
 	Material  string       `json:"material"` // by which every department's ledger knows this version
+	// Seals is only in the response to issuing a licence with an OFD file.
+	Seals *SealReport `json:"seals,omitempty"`
 }
 
 // Lapsing is a licence that its issuer should look at: it ends soon, or has ended, and somebody

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/fstest"
+	"time"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/copyfile"
@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/sealtest"
 )
 
 // readableRig is a cluster in which 民政 has issued a licence with a document.
@@ -35,10 +36,18 @@ func twoPagePDF(t *testing.T) []byte {
 	return doc
 }
 
-func newReadableRig(t *testing.T, doc []byte) readableRig {
+func newReadableRig(t *testing.T, doc []byte, settings ...string) readableRig {
 	t.Helper()
 	bin(t, "xinqiao") // the first call builds it
 	c := nodetest.NewTLS13(t)
+	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+		config := c.Site(dept).Config
+		text, err := os.ReadFile(config)
+		if err != nil {
+			t.Fatal(err)
+		}
+		writeFile(t, config, string(text)+strings.Join(settings, "\n"))
+	}
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // a quorum cosigns
 	c.Ready(t)
 	issuer := c.Clients[demo.Minzheng]
@@ -180,25 +189,25 @@ func TestReadableCopy(t *testing.T) {
 
 func TestReadableCopyOfOFD(t *testing.T) {
 	t.Parallel()
-	const namespace = ` xmlns="http://www.ofdspec.org/2016">`
-	var doc bytes.Buffer
-	z := zip.NewWriter(&doc)
-	err := z.AddFS(fstest.MapFS{
-		"OFD.xml": {Data: []byte(`<OFD` + namespace + `
-			<DocBody><DocRoot>Doc_0/Document.xml</DocRoot></DocBody></OFD>`)},
-		"Doc_0/Document.xml": {Data: []byte(`<Document` + namespace + `<CommonData><MaxUnitID>1</MaxUnitID>
-			<PageArea><PhysicalBox>0 0 210 297</PhysicalBox></PageArea></CommonData>
-			<Pages><Page ID="1" BaseLoc="Page.xml"/></Pages></Document>`)},
-		"Doc_0/Page.xml": {Data: []byte(`<Page` + namespace + `<Content/></Page>`)},
-	})
-	if err := errors.Join(err, z.Close()); err != nil {
-		t.Fatal(err)
-	}
-	r, out := newReadableRig(t, doc.Bytes()), filepath.Join(t.TempDir(), "scan.zip")
+	sealer := sealtest.New(time.Now())
+	doc := sealer.Seal(sealtest.Document())
+	roots := filepath.Join(t.TempDir(), "roots.pem")
+	writeFile(t, roots, string(sealer.Roots))
+	r := newReadableRig(t, doc.Zip(), "seal_roots: "+roots)
+	out := filepath.Join(t.TempDir(), "scan.zip")
 	r.fetch(t, 0, r.ask(t, "1"), out)
-	if code, text := exits(t, "xinqiao", "copy", "check", out, "--config", r.Site(demo.Zhujian).Config); code != 0 {
-		t.Errorf("check: exit code %d: %s", code, text)
+	root := filepath.Join(r.Dir, "ca", "root.pem")
+	for want, flags := range map[string][]string{
+		"intact and trusted": {"--config", r.Site(demo.Zhujian).Config},
+		"完好且可信":              {"--root", root, "--seal-roots", roots, "--lang", "zh"},
+		`"unknown_maker"`:    {"--root", root, "--output", "json"},
+	} {
+		code, text := exits(t, "xinqiao", append([]string{"copy", "check", out}, flags...)...)
+		if code != 0 || !strings.Contains(text, want) {
+			t.Errorf("check %v: exit code %d: %s", flags, code, text)
+		}
 	}
+	r.issueSealed(t, doc)
 	names, files := unpackCopy(t, out)
 	if !bytes.Equal(files["original.ofd"], r.original) {
 		t.Fatalf("the original is not among %v", names)
@@ -206,9 +215,31 @@ func TestReadableCopyOfOFD(t *testing.T) {
 	readable := filepath.Join(t.TempDir(), "readable.ofd")
 	writeFile(t, readable, string(files["readable.ofd"]))
 	_, parts := unpackCopy(t, readable)
-	for _, want := range []string{"接收部门：住建", "用途：住房保障资格核定", "有效期至："} {
+	for _, want := range []string{"接收部门：住建", "用途：住房保障资格核定", "有效期至：", "“测试专用章”：完好且可信"} {
 		if !bytes.Contains(parts["Doc_0/Page.xml"], []byte(want)) {
 			t.Errorf("the page lacks %q", want)
 		}
+	}
+}
+
+// issueSealed offers a sealed document, under another type's name, before and after an edit.
+func (r readableRig) issueSealed(t *testing.T, doc sealtest.Files) {
+	form := filepath.Join(t.TempDir(), "form.json")
+	writeFile(t, form, fmt.Sprintf(`{"item": %q, "subject": {"kind": "person", "id": %q}, "serial": "2",
+		"type": "11990100MB1A000221001", "fields": [{"field": "name", "value": "测一"},
+		{"field": "household_size", "value": "2"}, {"field": "monthly_amount", "value": "1450"}]}`,
+		demo.AssistanceCertificate, demo.Wife().ID))
+	scan := filepath.Join(t.TempDir(), "scan.pdf")
+	issue := func() (int, string) {
+		writeFile(t, scan, string(doc.Zip()))
+		return exits(t, "xinqiao", "licence", "issue", form, "--file", "scan="+scan,
+			"--config", r.Site(demo.Minzheng).Config)
+	}
+	if code, text := issue(); code != 0 || !strings.Contains(text, "intact and trusted") {
+		t.Errorf("issue: exit code %d: %s", code, text)
+	}
+	doc.Replace(sealtest.Page, "1450", "9450")
+	if code, text := issue(); code == 0 || !strings.Contains(text, "“测试专用章”：签章后被改动（"+sealtest.Page) {
+		t.Errorf("issue an edited file: exit code %d: %s", code, text)
 	}
 }

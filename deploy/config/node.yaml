@@ -36,6 +36,10 @@ enc_cert: enc.pem
 # person_crl_from:
 #   - {url: "http://ca.example/1.crl", ca: provincial-ca.pem}
 
+# The root and intermediate CAs of trusted OFD seals (xinqiao manual integrate/licences). Without this file, changed
+# documents are still refused, but no seal is trusted.
+# seal_roots: seal-roots.pem
+
 listen:
   # Node-to-node addresses. Allow only the members' nodes to reach them.
   raft: 10.1.0.5:7443

@@ -1712,7 +1712,8 @@ paths:
         Scope `licence`. Upload a PDF, OFD, PNG or JPEG file of up to 512 MiB in chunks of 1048576 bytes (the last may
         be shorter), each with `PUT /api/v1/files/{id}/pieces/{number}`. To resume, repeat this call: it returns the
         next chunk number. The response to the last chunk has the `value` for the licence's field of type `file`. The
-        node deletes abandoned uploads and unreferenced files after a day.
+        node deletes abandoned uploads and unreferenced files after a day. It refuses an OFD file that was changed after
+        sealing, with status 400 for the last chunk.
       requestBody:
         required: true
         content:
@@ -2514,6 +2515,7 @@ components:
         endedAt: {type: string, format: date-time}
         consent: {$ref: '#/components/schemas/KeepConsent'}
         fields: {$ref: '#/components/schemas/DepositFields'}
+        seals: {$ref: '#/components/schemas/SealReport'}
     LicenceChange:
       type: object
       additionalProperties: false
@@ -2545,6 +2547,36 @@ components:
         material:
           description: The ledger's identifier for this version.
           allOf: [{$ref: '#/components/schemas/ID'}]
+        seals: {$ref: '#/components/schemas/SealReport'}
+    SealVerdict:
+      type: string
+      enum: [trusted, unknown_maker, changed, not_understood, none]
+      description: Only `trusted` means valid. `unknown_maker` is intact, but anybody could have made the seal.
+    SealReport:
+      type: object
+      description: >-
+        The electronic seals of the OFD files, in the response to issuing or depositing them. The verdict is that of the
+        worst finding, which comes first.
+      additionalProperties: false
+      required: [verdict, findings]
+      properties:
+        verdict: {$ref: '#/components/schemas/SealVerdict'}
+        findings:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [verdict, zh, en]
+            properties:
+              field: {type: string}
+              verdict: {$ref: '#/components/schemas/SealVerdict'}
+              name: {type: string, description: 'The name of the seal, or else the path of its description.'}
+              signer: {type: string}
+              maker: {type: string}
+              signedAt: {type: string, format: date-time, description: As the signer states it.}
+              file: {type: string, description: The path inside the document that caused the verdict.}
+              zh: {type: string, description: 'The name, the verdict and its reason in Chinese.'}
+              en: {type: string, description: The same in English.}
     LapsedPage:
       type: object
       additionalProperties: false

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/sealtest"
 )
 
 const keepFiles = 30 * 24 * time.Hour
@@ -68,5 +69,31 @@ func TestFilesGo(t *testing.T) {
 		want("still to be kept", true, false)
 		w.pass(time.Hour)
 		want("expired a month ago", false, false)
+	})
+}
+
+func TestFileWithChangedSeal(t *testing.T) {
+	t.Parallel()
+	doc := sealtest.New(time.Now()).Seal(sealtest.Document())
+	doc.Replace(sealtest.Page, "1450", "9450")
+	file := partOf(doc.Zip())
+	file.Type = "application/ofd"
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.licences(scanned)
+		site := w.sites[holder]
+		err := site.broker.PlacePart(exchange.PartForm{Subject: wife(), Item: marriage, Part: file},
+			bytes.NewReader(doc.Zip()))
+		if _, gone := site.source.Piece(wife(), marriage, file, 0); !exchange.Is(err, exchange.Invalid) || gone == nil {
+			t.Errorf("upload: %v; read: %v", err, gone)
+		}
+		w.ok(site.source.PlacePart(wife(), marriage, file, bytes.NewReader(doc.Zip()))) // as an earlier release did
+		f := licenceForm("A1", "married")
+		f.Fields[2].Value = file.String()
+		_, err = site.broker.IssueLicence(t.Context(), "counter", f)
+		for _, err := range []error{err, site.broker.CheckLicence(t.Context(), f)} {
+			if err == nil || exchange.AsError(err).Pointer != "/fields/2" || exchange.AsError(err).Op != "seal.Verify" {
+				t.Errorf("issue: %v", err)
+			}
+		}
 	})
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/core/ofd"
+	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/readable"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
 
@@ -71,4 +75,25 @@ func CheckReadableAlone(root []byte, a admin.ReadableAct) (code string, err erro
 		}
 	}
 	return code, nil
+}
+
+// CheckSeals verifies the seals of an attachment. It returns nil unless the content is an OFD document. rootsFile is
+// the path of the trusted CAs' certificates, or empty.
+func CheckSeals(ctx context.Context, rootsFile string, file *io.SectionReader) (*exchange.SealReport, error) {
+	roots, err := host.ReadSealRoots(rootsFile)
+	if err != nil {
+		return nil, err
+	}
+	mark := make([]byte, len(ofd.Mark))
+	if _, err := file.ReadAt(mark, 0); err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	if string(mark) != ofd.Mark {
+		return nil, nil
+	}
+	result, err := seal.Verify(ctx, gm.Emmansun(), roots, file, file.Size())
+	if err != nil {
+		return nil, err
+	}
+	return &result.SealReport, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/chunks"
 )
 
 // originals are the files of one of the department's own systems. A record names one in a field
@@ -115,7 +116,8 @@ func (s *shelf) look(ctx context.Context, v *volume) error {
 		return err
 	}
 	if v.part.Type == "application/ofd" {
-		return checkArchive(&pieces{size: v.part.Size, piece: func(n int) ([]byte, error) { return s.cut(ctx, v, n) }}, v.part.Size)
+		file := chunks.NewReader(v.part.Size, func(n int) ([]byte, error) { return s.cut(ctx, v, n) })
+		return checkArchive(file, v.part.Size)
 	}
 	return nil
 }

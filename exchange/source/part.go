@@ -20,6 +20,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/chunks"
 )
 
 // ErrPart reports a file that is not what it is said to be, or could harm whoever opens it.
@@ -113,7 +114,8 @@ func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Par
 		return err
 	}
 	if p.Type == "application/ofd" {
-		if err := checkArchive(&pieces{size: p.Size, piece: func(n int) ([]byte, error) { return v.pieceOf(f, tag, p, n) }}, p.Size); err != nil {
+		file := chunks.NewReader(p.Size, func(n int) ([]byte, error) { return v.pieceOf(f, tag, p, n) })
+		if err := checkArchive(file, p.Size); err != nil {
 			return err
 		}
 	}
@@ -232,33 +234,6 @@ func (v *Vault) pieceOf(f io.ReaderAt, tag gm.Digest, p exchange.Part, n int) ([
 		}
 		return plain, err
 	}
-}
-
-// pieces reads a file at any place, a piece at a time.
-type pieces struct {
-	size  int64
-	piece func(n int) ([]byte, error)
-
-	at   int // which piece last is, from 1
-	last []byte
-}
-
-// ReadAt is for one reader at a time.
-func (r *pieces) ReadAt(b []byte, off int64) (n int, err error) {
-	for n < len(b) {
-		if off < 0 || off >= r.size {
-			return n, io.EOF
-		}
-		if i := int(off / exchange.PieceSize); i+1 != r.at {
-			if r.last, err = r.piece(i); err != nil {
-				return n, err
-			}
-			r.at = i + 1
-		}
-		got := copy(b[n:], r.last[off%exchange.PieceSize:])
-		n, off = n+got, off+int64(got)
-	}
-	return n, nil
 }
 
 // Bounds of an archive, as an OFD file is one. Nothing here unpacks it; its readers do.

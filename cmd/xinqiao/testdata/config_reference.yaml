@@ -407,6 +407,10 @@ sections:
         default: {en: "`10`", zh: "`10`"}
         en: Percentage of used consents that are sampled for a follow-up check, 0 to 100.
         zh: 对已使用的同意抽样回访的百分比，0 至 100。
+      - key: seal_roots
+        default: *none
+        en: "File with the root and intermediate CAs of trusted [seals](../integrate/licences.md), read at start."
+        zh: "可信[电子印章](../integrate/licences.zh-CN.md)的根 CA 和中间 CA 证书文件，启动时读取。"
       - key: person_crl
         default: *none
         en: "File with the revocation lists for [citizen keys](../privacy/citizen-keys.md), PEM. A consent signed \

@@ -14,7 +14,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/glossary"
+	"xinqiao/exchange/internal/core/ofd"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/readable/stamp"
 )
 
@@ -35,6 +37,7 @@ const fetchTimeout = 30 * time.Second
 type Maker struct {
 	Party      *party.Party
 	Department func(exchange.Dept) string // returns the Chinese name
+	SealRoots  seal.Roots
 }
 
 // Make fetches a copy and returns its ZIP archive with the readable files in front of the original, and the SM3 hash
@@ -62,7 +65,15 @@ func (m Maker) Make(ctx context.Context, c *broker.Copy) (archive []byte, hash s
 	}
 	s := statement{Annotation: sum(m.Party.Engine, content(notes, broker.AnnotationBytes)),
 		Name: Document + path.Ext(file.Name()), Made: m.Party.Clock().UTC()}
-	marked, err := stamp.Apply(ctx, file.Type, original, m.label(a, names, s.code()))
+	label := m.label(a, names, s.code())
+	if file.Type == ofd.MediaType {
+		label.Seals, err = seal.Verify(ctx, m.Party.Engine, m.SealRoots, bytes.NewReader(original), file.Size)
+		if err != nil {
+			return nil, "", err
+		}
+		label.Lines = append(label.Lines, sealLines(label.Seals.SealReport)...)
+	}
+	marked, err := stamp.Apply(ctx, file.Type, original, label)
 	if err != nil {
 		return nil, "", refuse(err)
 	}
@@ -95,6 +106,21 @@ func (m Maker) label(a exchange.Annotation, names glossary.Glossary, code string
 		"提供部门：" + m.Department(a.Holder),
 		"台账条目：" + a.Entry,
 	}}
+}
+
+// sealLines says what the original's seals were, the worst first.
+func sealLines(r exchange.SealReport) (lines []string) {
+	const most = 3
+	for _, f := range r.Findings[:min(most, len(r.Findings))] {
+		lines = append(lines, "原件印章："+f.ZH)
+	}
+	if len(r.Findings) > most {
+		lines = append(lines, fmt.Sprintf("原件另有 %d 个印章或签名", len(r.Findings)-most))
+	}
+	if r.Verdict != exchange.SealNone {
+		lines = append(lines, "本件不含电子印章，印章图样仅供参考；请在原件上验章")
+	}
+	return lines
 }
 
 // sign returns the statement, its signature and the certificates, in the forms that openssl takes.

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/sealtest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -198,6 +199,7 @@ func TestPrivacyDeposits(t *testing.T) {
 			t.Errorf("%+v", d)
 		}
 	})
+	t.Run("seals", func(t *testing.T) { depositsSealed(t, keeper) })
 	t.Run("lists are audited", func(t *testing.T) {
 		c.Sync(t, demo.Renshe)
 		rows, _, err := keeper.Search(ctx, exchange.LedgerQuery{Kind: "view", Operator: "op-0417"})
@@ -252,5 +254,22 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	}
 	if a := depositsReuse(t, housing); a.Outcome != exchange.NoRecord {
 		t.Errorf("%+v", a)
+	}
+}
+
+func depositsSealed(t *testing.T, keeper *client.Client) {
+	doc := sealtest.New(time.Now()).Seal(sealtest.Document())
+	d, err := keeper.Deposit(t.Context(), "sealed-lease", depositsLease(t, keeper, demo.Elder(), string(doc.Zip())))
+	if err != nil || d.Seals == nil || d.Seals.Verdict != exchange.SealUnknownMaker {
+		t.Fatalf("a sealed lease: %+v, %v", d.Seals, err)
+	}
+	if _, err := keeper.WithdrawDeposit(t.Context(), d.ID); err != nil {
+		t.Fatal(err)
+	}
+	doc.Replace(sealtest.Page, "1450", "9450")
+	edited := strings.NewReader(string(doc.Zip()))
+	_, err = keeper.SendFile(t.Context(), demo.Elder(), demo.Lease, edited, edited.Size())
+	if !exchange.Is(err, exchange.Invalid) || !strings.Contains(err.Error(), sealtest.Page) {
+		t.Errorf("an edited lease: %v", err)
 	}
 }

@@ -4,6 +4,7 @@ package copyfile
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -39,6 +40,9 @@ type Parts struct {
 	Act      admin.CopyAct
 	Holder   []byte
 	Readable admin.ReadableAct // zero for a plain copy
+
+	name         string
+	offset, size int64 // of the original, which is stored uncompressed
 }
 
 // Read takes an annotated copy apart. It may be anybody's work: nothing of it is unpacked
@@ -92,12 +96,27 @@ func Read(name string) (c Parts, err error) {
 	if c.Act.File, err = hashEntry(original); err != nil {
 		return bad(err.Error())
 	}
+	c.name = name
+	c.size = int64(original.UncompressedSize64)
+	if c.offset, err = original.DataOffset(); err != nil {
+		return bad(err.Error())
+	}
 	if len(added) > 0 {
 		if c.Readable, err = readReadable(c.Act.Signed, added); err != nil {
 			return bad(err.Error())
 		}
 	}
 	return c, nil
+}
+
+// Seals verifies the seals of the original; see node.CheckSeals.
+func (c Parts) Seals(ctx context.Context, rootsFile string) (*exchange.SealReport, error) {
+	file, err := os.Open(c.name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return node.CheckSeals(ctx, rootsFile, io.NewSectionReader(file, c.offset, c.size))
 }
 
 // readReadable reads the files of node.ReadableNames.

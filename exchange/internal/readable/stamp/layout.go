@@ -8,6 +8,8 @@ import (
 	"unicode"
 
 	"github.com/boombuler/barcode/qr"
+
+	"xinqiao/exchange/internal/core/seal"
 )
 
 // The band's measures, in points before scaling.
@@ -41,6 +43,7 @@ type text struct {
 type design struct {
 	lines     [][]rune
 	watermark []rune
+	seals     seal.Result
 	dark      []rect  // horizontal runs of the QR code, in modules
 	side      float64 // of the QR code with its quiet zone, in points
 }
@@ -60,7 +63,7 @@ func newDesign(l Label) (design, error) {
 		return design{}, err
 	}
 	n := code.Bounds().Dx()
-	d := design{watermark: printable(l.Watermark), side: float64(n)*moduleSize + 2*quietZone}
+	d := design{watermark: printable(l.Watermark), side: float64(n)*moduleSize + 2*quietZone, seals: l.Seals}
 	for _, line := range l.Lines {
 		d.lines = append(d.lines, printable(line))
 	}

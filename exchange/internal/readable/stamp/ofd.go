@@ -7,6 +7,8 @@ import (
 	"html"
 	"strconv"
 	"strings"
+
+	"xinqiao/exchange/internal/core/ofd"
 )
 
 const mm = 25.4 / 72 // per point
@@ -17,6 +19,7 @@ type ofdUpdate struct {
 	*archive
 	design           design
 	font, colorSpace uint64
+	imprints         map[string][]imprint // by document
 	pages            int
 }
 
@@ -25,13 +28,14 @@ func stampOFD(ctx context.Context, doc []byte, d design) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	entry, err := a.parse("OFD.xml")
+	entry, err := a.parse(ofd.Entry)
 	if err != nil {
 		return nil, err
 	}
-	u := &ofdUpdate{archive: a, design: d, font: a.newID(), colorSpace: a.newID()}
-	for _, body := range entry.root.all("DocBody") {
-		if err := u.stampDocument(ctx, a.locate("", body.first("DocRoot").value())); err != nil {
+	u := &ofdUpdate{archive: a, design: d, font: a.newID(), colorSpace: a.newID(), imprints: map[string][]imprint{}}
+	u.removeSeals(entry, d.seals)
+	for _, body := range entry.Root.All("DocBody") {
+		if err := u.stampDocument(ctx, a.Locate("", body.First("DocRoot").Value())); err != nil {
 			return nil, err
 		}
 	}
@@ -49,37 +53,37 @@ func (u *ofdUpdate) stampDocument(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	common := doc.root.first("CommonData")
+	common := doc.Root.First("CommonData")
 	if common == nil {
 		return ErrDamaged
 	}
-	for _, page := range doc.root.first("Pages").all("Page") {
+	for _, page := range doc.Root.First("Pages").All("Page") {
 		if u.pages++; u.pages > MaxPages {
 			return ErrPages
 		}
-		if err := cmp.Or(ctx.Err(), u.stampPage(u.locate(name, page.attr("BaseLoc")), name, common)); err != nil {
+		if err := cmp.Or(ctx.Err(), u.stampPage(page, name, common)); err != nil {
 			return err
 		}
 	}
-	if old := common.first("MaxUnitID"); old != nil {
-		doc.replace(common, old, fmt.Sprintf("<MaxUnitID>%d</MaxUnitID>", u.lastID))
+	if old := common.First("MaxUnitID"); old != nil {
+		doc.Replace(common, old, fmt.Sprintf("<MaxUnitID>%d</MaxUnitID>", u.lastID))
 	}
 	// Some readers load only one public resource file, so an existing one is extended.
-	location := common.first("PublicRes").value()
+	location := common.First("PublicRes").Value()
 	if location == "" {
 		location = "StampRes.xml"
-		if markup, empty := "<PublicRes>"+location+"</PublicRes>", common.first("PublicRes"); empty != nil {
-			doc.replace(common, empty, markup)
+		if markup, empty := "<PublicRes>"+location+"</PublicRes>", common.First("PublicRes"); empty != nil {
+			doc.Replace(common, empty, markup)
 		} else {
-			doc.insert(common, markup, "DocumentRes", "TemplatePage", "DefaultCS")
+			doc.Insert(common, markup, "DocumentRes", "TemplatePage", "DefaultCS")
 		}
 	}
 	u.save(name, doc)
-	return u.addResources(u.locate(name, location))
+	return u.addResources(name, u.Locate(name, location))
 }
 
 // addResources declares the font, which readers supply or substitute, and a colour space: the default may not be RGB.
-func (u *ofdUpdate) addResources(name string) error {
+func (u *ofdUpdate) addResources(document, name string) error {
 	if !u.has(name) {
 		u.create(name, `<ofd:Res xmlns:ofd="http://www.ofdspec.org/2016" BaseLoc="Res"/>`)
 	}
@@ -90,18 +94,23 @@ func (u *ofdUpdate) addResources(name string) error {
 	for _, r := range []struct{ group, markup string }{
 		{"ColorSpaces", fmt.Sprintf(`<ColorSpace ID="%d" Type="RGB" BitsPerComponent="8"/>`, u.colorSpace)},
 		{"Fonts", fmt.Sprintf(`<Font ID="%d" FontName="宋体" FamilyName="宋体"/>`, u.font)},
+		{"MultiMedias", u.addPictures(document, name, res.Root.Attribute("BaseLoc"))},
 	} {
-		if group := res.root.first(r.group); group != nil {
-			res.insert(group, r.markup)
+		if r.markup == "" {
+			continue
+		}
+		if group := res.Root.First(r.group); group != nil {
+			res.Insert(group, r.markup)
 		} else {
-			res.insert(res.root, "<"+r.group+">"+r.markup+"</"+r.group+">")
+			res.Insert(res.Root, "<"+r.group+">"+r.markup+"</"+r.group+">")
 		}
 	}
 	u.save(name, res)
 	return nil
 }
 
-func (u *ofdUpdate) stampPage(name, document string, common *element) error {
+func (u *ofdUpdate) stampPage(listed *ofd.Element, document string, common *ofd.Element) error {
+	name := u.Locate(document, listed.Attribute("BaseLoc"))
 	if u.saved(name) { // listed twice
 		return nil
 	}
@@ -109,51 +118,56 @@ func (u *ofdUpdate) stampPage(name, document string, common *element) error {
 	if err != nil {
 		return err
 	}
-	box := u.pageBox(page.root, document, common)
+	box := u.pageBox(page.Root, document, common)
 	l, err := u.design.place(box.w/mm, box.h/mm)
 	if err != nil {
 		return err
 	}
 	// The other boxes are dropped, because they would cut the band off.
 	area := "<Area><PhysicalBox>" + numbers(box.x, box.y, l.band.w*mm, box.h+l.band.h*mm) + "</PhysicalBox></Area>"
-	if old := page.root.first("Area"); old != nil {
-		page.replace(page.root, old, area)
+	if old := page.Root.First("Area"); old != nil {
+		page.Replace(page.Root, old, area)
 	} else {
-		page.insert(page.root, area, "Content", "Actions")
+		page.Insert(page.Root, area, "Content", "Actions")
 	}
-	if content := page.root.first("Content"); content != nil {
-		page.insert(content, u.layer(l))
+	images, names := u.drawImprints(document, listed.Attribute("ID"))
+	l.lines = append(l.lines, names...)
+	layer := u.layer(l, images)
+	if content := page.Root.First("Content"); content != nil {
+		page.Insert(content, layer)
 	} else {
-		page.insert(page.root, "<Content>"+u.layer(l)+"</Content>", "Actions")
+		page.Insert(page.Root, "<Content>"+layer+"</Content>", "Actions")
 	}
 	u.save(name, page)
 	return nil
 }
 
 // pageBox returns the physical box of the page, else of its template, else of the document, else A4.
-func (u *ofdUpdate) pageBox(page *element, document string, common *element) rect {
-	if box, ok := physicalBox(page.first("Area")); ok {
+func (u *ofdUpdate) pageBox(page *ofd.Element, document string, common *ofd.Element) rect {
+	if box, ok := physicalBox(page.First("Area")); ok {
 		return box
 	}
-	for _, t := range common.all("TemplatePage") {
-		if used := page.first("Template"); used == nil || used.attr("TemplateID") != t.attr("ID") {
+	for _, t := range common.All("TemplatePage") {
+		if used := page.First("Template"); used == nil || used.Attribute("TemplateID") != t.Attribute("ID") {
 			continue
 		}
-		if template, err := u.parse(u.locate(document, t.attr("BaseLoc"))); err == nil {
-			if box, ok := physicalBox(template.root.first("Area")); ok {
+		if template, err := u.parse(u.Locate(document, t.Attribute("BaseLoc"))); err == nil {
+			if box, ok := physicalBox(template.Root.First("Area")); ok {
 				return box
 			}
 		}
 		break
 	}
-	if box, ok := physicalBox(common.first("PageArea")); ok {
+	if box, ok := physicalBox(common.First("PageArea")); ok {
 		return box
 	}
 	return rect{0, 0, 210, 297}
 }
 
-func physicalBox(area *element) (r rect, ok bool) {
-	fields := strings.Fields(area.first("PhysicalBox").value())
+func physicalBox(area *ofd.Element) (rect, bool) { return parseBox(area.First("PhysicalBox").Value()) }
+
+func parseBox(box string) (r rect, ok bool) {
+	fields := strings.Fields(box)
 	if len(fields) != 4 {
 		return r, false
 	}
@@ -167,7 +181,7 @@ func physicalBox(area *element) (r rect, ok bool) {
 }
 
 // layer draws a layout. Every object has the whole page as its boundary, so all share one origin.
-func (u *ofdUpdate) layer(l layout) string {
+func (u *ofdUpdate) layer(l layout, images []string) string {
 	var b strings.Builder
 	boundary := numbers(0, 0, l.band.w*mm, (l.band.y+l.band.h)*mm)
 	fill := func(rgb string, rects ...rect) {
@@ -195,6 +209,7 @@ func (u *ofdUpdate) layer(l layout) string {
 			numbers(t.y*mm), cmp.Or(numbers(steps...), "0"), content)
 	}
 	fmt.Fprintf(&b, `<Layer ID="%d" Type="Foreground">`, u.newID())
+	b.WriteString(strings.Join(images, ""))
 	fill("255 255 255", l.band)
 	fill("0 0 0", l.black...)
 	for _, t := range l.lines {

@@ -11,78 +11,53 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
-	"unicode/utf8"
 
-	"golang.org/x/text/encoding/simplifiedchinese"
+	"xinqiao/exchange/internal/core/ofd"
 )
 
 const (
 	maxUnpacked = 512 << 20 // all entries, which are checked and discarded
-	maxXML      = 64 << 20  // the XML entries, which are kept
+	keptDepth   = 4         // OFD's structure lies above it, a page's drawing below
 )
 
-// An archive is the ZIP container of an OFD document. Its maps are keyed by foldName.
+// An archive is the ZIP container of an OFD document. Its maps are keyed by ofd.Fold.
 type archive struct {
-	zip     *zip.Reader
+	*ofd.Container
 	sources map[string][]byte
 	changed map[string][]byte
 	added   map[string]string // the names of new entries
-	lastID  uint64            // the highest object ID; MaxUnitID is often too low
-}
-
-// foldName makes the spellings of one path equal: writers on Windows mix case and separators, and name entries in GBK.
-func foldName(name string) string {
-	if !utf8.ValidString(name) {
-		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name) // it replaces what it cannot decode
-	}
-	return strings.ToLower(resolve("", name))
-}
-
-// resolve returns the path that a location in the file from refers to.
-func resolve(from, location string) string {
-	location = strings.ReplaceAll(location, `\`, "/")
-	if !strings.HasPrefix(location, "/") {
-		location = path.Join("/", path.Dir(from), location)
-	}
-	return path.Clean(location)[1:]
+	removed map[string]bool
+	lastID  uint64 // the highest object ID; MaxUnitID is often too low
 }
 
 // openArchive reads every entry, so that a wrong checksum shows.
 func openArchive(ctx context.Context, doc []byte) (*archive, error) {
-	z, err := zip.NewReader(bytes.NewReader(doc), int64(len(doc)))
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // nothing is unpacked to a disk
+	c, err := ofd.Open(ctx, bytes.NewReader(doc), int64(len(doc)), maxUnpacked)
+	if err != nil {
 		return nil, err
 	}
-	z.File = slices.DeleteFunc(z.File, func(f *zip.File) bool { return strings.HasSuffix(f.Name, "/") })
-	a := &archive{zip: z, sources: map[string][]byte{}, changed: map[string][]byte{}, added: map[string]string{}}
+	a := &archive{Container: c, sources: map[string][]byte{}, changed: map[string][]byte{}, added: map[string]string{},
+		removed: map[string]bool{}}
 	ids := regexp.MustCompile(`ID(?:\s*=\s*["']|>)\s*(\d{1,9})\D`)
-	var unpacked, kept uint64
-	for _, f := range z.File {
-		name := foldName(f.Name)
+	for _, f := range c.Files {
+		name := ofd.Fold(f.Name)
 		if f.Flags&1 != 0 || name == "encryptions.xml" { // by ZIP, or by GM/T 0099
 			return nil, ErrEncrypted
 		}
-		var content bytes.Buffer
-		to, size := io.Discard, min(f.UncompressedSize64, maxUnpacked+1)
+		var content []byte
 		if path.Ext(name) == ".xml" {
-			to, kept = &content, kept+size
+			content, err = c.Read(f)
+		} else {
+			err = c.Copy(io.Discard, f)
 		}
-		if unpacked += size; unpacked > maxUnpacked || kept > maxXML {
-			return nil, ErrTooLarge
-		}
-		r, err := f.Open()
 		if err != nil {
 			return nil, err
 		}
-		if _, err := io.Copy(to, r); errors.Join(err, r.Close(), ctx.Err()) != nil {
-			return nil, ErrDamaged
-		}
-		if earlier, ok := a.sources[name]; ok && !bytes.Equal(earlier, content.Bytes()) {
+		if earlier, ok := a.sources[name]; ok && !bytes.Equal(earlier, content) {
 			return nil, ErrDamaged // readers would disagree on which entry counts
 		}
-		a.sources[name] = content.Bytes()
-		for rest := content.Bytes(); ; {
+		a.sources[name] = content
+		for rest := content; ; {
 			m := ids.FindSubmatchIndex(rest)
 			if m == nil {
 				break
@@ -100,28 +75,22 @@ func (a *archive) newID() uint64 {
 }
 
 func (a *archive) has(name string) bool {
-	_, ok := a.sources[foldName(name)]
+	_, ok := a.sources[ofd.Fold(name)]
 	return ok
 }
 
-// locate resolves a location. Some writers omit the leading slash of an absolute one.
-func (a *archive) locate(from, location string) string {
-	if name := resolve(from, location); a.has(name) || !a.has(location) {
-		return name
-	}
-	return resolve("", location)
-}
-
 // parse returns an entry as it was in the original.
-func (a *archive) parse(name string) (*xmlFile, error) { return parseXML(a.sources[foldName(name)]) }
+func (a *archive) parse(name string) (*ofd.XML, error) {
+	return ofd.ParseXML(a.sources[ofd.Fold(name)], keptDepth)
+}
 
 func (a *archive) create(name, content string) {
-	a.sources[foldName(name)], a.added[foldName(name)] = []byte(content), name
+	a.sources[ofd.Fold(name)], a.added[ofd.Fold(name)] = []byte(content), name
 }
 
-func (a *archive) save(name string, f *xmlFile) { a.changed[foldName(name)] = f.bytes() }
+func (a *archive) save(name string, f *ofd.XML) { a.changed[ofd.Fold(name)] = f.Bytes() }
 
-func (a *archive) saved(name string) bool { return a.changed[foldName(name)] != nil }
+func (a *archive) saved(name string) bool { return a.changed[ofd.Fold(name)] != nil }
 
 // bytes returns the new container. Unchanged entries are copied without recompression.
 func (a *archive) bytes() ([]byte, error) {
@@ -130,21 +99,21 @@ func (a *archive) bytes() ([]byte, error) {
 	write := func(h zip.FileHeader) error {
 		w, err := z.CreateHeader(&zip.FileHeader{Name: h.Name, NonUTF8: h.NonUTF8, Method: zip.Deflate})
 		if err == nil {
-			_, err = w.Write(a.changed[foldName(h.Name)])
+			_, err = w.Write(a.changed[ofd.Fold(h.Name)])
 		}
 		return err
 	}
-	for _, f := range a.zip.File {
+	for _, f := range a.Files {
 		var err error
 		if a.saved(f.Name) {
 			err = write(f.FileHeader)
-		} else {
+		} else if !a.removed[ofd.Fold(f.Name)] {
 			err = z.Copy(f)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if out.Len() > MaxSize+maxXML { // entries can overlap
+		if out.Len() > MaxSize+ofd.MaxKept { // entries can overlap
 			return nil, ErrTooLarge
 		}
 	}
@@ -153,6 +122,6 @@ func (a *archive) bytes() ([]byte, error) {
 			return nil, err
 		}
 	}
-	err := errors.Join(z.SetComment(a.zip.Comment), z.Close())
+	err := errors.Join(z.SetComment(a.Comment), z.Close())
 	return out.Bytes(), err
 }

@@ -11,8 +11,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/text/encoding/simplifiedchinese"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/seal"
+	"xinqiao/exchange/nodetest/sealtest"
 )
 
 const namespace = `="http://www.ofdspec.org/2016"`
@@ -201,5 +207,37 @@ func TestOFDWithGBKNames(t *testing.T) {
 	out, err := Apply(t.Context(), ofdType, writeOFD(t, files), testLabel())
 	if err != nil || !strings.Contains(readOFD(t, out)[page], testLabel().Watermark) {
 		t.Errorf("the page has no watermark: %v", err)
+	}
+}
+
+func TestOFDSeals(t *testing.T) {
+	t.Parallel()
+	verify := func(doc []byte) seal.Result {
+		r, err := seal.Verify(t.Context(), gm.Emmansun(), seal.Roots{}, bytes.NewReader(doc), int64(len(doc)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	sealer := sealtest.New(time.Now())
+	doc := sealer.Seal(sealtest.Document())
+	sealer.Picture = []byte("PK, a vector picture")
+	sealer.Seal(doc)
+	for _, intact := range []bool{true, false} {
+		if !intact {
+			doc.Replace(sealtest.Page, "1450", "9450")
+		}
+		label := testLabel()
+		label.Seals = verify(doc.Zip())
+		out, err := Apply(t.Context(), ofdType, doc.Zip(), label)
+		if err != nil || verify(out).Verdict != exchange.SealNone || bytes.Contains(out, []byte("Signs/")) {
+			t.Fatalf("a signature is left: %v", err)
+		}
+		content := strings.Join(slices.Collect(maps.Values(readOFD(t, out))), "")
+		for _, mark := range []string{`Boundary="108 50 8 40" CTM="40 0 0 40 -8 0"`, "PNG picture", "〔测试专用章〕"} {
+			if strings.Contains(content, mark) != intact {
+				t.Errorf("%s is shown: want %t", mark, intact)
+			}
+		}
 	}
 }

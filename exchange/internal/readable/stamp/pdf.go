@@ -72,6 +72,9 @@ func updatePDF(ctx context.Context, doc []byte, d design) (_ []byte, err error) 
 	if err != nil {
 		return nil, err
 	}
+	if err := u.removeSignatures(pdfDict{catalog, file.Root.ObjectNumber.Value()}); err != nil {
+		return nil, err
+	}
 	if err := u.walk(ctx, catalog["Pages"], inherited{}, 0); err != nil {
 		return nil, err
 	}

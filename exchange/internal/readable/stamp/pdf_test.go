@@ -176,3 +176,25 @@ func FuzzNesting(f *testing.F) {
 		}
 	})
 }
+
+func TestPDFSignatureBecomesAStamp(t *testing.T) {
+	t.Parallel()
+	out, err := Apply(t.Context(), pdfType, writePDF(
+		"<</Type/Catalog/Pages 2 0 R/AcroForm<</Fields[4 0 R 5 0 R]/SigFlags 3>>/Perms<</DocMDP 6 0 R>>>>",
+		"<</Type/Pages/Kids[3 0 R]/Count 1>>", "<</Type/Page/Parent 2 0 R/Annots[4 0 R]>>",
+		"<</Subtype/Widget/FT/Sig/T(seal)/V 6 0 R/AP<<>>>>", "<</FT/Tx/T(name)/V(text)>>",
+		"<</Type/Sig/ByteRange[0 1 2 3]/Contents<00>>>"), testLabel())
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := readPDF(t.Context(), out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for object, want := range map[int]string{4: "<</AP<<>>/Subtype/Stamp>>",
+		1: "<</AcroForm<</Fields[5 0 R]/SigFlags 0>>/Pages 2 0 R/Perms<<>>/Type/Catalog>>"} {
+		if got := file.Table[object].Object.PDFString(); got != want {
+			t.Errorf("object %d: %s", object, got)
+		}
+	}
+}

@@ -7,6 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"xinqiao/exchange/internal/core/ofd"
+	"xinqiao/exchange/internal/core/seal"
 )
 
 // Limits on a document.
@@ -20,7 +23,8 @@ const (
 type Label struct {
 	Lines     []string // of the band; long ones wrap
 	Watermark string
-	Code      string // the content of the QR code
+	Code      string      // the content of the QR code
+	Seals     seal.Result // of an OFD document: the files to remove, and the pictures to draw instead
 }
 
 // A Refusal says why a document cannot be stamped. It never quotes the document, which holds personal data.
@@ -42,7 +46,7 @@ const (
 // Check refuses a document by its media type and size alone.
 func Check(media string, size int64) error {
 	switch {
-	case media != "application/pdf" && media != "application/ofd":
+	case media != "application/pdf" && media != ofd.MediaType:
 		return ErrType
 	case size > MaxSize:
 		return ErrTooLarge
@@ -74,6 +78,8 @@ func Apply(ctx context.Context, media string, doc []byte, l Label) ([]byte, erro
 		return nil, ctx.Err()
 	case limited.Err() != nil:
 		return nil, ErrTimeout
+	case errors.Is(err, ofd.ErrTooLarge):
+		return nil, ErrTooLarge
 	case errors.As(err, &refusal):
 		return nil, refusal
 	}

@@ -48,9 +48,11 @@ func (k *Keeper) Keep(ctx context.Context, system, key string, f exchange.Deposi
 			Msg: "this idempotency key was used for another deposit", Hint: "use a new key for each deposit"}
 	}
 	out := d.public(id, p.Clock())
-	if out.State == exchange.LicenceValid {
-		_, err = k.cfg.Licences.IssueDeposit(ctx, system, d.licenceForm(id))
+	if out.State != exchange.LicenceValid {
+		return out, nil
 	}
+	issued, err := k.cfg.Licences.IssueDeposit(ctx, system, d.licenceForm(id))
+	out.Seals = issued.Seals
 	return out, err
 }
 

@@ -74,11 +74,17 @@ func (l *licence) end() time.Time {
 // filesOf returns the files that a licence names in fields that have some.
 func filesOf(item exchange.CatalogueItem, fields []material.FieldValue) (files []string) {
 	for _, v := range fields {
-		if v.Value != "" && slices.ContainsFunc(item.Fields, func(c exchange.CatalogueField) bool { return c.Name == v.Field && c.Type == exchange.PartType }) {
+		if v.Value != "" && isFileField(item, v.Field) {
 			files = append(files, v.Value)
 		}
 	}
 	return files
+}
+
+func isFileField(item exchange.CatalogueItem, name exchange.Field) bool {
+	return slices.ContainsFunc(item.Fields, func(c exchange.CatalogueField) bool {
+		return c.Name == name && c.Type == exchange.PartType
+	})
 }
 
 // StoreFile takes a file that belongs to a licence which this department is about to issue.
@@ -89,12 +95,26 @@ func (r *Registry) StoreFile(f exchange.PartForm, content io.Reader) error {
 	if err := r.awaitLicence(f); err != nil {
 		return err
 	}
-	return r.vault.PlacePart(f.Subject, f.Item, f.Part, content)
+	if err := r.vault.PlacePart(f.Subject, f.Item, f.Part, content); err != nil {
+		return err
+	}
+	return r.admitFile(f)
 }
 
 // awaitLicence has the file go again if no licence names it. It comes first, so that a stop leaves
 // no file of which nobody knows.
 func (r *Registry) awaitLicence(f exchange.PartForm) error {
+	return r.ifUnused(f, func() error {
+		c, err := r.goes(f.Subject, f.Item, f.Part.String(), r.party.Clock().Add(unusedFor))
+		if err != nil {
+			return err
+		}
+		return r.party.DB.Commit(c)
+	})
+}
+
+// ifUnused calls do, under the subject's lock, unless a licence names the file.
+func (r *Registry) ifUnused(f exchange.PartForm, do func() error) error {
 	key, err := r.licenceKey(f.Item, f.Subject)
 	if err != nil {
 		return err
@@ -105,11 +125,7 @@ func (r *Registry) awaitLicence(f exchange.PartForm) error {
 		func(l licence) bool { return slices.Contains(l.Files, f.Part.String()) }) {
 		return err
 	}
-	c, err := r.goes(f.Subject, f.Item, f.Part.String(), r.party.Clock().Add(unusedFor))
-	if err != nil {
-		return err
-	}
-	return r.party.DB.Commit(c)
+	return do()
 }
 
 // dropFiles deletes the files whose time has come.

@@ -120,6 +120,10 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 	if err != nil {
 		return none, err
 	}
+	seals, err := r.formSeals(ctx, f, item)
+	if err != nil {
+		return none, err
+	}
 	form, err := r.party.Keys.LocalTag("form", canon.MustMarshal(f))
 	if err != nil {
 		return none, err
@@ -137,7 +141,7 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 		return none, err
 	}
 	if !known || l.Form != form {
-		if err := r.mayIssue(); err != nil {
+		if err := r.admitLicence(f, seals); err != nil {
 			return none, err
 		}
 		if known { // it may have been revoked, and the register be from before
@@ -168,7 +172,9 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 		return none, err
 	}
 	r.party.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())
-	return r.shownLicence(ctx, l)
+	issued, err := r.shownLicence(ctx, l)
+	issued.Seals = seals
+	return issued, err
 }
 
 // Check returns the error with which Issue would refuse the form now. It changes nothing.

@@ -9,8 +9,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/material"
 )
 
@@ -33,6 +35,8 @@ type Registry struct {
 	keepFiles time.Duration
 	mayIssue  func() error // fails while a restore has put issuing on hold
 	statuses  batcher
+	sealRoots seal.Roots
+	seals     memo.Table[exchange.Part, *exchange.SealReport]
 
 	licences  records.Table[licence]     // by item and subject, and slot if there are several
 	serials   records.Plain[[]byte]      // key in licences, by serial number; and each subject's slots

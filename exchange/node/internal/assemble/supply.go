@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/supply/deposit"
+	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/exchange/node/internal/host"
@@ -31,6 +32,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	if err != nil {
 		return Supply{}, err
 	}
+	licence.TrustSeals(b.Broker.Licences(), b.Host.ID.SealRoots)
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
 		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardian})
 	b.Service.OnCopy(deposits.NoteFetched)

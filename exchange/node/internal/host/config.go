@@ -62,6 +62,8 @@ type Config struct {
 	PersonCRL string `yaml:"person_crl,omitempty"`
 	// PersonCRLFrom is where the node fetches the lists of that file, which it then writes itself.
 	PersonCRLFrom []ListSource `yaml:"person_crl_from,omitempty"`
+	// SealRoots is the file with the CAs that certify the makers and signers of trusted OFD seals, or empty.
+	SealRoots string `yaml:"seal_roots,omitempty"`
 	// Listen are the addresses of this node's listeners, host:port.
 	Listen Listen `yaml:"listen"`
 	// Advertise are the addresses at which others reach the listeners, where these differ, as behind NAT.
@@ -245,7 +247,7 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 		return Config{}, fmt.Errorf("%s: %w", LocalFile, err)
 	}
 	for _, p := range []*string{&c.Genesis, &c.Data, &c.PassphraseFile, &c.SignCert, &c.EncCert, &c.CRL, &c.PersonCRL, &c.Web.Cert,
-		&c.Web.Key, &c.Rules, &c.Catalogue, &c.Vault} {
+		&c.Web.Key, &c.Rules, &c.Catalogue, &c.Vault, &c.SealRoots} {
 		*p = relative(base, *p)
 	}
 	for i := range c.Archives {

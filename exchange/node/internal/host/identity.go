@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/ledger"
 )
 
@@ -29,6 +30,7 @@ type Identity struct {
 	Anchors     *governance.Anchors
 	Own         *OwnCerts
 	Revocations *Revocations
+	SealRoots   seal.Roots
 
 	// What was found out about certificates of either use.
 	root    *cert.Root
@@ -60,6 +62,9 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 	}
 	if id.Revocations, err = OpenRevocations(c.CRL, id.Anchors.RootDER, log, now); err != nil {
 		return nil, fmt.Errorf("crl: %w", err)
+	}
+	if id.SealRoots, err = ReadSealRoots(c.SealRoots); err != nil {
+		return nil, fmt.Errorf("seal_roots: %w", err)
 	}
 	web, err := ReadWebCertificate(c)
 	if err != nil {
@@ -136,4 +141,20 @@ func (id *Identity) SigningKey(der []byte, at time.Time) (string, gm.PublicKey, 
 // SealingKey is SigningKey for an encryption certificate.
 func (id *Identity) SealingKey(der []byte, at time.Time) (string, gm.PublicKey, error) {
 	return id.sealers.At(der, at)
+}
+
+// ReadSealRoots reads the CAs of trusted seals. Without a path there are none.
+func ReadSealRoots(path string) (seal.Roots, error) {
+	if path == "" {
+		return seal.Roots{}, nil
+	}
+	file, err := os.ReadFile(path)
+	if err != nil {
+		return seal.Roots{}, err
+	}
+	roots, err := seal.ParseRoots(file)
+	if err != nil {
+		return roots, exchange.Errorf("%s: %w", path, err)
+	}
+	return roots, nil
 }

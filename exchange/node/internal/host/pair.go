@@ -129,5 +129,6 @@ func (h *Host) CheckFiles(c Config) error {
 	_, _, enc := h.ID.certificate(c, c.EncCert, cert.Encryption, h.Clock())
 	_, lists := OpenRevocations(c.CRL, h.ID.Anchors.RootDER, slog.New(slog.DiscardHandler), h.Clock())
 	_, web := ReadWebCertificate(c)
-	return cmp.Or(genesis, sign, enc, lists, web)
+	_, seals := ReadSealRoots(c.SealRoots)
+	return cmp.Or(genesis, sign, enc, lists, web, seals)
 }

@@ -376,6 +376,7 @@ func keptFiles(c host.Config) []keptFile {
 	for i, from := range c.PersonCRLFrom {
 		list = append(list, keptFile{fmt.Sprintf("person_crl_from.%d", i), from.CA, false})
 	}
+	list = append(list, keptFile{"seal_roots", c.SealRoots, false})
 	list = append(list, numbered("notices", c.Notices)...)
 	if s := c.Syslog; s != nil {
 		list = append(list, keptFile{"syslog.ca", s.CA, false}, keptFile{"syslog.cert", s.Cert, false},

@@ -23,6 +23,7 @@ func asNow(c host.Config) (host.Config, error) {
 	now, err := host.Load(host.ConfigFile(c))
 	c.Systems, c.Operators, c.Notices, c.Sources = now.Systems, now.Operators, now.Notices, now.Sources
 	c.CRL, c.PersonCRL, c.PersonCRLFrom, c.Syslog = now.CRL, now.PersonCRL, now.PersonCRLFrom, now.Syslog
+	c.SealRoots = now.SealRoots
 	return c, err
 }
 

@@ -161,6 +161,7 @@ func actOnLicence(cmd *cobra.Command, act admin.LicenceAct) error {
 			"licence\t%s\nitem\t%s\nholder\t%s\nstate\t%s since %s\nreason\t%s\nissued\t%s\nvalid "+
 				"until\t%s\nmaterial\t%s\n", l.ID, l.Item, l.Subject.Key(), l.State,
 			cli.LocalTime(l.Since), cli.Dash(l.Reason), cli.LocalTime(l.IssuedAt), until, l.Material)
+		cli.PrintSeals(cmd, w, l.Seals)
 	})
 }
 

@@ -31,7 +31,7 @@ purpose.`,
 }
 
 func newCopyCheck() *cobra.Command {
-	var purpose, matter, root string
+	var purpose, matter, root, sealRoots string
 	cmd := cli.New(&cobra.Command{
 		Use:   "check FILE --config FILE",
 		Short: "Verify an annotated copy's signature and permitted use",
@@ -40,7 +40,10 @@ purpose and matter, and that it has not expired. The exit code is 3 if verificat
 A document with a visible annotation must be the one that the recipient signed for this note.
 
 With --root, anyone can verify a copy offline, whatever its recipient. Only a node can check
-whether the holder's certificate had been withdrawn.`,
+whether the holder's certificate had been withdrawn.
+
+The electronic seals of an OFD original are verified too. Their verdict is printed, and does not
+change the exit code.`,
 		Example: "  xinqiao copy check scan.zip --purpose housing-eligibility --matter 000725001000 --config node.yaml\n  xinqiao copy check scan.zip --root root.pem",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -61,6 +64,9 @@ whether the holder's certificate had been withdrawn.`,
 					return err
 				}
 			}
+			if result.Seals, err = checkSeals(cmd, parts, sealRoots); err != nil {
+				return err
+			}
 			err = cli.Show(cmd, result, func(w io.Writer) {
 				cli.Printf(cmd, w,
 					"holder\t%s\nmade for\t%s\npurpose\t%s\nmatter\t%s\nitem\t%s %s\nuntil\t%s\nledger entry\t%s\n",
@@ -73,6 +79,7 @@ whether the holder's certificate had been withdrawn.`,
 					cli.Printf(cmd, w, "readable\t%s, signed by %s\nQR code\t%s\n", cli.Visible(result.Readable),
 						a.Recipient, result.Code)
 				}
+				cli.PrintSeals(cmd, w, result.Seals)
 			})
 			if err != nil {
 				return err
@@ -85,6 +92,7 @@ whether the holder's certificate had been withdrawn.`,
 		},
 	}, cli.OptionalNodeFlags)
 	cmd.Flags().StringVar(&root, "root", "", "verify offline with this root certificate")
+	cmd.Flags().StringVar(&sealRoots, "seal-roots", "", "file with the CAs of trusted seals (default: the node's)")
 	cmd.Flags().StringVar(&purpose, "purpose", "", "purpose for which the copy is being used")
 	cmd.Flags().StringVar(&matter, "matter", "", "service matter in which the copy is being used")
 	return cmd
@@ -93,8 +101,20 @@ whether the holder's certificate had been withdrawn.`,
 // checkedCopy is the output of `copy check`.
 type checkedCopy struct {
 	exchange.Annotation
-	Readable string `json:"readable,omitempty"` // the name of the annotated document
-	Code     string `json:"qrCode,omitempty"`
+	Readable string               `json:"readable,omitempty"` // the name of the annotated document
+	Code     string               `json:"qrCode,omitempty"`
+	Seals    *exchange.SealReport `json:"seals,omitempty"` // of an OFD original
+}
+
+func checkSeals(cmd *cobra.Command, parts copyfile.Parts, rootsFile string) (*exchange.SealReport, error) {
+	if rootsFile == "" && cli.ConfigPath(cmd) != "" {
+		cfg, err := cli.LoadConfig(cmd)
+		if err != nil {
+			return nil, err
+		}
+		rootsFile = cfg.SealRoots
+	}
+	return parts.Seals(cmd.Context(), rootsFile)
 }
 
 // checkCopy returns what a copy says of itself, if that is true, and this department where there is

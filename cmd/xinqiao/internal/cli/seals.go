@@ -1,0 +1,26 @@
+package cli
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+)
+
+// PrintSeals prints a row for each finding of a report, which may be nil.
+func PrintSeals(cmd *cobra.Command, w io.Writer, report *exchange.SealReport) {
+	if report == nil {
+		return
+	}
+	for _, f := range report.Findings {
+		text := f.EN
+		if LocaleOf(cmd).String() == "zh" {
+			text = f.ZH
+		}
+		if f.Field != "" {
+			text = string(f.Field) + ": " + text
+		}
+		Printf(cmd, w, "seal\t%s\n", Visible(text))
+	}
+}
