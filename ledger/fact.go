@@ -53,6 +53,7 @@ const (
 	FactSuccession      FactType = 29 // key department; by the authority, never withdrawn: what has moved away
 	FactBlockKey        FactType = 30 // key department; its own, never withdrawn: it has blocked relationships
 	FactBlock           FactType = 31 // key a tag under a register's key; set once by anybody: a part of a block
+	FactSignedSystems   FactType = 32 // key department; its own, never withdrawn: the systems that two have signed for
 )
 
 // Given is the content of a FactConfirmation when the person has said to the provider that
@@ -67,6 +68,7 @@ var factNames = map[FactType]string{
 	FactEarlierStatus: "earlier-status", FactFeature: "feature", FactSystems: "systems", FactVerdict: "verdict",
 	FactMatters: "matters", FactWitnesses: "witnesses", FactRecall: "recall", FactHost: "host", FactLoad: "load",
 	FactPart: "part", FactSuccession: "succession", FactBlockKey: "block-key", FactBlock: "block",
+	FactSignedSystems: "signed-systems",
 }
 
 // String returns the type's name.
@@ -88,7 +90,7 @@ func (t FactType) pair() bool {
 func (t FactType) happened() bool {
 	return t == FactRecovery || t == FactStep || t == FactEmergency || t == FactReview || t == FactConfirmation ||
 		t == FactCorrection || t == FactSystems || t == FactVerdict || t == FactRecall || t == FactLoad ||
-		t == FactSuccession || t == FactBlockKey
+		t == FactSuccession || t == FactBlockKey || t == FactSignedSystems
 }
 
 // Action is what happens to a fact.
@@ -330,7 +332,7 @@ func (c *FactChange) mayWrite(author exchange.Dept, old *Fact) bool {
 		// the authority sets another. The certificate itself is the authority's word.
 		return author == exchange.Authority || own && (withdraw || old != nil)
 	case FactRules, FactRestrictions, FactRoster, FactStatus, FactCatalogue, FactEarlierStatus, FactSystems,
-		FactVerdict, FactMatters, FactHost, FactLoad, FactBlockKey:
+		FactVerdict, FactMatters, FactHost, FactLoad, FactBlockKey, FactSignedSystems:
 		return own
 	case FactGrant:
 		return author == exchange.Authority || author == c.Provider || withdraw && author == c.Grantee

@@ -89,6 +89,8 @@ const (
 	FeatureRepresentatives Feature = "representatives"
 	// FeatureCourtOrders adds the legal basis legal_claim.
 	FeatureCourtOrders Feature = "court-orders"
+	// FeatureSignedSystems lets a department sign its list of calling systems.
+	FeatureSignedSystems Feature = "signed-systems"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -144,6 +146,7 @@ func gates() []gate {
 		{feature: FeatureOwnRecords},
 		{feature: FeatureRepresentatives, facts: []FactType{FactBlockKey, FactBlock}},
 		{feature: FeatureCourtOrders},
+		{feature: FeatureSignedSystems, facts: []FactType{FactSignedSystems}},
 	}
 }
 

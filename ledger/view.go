@@ -235,6 +235,14 @@ func (l *Ledger) MemberChanged(dept exchange.Dept, within time.Duration) bool {
 	return fact != nil && l.now().Sub(fact.Time) <= within
 }
 
+// AppliedFact returns a department's own fact of a type, or nil. Unlike Read, it does not wait for verification, so it
+// also works before the ledger has started.
+func (l *Ledger) AppliedFact(t FactType, dept exchange.Dept) *Fact {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.state.facts.get(t, string(dept))
+}
+
 // AppliedCerts returns the certificates in force for dept in the applied state,
 // or none: for admitting connections and for choosing this department's own
 // keys, never for a decision about another's word.

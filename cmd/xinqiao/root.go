@@ -41,7 +41,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	addGroup(root, "request", "Requesting data (integrators):", request.Commands())
 	addGroup(root, "citizen", "Serving citizens (case officers):", citizen.Commands())
 	addGroup(root, "provide", "Sharing data (department administrators):", provide.Commands())
-	addGroup(root, "operate", "Running a node (system administrators):", operate.Commands())
+	addGroup(root, "operate", "Running a node (system administrators):", operate.Commands(provide.SystemCommands()))
 	addGroup(root, "govern", "Governing the exchange (sharing authority):", govern.Commands())
 	addGroup(root, "audit", "Auditing (auditors):", audit.Commands())
 	addGroup(root, "tools", "Tools and help:", append(tools.Commands(), newManualCommand(), newVersionCommand()))

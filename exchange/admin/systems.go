@@ -32,3 +32,20 @@ type SystemChange struct {
 	Rate        int           `json:"rate"`
 	Unit        exchange.Unit `json:"unit,omitempty"`
 }
+
+// SystemListStatus says how the configured systems compare with the department's signed list.
+type SystemListStatus struct {
+	Version  uint64   `json:"version"`            // 0 until the department signs a list
+	Unsigned []string `json:"unsigned,omitempty"` // as in SystemsChange
+	Invalid  string   `json:"invalid,omitempty"`  // why the list admits no system
+}
+
+// SignedSystems returns the status as of the last start, reload or publication.
+func SignedSystems() Operation[None, SystemListStatus] {
+	return declare[SystemListStatus]("/systems/signed", SocketUser, noInput())
+}
+
+// PublishSystems publishes the signed list of systems and puts it into effect.
+func PublishSystems() Operation[None, []Published] {
+	return declare[[]Published]("/systems/publish", SocketUser, noInput())
+}

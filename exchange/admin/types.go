@@ -153,6 +153,8 @@ type SystemsChange struct {
 	Looser []string `json:"looser,omitempty"`
 	// Holds are the systems that a restored node refuses or limits.
 	Holds []RestoreHold `json:"holds,omitempty"`
+	// Unsigned are the systems that are refused or limited until two administrators sign their configuration.
+	Unsigned []string `json:"unsigned,omitempty"`
 }
 
 // InquiryPage lists the consents about which this department has to ask people, without

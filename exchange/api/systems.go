@@ -140,17 +140,12 @@ type callers struct {
 // it has returned go by them, on connections that are open already too; those under way end as they
 // began. Used nonces and rates are remembered. After an error, which names the system, nothing has changed.
 func (h *Handler) Admit(systems []System) error {
+	if err := h.CheckSystems(systems); err != nil {
+		return err
+	}
 	s, before := h.server, h.callers.Load()
 	next := &callers{systems: slices.Clone(systems), byName: map[string]System{}, issuers: issuersOf(systems), units: map[exchange.Unit]*server{"": s}}
-	for i, sys := range systems {
-		if err := s.cfg.checkSystem(sys); err != nil {
-			return fmt.Errorf("system %q: %w", sys.Name, err)
-		}
-		for _, other := range systems[:i] {
-			if what := sys.shares(other); what != "" {
-				return fmt.Errorf("system %q has the same %s as %q: give each its own", sys.Name, what, other.Name)
-			}
-		}
+	for _, sys := range systems {
 		next.byName[sys.Name] = sys
 		if kept := before.units[sys.Unit]; kept != nil { // with the places that its requests hold
 			next.units[sys.Unit] = kept
@@ -159,6 +154,21 @@ func (h *Handler) Admit(systems []System) error {
 		}
 	}
 	h.callers.Store(next)
+	return nil
+}
+
+// CheckSystems returns the error with which Admit would refuse the systems.
+func (h *Handler) CheckSystems(systems []System) error {
+	for i, sys := range systems {
+		if err := h.server.cfg.checkSystem(sys); err != nil {
+			return fmt.Errorf("system %q: %w", sys.Name, err)
+		}
+		for _, other := range systems[:i] {
+			if what := sys.shares(other); what != "" {
+				return fmt.Errorf("system %q has the same %s as %q: give each its own", sys.Name, what, other.Name)
+			}
+		}
+	}
 	return nil
 }
 

@@ -101,6 +101,9 @@ func (b *RuleBook) LoadBaseline(self exchange.Dept, s Standing) error {
 type RuleStanding struct {
 	Baseline []byte                   `json:"baseline"` // see BaselineContent
 	Bundles  map[rule.Kind]HeldBundle `json:"bundles,omitempty"`
+	// Systems are the configured calling systems, to be signed, and SystemsError says why there are none.
+	Systems      []byte `json:"systems,omitempty"`
+	SystemsError string `json:"systemsError,omitempty"`
 	// Parsed, if it is not nil, is what Baseline says. A node sets it for its own use.
 	Parsed *policy.Baseline `json:"-"`
 }

@@ -17,7 +17,8 @@ import (
 func BundleTerms(origin string, f, member *ledger.Fact, now time.Time) (rule.Terms, error) {
 	kind := map[ledger.FactType]rule.Kind{ledger.FactRules: rule.KindRules,
 		ledger.FactRestrictions: rule.KindRestrictions,
-		ledger.FactRoster:       rule.KindRoster, ledger.FactMatters: rule.KindMatters}[f.Type]
+		ledger.FactRoster:       rule.KindRoster, ledger.FactMatters: rule.KindMatters,
+		ledger.FactSignedSystems: rule.KindSystems}[f.Type]
 	t := rule.Terms{Origin: origin, Publisher: exchange.Dept(f.Key), Kind: kind, Version: f.Serial,
 		NotBefore: f.NotBefore, NotAfter: f.NotAfter,
 		Published: f.Time, Now: now}

@@ -84,6 +84,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		return err
 	}
 	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, items)
+	n.publisher.SystemsDraft = signedSystems{n}.draft
 	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
 	n.backlog = newBacklog(h, n.broker, n.publisher)
 	return nil

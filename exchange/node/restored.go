@@ -119,6 +119,9 @@ func (r *restored) check(ctx context.Context) error {
 	if err := errors.Join(r.detector.Check(ctx, r.node.broker.Party()), r.readState()); err != nil {
 		return err
 	}
+	if err := (signedSystems{r.node}).apply(); err != nil { // the ledger may have been behind at the start
+		return err
+	}
 	close(r.checked)
 	return nil
 }
@@ -218,10 +221,17 @@ func (r *restored) reconcileSystems(ctx context.Context) error {
 // filter reads the systems of a configuration that may call. Before the guard can tell, nobody is authenticated.
 func (r *restored) filter(c host.Config, confirmed string) (systemlog.Filtered, error) {
 	systems, err := host.ReadSystems(c)
-	if err != nil || !r.compared || r.state.Load().RestoredAt == 0 {
-		return systemlog.Filtered{Admitted: systems}, err
+	if err == nil {
+		err = r.node.api.CheckSystems(systems) // first, or a mistyped scope would count as a removed one
 	}
-	return r.guard.Filter(systems, confirmed)
+	filtered := systemlog.Filtered{Admitted: systems}
+	if err == nil && r.compared && r.state.Load().RestoredAt != 0 {
+		filtered, err = r.guard.Filter(systems, confirmed)
+	}
+	if err != nil {
+		return filtered, err
+	}
+	return r.node.systemLog.Limit(filtered)
 }
 
 func (r *restored) holds(context.Context) ([]admin.RestoreHold, error) {

@@ -80,6 +80,8 @@ func (n *Node) adminServer() *admin.Server {
 	admin.ListSystems().Handle(s, assemble.NoInput(n.Systems))
 	admin.SystemHistory().Handle(s, assemble.NoInput(n.systemLog.History))
 	admin.ReloadSystems().Handle(s, assemble.NoInput(n.ReloadSystems))
+	admin.PublishSystems().Handle(s, assemble.NoInput(signedSystems{n}.publish))
+	admin.SignedSystems().Handle(s, assemble.NoInput(signedSystems{n}.status))
 	admin.ListRestoreHolds().Handle(s, assemble.NoInput(n.restored.holds))
 	admin.ConfirmRestoreHold().Handle(s, n.restored.confirm)
 	return s

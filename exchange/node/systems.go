@@ -79,7 +79,7 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	}
 	n.restored.systems.Store(&filtered)
 	if n.restored.config = cfg; n.restored.compared {
-		n.systemLog.Note(next)
+		n.systemLog.Note(filtered)
 	}
 	c := compareSystems(before, next)
 	for _, s := range next {
@@ -92,6 +92,11 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 		return admin.SystemsChange{}, err
 	}
 	c.File, c.Holds = host.ConfigFile(cfg), filtered.Holds
+	c.Unsigned = filtered.Signed.Unsigned
+	if len(c.Unsigned) > 0 {
+		n.host.Log.Warn("systems are refused or limited until they are signed: run xinqiao system sign",
+			"systems", c.Unsigned)
+	}
 	return c, nil
 }
 

@@ -90,6 +90,7 @@ const (
 	KindAdmission      = "admission"      // other departments' matches that it has admitted
 	KindMatchFile      = "matchfile"      // the rolls and results of both, in chunks
 	KindBlock          = "block"          // whom this register's blocks name
+	KindVault          = "vault"          // the newest version of each record in the vault
 )
 
 // Kinds lists them.
@@ -105,7 +106,7 @@ func Kinds() []string {
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
-		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock}
+		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault}
 }
 
 // Limits of a record, in bytes.

@@ -47,7 +47,7 @@ func Kinds() []string {
 		"matters", "matters-withdrawn",
 		"share-step", "grant", "grant-withdrawn", "member", "member-withdrawn", "cert", "cert-withdrawn", "baseline",
 		"clock", "recovery", "feature", "statement", "witnesses", "witnesses-withdrawn", "recall", "host", "load",
-		"part", "succession", "block-key", "block"}
+		"part", "succession", "block-key", "block", "signed-systems"}
 }
 
 // ReadFilter picks the parameters from a query or form.

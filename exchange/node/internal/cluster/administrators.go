@@ -63,7 +63,7 @@ func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.Stan
 func oldestBundle(v *ledger.View, dept string) time.Time {
 	oldest := v.Now()
 	for _, t := range []ledger.FactType{
-		ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters,
+		ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters, ledger.FactSignedSystems,
 	} {
 		f := v.Fact(t, dept)
 		if f != nil && f.Active && v.Now().Unix() < f.NotAfter && f.Time.Before(oldest) {

@@ -33,7 +33,7 @@ func tracked(e ledger.Entry) bool {
 		return e.Statement != nil && e.Statement.Type == traceType
 	}
 	return slices.Contains([]ledger.FactType{ledger.FactSystems, ledger.FactStatus, ledger.FactCatalogue,
-		ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster}, e.Fact.Type)
+		ledger.FactRules, ledger.FactRestrictions, ledger.FactRoster, ledger.FactSignedSystems}, e.Fact.Type)
 }
 
 // A Detector compares a node's records with its department's entries. It is safe for concurrent use.

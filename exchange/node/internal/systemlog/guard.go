@@ -99,12 +99,15 @@ func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 	return g.table.Put([]byte(guardKey), state)
 }
 
-// Filtered is a configuration after Guard.Filter.
+// Filtered is a configuration after Guard.Filter and Log.Limit.
 type Filtered struct {
 	Admitted []api.System
 	Holds    []admin.RestoreHold
 	// Waiting are refused only for their credentials, so their watches and queued requests continue.
 	Waiting []api.System
+	Signed  admin.SystemListStatus
+
+	narrowing narrowing
 }
 
 // Filter returns the systems that may call. confirmed names a hold to end, or is empty.

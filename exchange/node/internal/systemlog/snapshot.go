@@ -10,12 +10,14 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/governance"
 )
 
 // snapshot is the content of a ledger.FactSystems.
 type snapshot struct {
-	Time    int64    `cbor:"1,keyasint"`           // when it took effect, Unix ms
-	Systems []system `cbor:"2,keyasint,omitempty"` // in order of name
+	Time      int64     `cbor:"1,keyasint"`           // when it took effect, Unix ms
+	Systems   []system  `cbor:"2,keyasint,omitempty"` // in order of name
+	Narrowing narrowing `cbor:"3,keyasint,omitzero"`  // needs ledger.FeatureSignedSystems
 }
 
 type system struct {
@@ -64,6 +66,16 @@ func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, err
 func Size(systems []api.System) int {
 	snap, _ := newSnapshot(systems, func(string, []byte) (gm.Digest, error) { return gm.Digest{}, nil }, time.Time{})
 	return len(canon.MustMarshal(snap))
+}
+
+// follows reports whether s is worth recording after an earlier snapshot. It is not if it was taken at a start, under a
+// signed list that had been replaced.
+func (s snapshot) follows(earlier snapshot) bool {
+	if s.Narrowing.Version != earlier.Narrowing.Version {
+		return s.Narrowing.Version > earlier.Narrowing.Version
+	}
+	return len(s.since(earlier)) > 0 ||
+		!slices.EqualFunc(s.Narrowing.Systems, earlier.Narrowing.Systems, governance.System.Equal)
 }
 
 // since returns the changes from an earlier snapshot, without their ledger index.

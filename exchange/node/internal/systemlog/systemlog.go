@@ -1,4 +1,5 @@
-// Package systemlog records on the ledger which systems may call a node.
+// Package systemlog records on the ledger which systems may call a node, and keeps them within the department's signed
+// list.
 //
 // A change takes effect at once, with or without a quorum. Its snapshot waits in a file until the ledger takes it, so
 // that a system which came and went in the meantime is recorded too.
@@ -18,7 +19,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
@@ -49,31 +49,43 @@ func PendingFile(c host.Config) string { return filepath.Join(c.Data, pendingFil
 func (l *Log) path() string { return PendingFile(l.host.Config) }
 
 // Note queues the systems that are in effect now. It logs a failure, which must not keep a stolen token in use.
-func (l *Log) Note(systems []api.System) {
+func (l *Log) Note(systems Filtered) {
 	if err := l.note(systems); err != nil {
 		l.host.Log.Warn("failed to queue a change of calling systems for the ledger", "err", err)
 	}
 }
 
-func (l *Log) note(systems []api.System) error {
-	snap, err := newSnapshot(systems, l.host.ID.Keys.LocalTag, l.host.Clock())
+func (l *Log) note(systems Filtered) error {
+	snap, err := newSnapshot(systems.Admitted, l.host.ID.Keys.LocalTag, l.host.Clock())
 	if err != nil {
 		return err
 	}
+	snap.Narrowing = systems.narrowing
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.loaded {
-		l.loaded, err = true, l.load()
-	}
-	if n := len(l.pending); n > 0 && len(snap.since(l.pending[n-1])) == 0 {
-		return err
+	if last, queued := l.lastQueued(); queued && !snap.follows(last) {
+		return nil
 	}
 	l.pending = append(l.pending, snap)
 	select {
 	case l.noted <- struct{}{}:
 	default:
 	}
-	return errors.Join(err, l.save())
+	return l.save()
+}
+
+// lastQueued returns the newest snapshot that waits. The caller holds mu.
+func (l *Log) lastQueued() (snapshot, bool) {
+	if !l.loaded {
+		l.loaded = true
+		if err := l.load(); err != nil {
+			l.host.Log.Warn("failed to read the queued changes of calling systems", "err", err)
+		}
+	}
+	if len(l.pending) == 0 {
+		return snapshot{}, false
+	}
+	return l.pending[len(l.pending)-1], true
 }
 
 // discard empties the queue. After a rollback, its snapshots would record revoked credentials as current.
@@ -168,7 +180,7 @@ func (l *Log) record(ctx context.Context, snap snapshot) error {
 		return err
 	}
 	recorded, _, err := l.read(version)
-	if err != nil || len(snap.since(recorded)) == 0 {
+	if err != nil || !snap.follows(recorded) {
 		return err
 	}
 	content := canon.MustMarshal(snap)

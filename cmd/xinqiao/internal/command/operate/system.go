@@ -13,11 +13,11 @@ import (
 )
 
 // newSystemCommand returns `xinqiao system`: which of the department's systems may call its node.
-func newSystemCommand() *cobra.Command {
+func newSystemCommand(signing []*cobra.Command) *cobra.Command {
 	return cli.Parent(&cobra.Command{
 		Use:   "system",
 		Short: "Manage the client systems that may call the node",
-	}, newSystemList(), newSystemReload(), newSystemHistory())
+	}, append(signing, newSystemList(), newSystemReload(), newSystemHistory())...)
 }
 
 func newSystemList() *cobra.Command {
@@ -100,6 +100,10 @@ no other node is needed. An invalid configuration changes nothing.`,
 			}
 			cli.Notef(cmd, "the node has read %s\n", c.File)
 			printHolds(cmd, cmd.ErrOrStderr(), c.Holds)
+			for _, name := range c.Unsigned {
+				cli.Notef(cmd, "warning: %s is refused or limited until two administrators sign: xinqiao system sign\n",
+					name)
+			}
 			for _, name := range c.Looser {
 				cli.Notef(cmd,
 					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)

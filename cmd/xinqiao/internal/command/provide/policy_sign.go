@@ -234,6 +234,11 @@ func showVersion(cmd *cobra.Command, to io.Writer, next governance.Signing) {
 	m := next.Manifest
 	cli.Printf(cmd, to, "== %s of %s, version %d, from %s to %s\n", m.Kind, m.Publisher, m.Version,
 		cli.LocalTime(time.Unix(m.NotBefore, 0)), cli.LocalTime(time.Unix(m.NotAfter, 0)))
+	warnOfGap(cmd, to, next)
+}
+
+func warnOfGap(cmd *cobra.Command, to io.Writer, next governance.Signing) {
+	m := next.Manifest
 	if m.Version != next.Before+1 {
 		cli.Printf(cmd, to,
 			"!! WARNING: the last provable version signed by two administrators is %d, but this would be %d.\n"+

@@ -24,6 +24,9 @@ import (
 
 // Publisher keeps this department's facts on the ledger in line with its files.
 type Publisher struct {
+	// SystemsDraft returns the configured calling systems as they would be signed. Set it before the first call.
+	SystemsDraft func() ([]byte, error)
+
 	host    *host.Host
 	cluster *cluster.Cluster
 	broker  *broker.Broker

@@ -128,6 +128,9 @@ func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms r
 	if err := signed.Check(p.host.ID.Engine, terms); err != nil || terms.Kind == rule.KindMatters {
 		return err
 	}
+	if terms.Kind == rule.KindSystems {
+		return p.checkSystems(signed)
+	}
 	if terms.Kind == rule.KindRoster {
 		_, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
 		return err
@@ -146,7 +149,8 @@ func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms r
 func factOf(k rule.Kind) ledger.FactType {
 	return map[rule.Kind]ledger.FactType{rule.KindRules: ledger.FactRules,
 		rule.KindRestrictions: ledger.FactRestrictions,
-		rule.KindRoster:       ledger.FactRoster, rule.KindMatters: ledger.FactMatters}[k]
+		rule.KindRoster:       ledger.FactRoster, rule.KindMatters: ledger.FactMatters,
+		rule.KindSystems: ledger.FactSignedSystems}[k]
 }
 
 // publishSigned is Publish at a start. What is refused is said and keeps nobody from

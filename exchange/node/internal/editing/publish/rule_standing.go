@@ -62,7 +62,7 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 		struck = v.Struck(self)
 		now = v.Now()
 		words, _ = p.broker.Party().Reader.Words(v) // whoever needs it parses it again, and gets the error
-		for _, kind := range heldKinds() {
+		for _, kind := range append(heldKinds(), rule.KindSystems) {
 			bundles[kind] = v.Fact(factOf(kind), string(self))
 		}
 		return nil

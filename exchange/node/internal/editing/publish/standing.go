@@ -48,7 +48,7 @@ func (p *Publisher) Snapshot(ctx context.Context, q admin.StandingQuery) (govern
 	case q.Catalogue:
 		return p.catalogueStanding(ctx)
 	case q.Rules:
-		return p.RuleStanding(ctx)
+		return p.signerStanding(ctx)
 	}
 	return p.cluster.MemberStanding(ctx)
 }

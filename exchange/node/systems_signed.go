@@ -1,0 +1,62 @@
+package node
+
+import (
+	"context"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/service"
+	"xinqiao/ledger"
+)
+
+// signedSystems connects the department's signed list of calling systems with its configuration and the API.
+type signedSystems struct{ node *Node }
+
+// draft returns the list to be signed for the configuration file, unless a reload would refuse its systems.
+func (s signedSystems) draft() ([]byte, error) {
+	h := s.node.host
+	cfg, err := h.Operators.Load(host.ConfigFile(h.Config))
+	if err != nil {
+		return nil, err
+	}
+	systems, err := host.ReadSystems(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := service.ReadWebhooks(cfg, systems); err != nil {
+		return nil, err
+	}
+	if err := s.node.api.CheckSystems(systems); err != nil {
+		return nil, err
+	}
+	return s.node.systemLog.Draft(systems)
+}
+
+// publish includes a reload, so that a replaced credential works until its successor does. It holds no lock while it
+// waits for the ledger, because a removal must work without a quorum.
+func (s signedSystems) publish(ctx context.Context) ([]admin.Published, error) {
+	if err := s.node.restored.refusal(); err != nil {
+		return nil, err
+	}
+	published, err := s.node.publisher.PublishSystems(ctx)
+	if err == nil && len(published) > 0 {
+		_, err = s.node.ReloadSystems(ctx)
+	}
+	return published, err
+}
+
+// apply compares the systems with the ledger's list again, if it has one.
+func (s signedSystems) apply() error {
+	n := s.node
+	if n.host.Ledger.AppliedFact(ledger.FactSignedSystems, n.host.Config.Department) == nil {
+		return nil
+	}
+	n.reloading.Lock()
+	defer n.reloading.Unlock()
+	_, err := n.applySystems(n.restored.config, "")
+	return err
+}
+
+func (s signedSystems) status(context.Context) (admin.SystemListStatus, error) {
+	return s.node.restored.systems.Load().Signed, nil
+}
