@@ -55,6 +55,9 @@ func sourceError(cause error) error {
 	if errors.Is(cause, lookup.ErrHeld) {
 		msg = "the holder's data is incomplete or being reloaded; nothing was released"
 	}
+	if errors.Is(cause, lookup.ErrDamaged) {
+		msg = "the holder's vault is damaged or was rolled back, and needs repair; nothing was released"
+	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: opAnswer, Msg: msg,
 		Hint: "retry later with the same idempotency key", Err: cause}
 }

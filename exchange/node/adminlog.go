@@ -15,7 +15,8 @@ import (
 // unrecorded lists the admin operations that change and export nothing. Every other one is an audited act.
 const unrecorded = `/standing /features /status /systems /systems/history /sources /matters /matters/review /replays
 	/corrections /lapsing /disposals /notices /inquiries /archive /flags /flag /review-cases /review-case /recalls
-	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered`
+	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered
+	/systems/signed /vault/check`
 
 // newAdminServer returns a server without operations that records its acts.
 func newAdminServer(h *host.Host) *admin.Server {

@@ -32,6 +32,13 @@ func RecordRestoreTest(c Config, at time.Time) error { return maintain.RecordRes
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold = maintain.ReasonRestoreHold
 
+// The reasons for findings about the vault and the signed list of systems.
+const (
+	ReasonVault          = maintain.ReasonVault
+	ReasonUnsignedSystem = maintain.ReasonUnsignedSystem
+	ReasonSystemList     = maintain.ReasonSystemList
+)
+
 // ReasonOutdated means that a signed file is older than the version on the ledger.
 const ReasonOutdated = maintain.ReasonOutdated
 

@@ -33,6 +33,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	h.OpenManifest(n.pair.records())
 	n.sources = sources.New(h)
 	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {

@@ -39,7 +39,7 @@ func (v *Vault) Stage(id [16]byte, n int, b []byte) error {
 	if err != nil {
 		return fmt.Errorf("keep a piece: %w", err)
 	}
-	if err := replace(v.dir, name, sealed); err != nil {
+	if err := v.dir.Replace(name, sealed); err != nil {
 		return fmt.Errorf("keep a piece: %w", err)
 	}
 	return nil

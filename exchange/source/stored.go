@@ -49,5 +49,5 @@ func (v *Vault) note(item exchange.Item) error {
 	if _, err := os.Stat(name); err == nil {
 		return nil
 	}
-	return replace(v.dir, name, nil)
+	return v.dir.Replace(name, nil)
 }

@@ -5,13 +5,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
@@ -26,8 +26,8 @@ var (
 	// ErrPermit reports a permit that permits nothing, or nothing here.
 	ErrPermit = errors.New("the permit does not open this record")
 	// ErrDamaged reports a stored record that is not what was put there: changed,
-	// moved to another name, or sealed by another keyring.
-	ErrDamaged = errors.New("the stored record is damaged")
+	// moved to another name, sealed by another keyring or, with a Manifest, rolled back or deleted.
+	ErrDamaged = lookup.ErrDamaged
 	// ErrMismatch reports a material that is not about the subject or item it is
 	// put or found under.
 	ErrMismatch = errors.New("the material is about another subject or item")
@@ -43,23 +43,24 @@ type LocalKeys interface {
 // purpose separates the vault's keys from others derived from the same keyring.
 const purpose = "xinqiao/vault/v1"
 
-// suffix ends the name of a whole record; temporary files have another.
-const suffix = ".rec"
-
-// maxFile bounds what is read back: an encoded material, salt and tag.
-const maxFile = canon.MaxSize + 4096
+// A Manifest reads and writes the encrypted bodies of a vault's records by file name, and remembers their versions.
+type Manifest interface {
+	// Read fails with ErrDamaged, and returns what it found, unless that is the newest version.
+	Read(name string) ([]byte, error)
+	Write(name string, body []byte) error
+}
 
 // Vault keeps one sealed file per subject and item in a directory of its own, spread over subdirectories.
 // File names are keyed tags, so a listing tells only how many records there are
 // and about how long each is. A Vault is safe for concurrent use, also by several
 // processes.
 //
-// Whoever can write to the directory can put an older file of the same record
-// back, or remove one; the vault notices neither.
+// It notices an older or a missing file only with a Manifest, as it has in a node.
 type Vault struct {
-	dir    *vaultdir.Dir
-	keys   LocalKeys
-	engine gm.Engine
+	dir     *vaultdir.Dir
+	records Manifest
+	keys    LocalKeys
+	engine  gm.Engine
 }
 
 // location is what a record's tag is made of. It holds the identifier in the
@@ -76,8 +77,17 @@ func OpenVault(dir string, keys LocalKeys, e gm.Engine) (*Vault, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, exchange.Errorf("open vault: %w", err)
 	}
-	return &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}, nil
+	v := &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}
+	v.records = v.files()
+	return v, nil
 }
+
+func (v *Vault) files() vaultdir.Versioned {
+	return vaultdir.Versioned{Dir: v.dir, Keys: v.keys, Engine: v.engine}
+}
+
+// UseManifest has m read and write every record. Call it before any method that does.
+func (v *Vault) UseManifest(m Manifest) { v.records = m }
 
 // Intercept has fn make each change of a file, by calling change. content is the path of a file with the new content,
 // or empty for a removal. Call it before any other method.
@@ -121,11 +131,7 @@ func (v *Vault) fetchSingle(ctx context.Context, permit policy.Permit, subject e
 	if err := ctx.Err(); err != nil {
 		return material.Material{}, fmt.Errorf("fetch %s: %w", permit.Item(), err)
 	}
-	name, aad, err := v.place(subject, permit.Item())
-	if err != nil {
-		return material.Material{}, fmt.Errorf("fetch %s: %w", permit.Item(), err)
-	}
-	sealed, err := readSealed(name)
+	m, err := v.readSingle(subject, permit.Item())
 	if errors.Is(err, fs.ErrNotExist) {
 		// On a disk that is not mounted there is no note of the item either.
 		var stored bool
@@ -137,17 +143,6 @@ func (v *Vault) fetchSingle(ctx context.Context, permit policy.Permit, subject e
 	}
 	if err != nil {
 		return material.Material{}, fmt.Errorf("fetch %s: %w", permit.Item(), err)
-	}
-	plain, err := v.keys.OpenLocal(purpose, aad, sealed)
-	if exchange.Is(err, exchange.Unavailable) { // the keys, and so nothing is known of the record
-		return material.Material{}, fmt.Errorf("fetch %s: %w", permit.Item(), err)
-	}
-	if err != nil {
-		return material.Material{}, fmt.Errorf("fetch %s: %w: %w", permit.Item(), ErrDamaged, err)
-	}
-	m, err := material.Decode(plain)
-	if err != nil {
-		return material.Material{}, fmt.Errorf("fetch %s: %w: %w", permit.Item(), ErrDamaged, err)
 	}
 	head, err := v.check(subject, permit.Item(), m)
 	if err != nil {
@@ -180,7 +175,7 @@ func (v *Vault) place(s exchange.Subject, item exchange.Item) (name string, aad 
 		return "", nil, err
 	}
 	aad = canon.MustMarshal(seal{Format: 1, Tag: tag, Item: item})
-	return v.dir.Path(hex.EncodeToString(tag[:]) + suffix), aad, nil
+	return hex.EncodeToString(tag[:]) + vaultdir.RecordSuffix, aad, nil
 }
 
 // seal is the additional data of a sealed record.
@@ -190,18 +185,26 @@ type seal struct {
 	Item   exchange.Item `cbor:"3,keyasint"`
 }
 
-func readSealed(name string) ([]byte, error) {
-	f, err := os.Open(name)
+func (v *Vault) readSingle(s exchange.Subject, item exchange.Item) (m material.Material, err error) {
+	name, aad, err := v.place(s, item)
 	if err != nil {
-		return nil, err
+		return m, err
 	}
-	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	sealed, err := v.records.Read(name)
 	if err != nil {
-		return nil, err
+		return m, err
 	}
-	if len(b) > maxFile {
-		return nil, fmt.Errorf("%w: longer than a record can be", ErrDamaged)
+	plain, err := v.keys.OpenLocal(purpose, aad, sealed)
+	if err == nil {
+		m, err = material.Decode(plain)
 	}
-	return b, nil
+	return m, asDamage(err)
+}
+
+// asDamage blames the record for an error in opening it, unless the keys were unavailable.
+func asDamage(err error) error {
+	if err == nil || exchange.Is(err, exchange.Unavailable) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrDamaged, err)
 }

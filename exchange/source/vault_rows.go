@@ -6,21 +6,18 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"slices"
 	"sync"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
 
-// These separate the file with a subject's rows from the one with a single record.
-const (
-	formatRows = 3
-	suffixRows = ".rows"
-)
+// formatRows separates the file with a subject's rows from the one with a single record.
+const formatRows = 3
 
 // storedRow is one row in the vault: plain values, or a licence in its slot.
 type storedRow struct {
@@ -47,7 +44,7 @@ func (v *Vault) PutRows(item exchange.Item, all []SubjectRows) error {
 				for n, values := range all[i].Rows {
 					rows[n].Values = values
 				}
-				errs[w] = v.writeRows(all[i].Subject, item, rows)
+				errs[w] = v.writeRows(all[i].Subject, item, rows, v.records.Write)
 			}
 		})
 	}
@@ -79,7 +76,8 @@ func (v *Vault) PlaceRow(subject exchange.Subject, slot []byte, m material.Mater
 		old, err := r.Licence.Head()
 		return slices.Equal(r.Slot, slot) || err == nil && !old.ValidTo.IsZero() && old.ValidTo.Before(head.IssuedAt)
 	})
-	if err := v.writeRows(subject, head.Item, append(rows, storedRow{Slot: slot, Licence: &m})); err != nil {
+	rows = append(rows, storedRow{Slot: slot, Licence: &m})
+	if err := v.writeRows(subject, head.Item, rows, v.records.Write); err != nil {
 		return err
 	}
 	return errors.Join(v.note(head.Item), v.dir.Sync())
@@ -92,7 +90,7 @@ func (v *Vault) DropRow(subject exchange.Subject, item exchange.Item, slot []byt
 		return err
 	}
 	rows = slices.DeleteFunc(rows, func(r storedRow) bool { return slices.Equal(r.Slot, slot) })
-	return errors.Join(v.writeRows(subject, item, rows), v.dir.Sync())
+	return errors.Join(v.writeRows(subject, item, rows, v.records.Write), v.dir.Sync())
 }
 
 // placeRows is place for the file with a subject's rows.
@@ -101,20 +99,20 @@ func (v *Vault) placeRows(s exchange.Subject, item exchange.Item) (name string, 
 	if err != nil {
 		return "", nil, err
 	}
-	tag, err := v.keys.LocalTag(purpose, canon.MustMarshal(location{Format: formatRows,
-		Subject: filepath.Base(single)}))
+	tag, err := v.keys.LocalTag(purpose, canon.MustMarshal(location{Format: formatRows, Subject: single}))
 	aad = canon.MustMarshal(seal{Format: formatRows, Tag: tag, Item: item})
-	return v.dir.Path(hex.EncodeToString(tag[:]) + suffixRows), aad, err
+	return hex.EncodeToString(tag[:]) + vaultdir.RowsSuffix, aad, err
 }
 
-// writeRows replaces the subject's file of rows. Without rows there is no file.
-func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []storedRow) error {
+// writeRows replaces the subject's file of rows. Without rows only its version stays, so that no older one can return.
+func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []storedRow,
+	write func(name string, body []byte) error) error {
 	name, aad, err := v.placeRows(subject, item)
 	if err != nil {
 		return fmt.Errorf("put rows of %s: %w", item, err)
 	}
 	if len(rows) == 0 {
-		if err := v.dir.Remove(name); err != nil {
+		if err := write(name, nil); err != nil {
 			return fmt.Errorf("delete rows of %s: %w", item, err)
 		}
 		return nil
@@ -125,7 +123,7 @@ func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []s
 	}
 	sealed, err := v.keys.SealLocal(purpose, aad, plain)
 	if err == nil {
-		err = replace(v.dir, name, sealed)
+		err = write(name, sealed)
 	}
 	if err != nil {
 		return fmt.Errorf("put rows of %s: %w", item, err)
@@ -133,25 +131,26 @@ func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []s
 	return nil
 }
 
+// readRows returns the rows that it could read, also with ErrDamaged.
 func (v *Vault) readRows(subject exchange.Subject, item exchange.Item) (rows []storedRow, err error) {
 	name, aad, err := v.placeRows(subject, item)
 	if err != nil {
 		return nil, err
 	}
-	sealed, err := readSealed(name)
-	if errors.Is(err, fs.ErrNotExist) {
+	sealed, refusal := v.records.Read(name)
+	if errors.Is(refusal, fs.ErrNotExist) {
 		return nil, nil
-	} else if err != nil {
-		return nil, err
+	} else if len(sealed) == 0 {
+		return nil, refusal
 	}
 	plain, err := v.keys.OpenLocal(purpose, aad, sealed)
 	if err == nil {
 		err = canon.Unmarshal(plain, &rows)
 	}
-	if err != nil && !exchange.Is(err, exchange.Unavailable) {
-		err = fmt.Errorf("%w: %w", ErrDamaged, err)
+	if err != nil {
+		return nil, asDamage(err)
 	}
-	return rows, err
+	return rows, refusal
 }
 
 // fetchRows returns the subject's rows in the requested periods. A single record from before the item became a list

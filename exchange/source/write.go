@@ -3,7 +3,6 @@ package source
 import (
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 
 	"xinqiao/exchange"
@@ -73,31 +72,11 @@ func (v *Vault) write(subject exchange.Subject, m material.Material) (err error)
 	if err != nil {
 		return fmt.Errorf("put record of %s: %w", head.Item, err)
 	}
-	if len(sealed) > maxFile {
+	if len(sealed) > vaultdir.MaxBody {
 		return fmt.Errorf("put record of %s: it is too long", head.Item)
 	}
-	if err := errors.Join(replace(v.dir, name, sealed), v.note(head.Item)); err != nil {
+	if err := errors.Join(v.records.Write(name, sealed), v.note(head.Item)); err != nil {
 		return fmt.Errorf("put record of %s: %w", head.Item, err)
-	}
-	return nil
-}
-
-// replace gives name the content, in one step for every reader and after every
-// crash.
-func replace(dir *vaultdir.Dir, name string, content []byte) error {
-	f, err := dir.CreateTemp()
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = dir.Rename(f.Name(), name)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
 	}
 	return nil
 }

@@ -15,7 +15,6 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
 )
 
 func bothAdministrators() []exchange.AdminRole {
@@ -156,9 +155,11 @@ func (s *simulation) replaceToken(st step) {
 	s.tokens[dept] = append(s.tokens[dept], fmt.Sprint("token-of-step-", st.number))
 	s.writeConfig(dept)
 	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
-	wait.Until(s.t, "the ledger has the change", func() bool { // only then does it outlast a loss of data
-		return must(call(s.town, dept, admin.SystemHistory, admin.None{})).Pending == 0
-	})
+	if s.signsSystems[dept] {
+		s.admitAlone(dept)
+		check(s.publishSystems(dept, bothAdministrators()))
+	}
+	s.awaitSystemsRecorded(dept)
 }
 
 // tryTokens calls each node with every token that its partner system has ever had.

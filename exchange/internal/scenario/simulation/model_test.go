@@ -152,16 +152,17 @@ type model struct {
 	// one must succeed only in its own epoch. What is prohibited is prohibited in every epoch.
 	epoch int
 
-	values     []*value
-	operators  map[string]*operator
-	roles      map[item][]string   // that the item's rule admits
-	tokens     map[string][]string // of each department's partner system; only the last is valid
-	unrepaired map[string]bool     // departments that have lost data, and whose administrator has not acted yet
-	exports    map[item]string     // the text in force
-	grants     map[item]string     // the ID of the one in force
-	matched    map[item]int        // the number of admitted rolls
-	wrongNames map[person]int
-	needTitle  string // of the first need, in the matter that is in force
+	values       []*value
+	operators    map[string]*operator
+	roles        map[item][]string   // that the item's rule admits
+	tokens       map[string][]string // of each department's partner system; only the last is valid
+	signsSystems map[string]bool     // departments with a signed list
+	unrepaired   map[string]bool     // departments that have lost data, and whose administrator has not acted yet
+	exports      map[item]string     // the text in force
+	grants       map[item]string     // the ID of the one in force
+	matched      map[item]int        // the number of admitted rolls
+	wrongNames   map[person]int
+	needTitle    string // of the first need, in the matter that is in force
 
 	bases     []*basis
 	cases     []*caseFile

@@ -191,6 +191,9 @@ func (s *simulation) repair(dept string) {
 	for _, hold := range must(call(s.town, dept, admin.ListRestoreHolds, admin.None{})) {
 		must(call(s.town, dept, admin.ConfirmRestoreHold, hold.Name))
 	}
+	if s.signsSystems[dept] {
+		check(s.publishSystems(dept, bothAdministrators()))
+	}
 	if symptoms := s.symptoms(dept); len(symptoms) > 0 {
 		check(fmt.Errorf("doctor still finds %+v", symptoms))
 	}

@@ -80,6 +80,8 @@ func actions() []action {
 		{"return a change", 2, (*s).returnChange, nil},
 		{"suspend", 1, (*s).suspend, nil},
 		{"replace a token", 3, (*s).replaceToken, nil},
+		{"sign the systems", 2, (*s).signSystems, []string{"one officer"}},
+		{"revert a record", 3, (*s).revertRecord, nil},
 		{"try the tokens", 4, (*s).tryTokens, nil},
 		{"pass time", 1, (*s).passTime, nil},
 		{"back up", 1, (*s).backUp, nil},

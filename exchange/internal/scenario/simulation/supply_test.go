@@ -82,13 +82,17 @@ func (s *simulation) checkWatches() {
 
 // issue issues a licence or keeps a deposit.
 func (s *simulation) issue(st step) {
-	r := record{oneOf(s.rand, itemsOf(licenceItem, depositItem)...), st.person}
+	s.issueOf(st, record{oneOf(s.rand, itemsOf(licenceItem, depositItem)...), st.person})
+}
+
+func (s *simulation) issueOf(st step, r record) *value {
 	if held := len(s.valuesOf(r, "valid", "suspended")); held > 2 || held > 0 && r.item.kind == licenceItem {
 		panic(nothingToDo{})
 	}
 	v := s.newValue(r, "replaced") // until the node has it
 	s.store(v, st.attempts())
 	v.state = "valid"
+	return v
 }
 
 func (s *simulation) store(v *value, attempts int) {

@@ -45,11 +45,10 @@ func (r *Registry) Purge(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	rows, hasRows := r.vault.(rowVault)
-	if state, _ := l.stateAt(r.party.Clock()); !hasRows || !final(state) && state != exchange.LicenceExpired {
-		return errors.New("purge a licence: it has not ended, or the vault cannot delete it")
+	if state, _ := l.stateAt(r.party.Clock()); !final(state) && state != exchange.LicenceExpired {
+		return errors.New("purge a licence: it has not ended")
 	}
-	if err := rows.DropRow(l.Subject, l.Item, slotOf(key)); err != nil {
+	if err := r.storeRow(ctx, key, l, nil); err != nil {
 		return err
 	}
 	changes, err := r.purgeFiles(key, l)

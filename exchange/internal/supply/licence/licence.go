@@ -164,6 +164,10 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 			return none, err
 		}
 		r.party.Crash("licence-before-vault")
+	} else if !dryRun {
+		if err := r.replaceLost(ctx, key, l, f, item); err != nil {
+			return none, err
+		}
 	}
 	if dryRun {
 		return none, nil
@@ -279,6 +283,11 @@ func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f
 	if l.Material, err = r.materialID(ctx, l.ID); err != nil {
 		return l, err
 	}
+	return r.certify(l, f, item)
+}
+
+// certify signs the material of a line.
+func (r *Registry) certify(l licence, f exchange.LicenceForm, item exchange.CatalogueItem) (licence, error) {
 	cert, key, err := r.party.Signer("broker.IssueLicence")
 	if err != nil {
 		return l, err
@@ -294,8 +303,8 @@ func (r *Registry) newLicence(ctx context.Context, before licence, known bool, f
 	}
 	l.Files = filesOf(item, fields)
 	m, err := material.Issue(r.party.Engine, key, rand.Reader, material.Draft{Item: f.Item, Schema: item.Version, Subject: f.Subject, Issuer: r.party.Self,
-		Cert: cert, IssuedAt: now, ValidFrom: f.ValidFrom, ValidTo: f.ValidTo, Licence: true, Fields: fields,
-		ID: l.Material})
+		Cert: cert, IssuedAt: party.FromSeconds(l.IssuedAt), ValidFrom: f.ValidFrom, ValidTo: f.ValidTo,
+		Licence: true, Fields: fields, ID: l.Material})
 	if errors.Is(err, material.ErrDraft) {
 		return l, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.IssueLicence",
 			Msg: err.Error(), Hint: "see the API description for the fields of a licence", Err: err}
@@ -354,7 +363,7 @@ func (r *Registry) settle(ctx context.Context, key []byte) (l licence, err error
 	if l.Unplaced == nil && l.Unsaid == nil {
 		return l, nil
 	}
-	if err := r.store(key, l); err != nil {
+	if err := r.store(ctx, key, l); err != nil {
 		return l, err
 	}
 	r.party.Crash("licence-before-ledger")
@@ -420,6 +429,9 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 		return none, licenceError("/id", "another version or another licence is current",
 			"xinqiao licence show prints the current version")
 	case l.State == c.State && agreed: // again, after a failure perhaps
+		if err := r.rebuildRows(ctx, key, l); err != nil {
+			return none, err
+		}
 	case final(state) && state != c.State:
 		return none, licenceError("/state", "the licence was "+string(state)+", which is final", "issue a new one")
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:

@@ -2,7 +2,6 @@ package licence
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -116,14 +115,11 @@ func (r *Registry) checkRoom(item exchange.CatalogueItem, key []byte) error {
 
 // store brings the vault up to date with a line. A revoked licence among several is removed, so that the subject's
 // record does not grow without bound.
-func (r *Registry) store(key []byte, l licence) error {
-	rows, hasRows := r.vault.(rowVault)
+func (r *Registry) store(ctx context.Context, key []byte, l licence) error {
 	slot := slotOf(key)
 	switch {
-	case len(slot) > 0 && !hasRows:
-		return errors.New("store a licence: the vault keeps only one per subject")
 	case len(slot) > 0 && l.State == exchange.LicenceRevoked:
-		return rows.DropRow(l.Subject, l.Item, slot)
+		return r.storeRow(ctx, key, l, nil)
 	case l.Unplaced == nil:
 		return nil
 	}
@@ -132,7 +128,7 @@ func (r *Registry) store(key []byte, l licence) error {
 		return err
 	}
 	if len(slot) > 0 {
-		return rows.PlaceRow(l.Subject, slot, m)
+		return r.storeRow(ctx, key, l, &m)
 	}
 	return r.vault.Place(l.Subject, m)
 }

@@ -67,6 +67,25 @@ func (d *Dir) Path(name string) string {
 // CreateTemp creates a file for Rename that only its owner can read.
 func (d *Dir) CreateTemp() (*os.File, error) { return os.CreateTemp(d.root, "put-*.tmp") }
 
+// Replace atomically gives a path from Path its content. The change is durable after Sync.
+func (d *Dir) Replace(path string, content []byte) error {
+	f, err := d.CreateTemp()
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	if err == nil {
+		err = f.Sync()
+	}
+	if err = errors.Join(err, f.Close()); err == nil {
+		err = d.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+	return nil
+}
+
 // Rename moves a file to a path from Path, and creates its subdirectory. The change is durable after Sync.
 func (d *Dir) Rename(from, path string) error {
 	return d.change(path, from, func() error { return d.rename(from, path) })

@@ -22,6 +22,7 @@ type Supply struct {
 	Deposits *deposit.Keeper
 	Matches  *match.Service
 	Watches  *watch.Service
+	Vault    *sources.VaultCheck
 }
 
 // NewSupply wires the supply domain. mayAsk reports whether a calling system still has access.
@@ -42,9 +43,10 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	expireMatches := func(ctx context.Context) {
 		jobs.EveryBy(ctx, p.Log, p.Clock, time.Minute, "failed to delete expired matches", matches.Expire)
 	}
-	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Part: Part{
+	vault := sources.NewVaultCheck(b.Host, b.Broker.Licences())
+	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Vault: vault, Part: Part{
 		Jobs: []Job{src.Watch, b.Broker.LicenceLoop, b.whenCurrent(deposits.Run),
-			b.whenReconciled(b.whenCurrent(watches.Run)),
+			b.whenReconciled(b.whenCurrent(watches.Run)), vault.Run,
 			rolls.Run, b.whenReconciled(b.whenCurrent(matches.Run)), expireMatches},
 		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
 		Metrics: func(s metrics.Scrape) {
@@ -57,6 +59,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			f.Peer.Roll = rolls.Receive
 			f.API.Matches = matches
 			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
+			admin.CheckVault().Handle(f.Admin, NoInput(vault.Report))
 			admin.ReloadSources().Handle(f.Admin, NoInput(b.Publisher.ReloadSources))
 			admin.AcceptSource().Handle(f.Admin, src.Accept)
 			admin.ListLoads().Handle(f.Admin, caughtUp(b, anyCaller(src.Loads.List)))

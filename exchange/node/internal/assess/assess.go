@@ -23,6 +23,8 @@ type Facts struct {
 	Status      admin.ClusterStatus
 	Member      ledger.Member
 	RestoreTest time.Time // zero if there was none
+	SystemList  admin.SystemListStatus
+	Vault       admin.VaultReport
 }
 
 const notice = "本报告是软件自查结果，不是密评或等保测评结论，不表示信桥或本系统通过了任何认证。\n" +

@@ -25,6 +25,8 @@ func wellRun() Facts {
 			Standby: &admin.PairStatus{Paired: true, This: admin.HostStatus{State: admin.HostActive},
 				Other: &admin.HostStatus{State: admin.HostStandby}}}}
 	f.Config.TrustedProxies = []string{"10.0.0.1"}
+	f.SystemList.Version = 1
+	f.Vault.Checked = now
 	for _, role := range []exchange.AdminRole{"audit", "owner", "security", "system"} {
 		f.Member.Administrators = append(f.Member.Administrators, exchange.Administrator{Role: role})
 	}
@@ -67,6 +69,10 @@ func TestEachShortcomingFailsItsClause(t *testing.T) {
 		{"8.2 a)", operator, "未配置网关", func(f *Facts) { f.Config.TrustedProxies = nil }},
 		{"8.2 a)", operator, "TLS 1.3", func(f *Facts) { f.Config.Channel = "tls13" }},
 		{"8.4 a)", admin.NotMet, "counter", func(f *Facts) { f.Systems[0].Token = true }},
+		{"8.4 b)", met, "没有有效签名", func(f *Facts) { f.SystemList.Version = 0 }},
+		{"8.1.4.7 b)", met, "没有有效签名", func(f *Facts) { f.SystemList.Invalid = "one signer" }},
+		{"8.1.4.7 b)", met, "未通过核对", func(f *Facts) { f.Vault.Files.Count = 1 }},
+		{"8.4 g)", operator, "未通过核对", func(f *Facts) { f.Vault.Licences.Count = 1 }},
 		{"8.4 e)", operator, "仅由口令", func(f *Facts) { f.Status.Custody.MastersWrapped = false }},
 		{"8.4 e)", operator, "加密私钥保存在软件", func(f *Facts) { f.Status.Custody.EncInDevice = false }},
 		{"8.4 h)", met, "签名私钥保存在软件", func(f *Facts) { f.Status.Custody = nil }},

@@ -40,7 +40,7 @@ func (f Facts) accessAndAudit() []admin.Clause {
 func (f Facts) dataAndOperations() []admin.Clause {
 	return []admin.Clause{
 		clause("8.1.4.7 a)", "数据完整性：传输", builtIn("部门间的请求和响应均有 SM2 签名"), f.encryptedLinks()),
-		clause("8.1.4.7 b)", "数据完整性：存储", f.ledger(), recordRollback(), unsignedSystems()),
+		clause("8.1.4.7 b)", "数据完整性：存储", f.ledger(), f.recordRollback(), f.systemList()),
 		clause("8.1.4.8 a)", "数据保密性：传输", builtIn("部门间的响应端到端加密"), met(f.webTLS()), f.encryptedLinks()),
 		clause("8.1.4.8 b)", "数据保密性：存储", builtIn("内置数据源、访问明细和备份加密存储，业务系统的令牌只保存杂凑值"), f.exports(),
 			outside("HTTPS 私钥、口令文件和数据源凭据只靠文件权限保护", "将其置于加密存储上")),

@@ -116,12 +116,23 @@ func loginKeys() admin.Finding {
 	return lacking("工作人员以 SM2 挑战应答登录，但私钥是可复制的文件，不支持 UKey", "在网关或堡垒机上增加 UKey 认证，作为补偿措施")
 }
 
-func unsignedSystems() admin.Finding {
-	return lacking("node.yaml 中的业务系统清单没有签名，只是其变更记入台账", "对配置目录使用文件完整性保护产品，定期核对 xinqiao system history")
+func (f Facts) systemList() admin.Finding {
+	if f.SystemList.Version == 0 || f.SystemList.Invalid != "" {
+		return notMet("业务系统清单没有有效签名，只是其变更记入台账",
+			"请业务负责人和安全管理员运行 xinqiao system sign 并发布"+see("integrate/systems"))
+	}
+	return met(fmt.Sprintf("业务系统清单第 %d 版由两位管理员以 SM2 签署，运维人员单独只能移除系统或缩小其权限", f.SystemList.Version))
 }
 
-func recordRollback() admin.Finding {
-	return lacking("本地记录被改动可由 SM4-GCM 发现，但内置数据源的记录被删除或换回旧版本时无法发现", "限制数据目录的写权限，并使用文件完整性保护产品")
+func (f Facts) recordRollback() admin.Finding {
+	switch {
+	case f.Vault.Faulty():
+		return notMet("内置数据源未通过核对：有记录被删除、改动、换回旧版本或无法读取", "运行 xinqiao doctor 并修复"+see("operate/backup"))
+	case f.Vault.Checked.IsZero():
+		return operator("节点启动后对内置数据源的核对尚未完成", "稍后重新自查")
+	}
+	return met(fmt.Sprintf("本地记录被改动可由 SM4-GCM 发现；内置数据源的 %d 条记录与版本清单一致，被删除或换回旧版本的记录不予提供",
+		f.Vault.Records))
 }
 
 func (f Facts) population() admin.Finding {

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/internal/oversight/adminlog"
+	"xinqiao/exchange/internal/supply/manifest"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -73,6 +74,8 @@ type Host struct {
 	ReplicateFiles func() error
 	// ChangeVault, if set, makes each change of the vault.
 	ChangeVault vaultdir.Interceptor
+	// Manifest has the versions of the vault's records; see OpenManifest.
+	Manifest *manifest.Manifest
 
 	// Recalled is set once a peer has reported which tree heads this node may have cosigned.
 	Recalled atomic.Bool

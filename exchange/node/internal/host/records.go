@@ -2,6 +2,8 @@ package host
 
 import (
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/supply/manifest"
+	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger/store"
 )
@@ -40,11 +42,20 @@ func (r Records) Delete(kind string, key []byte) error {
 	return r.update([]store.Record{{Kind: kind, Key: key, Delete: true}})
 }
 
+// OpenManifest sets Manifest, which OpenVault needs.
+func (h *Host) OpenManifest(r Records) {
+	dir := vaultdir.New(h.Config.Vault)
+	dir.Intercept = h.ChangeVault
+	h.Manifest = manifest.New(records.NewDB(r, h.ID.Keys),
+		vaultdir.Versioned{Dir: dir, Keys: h.ID.Keys, Engine: h.ID.Engine})
+}
+
 // OpenVault opens the vault with its changes going through ChangeVault.
 func (h *Host) OpenVault() (*source.Vault, error) {
 	vault, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
 	if err == nil {
 		vault.Intercept(h.ChangeVault)
+		vault.UseManifest(h.Manifest)
 	}
 	return vault, err
 }

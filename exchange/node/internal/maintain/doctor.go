@@ -190,6 +190,8 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.sources(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
+	d.vault(ctx)
+	d.signedSystems(ctx)
 	d.published(ctx)
 	d.memberChanges(ctx)
 	d.unansweredBlocks(ctx)

@@ -184,6 +184,28 @@ func (s *Set) DropRow(subject exchange.Subject, item exchange.Item, slot []byte)
 	return now.Vault.DropRow(subject, item, slot)
 }
 
+// HasLicence is source.Vault.HasLicence.
+func (s *Set) HasLicence(subject exchange.Subject, item exchange.Item, slot []byte, id [16]byte,
+	parts []exchange.Part) (bool, error) {
+	now, done, err := s.take()
+	if err != nil {
+		return false, err
+	}
+	defer done()
+	return now.Vault.HasLicence(subject, item, slot, id, parts)
+}
+
+// RepairRows is source.Vault.RepairRows.
+func (s *Set) RepairRows(subject exchange.Subject, item exchange.Item, slot []byte, m *material.Material,
+	others [][16]byte) error {
+	now, done, err := s.take()
+	if err != nil {
+		return err
+	}
+	defer done()
+	return now.Vault.RepairRows(subject, item, slot, m, others)
+}
+
 // Reports returns the counts of what is loaded, and the single findings only of the items detailed.
 func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 	now, done, err := s.take()
