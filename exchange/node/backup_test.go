@@ -64,5 +64,6 @@ func TestErasedStaysErased(t *testing.T) {
 	wait.Until(t, "the restored node votes", func() bool {
 		return !replica.Rejoining(filepath.Join(requester.Data, "raft"))
 	})
+	t.Run("signed systems", func(t *testing.T) { signedSystems(t, n, demo.Zhujian) })
 	t.Run("rollbacks", func(t *testing.T) { rollbacks(t, n) })
 }

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
@@ -25,13 +25,14 @@ import (
 // A systemList is the calling systems of one department, whose operator adds and removes the system "archive".
 type systemList struct {
 	*network
-	t    *testing.T
-	dept exchange.Dept
-	base string // node.yaml without that system
+	t       *testing.T
+	dept    exchange.Dept
+	base    string // node.yaml without that system
+	expires time.Time
 }
 
 func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
-	l := systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config))}
+	l := systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config)), time.Now().AddDate(1, 0, 0)}
 	l.sign(exchange.OwnerAdmin, exchange.SecurityAdmin)
 	check(t, l.publish())
 
@@ -85,8 +86,8 @@ func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
 func (l systemList) configure(scopes string) {
 	text := l.base
 	if scopes != "" {
-		entry := fmt.Sprintf("- {name: archive, token_sm3: %x, scopes: [%s], expires: \"%d-01-01T00:00:00Z\"}\n",
-			gm.Emmansun().Sum([]byte("archive-token")), scopes, time.Now().Year()/100*100+100)
+		entry := fmt.Sprintf("- {name: archive, token_sm3: %x, scopes: [%s], expires: %q}\n",
+			gm.Emmansun().Sum([]byte("archive-token")), scopes, l.expires.Format(time.RFC3339))
 		text = strings.Replace(text, "\nsystems:\n", "\nsystems:\n"+entry, 1)
 	}
 	check(l.t, os.WriteFile(l.Site(l.dept).Config, []byte(text), 0o600))
@@ -104,7 +105,9 @@ func (l systemList) sign(roles ...exchange.AdminRole) {
 	for _, role := range roles {
 		next, err := governance.SystemSigning(gm.Emmansun(), l.dept, l.Config(l.t, l.dept).Rules, standing, l.Now())
 		check(l.t, err)
-		keys, err := demo.OpenAdministrator(l.Dir, l.dept, role)
+		dir := filepath.Join(l.NodeDir(l.dept), string(role))
+		passphrase := mustRead(l.t, filepath.Join(dir, "passphrase"))
+		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 		check(l.t, err)
 		check(l.t, errors.Join(next.Sign(keys), keys.Close()))
 	}
@@ -144,13 +147,8 @@ func (l systemList) appendHalfSigned() {
 
 func (l systemList) want(status int, when string) {
 	l.t.Helper()
-	req, err := http.NewRequestWithContext(soon(l.t), http.MethodGet, l.Site(l.dept).URL+"/api/v1/catalogue", nil)
-	check(l.t, err)
-	req.Header.Set("Authorization", "Bearer archive-token")
-	resp, err := l.HTTP.Do(req)
-	check(l.t, err)
-	defer resp.Body.Close()
-	if resp.StatusCode != status {
-		l.t.Fatalf("%s: got status %d, want %d", when, resp.StatusCode, status)
+	got, _ := l.Call(l.t, l.dept, http.MethodGet, "/api/v1/catalogue", "", nil, "Authorization", "Bearer archive-token")
+	if got != status {
+		l.t.Fatalf("%s: got status %d, want %d", when, got, status)
 	}
 }

@@ -41,7 +41,11 @@ func depositsLease(t *testing.T, c *client.Client, who exchange.Subject, scan st
 func depositsVaultFiles(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (n int) {
 	t.Helper()
 	err := filepath.WalkDir(c.Config(t, dept).Vault, func(path string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() && filepath.Ext(path) != ".item" {
+		if err != nil || e.IsDir() || filepath.Ext(path) == ".item" {
+			return err
+		}
+		const versionOnly = 44 // bytes that stay of deleted rows
+		if info, gone := e.Info(); gone == nil && (filepath.Ext(path) != ".rows" || info.Size() != versionOnly) {
 			n++
 		}
 		return err
@@ -208,6 +212,7 @@ func TestPrivacyDeposits(t *testing.T) {
 		}
 	})
 	t.Run("restore", func(t *testing.T) { depositsRestore(t, c, emptyVault) })
+	t.Run("rolled-back rows", func(t *testing.T) { depositsRolledBack(t, c) })
 	subjectsNowhere(t, c, depositsAddress, "canary-of-a-lease", "2031-05-31", demo.Wife().ID)
 }
 

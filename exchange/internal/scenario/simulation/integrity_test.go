@@ -88,7 +88,7 @@ func (s *simulation) revertRecord(st step) {
 			writeFile(path, before[path])
 		}
 	}
-	a, err := s.send(client.NewKey(), s.question(b, b.record, st.clerk))
+	a, err := s.system(requester).Once().Ask(s.ctx, client.NewKey(), s.question(b, b.record, st.clerk))
 	if err == nil {
 		s.accesses[access{b.record, b.number, a.Receipt.Index}] = true
 	}

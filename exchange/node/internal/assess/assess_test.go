@@ -91,9 +91,9 @@ func TestEachShortcomingFailsItsClause(t *testing.T) {
 		{"8.1.4.9 c)", met, "不能接管", func(f *Facts) { f.Status.Standby.Other.State = admin.HostUnreachable }},
 		{"8.1.4.9 c)", met, "可能停止", func(f *Facts) { f.Status.FailureTolerance = 0 }},
 		{"8.1.5.2", met, "空缺：审计管理员", func(f *Facts) { f.Member.Administrators[0].Until = f.Now.Unix() }},
-		{"8.1.5.4 d)", met, "未发往", func(f *Facts) { f.Status.Syslog = nil }},
-		{"8.1.5.4 d)", met, "refused", func(f *Facts) { f.Status.Syslog.Error = "refused" }},
-		{"8.1.5.4 d)", met, "积压", func(f *Facts) { f.Status.Syslog.OldestPending = f.Now.Add(-time.Hour) }},
+		{"8.1.5.4 d)", operator, "未发往", func(f *Facts) { f.Status.Syslog = nil }},
+		{"8.1.5.4 d)", operator, "refused", func(f *Facts) { f.Status.Syslog.Error = "refused" }},
+		{"8.1.5.4 d)", operator, "积压", func(f *Facts) { f.Status.Syslog.OldestPending = f.Now.Add(-time.Hour) }},
 	} {
 		f := wellRun()
 		if got := find(t, f, c.number); got.Verdict != c.before || strings.Contains(fmt.Sprint(got), c.fact) {

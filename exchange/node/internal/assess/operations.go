@@ -77,7 +77,8 @@ func (f Facts) syslog() admin.Finding {
 	case s.LastDelivery.IsZero():
 		return operator("已配置日志平台 "+s.Address+"，但节点启动后尚无投递记录", "稍后重新自查")
 	}
-	return met("审计事件正发往日志平台 " + f.Status.Syslog.Address)
+	return operator("审计事件正发往日志平台 "+f.Status.Syslog.Address+"；节点无法得知平台是否已解析并保存",
+		"在平台上检索到最近的事件，并核对 framing 设置"+see("operate/syslog"))
 }
 
 func (f Facts) expiries() admin.Finding {

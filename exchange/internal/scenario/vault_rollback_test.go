@@ -1,0 +1,71 @@
+package scenario_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
+)
+
+// depositsRolledBack puts older files of the wife's leases back. She has none at first.
+func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
+	keeper := c.Clients[demo.Renshe]
+	ctx := t.Context()
+	vaultFiles := func(pattern string) []string {
+		return must(filepath.Glob(filepath.Join(c.Config(t, demo.Renshe).Vault, "*", pattern)))(t)
+	}
+	snapshot := func() (revert func()) {
+		saved := map[string][]byte{}
+		for _, path := range vaultFiles("*.rows") {
+			saved[path] = must(os.ReadFile(path))(t)
+		}
+		return func() {
+			for path, content := range saved {
+				must(0, os.WriteFile(path, content, 0o600))(t)
+			}
+		}
+	}
+	keep := func(key string) string {
+		return must(keeper.Deposit(ctx, key, depositsLease(t, keeper, demo.Wife(), depositsScan+key)))(t).ID
+	}
+	wantFaults := func(files int, ids ...string) {
+		t.Helper()
+		got := must(admin.CheckVault().Call(ctx, c.Admin(t, demo.Renshe), admin.None{}))(t)
+		slices.Sort(ids)
+		slices.Sort(got.Licences.Names)
+		if got.Error != "" || got.Files.Count != files || !slices.Equal(got.Licences.Names, ids) {
+			t.Fatalf("got %+v, want %d files and %v", got, files, ids)
+		}
+	}
+
+	first := keep("kept-lease")
+	revert := snapshot()
+	lost := keep("lost-lease")
+	revert()
+	wantFaults(1, first, lost)
+	third := keep("later-lease")
+	wantFaults(1, first, lost, third) // a write does not hide the loss
+	must(keeper.WithdrawDeposit(ctx, lost))(t)
+	wantFaults(0)
+
+	revert = snapshot()
+	must(keeper.WithdrawDeposit(ctx, third))(t)
+	revert()
+	wantFaults(1, first)
+	must(keeper.ChangeLicence(ctx, exchange.LicenceChange{ID: first, State: exchange.LicenceValid, Reason: "repair"}))(t)
+	wantFaults(0)
+	c.Sync(t, demo.Zhujian)
+	if a := depositsReuse(t, c.Clients[demo.Zhujian]); len(a.Rows) != 1 {
+		t.Errorf("after the repair: %+v", a)
+	}
+
+	for _, path := range vaultFiles("*.part") {
+		must(0, os.Remove(path))(t)
+	}
+	wantFaults(0, first)
+}
