@@ -7,7 +7,7 @@ type VaultReport struct {
 	Checked  time.Time   `json:"checked,omitzero"` // when it began; zero until a check has ended
 	Records  int         `json:"records"`
 	Files    VaultFaults `json:"files"`           // rolled back, damaged or deleted, by path in the vault
-	Licences VaultFaults `json:"licences"`        // that cannot be served whole, by identifier
+	Licences VaultFaults `json:"licences"`        // and deposits that cannot be served whole, by id
 	Error    string      `json:"error,omitempty"` // why the check ended early
 }
 
@@ -23,4 +23,9 @@ func (r VaultReport) Faulty() bool { return r.Files.Count > 0 || r.Licences.Coun
 // CheckVault checks a small vault now. Of a large one it returns the last result, and checks again if that has faults.
 func CheckVault() Operation[None, VaultReport] {
 	return declare[VaultReport]("/vault/check", SocketUser, noInput())
+}
+
+// RepairVault rebuilds what the node's records suffice for, and returns the licences and deposits that stay lost.
+func RepairVault() Operation[None, VaultFaults] {
+	return withoutTimeout(declare[VaultFaults]("/vault/repair", SocketUser, noInput()))
 }

@@ -11,7 +11,6 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
@@ -25,9 +24,6 @@ var (
 		Msg: "the source has no record of the subject", Hint: "check the identifier with the applicant"}
 	// ErrPermit reports a permit that permits nothing, or nothing here.
 	ErrPermit = errors.New("the permit does not open this record")
-	// ErrDamaged reports a stored record that is not what was put there: changed,
-	// moved to another name, sealed by another keyring or, with a Manifest, rolled back or deleted.
-	ErrDamaged = lookup.ErrDamaged
 	// ErrMismatch reports a material that is not about the subject or item it is
 	// put or found under.
 	ErrMismatch = errors.New("the material is about another subject or item")

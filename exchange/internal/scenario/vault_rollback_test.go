@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -42,6 +41,12 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 			t.Fatalf("got %+v, want %d files and %v", got, files, ids)
 		}
 	}
+	repair := func(wantLost int) {
+		t.Helper()
+		if got := must(admin.RepairVault().Call(ctx, c.Admin(t, demo.Renshe), admin.None{}))(t); got.Count != wantLost {
+			t.Fatalf("still lost: got %+v, want %d", got, wantLost)
+		}
+	}
 
 	first := keep("kept-lease")
 	revert := snapshot()
@@ -57,7 +62,7 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 	must(keeper.WithdrawDeposit(ctx, third))(t)
 	revert()
 	wantFaults(1, first)
-	must(keeper.ChangeLicence(ctx, exchange.LicenceChange{ID: first, State: exchange.LicenceValid, Reason: "repair"}))(t)
+	repair(0)
 	wantFaults(0)
 	c.Sync(t, demo.Zhujian)
 	if a := depositsReuse(t, c.Clients[demo.Zhujian]); len(a.Rows) != 1 {
@@ -67,5 +72,6 @@ func depositsRolledBack(t *testing.T, c *nodetest.Cluster) {
 	for _, path := range vaultFiles("*.part") {
 		must(0, os.Remove(path))(t)
 	}
+	repair(1)
 	wantFaults(0, first)
 }

@@ -96,14 +96,12 @@ func (s *simulation) revertRecord(st step) {
 		s.violate(truthful, "a record that was rolled back or deleted is served", a)
 	}
 	if symptoms := s.symptoms(dept); !strings.Contains(fmt.Sprint(symptoms), v.id) {
-		check(fmt.Errorf("doctor does not name the lost licence: %v", symptoms))
+		s.violate(local, "doctor does not name a lost licence", symptoms)
 	}
 	if st.item.kind == licenceItem {
 		s.store(v, 1)
-	} else {
-		must(s.system(dept).WithdrawDeposit(s.ctx, v.id))
-		v.state = "revoked"
 	}
+	must(call(s.town, dept, admin.RepairVault, admin.None{}))
 	if report := must(call(s.town, dept, admin.CheckVault, admin.None{})); report.Faulty() {
 		check(fmt.Errorf("the vault is not repaired: %+v", report))
 	}

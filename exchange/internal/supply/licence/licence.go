@@ -429,9 +429,6 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 		return none, licenceError("/id", "another version or another licence is current",
 			"xinqiao licence show prints the current version")
 	case l.State == c.State && agreed: // again, after a failure perhaps
-		if err := r.rebuildRows(ctx, key, l); err != nil {
-			return none, err
-		}
 	case final(state) && state != c.State:
 		return none, licenceError("/state", "the licence was "+string(state)+", which is final", "issue a new one")
 	case state == exchange.LicenceExpired && c.State == exchange.LicenceValid:

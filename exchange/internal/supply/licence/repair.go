@@ -16,8 +16,8 @@ type repairableVault interface {
 	RepairRows(s exchange.Subject, item exchange.Item, slot []byte, m *material.Material, others [][16]byte) error
 }
 
-// CheckStored calls visit for each licence and deposit, and says whether the vault has lost it or an attachment.
-func (r *Registry) CheckStored(ctx context.Context, visit func(id string, lost bool)) error {
+// EachLost calls fn for each licence and deposit that the vault cannot serve whole, and yield between all.
+func (r *Registry) EachLost(ctx context.Context, yield func(context.Context), fn func(id string) error) error {
 	check := func(key []byte) (id string, lost bool, err error) {
 		defer r.lock(key)()
 		l, known, err := r.licences.Get(key)
@@ -27,8 +27,11 @@ func (r *Registry) CheckStored(ctx context.Context, visit func(id string, lost b
 		return l.ID, lost, err
 	}
 	return r.licences.Raw().Each(func(key, _ []byte) error {
+		yield(ctx)
 		id, lost, err := check(key)
-		visit(id, lost)
+		if lost {
+			err = fn(id)
+		}
 		return errors.Join(err, ctx.Err())
 	})
 }
@@ -98,8 +101,13 @@ func (r *Registry) storeRow(ctx context.Context, key []byte, l licence, m *mater
 	return vault.RepairRows(l.Subject, l.Item, slotOf(key), m, others)
 }
 
-// rebuildRows repairs the refused rows of a line's subject as far as that needs no form.
-func (r *Registry) rebuildRows(ctx context.Context, key []byte, l licence) error {
+// RebuildRows repairs the refused rows that a licence is one of, as far as that needs no form.
+func (r *Registry) RebuildRows(ctx context.Context, id string) error {
+	key, l, err := r.findLicence(id)
+	if err != nil {
+		return err
+	}
+	defer r.lock(key)()
 	vault, ok := r.vault.(repairableVault)
 	if !ok || len(slotOf(key)) == 0 {
 		return nil

@@ -43,7 +43,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	expireMatches := func(ctx context.Context) {
 		jobs.EveryBy(ctx, p.Log, p.Clock, time.Minute, "failed to delete expired matches", matches.Expire)
 	}
-	vault := sources.NewVaultCheck(b.Host, b.Broker.Licences())
+	vault := sources.NewVaultCheck(b.Host, b.Broker.Licences(), deposits)
 	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Vault: vault, Part: Part{
 		Jobs: []Job{src.Watch, b.Broker.LicenceLoop, b.whenCurrent(deposits.Run),
 			b.whenReconciled(b.whenCurrent(watches.Run)), vault.Run,
@@ -60,6 +60,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			f.API.Matches = matches
 			admin.ProbeSources().Handle(f.Admin, NoInput(src.Probe))
 			admin.CheckVault().Handle(f.Admin, NoInput(vault.Report))
+			admin.RepairVault().Handle(f.Admin, caughtUp(b, NoInput(vault.Repair)))
 			admin.ReloadSources().Handle(f.Admin, NoInput(b.Publisher.ReloadSources))
 			admin.AcceptSource().Handle(f.Admin, src.Accept)
 			admin.ListLoads().Handle(f.Admin, caughtUp(b, anyCaller(src.Loads.List)))

@@ -40,8 +40,9 @@ func (d *doctor) vault(ctx context.Context) {
 }
 
 func faultNames(f admin.VaultFaults) string {
-	if f.Count > len(f.Names) {
-		return strings.Join(f.Names, ", ") + ", …"
+	const shown = 5
+	if len(f.Names) > shown {
+		return strings.Join(f.Names[:shown], ", ") + ", …"
 	}
 	return strings.Join(f.Names, ", ")
 }

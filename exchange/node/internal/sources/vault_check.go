@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/node/internal/host"
 )
@@ -15,20 +16,22 @@ const (
 	retryVaultAfter = time.Minute
 	smallVault      = 20_000 // records; a report waits for the check of such a vault
 	reportWithin    = 10 * time.Second
-	faultsNamed     = 10
+	faultsNamed     = 10_000
 )
 
-// A VaultCheck finds the faults of the vault that no request has met yet. It is safe for concurrent use.
+// A VaultCheck finds the faults of the vault that no request has met yet, and repairs them on demand. It is safe for
+// concurrent use.
 type VaultCheck struct {
 	host     *host.Host
 	licences *licence.Registry
+	deposits *deposit.Keeper
 	requests chan chan struct{} // Run closes each after a check that began later
 	last     atomic.Pointer[admin.VaultReport]
 }
 
 // NewVaultCheck returns a check that needs Run.
-func NewVaultCheck(h *host.Host, licences *licence.Registry) *VaultCheck {
-	c := &VaultCheck{host: h, licences: licences, requests: make(chan chan struct{})}
+func NewVaultCheck(h *host.Host, licences *licence.Registry, deposits *deposit.Keeper) *VaultCheck {
+	c := &VaultCheck{host: h, licences: licences, deposits: deposits, requests: make(chan chan struct{})}
 	c.last.Store(&admin.VaultReport{})
 	return c
 }
@@ -63,23 +66,48 @@ func (c *VaultCheck) Run(ctx context.Context) {
 
 func (c *VaultCheck) check(ctx context.Context) admin.VaultReport {
 	report := admin.VaultReport{Checked: c.host.Clock()}
-	visit := func(faults *admin.VaultFaults, name string, faulty bool) {
-		c.host.Priority.Yield(ctx)
-		if faulty {
-			addFault(faults, name)
-		}
-	}
 	err := c.host.Manifest.Scan(ctx, func(path string, outdated bool) {
+		c.host.Priority.Yield(ctx)
 		report.Records++
-		visit(&report.Files, path, outdated)
+		if outdated {
+			addFault(&report.Files, path)
+		}
 	})
 	if err == nil {
-		err = c.licences.CheckStored(ctx, func(id string, lost bool) { visit(&report.Licences, id, lost) })
+		report.Licences, err = c.lost(ctx)
 	}
 	if err != nil {
 		report.Error = err.Error()
 	}
 	return report
+}
+
+// lost names deposits by the id with which they are withdrawn.
+func (c *VaultCheck) lost(ctx context.Context) (faults admin.VaultFaults, err error) {
+	err = c.licences.EachLost(ctx, c.host.Priority.Yield, func(name string) error {
+		if id, ok := deposit.IDOf(name); ok {
+			name = id.String()
+		}
+		addFault(&faults, name)
+		return nil
+	})
+	return faults, err
+}
+
+// Repair implements admin.RepairVault.
+func (c *VaultCheck) Repair(ctx context.Context) (admin.VaultFaults, error) {
+	err := c.licences.EachLost(ctx, c.host.Priority.Yield, func(name string) error {
+		if id, ok := deposit.IDOf(name); ok {
+			if err := c.deposits.Repair(ctx, id); err != nil {
+				return err
+			}
+		}
+		return c.licences.RebuildRows(ctx, name)
+	})
+	if err != nil {
+		return admin.VaultFaults{}, err
+	}
+	return c.lost(ctx)
 }
 
 func addFault(faults *admin.VaultFaults, name string) {
