@@ -207,6 +207,10 @@ func TestReadableCopyOfOFD(t *testing.T) {
 			t.Errorf("check %v: exit code %d: %s", flags, code, text)
 		}
 	}
+	if code, text := exits(t, "xinqiao", "copy", "check", out+".missing", "--root", root); code != 3 ||
+		!strings.Contains(text, "cannot open the copy") {
+		t.Errorf("check a missing file: exit code %d: %s", code, text)
+	}
 	r.issueSealed(t, doc)
 	names, files := unpackCopy(t, out)
 	if !bytes.Equal(files["original.ofd"], r.original) {
@@ -237,6 +241,13 @@ func (r readableRig) issueSealed(t *testing.T, doc sealtest.Files) {
 	}
 	if code, text := issue(); code != 0 || !strings.Contains(text, "intact and trusted") {
 		t.Errorf("issue: exit code %d: %s", code, text)
+	}
+	table := filepath.Join(t.TempDir(), "licences.csv")
+	writeFile(t, table, "subject,serial,scan\n"+demo.Wife().ID+",3,scan.pdf\n")
+	if code, text := exits(t, "xinqiao", "licence", "import", table, "--item", string(demo.AssistanceCertificate),
+		"--type", "11990100MB1A000221001", "--config", r.Site(demo.Minzheng).Config); code == 0 ||
+		!strings.Contains(text, "licence issue --file scan=PATH") {
+		t.Errorf("import an attachment: exit code %d: %s", code, text)
 	}
 	doc.Replace(sealtest.Page, "1450", "9450")
 	if code, text := issue(); code == 0 || !strings.Contains(text, "“测试专用章”：签章后被改动（"+sealtest.Page) {

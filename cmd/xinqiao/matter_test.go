@@ -12,6 +12,7 @@ import (
 	"xinqiao/deploy"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/sealtest"
 )
 
 // TestMattersAndDepositsByHand follows the manual's pages as the staff of renshe would.
@@ -74,9 +75,11 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 	writeFile(t, in("lease.pdf"), "%PDF-1.7\n%%EOF\n")
 	add := []string{"add", "--item", "deposit/lease", "--subject-file", in("who"), "--field", "address=示例路1号",
 		"--field", "ends_on=2027-12-31", "--file", "scan=" + in("lease.pdf"), "--evidence", in("lease.pdf"),
-		"--officer", "op-0417", "--officer", "op-0502", "--get", "id"}
+		"--officer", "op-0417", "--officer", "op-0502"}
 	deposit(cli.ExitFailed, "check the value of --until", add...)
-	id := deposit(0, "^[0-9a-f]{32}\n", append(add, "--until", "365d")...)
+	id := deposit(0, "^[0-9a-f]{32}\n", append(add, "--until", "365d", "--get", "id")...)
 	deposit(0, `(?s)`+id+`.*示例路1号`, "list", "--subject-file", in("who"), "--officer", "op-0417")
 	deposit(0, "state +revoked", "withdraw", id)
+	writeFile(t, in("lease.pdf"), string(sealtest.Document().Zip()))
+	deposit(0, `keepUntil .*\nseal +scan: no seal\n`, append(add, "--until", "365d")...)
 }

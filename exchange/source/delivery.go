@@ -185,7 +185,7 @@ func (t *tableItem) piece(part exchange.Part, n int) ([]byte, error) {
 			Msg:  "the holder has restarted or reloaded its sources since it prepared the table",
 			Hint: "send a new request with a new key"}
 	case n < 0 || n > part.Count():
-		return nil, notTaken("it has no piece %d", n)
+		return nil, notTaken("the file has no piece %d", n)
 	case n == part.Count():
 		return file.hashes, nil
 	}

@@ -129,7 +129,7 @@ func (s *shelf) piece(ctx context.Context, p exchange.Part, n int) ([]byte, erro
 	case v == nil:
 		return nil, fmt.Errorf("%w: the file was not asked for, or has changed since", ErrNoRecord)
 	case n < 0 || n > p.Count():
-		return nil, notTaken("it has no piece %d", n)
+		return nil, notTaken("the file has no piece %d", n)
 	case n == p.Count():
 		return v.hashes, nil
 	}

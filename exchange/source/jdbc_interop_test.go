@@ -73,6 +73,7 @@ func TestJDBCExporter(t *testing.T) {
 	run("values from an old driver", pg+"driver_class = OldDriver\n", (*exporter).testValues)
 	run("values from MariaDB", "", (*exporter).testMariaDB)
 	run("refusals", pg, (*exporter).testRefusals)
+	run("wrong driver", "url = jdbc:h2:mem:\n", (*exporter).testWrongDriver)
 	run("no rows", pg+"allow_empty = true\n", (*exporter).testNoRows)
 	run("interruptions", pg, func(x *exporter) { x.testInterruptions(db) })
 	run("kills at each rename", pg, (*exporter).testRenames)
@@ -218,6 +219,16 @@ func (x *exporter) testRefusals() {
 	x.fail(jdbcMillion+"generate_series(0, 9999) x", "", "IOException")
 	x.wantInForce("old")
 	x.wantNoLeftovers()
+}
+
+func (x *exporter) testWrongDriver() {
+	for class, want := range map[string]string{"": "no driver in driver_jar",
+		"driver_class = a.B": "no JDBC driver a.B", "driver_class = java.lang.String": "no JDBC driver java"} {
+		cmd := x.command("SELECT 1", "driver_jar = /usr/share/java/postgresql.jar\n"+class)
+		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 2 || !strings.Contains(string(out), want) {
+			x.t.Errorf("got %v: %s, want exit code 2: %s", err, out, want)
+		}
+	}
 }
 
 func (x *exporter) testNoRows() {

@@ -28,7 +28,8 @@ var ErrPart = errors.New("the file is not taken")
 
 // notTaken says what is wrong with a file.
 func notTaken(format string, args ...any) error {
-	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "source.Part", Msg: "the file is not taken: " + fmt.Sprintf(format, args...),
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "source.Part",
+		Msg:  fmt.Sprintf(format, args...),
 		Hint: "send a PDF, OFD, PNG or JPEG file as it is on your disk", Err: ErrPart}
 }
 
@@ -58,7 +59,7 @@ func describe(e gm.Engine, r io.Reader) (p exchange.Part, hashes []byte, err err
 			p.Type = typeOf(buf[:n])
 		}
 		if p.Size += int64(n); p.Type == "" || p.Size > exchange.MaxPart {
-			return p, nil, notTaken("it is no PDF, OFD, PNG or JPEG file, or longer than %d bytes", exchange.MaxPart)
+			return p, nil, notTaken("the file is no PDF, OFD, PNG or JPEG file, or longer than %d bytes", exchange.MaxPart)
 		}
 		if n > 0 {
 			whole.Write(buf[:n])
@@ -95,7 +96,7 @@ func (v *Vault) partPlace(s exchange.Subject, item exchange.Item, p exchange.Par
 // be what p says. The pieces are sealed each for itself, so no file is ever in memory.
 func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Part, r io.Reader) (err error) {
 	if known, ok := exchange.ParsePart(p.String()); !ok || known != p || p.Type == exchange.TableType {
-		return notTaken("its description is malformed")
+		return notTaken("the file's description is malformed")
 	}
 	name, tag, err := v.partPlace(s, item, p)
 	if err != nil {
@@ -142,10 +143,10 @@ func (v *Vault) sealPieces(w io.Writer, tag gm.Digest, p exchange.Part, r io.Rea
 	for n := range p.Count() {
 		b := buf[:p.Length(n)]
 		if _, err := io.ReadFull(r, b); err != nil {
-			return notTaken("it ends before its size is reached")
+			return notTaken("the file ends before its size is reached")
 		}
 		if n == 0 && typeOf(b) != p.Type {
-			return notTaken("it does not begin as %s does", p.Type)
+			return notTaken("the file does not begin as %s does", p.Type)
 		}
 		whole.Write(b)
 		crc.Write(b)
@@ -156,11 +157,11 @@ func (v *Vault) sealPieces(w io.Writer, tag gm.Digest, p exchange.Part, r io.Rea
 		}
 	}
 	if _, err := io.ReadFull(r, buf[:1]); !errors.Is(err, io.EOF) {
-		return notTaken("it goes on behind its size")
+		return notTaken("the file goes on behind its size")
 	}
 	list := v.engine.Sum(hashes)
 	if hex.EncodeToString(whole.Sum(nil)) != p.Hash || hex.EncodeToString(list[:]) != p.Pieces || crc.Sum32() != p.CRC {
-		return notTaken("it has another hash than is said")
+		return notTaken("the file has another hash than is said")
 	}
 	return v.sealPiece(w, tag, p.Count(), hashes)
 }
@@ -209,7 +210,7 @@ func (v *Vault) DropPart(s exchange.Subject, item exchange.Item, p exchange.Part
 // pieceOf finds a piece by the lengths of those before it.
 func (v *Vault) pieceOf(f io.ReaderAt, tag gm.Digest, p exchange.Part, n int) ([]byte, error) {
 	if n < 0 || n > p.Count() {
-		return nil, notTaken("it has no piece %d", n)
+		return nil, notTaken("the file has no piece %d", n)
 	}
 	var length [4]byte
 	for at, i := int64(0), 0; ; i++ {
@@ -246,7 +247,7 @@ const (
 // checkArchive refuses an archive that unpacks outside of its folder or into more than anybody
 // expects. Its directory is bounded before it is read.
 func checkArchive(r io.ReaderAt, size int64) error {
-	bad := func(why string) error { return notTaken("the archive in it %s", why) }
+	bad := func(why string, args ...any) error { return notTaken("the file's archive "+why, args...) }
 	const end = 22 // the record that ends an archive, without its comment
 	tail := make([]byte, min(size, end+math.MaxUint16))
 	if _, err := r.ReadAt(tail, size-int64(len(tail))); err != nil {
@@ -269,23 +270,33 @@ func checkArchive(r io.ReaderAt, size int64) error {
 		return bad("does not read")
 	}
 	var packed, unpacked uint64
-	seen, root := map[string]bool{}, false
+	var nested string
+	seen := map[string]bool{}
 	for _, f := range z.File {
 		name := strings.TrimSuffix(f.Name, "/")
 		if !utf8.ValidString(name) { // Windows names entries in GBK
 			name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 		}
-		if !fs.ValidPath(name) || strings.ContainsAny(f.Name, "\\:") ||
-			seen[name] || f.Mode()&^(fs.ModeDir|fs.ModePerm) != 0 {
-			return bad("has an entry that leads out of it, or stands twice")
+		switch {
+		case strings.Contains(f.Name, `\`):
+			return bad("has backslashes in the entry %#.100q: zip it with forward slashes", name)
+		case !fs.ValidPath(name) || strings.Contains(f.Name, ":") || f.Mode()&^(fs.ModeDir|fs.ModePerm) != 0:
+			return bad("has the entry %#.100q, which leads out of it", name)
+		case seen[name]:
+			return bad("has the entry %#.100q twice", name)
+		case strings.HasSuffix(name, "/OFD.xml"):
+			nested = name
 		}
-		seen[name], root = true, root || name == "OFD.xml"
+		seen[name] = true
 		if packed, unpacked = packed+f.CompressedSize64, unpacked+f.UncompressedSize64; packed > uint64(size) || unpacked > maxUnpacked {
 			return bad("unpacks into more than a document has")
 		}
 	}
-	if !root {
-		return bad("is no OFD document")
+	switch {
+	case seen["OFD.xml"]:
+		return nil
+	case nested != "":
+		return bad("has %#.100q, but OFD.xml must be at the top: zip the folder's contents", nested)
 	}
-	return nil
+	return bad("is no OFD document: it has no OFD.xml")
 }

@@ -46,3 +46,20 @@ func FuzzArchiveComment(f *testing.F) {
 		}
 	})
 }
+
+func TestArchiveRefusalNamesCause(t *testing.T) {
+	t.Parallel()
+	for want, names := range map[string][]string{
+		"backslashes in the entry `Doc_0\\a.xml`":      {"OFD.xml", `Doc_0\a.xml`},
+		"`证照/OFD.xml`, but OFD.xml must be at the top": {"证照/OFD.xml"},
+		`"../\x1b", which leads out`:                   {"../\x1b"},
+		"`a` twice":                                    {"a", "a"},
+		"no OFD.xml":                                   {"a"},
+	} {
+		file := archive(t, 10, names...)
+		err := checkArchive(bytes.NewReader(file), int64(len(file)))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Count(err.Error(), ErrPart.Error()) != 1 {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func (v *Vault) stagePlace(id [16]byte, n int) (name string, aad []byte, err err
 // type is taken is ErrPart with its first piece.
 func (v *Vault) Stage(id [16]byte, n int, b []byte) error {
 	if n == 0 && typeOf(b) == "" {
-		return notTaken("it is none of these")
+		return notTaken("the file is no PDF, OFD, PNG or JPEG file")
 	}
 	name, aad, err := v.stagePlace(id, n)
 	if err != nil {

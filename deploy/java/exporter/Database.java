@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
 /** Streams the query's result from one read-only transaction, which is never committed. */
@@ -63,6 +64,18 @@ final class Database {
         }
         ClassLoader loader = new URLClassLoader(jars);
         Thread.currentThread().setContextClassLoader(loader);
+        try {
+            return findDriver(loader);
+        } catch (ClassNotFoundException | ClassCastException | NoSuchMethodException e) {
+            throw new Failure.NoDriver("driver_jar has no JDBC driver " + settings.driverClass
+                    + ": correct driver_class or driver_jar");
+        } catch (ReflectiveOperationException | LinkageError | ServiceConfigurationError e) {
+            throw new Failure.NoDriver("the driver does not load: check that driver_jar lists all its jars, and that "
+                    + "they suit this Java version: " + Main.explain(e, settings));
+        }
+    }
+
+    private Driver findDriver(ClassLoader loader) throws Exception {
         Iterable<Driver> drivers = settings.driverClass == null ? ServiceLoader.load(Driver.class, loader)
                 : Collections.singleton((Driver) loader.loadClass(settings.driverClass).getConstructor().newInstance());
         for (Driver driver : drivers) {
@@ -70,7 +83,7 @@ final class Database {
                 return driver;
             }
         }
-        throw new Failure("no driver in driver_jar accepts url: correct it, or set driver_class");
+        throw new Failure.NoDriver("no driver in driver_jar accepts url: correct it, or set driver_class");
     }
 
     private Properties properties() {

@@ -45,7 +45,7 @@ public final class Main {
         } catch (Exception e) {
             Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
             print(System.err, "xinqiao-export: " + explain(cause, settings));
-            return 1;
+            return cause instanceof Failure.NoDriver ? 2 : 1;
         }
     }
 
@@ -79,7 +79,7 @@ public final class Main {
         }
     }
 
-    private static String explain(Throwable e, Settings settings) {
+    static String explain(Throwable e, Settings settings) {
         String state = e instanceof SQLException ? String.valueOf(((SQLException) e).getSQLState()) : "";
         if (e instanceof Failure) {
             return e.getMessage();

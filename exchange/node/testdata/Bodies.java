@@ -59,6 +59,11 @@ final class Bodies {
             written("notAfter", time, "'1994-03-11T16:00:00Z'");
             written("value", time, "'1994-03-12T00:00:00+08:00'");
         }
+        for (int year : new int[] {1899, 1900, 1901}) {
+            String want = "'" + year + "-01-01T00:00:00+08:00'";
+            written("value", new GregorianCalendar(year, Calendar.JANUARY, 1).getTime(), want);
+            written("value", LocalDate.of(year, 1, 1).atStartOfDay(TimeZone.getDefault().toZoneId()), want);
+        }
         written("v", Arrays.asList(Year.of(2025), YearMonth.of(2025, 1), Period.ofDays(3)), "['2025','2025-01','P3D']");
         refused("expect", OffsetDateTime.parse("1994-03-12T00:00+09:00"), "/expect");
         TimeZone.setDefault(TimeZone.getTimeZone("UTC"));

@@ -54,7 +54,7 @@ func Read(name string) (c Parts, err error) {
 	}
 	file, err := os.Open(name)
 	if err != nil {
-		return bad(err.Error())
+		return c, cli.Errorf("cannot open the copy %s: %w", name, errors.Unwrap(err))
 	}
 	defer file.Close()
 	info, err := file.Stat()

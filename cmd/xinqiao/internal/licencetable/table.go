@@ -73,11 +73,25 @@ func (t Table) columns(r *table.Reader) (map[int]exchange.CatalogueField, error)
 	}
 	for i, name := range r.Columns() {
 		if columns[i].Name == "" && normalize.Trim(name) != "" {
-			return nil, cli.Hintf(cli.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item),
-				"remove it, or rename it to one of %s", strings.Join(known, ", "))
+			return nil, t.refuseColumn(name, known)
 		}
 	}
 	return columns, nil
+}
+
+func (t Table) refuseColumn(name string, known []string) error {
+	for _, field := range t.Item.Fields {
+		switch header := normalize.Trim(name); {
+		case !strings.EqualFold(header, string(field.Name)) && header != field.Title:
+		case field.Name == exchange.ECertField:
+			return cli.Errorf("column %q is filled in by the node: remove it", name)
+		case field.Type == exchange.PartType:
+			return cli.Hintf(cli.Errorf("column %q is an attachment, which cannot be imported", name),
+				"remove it, or use xinqiao licence issue --file %s=PATH", string(field.Name))
+		}
+	}
+	return cli.Hintf(cli.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item),
+		"remove it, or rename it to one of %s", strings.Join(known, ", "))
 }
 
 func (t Table) form(columns map[int]exchange.CatalogueField, row table.Row) (

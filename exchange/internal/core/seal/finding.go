@@ -66,7 +66,7 @@ func (r reason) text() lang.Text {
 		noSeal:         {EN: "it is a signature but no seal", ZH: "这是数字签名，不是电子印章"},
 		otherForm:      {EN: "its format or algorithm is not supported", ZH: "不支持其格式或算法"},
 		partial:        {EN: "it does not cover FILE", ZH: "FILE 不在其保护范围内"},
-		rewritten:      {EN: "a later signature has rewritten FILE", ZH: "其后的签名重写了 FILE"},
+		rewritten:      {EN: "FILE was rewritten after this seal", ZH: "FILE 在本次签章后被重写"},
 		edited:         {EN: "FILE differs from what was sealed", ZH: "FILE 与签章时不一致"},
 		missing:        {EN: "FILE is missing or damaged", ZH: "FILE 缺失或已损坏"},
 		badSignature:   {EN: "the signature in FILE is invalid", ZH: "FILE 中的签名无效"},

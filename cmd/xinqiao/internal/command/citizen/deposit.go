@@ -2,7 +2,9 @@ package citizen
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"os"
 	"strings"
@@ -27,7 +29,7 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
     --until 365d --field address=示例路1号 --field ends_on=2027-12-31 --file scan=lease.pdf \
     --evidence signed.pdf --officer op-1 --officer op-2`,
 			Method: http.MethodPost, Path: "/api/v1/deposits", Finish: uploadDepositFiles,
-			FinishWithin: 10 * time.Minute,
+			FinishWithin: 10 * time.Minute, Print: cli.Decoded(printDeposit),
 			Fields: []cli.Field{
 				apiform.TextField("item", "catalogue `item`, such as deposit/lease"),
 				subject,
@@ -58,6 +60,14 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
 			Example: "  xinqiao deposit withdraw 0123456789abcdef0123456789abcdef",
 			Method:  http.MethodDelete, Path: "/api/v1/deposits/{id}"},
 	})...)
+}
+
+func printDeposit(cmd *cobra.Command, w io.Writer, d exchange.Deposit) {
+	seals := d.Seals
+	d.Seals = nil
+	fields, _ := json.Marshal(d) // it was decoded from JSON
+	cli.PrintFields(w, "", fields)
+	cli.PrintSeals(cmd, w, seals)
 }
 
 // depositFiles is where the form has the paths of files until they are uploaded.

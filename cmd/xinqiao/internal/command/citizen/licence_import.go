@@ -126,7 +126,6 @@ func (f *licenceImport) print(cmd *cobra.Command, rows []licencetable.Row) error
 					r.Refused.Hint)
 			case r.Licence != nil:
 				cli.Printf(cmd, w, "%d\tissued\t%s\n", r.Line, r.Licence.ID)
-				cli.PrintSeals(cmd, w, r.Licence.Seals)
 			default:
 				cli.Printf(cmd, w, "%d\tconforms\t\n", r.Line)
 			}

@@ -63,6 +63,11 @@ final class Times {
 
     private static ZonedDateTime inChina(String pointer, ZonedDateTime time) {
         ZonedDateTime china = time.withZoneSameInstant(CHINA);
+        if (china.getOffset().getTotalSeconds() % 60 != 0) { // local mean time, until 1901: RFC 3339 has no seconds
+            ZoneOffset standard = ZoneOffset.ofHours(8);
+            china = time.getOffset().equals(china.getOffset())
+                    ? time.withZoneSameLocal(standard) : time.withZoneSameInstant(standard);
+        }
         if (!china.toLocalDate().equals(time.toLocalDate())) {
             throw Values.refusal(pointer, "this time is on another day in China: pass a LocalDate, or text");
         }
