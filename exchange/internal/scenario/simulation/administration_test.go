@@ -3,10 +3,11 @@
 package simulation
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"time"
 
@@ -47,10 +48,15 @@ func (s *simulation) publish(st step, dept string, change func() error) bool {
 	err := change()
 	if st.slip == "" {
 		check(err)
-	} else if !reflect.DeepEqual(before, s.standing(dept).Rules.Bundles) {
+	} else if !maps.EqualFunc(before, s.standing(dept).Rules.Bundles, sameBundle) {
 		s.violate(twoSign, "one administrator was enough", st)
 	}
 	return st.slip == ""
+}
+
+// sameBundle ignores the order of suspensions, which is not defined.
+func sameBundle(a, b governance.HeldBundle) bool {
+	return a.Serial == b.Serial && bytes.Equal(a.Content, b.Content) && maps.Equal(a.Suspended(), b.Suspended())
 }
 
 func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) error {

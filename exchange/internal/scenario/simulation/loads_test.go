@@ -220,8 +220,8 @@ func (s *simulation) uploadExport(st step) {
 	s.deliverChange(st.record())
 	before := s.exports[st.item]
 	old := s.valuesOf(st.record(), "valid")[0]
-	next := s.newValue(st.record(), "replaced") // until both have signed
-	text := strings.Replace(before, old.text, next.text, 1)
+	next := s.newValue(st.record(), "replaced")             // until both have signed
+	text := strings.ReplaceAll(before, old.text, next.text) // the address has it too
 	address := s.submitUpload(st.item, text)
 	if n%7 == 1 {
 		s.interrupt(st, holder, false)

@@ -95,6 +95,8 @@ func (s *simulation) signSuccession(it item, to string) {
 // inherit does what the manual asks of a successor and its requester.
 func (s *simulation) inherit(it item) {
 	cfg := s.config(it.holder)
+	// A loss of data may have taken an earlier inheritance out of the file. It is drafted again once the ledger agrees.
+	must(call(s.town, it.holder, admin.PublishCatalogue, admin.None{}))
 	standing := must(call(s.town, it.holder, admin.Standing, admin.StandingQuery{Estates: true}))
 	requests := s.t.TempDir()
 	paths := must(node.DraftInheritance(cfg, standing, requests, s.Now()))
