@@ -135,6 +135,9 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	}
 	// An outdated file cannot be published, so it is signed again even if nothing differs from the ledger.
 	same := maps.EqualFunc(last.Files, files, bytes.Equal) && !Outdated(d.dir, kind, d.standing, d.now)
+	if kind == rule.KindSystems && was.Version > d.standing.Rules.Bundles[kind].Serial {
+		same = same && d.now.Sub(time.Unix(was.NotBefore, 0)) <= rule.PublishWithin // it never comes up for renewal
+	}
 	if same && (was.Version == 0 || d.now.Add(RenewalWindow).Before(time.Unix(was.NotAfter, 0))) {
 		return nil, nil // nothing was written, or nothing has changed
 	}

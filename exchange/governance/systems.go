@@ -78,5 +78,15 @@ func SystemSigning(e gm.Engine, dept exchange.Dept, rules string, s Standing, no
 	case s.Rules.Systems == nil:
 		return nil, errors.New("only a running node can list its systems: start it, or use a new --standing")
 	}
-	return d.next(rule.KindSystems, map[string][]byte{rule.SystemsFile: s.Rules.Systems})
+	next, err := d.next(rule.KindSystems, map[string][]byte{rule.SystemsFile: s.Rules.Systems})
+	if next == nil {
+		return nil, err
+	}
+	// Signers see the changes from the list in force, not from one that they signed and that was never published.
+	next.Last = nil
+	inForce, m, err := rule.DecodeSigned(s.Rules.Bundles[rule.KindSystems].Content)
+	if err == nil && signedBefore(e, dept, rule.KindSystems, inForce, m, s.Origin, d.known) {
+		next.Last = inForce.Files
+	}
+	return next, nil
 }

@@ -46,7 +46,13 @@ func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
 	if err := l.publish(); !strings.Contains(fmt.Sprint(err), "changed since they were signed") {
 		t.Fatalf("edited after signing: %v", err)
 	}
+	if before, _ := governance.DecodeSystems(l.next(l.Now()).Last); len(before) != 1 {
+		t.Errorf("signers compare with an unpublished list: %+v", before)
+	}
 	l.configure("catalogue")
+	if l.next(l.Now()) != nil || l.next(l.Now().Add(rule.PublishWithin)) == nil {
+		t.Error("an unpublished list must be signed again after a week, and not before")
+	}
 	check(t, l.publish())
 	l.want(http.StatusOK, "signed")
 
@@ -99,17 +105,21 @@ func (l systemList) reload(scopes string) {
 	check(l.t, err)
 }
 
-func (l systemList) sign(roles ...exchange.AdminRole) {
+func (l systemList) next(now time.Time) *governance.Signing {
 	standing, err := admin.Standing().Call(soon(l.t), l.Admin(l.t, l.dept), admin.StandingQuery{Rules: true})
 	check(l.t, err)
+	next, err := governance.SystemSigning(gm.Emmansun(), l.dept, l.Config(l.t, l.dept).Rules, standing, now)
+	check(l.t, err)
+	return next
+}
+
+func (l systemList) sign(roles ...exchange.AdminRole) {
 	for _, role := range roles {
-		next, err := governance.SystemSigning(gm.Emmansun(), l.dept, l.Config(l.t, l.dept).Rules, standing, l.Now())
-		check(l.t, err)
 		dir := filepath.Join(l.NodeDir(l.dept), string(role))
 		passphrase := mustRead(l.t, filepath.Join(dir, "passphrase"))
 		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 		check(l.t, err)
-		check(l.t, errors.Join(next.Sign(keys), keys.Close()))
+		check(l.t, errors.Join(l.next(l.Now()).Sign(keys), keys.Close()))
 	}
 }
 

@@ -112,6 +112,9 @@ func (v *Vault) writeRows(subject exchange.Subject, item exchange.Item, rows []s
 		return fmt.Errorf("put rows of %s: %w", item, err)
 	}
 	if len(rows) == 0 {
+		if _, err := v.records.Read(name); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
 		if err := write(name, nil); err != nil {
 			return fmt.Errorf("delete rows of %s: %w", item, err)
 		}

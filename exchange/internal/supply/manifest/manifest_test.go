@@ -130,6 +130,18 @@ func TestUnlistedVersionsAreAdopted(t *testing.T) {
 	want(t, m, name, "rolled back since", lookup.ErrDamaged)
 }
 
+func TestSampleFindsALostDirectory(t *testing.T) {
+	m := open(t)
+	marker := strings.TrimSuffix(fileName(7), ".rec") + vaultdir.ItemSuffix
+	put(t, m, marker, []byte{})
+	want(t, m, marker, "an item's marker", nil)
+	check(t, os.RemoveAll(filepath.Dir(m.files.Dir.Path(marker))))
+	check(t, m.Sample())
+	if got := m.Refused(); got != vaultdir.Sharded(marker) {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestReadsDuringWrites(t *testing.T) {
 	m := open(t)
 	write(t, m, fileName(1), body("a"))

@@ -13,7 +13,10 @@ import (
 	"xinqiao/exchange/internal/supply/vaultdir"
 )
 
-const raiseBatch = 1024
+const (
+	shards     = 256
+	raiseBatch = 1024
+)
 
 // Scan compares every file and entry, and lists the files that have no entry yet. It calls visit for each, with the
 // file's path in the vault. It keeps the names of one subdirectory in memory.
@@ -24,7 +27,7 @@ func (m *Manifest) Scan(ctx context.Context, visit func(path string, outdated bo
 	if err != nil {
 		return err
 	}
-	for shard := range 256 {
+	for shard := range shards {
 		names, err := m.names(fmt.Sprintf("%02x", shard), unmigrated)
 		if err != nil {
 			return err
@@ -69,6 +72,20 @@ func (m *Manifest) names(shard string, unmigrated []string) ([]string, error) {
 	})
 	slices.Sort(names)
 	return slices.Compact(names), err
+}
+
+// Sample reads one file of each subdirectory, so that Refused shows a larger loss without a Scan.
+func (m *Manifest) Sample() error {
+	for shard := range shards {
+		err := m.entries.EachFrom(fmt.Appendf(nil, "%02x", shard), func(name, _ []byte) error {
+			_, _ = m.Read(string(name)) // it notes a refusal, and Scan reports other errors
+			return records.ErrStop
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Refused returns the path of a file that Read has refused since the last whole Scan began, or "".

@@ -66,6 +66,9 @@ func (f Versioned) ReadVersion(name string) (body []byte, v Version, err error) 
 		return nil, v, err
 	}
 	defer file.Close()
+	if filepath.Ext(name) == ItemSuffix { // it only has to exist
+		return nil, v, nil
+	}
 	content, err := io.ReadAll(io.LimitReader(file, int64(headerSize+MaxBody+1)))
 	if err != nil {
 		return nil, v, err
@@ -120,7 +123,7 @@ func (f Versioned) Write(name string, body []byte) error {
 	return err
 }
 
-// Names lists the files in a subdirectory, or at the top if shard is empty.
+// Names lists the records and item markers in a subdirectory, or at the top if shard is empty.
 func (f Versioned) Names(shard string) (names []string, err error) {
 	entries, err := os.ReadDir(filepath.Join(f.Dir.root, shard))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -128,7 +131,7 @@ func (f Versioned) Names(shard string) (names []string, err error) {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if Sharded(name) != name && (name[tagDigits:] == RecordSuffix || name[tagDigits:] == RowsSuffix) {
+		if Sharded(name) != name && slices.Contains([]string{RecordSuffix, RowsSuffix, ItemSuffix}, name[tagDigits:]) {
 			names = append(names, name)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
@@ -131,8 +132,8 @@ func (f Facts) recordRollback() admin.Finding {
 	case f.Vault.Checked.IsZero():
 		return operator("节点启动后对内置数据源的核对尚未完成", "稍后重新自查")
 	}
-	return met(fmt.Sprintf("本地记录被改动可由 SM4-GCM 发现；内置数据源的 %d 条记录与版本清单一致，被删除或换回旧版本的记录不予提供",
-		f.Vault.Records))
+	return met(fmt.Sprintf("本地记录被改动可由 SM4-GCM 发现；内置数据源的 %d 条记录于 %s 核对时与版本清单一致，被删除或换回旧版本的记录不予提供",
+		f.Vault.Records, f.Vault.Checked.In(exchange.Zone()).Format(time.DateTime)))
 }
 
 func (f Facts) population() admin.Finding {

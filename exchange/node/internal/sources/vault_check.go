@@ -120,6 +120,9 @@ func addFault(faults *admin.VaultFaults, name string) {
 // Report implements admin.CheckVault.
 func (c *VaultCheck) Report(ctx context.Context) (admin.VaultReport, error) {
 	size, err := c.host.Manifest.Size()
+	if err == nil && size > smallVault {
+		err = c.host.Manifest.Sample()
+	}
 	if err != nil {
 		return admin.VaultReport{}, err
 	}

@@ -132,7 +132,10 @@ func (f backupFlags) run(cmd *cobra.Command) error {
 	if err := node.RecordBackup(cfg, began); err != nil {
 		cli.Notef(cmd, "warning: status and metrics will not show this backup: %v\n", err)
 	}
-	if f.keep > 0 {
+	vault, _ := cli.CallNode(cmd.Context(), cfg, admin.CheckVault(), admin.None{}) // empty unless the node serves
+	if vault.Faulty() {
+		cli.Notef(cmd, "warning: the vault has faults, so no older backup is deleted: run xinqiao doctor\n")
+	} else if f.keep > 0 {
 		result.Deleted, err = dir.Prune(result.File, f.keep)
 		for _, path := range result.Deleted {
 			cli.Notef(cmd, "deleted %s\n", path)

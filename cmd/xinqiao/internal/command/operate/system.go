@@ -100,9 +100,9 @@ no other node is needed. An invalid configuration changes nothing.`,
 			}
 			cli.Notef(cmd, "the node has read %s\n", c.File)
 			printHolds(cmd, cmd.ErrOrStderr(), c.Holds)
-			for _, name := range c.Unsigned {
-				cli.Notef(cmd, "warning: %s is refused or limited until two administrators sign: xinqiao system sign\n",
-					name)
+			if len(c.Unsigned) > 0 {
+				cli.Notef(cmd, "warning: refused or limited until two administrators run xinqiao system sign: %s\n",
+					strings.Join(c.Unsigned, ", "))
 			}
 			for _, name := range c.Looser {
 				cli.Notef(cmd,

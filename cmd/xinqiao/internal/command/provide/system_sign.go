@@ -95,7 +95,7 @@ func showSystems(cmd *cobra.Command, w io.Writer, next governance.Signing) error
 			fmt.Fprintf(w, "- %s: %s\n", s.Name, describeSystem(cmd, s))
 		}
 	}
-	_, err = cli.Printf(cmd, w, "%d added, %d removed, %d changed, %d unchanged\n",
+	_, err = cli.Printf(cmd, w, "systems: %d added, %d removed, %d changed, %d unchanged\n",
 		added, len(before), changed, len(list)-added-changed)
 	return err
 }
