@@ -16,6 +16,7 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -32,6 +33,7 @@ func TestBackupOfAddedItem(t *testing.T) {
 		t.Errorf("last backup of a new node: %v", at)
 	}
 	running := h.timerRotates()
+	h.faultyVaultKeepsBackups()
 	h.failedBackupsChangeNothing()
 
 	h.kill(demo.Minzheng)
@@ -154,6 +156,26 @@ func (h *handmade) timerRotates() string {
 		h.t.Errorf("got %q, want %q", got, want)
 	}
 	return result.File
+}
+
+// faultyVaultKeepsBackups rotates backups while a record is damaged.
+func (h *handmade) faultyVaultKeepsBackups() {
+	cfg, err := node.Load(filepath.Join(h.dir, holderConfig))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	record := filepath.Join(cfg.Vault, strings.Repeat("0", 64)+".rec")
+	writeFile(h.t, record, "cut off")
+	writeFile(h.t, filepath.Join(h.dir, "minzheng-20200101T000000Z.xqb"), "older")
+	h.run("backup", "--config", holderConfig, "--dir", ".", "--keep", "1")
+	kept := h.files("minzheng-*.xqb")
+	if len(kept) != 2 {
+		h.t.Errorf("got %q, want both backups", kept)
+	}
+	h.remove(kept...)
+	if err := os.Remove(record); err != nil {
+		h.t.Fatal(err)
+	}
 }
 
 // failedBackupsChangeNothing has backups of the running node fail at each stage.

@@ -12,6 +12,7 @@ func CheckRecordKinds(t *testing.T, n *Node) {
 	declared := map[string]bool{store.KindRequest: true, store.KindSession: true} // nothing writes these two
 	declared[store.KindAdminLog], declared[store.KindAdminSpool] = true, true     // each has a DB of its own
 	declared[store.KindStandby] = true                                            // a position, below the tables
+	declared[store.KindVault] = true                                              // its DB is opened before the sources
 	for _, d := range slices.Concat(n.broker.Party().DB.Declarations(), n.domains.oversight.DB.Declarations()) {
 		declared[d.Kind] = true
 		if d.Retention == 0 || d.Erasure == 0 {
