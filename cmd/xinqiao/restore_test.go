@@ -201,7 +201,7 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	revoke(issue(demo.Wife(), "2026000003", ""))
 	p.must("backup", "--config", p.config(demo.Minzheng), "--out", "minzheng.xqb")
 	revoke(revoked)
-	issue(demo.Widow(), "2026000002", replaced.ID)
+	lostVersion := issue(demo.Widow(), "2026000002", replaced.ID)
 	newer := issue(demo.Husband(), "2026000004", "")
 	revoke(newer)
 
@@ -219,6 +219,16 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 	}
 	if l, err := try(demo.Husband(), "2026000004", ""); !exchange.Is(err, exchange.Conflict) {
 		t.Errorf("the revoked identifier is issued as %q: %v", l.State, err)
+	}
+	change := exchange.LicenceChange{ID: lostVersion.ID, State: exchange.LicenceRevoked, Reason: "court-order"}
+	if got := licence(issuer.ChangeLicence(ctx, change)); got.Material != lostVersion.Material {
+		t.Errorf("revoked %+v, want %+v", got, lostVersion)
+	}
+	unissued, _ := exchange.ParseECertID(lostVersion.ID)
+	unissued.Version++
+	change.ID = unissued.String()
+	if _, err := issuer.ChangeLicence(ctx, change); !exchange.Is(err, exchange.Conflict) {
+		t.Errorf("a version that was never issued: %v", err)
 	}
 	hold := "item:" + string(demo.AssistanceCertificate)
 	p.wantHolds(demo.Minzheng, "[{"+hold+" item}]")

@@ -59,7 +59,8 @@ func describe(e gm.Engine, r io.Reader) (p exchange.Part, hashes []byte, err err
 			p.Type = typeOf(buf[:n])
 		}
 		if p.Size += int64(n); p.Type == "" || p.Size > exchange.MaxPart {
-			return p, nil, notTaken("the file is no PDF, OFD, PNG or JPEG file, or longer than %d bytes", exchange.MaxPart)
+			return p, nil, notTaken("the file is no PDF, OFD, PNG or JPEG file, or longer than %d bytes",
+				exchange.MaxPart)
 		}
 		if n > 0 {
 			whole.Write(buf[:n])

@@ -426,8 +426,7 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	}
 	switch state, _ := l.stateAt(r.party.Clock()); {
 	case l.ID != c.ID:
-		return none, licenceError("/id", "another version or another licence is current",
-			"xinqiao licence show prints the current version")
+		return r.changeOther(ctx, system, l, c)
 	case l.State == c.State && agreed: // again, after a failure perhaps
 	case final(state) && state != c.State:
 		return none, licenceError("/state", "the licence was "+string(state)+", which is final", "issue a new one")

@@ -80,17 +80,47 @@ func (r *Registry) markIssued(ctx context.Context, item exchange.Item) error {
 // materialID derives the id of a licence's material from its identifier, so that its status on the ledger outlives the
 // register. It refuses an identifier whose status is final.
 func (r *Registry) materialID(ctx context.Context, identifier string) (id [16]byte, err error) {
-	tag, err := r.party.Keys.LocalTag("licence material", []byte(identifier))
-	if err != nil {
-		return id, err
-	}
-	id = [16]byte(tag[:])
-	list, err := r.ownStatuses(ctx)
-	if state := list.Of(id); final(state) {
+	id, state, err := r.statusOf(ctx, identifier)
+	if final(state) {
 		err = licenceError("/serial", "the ledger shows that the licence with this identifier was "+string(state),
 			"leave it out, or use a new serial number if the subject should have a valid licence")
 	}
 	return id, err
+}
+
+func (r *Registry) statusOf(ctx context.Context, identifier string) ([16]byte, exchange.LicenceState, error) {
+	tag, err := r.party.Keys.LocalTag("licence material", []byte(identifier))
+	id := [16]byte(tag[:])
+	if err != nil {
+		return id, "", err
+	}
+	list, err := r.ownStatuses(ctx)
+	return id, list.Of(id), err
+}
+
+// changeOther is Change for another identifier than the line's. It only revokes a version that a restore has lost, and
+// that a surviving vault would still serve. The ledger shows that it exists: its predecessor was replaced.
+func (r *Registry) changeOther(ctx context.Context, system string, line licence, c exchange.LicenceChange) (
+	exchange.Licence, error) {
+	previous, _ := exchange.ParseECertID(c.ID) // it has led to the line
+	previous.Version--
+	_, before, previousErr := r.statusOf(ctx, previous.String())
+	id, state, err := r.statusOf(ctx, c.ID)
+	if err := errors.Join(previousErr, err); err != nil {
+		return exchange.Licence{}, err
+	}
+	if c.State != exchange.LicenceRevoked || before != exchange.LicenceReplaced || state == exchange.LicenceReplaced {
+		return exchange.Licence{}, licenceError("/id", "another version or another licence is current",
+			"xinqiao licence show prints the current version")
+	}
+	if err := r.PublishStatus(ctx, []StatusChange{{id, c.State}}); err != nil {
+		return exchange.Licence{}, err
+	}
+	now := r.party.Clock()
+	r.party.Log.Info("lost licence revoked", "system", system, "reason", c.Reason, "material", ledger.ID(id).String())
+	lost := licence{ID: c.ID, Item: line.Item, Subject: line.Subject, Material: id, State: c.State,
+		Since: now.UnixMilli(), Reason: c.Reason}
+	return lost.public(r.party.Self, now), nil
 }
 
 // Lost compares a register that was restored at a ledger size with the current ledger. It returns the items that may

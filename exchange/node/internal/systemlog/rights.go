@@ -68,7 +68,8 @@ func hasTokenOrKey(r rights) bool { return r.Token != fingerprint{} || r.Key != 
 func canCall(r rights) bool { return hasTokenOrKey(r) || len(r.Certificates) > 0 }
 
 // within returns the part of r that limit allows. A caller shows up to two factors: a token or a signature, and a
-// certificate. Requiring a further factor is allowed. Dropping one would let more callers in, so it leaves no credential.
+// certificate. Requiring a further factor is allowed. Dropping one would let more callers in, so it leaves no
+// credential.
 func within(r, limit rights) rights {
 	r.Scopes = common(r.Scopes, limit.Scopes)
 	r.Expires = min(r.Expires, limit.Expires)

@@ -39,7 +39,8 @@ The department cannot go back to an unsigned list.`,
 				return adviseSigning(err)
 			}
 			if next == nil {
-				cli.Notef(cmd, "Nothing to sign: the systems match the signed list. To apply it: xinqiao system publish\n")
+				cli.Notef(cmd,
+					"Nothing to sign: the systems match the signed list. To apply it: xinqiao system publish\n")
 				return nil
 			}
 			if err := showSystems(cmd, cmd.OutOrStdout(), *next); err != nil {
@@ -87,7 +88,8 @@ func showSystems(cmd *cobra.Command, w io.Writer, next governance.Signing) error
 			fmt.Fprintf(w, "~ %s: %s\n  -> %s\n", s.Name, describeSystem(cmd, old), describeSystem(cmd, s))
 		}
 		if s.Reinstated != old.Reinstated {
-			cli.Printf(cmd, w, "!! %s gets back credentials or rights that were removed. Find out why they were.\n", s.Name)
+			cli.Printf(cmd, w,
+				"!! %s gets back credentials or rights that were removed. Find out why they were.\n", s.Name)
 		}
 	}
 	for _, s := range last {
