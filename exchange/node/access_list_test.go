@@ -69,6 +69,7 @@ func TestAccessList(t *testing.T) {
 	t.Run("an erased access is marked", c.erased)
 	t.Run("logins", c.loginMethods)
 	t.Run("every member checks the proof", c.membersCheck)
+	t.Run("the members share the entry of a login", c.sharedEntry)
 	changes := reorganisation{c, founder.keys["authority"]}
 	t.Run("a court order", changes.courtOrder)
 	t.Run("blocks", changes.blocks)

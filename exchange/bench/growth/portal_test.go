@@ -91,7 +91,7 @@ func measureList(b *testing.B, n *network) error {
 			return fmt.Errorf("the list has %d accesses; complete: %v", len(list.Accesses), list.Complete)
 		}
 	}
-	b.ReportMetric(took[0].Seconds()*1000, "first-ms") // with cold caches, and six entries that record the inquiry
+	b.ReportMetric(took[0].Seconds()*1000, "first-ms") // with cold caches, and the entry that records the inquiry
 	start := time.Now()
 	err = n.callPortal(b.Context(), http.MethodGet, "/my-accesses.zip", token, "", nil)
 	b.ReportMetric(time.Since(start).Seconds()*1000, "download-ms")

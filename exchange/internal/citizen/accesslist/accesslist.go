@@ -84,13 +84,17 @@ func (e entries) addTagged(p *party.Party, s verify.ListStatement) error {
 	if err != nil {
 		return err
 	}
+	wanted := make([]ledger.MonthlyTag, len(tags))
+	for i, t := range tags {
+		wanted[i] = ledger.MonthlyTag(t)
+	}
+	newest, err := p.Ledger.LastAccesses(wanted)
+	if err != nil {
+		return err
+	}
 	seen := 0
-	for _, t := range tags {
-		index, more, err := p.Ledger.LastAccess(t.Holder, t.Epoch, t.Tag)
-		if err != nil {
-			return err
-		}
-		for more {
+	for _, index := range newest {
+		for more := true; more; {
 			if seen++; seen > maxAccesses {
 				return tooMany()
 			}

@@ -15,7 +15,7 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 		access := citizen.Access{ID: accessID(a.Index), Index: a.Index, Time: a.Time, Requester: a.Requester,
 			Holder: a.Holder, Outcome: a.Outcome, Erased: a.Erased, MisuseBy: a.MisuseBy}
 		if d := a.Detail; d != nil {
-			access.Item, access.ItemTitle = d.Item, g.Items[a.Holder].Of(string(d.Item))
+			access.Item, access.ItemTitle = d.Item, g.Title(a.Holder, d.Item)
 			access.Purpose, access.PurposeName = d.Purpose, g.Purposes.Of(string(d.Purpose))
 			access.Matter, access.MatterName = d.Matter, g.Matters.Of(string(d.Matter))
 			access.Case, access.Basis, access.Laws, access.Area = d.Case, d.Basis, d.Laws, d.Area
@@ -23,9 +23,10 @@ func describe(list verify.AccessList, g glossary.Glossary) citizen.AccessList {
 			access.Hit = d.Hit
 			access.Actor = d.Actor
 			access.Check = d.Check
+			fields := g.Fields(a.Holder, d.Item)
 			for _, v := range d.Views {
 				access.Fields = append(access.Fields,
-					citizen.Field{Name: v.Field, Mode: v.Mode, Title: g.Fields(a.Holder, d.Item).Of(string(v.Field))})
+					citizen.Field{Name: v.Field, Mode: v.Mode, Title: fields.Of(string(v.Field))})
 			}
 		}
 		out.Accesses = append(out.Accesses, access)

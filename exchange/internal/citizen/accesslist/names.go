@@ -16,11 +16,12 @@ func namesOf(accesses []verify.StatedAccess, found entries, g glossary.Glossary)
 		addName(names, g.Departments, "department", string(a.Holder))
 		addName(names, g.Departments, "department", string(a.Requester))
 		if d := stated.Detail; d != nil {
-			addName(names, g.Items[a.Holder], "item", string(a.Holder), string(d.Item))
+			addName(names, g.Item(a.Holder, d.Item), "item", string(a.Holder), string(d.Item))
 			addName(names, g.Purposes, "purpose", string(d.Purpose))
 			addName(names, g.Matters, "matter", string(d.Matter))
+			fields := g.Fields(a.Holder, d.Item)
 			for _, v := range d.Views {
-				addName(names, g.Fields(a.Holder, d.Item), "field", string(a.Holder), string(d.Item), string(v.Field))
+				addName(names, fields, "field", string(a.Holder), string(d.Item), string(v.Field))
 			}
 		}
 	}

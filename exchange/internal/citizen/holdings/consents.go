@@ -39,7 +39,7 @@ func (s *Service) Consents(ctx context.Context, who citizen.Login) (citizen.Cons
 func describe(c citizen.Consent, g glossary.Glossary) citizen.Consent {
 	c.MatterName = g.Matters.Of(string(c.Matter))
 	for i := range c.Items {
-		c.Items[i].Title = g.Items[c.Provider].Of(string(c.Items[i].Item))
+		c.Items[i].Title = g.Title(c.Provider, c.Items[i].Item)
 	}
 	for i := range c.Purposes {
 		c.Purposes[i].Name = g.Purposes.Of(string(c.Purposes[i].Purpose))

@@ -17,7 +17,7 @@ func (s *Service) Deposits(ctx context.Context, who citizen.Login) (citizen.Depo
 	}
 	list := []citizen.Deposit{}
 	silent, err := collect(ctx, s.cfg.Network, who, opDeposits, func(keeper exchange.Dept, d citizen.Deposit) {
-		d.Keeper, d.ItemTitle = keeper, g.Items[keeper].Of(string(d.Item))
+		d.Keeper, d.ItemTitle = keeper, g.Title(keeper, d.Item)
 		list = append(list, d)
 	})
 	slices.SortStableFunc(list, func(a, b citizen.Deposit) int { return b.DepositedAt.Compare(a.DepositedAt) })

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/priority"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/policy"
 )
@@ -23,6 +24,8 @@ const (
 	counterQuota = 100
 	// maxRunning bounds the inquiries that a member answers at once, so that they leave CPU time for exchanges.
 	maxRunning = 4
+	// Pace is that of Config.Queue. It is quicker than the portal's, so that a page does not wait twice.
+	Pace = 20 * time.Millisecond
 )
 
 // Config is what a Service needs. Every field is required.
@@ -34,6 +37,8 @@ type Config struct {
 	Revoked func(chain []byte, at time.Time) error
 	// Record records an audited read about a subject.
 	Record func(ctx context.Context, v exchange.Viewing, subject string) error
+	// Shared returns Record for the reads of one login, whose ledger entries the centre writes for all members.
+	Shared func(centre exchange.Dept, proof []byte, begun time.Time) viewlog.RecordFunc
 	// Sync waits until this node has verified everything that the leader has applied.
 	Sync func(context.Context) error
 	// Queue makes the inquiries of another node yield to exchanges. Those of this node have waited in its portal.

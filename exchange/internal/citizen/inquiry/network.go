@@ -45,6 +45,7 @@ func (s *Service) Send(ctx context.Context, dept exchange.Dept, op string, reque
 
 // CallAll implements citizen.Network. A login that is no longer valid here fails as a whole.
 func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, request []byte) ([]citizen.Reply, error) {
+	s.recordFirst(ctx, who)
 	members := slices.Sorted(slices.Values(s.cfg.Members()))
 	replies := make([]citizen.Reply, len(members))
 	var wg sync.WaitGroup
@@ -65,6 +66,17 @@ func (s *Service) CallAll(ctx context.Context, who citizen.Login, op string, req
 		}
 	}
 	return replies, nil
+}
+
+// recordFirst records a new login here before the other members hear of it, so that they can share this node's entry.
+// If it fails, they write their own, and the call to this node reports the cause.
+func (s *Service) recordFirst(ctx context.Context, who citizen.Login) {
+	if _, known := s.admitted.get(s.party.Engine.Sum(who.Proof)); known {
+		return
+	}
+	if _, err := s.admit(ctx, s.party.Self, who.Proof); err != nil {
+		s.party.Log.Debug("failed to record an inquiry for all members", "err", err)
+	}
 }
 
 // Call implements citizen.Network.

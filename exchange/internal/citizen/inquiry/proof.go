@@ -192,8 +192,8 @@ func (s *Service) verifyOfficers(ctx context.Context, p proof) error {
 	return nil
 }
 
-// admit verifies a proof and, the first time that this node sees it, records the inquiry on the ledger. It does so
-// whether or not this department knows the person, so the entry tells nobody that it does.
+// admit verifies a proof and, the first time that this node sees it, records the inquiry. It does so whether or not
+// this department knows the person, so an entry tells nobody that it does.
 func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (citizen.Login, error) {
 	var p proof
 	if err := canon.Unmarshal(raw, &p); err != nil {
@@ -217,11 +217,12 @@ func (s *Service) admit(ctx context.Context, centre exchange.Dept, raw []byte) (
 		}
 		view.For[viewOfficers] = first + ", " + second
 	}
+	record := s.cfg.Shared(centre, raw, p.Challenge.begun())
 	if who.Represented() {
 		act := viewlog.Act{Kind: "portal", At: centre, Login: view.For[viewLogin]}
-		err = viewlog.RecordAct(ctx, s.cfg.Record, view.By, act, who.Subject, who.Actor)
+		err = viewlog.RecordAct(ctx, record, view.By, act, who.Subject, who.Actor)
 	} else {
-		err = s.cfg.Record(ctx, view, who.Subject.Key())
+		err = record(ctx, view, who.Subject.Key())
 	}
 	if err != nil {
 		return citizen.Login{}, err

@@ -154,7 +154,7 @@ func (s *Service) call(ctx context.Context, to exchange.Dept, who citizen.Login,
 }
 
 func named(c citizen.Correction, g glossary.Glossary) citizen.Correction {
-	c.ItemTitle = g.Items[c.Holder].Of(string(c.Item))
+	c.ItemTitle = g.Title(c.Holder, c.Item)
 	if c.Field != "" {
 		c.FieldTitle = g.Fields(c.Holder, c.Item).Of(string(c.Field))
 	}

@@ -101,7 +101,8 @@ const (
 // New returns the portal's handler.
 func New(cfg Config) (http.Handler, error) {
 	p := &portal{Config: cfg, sessions: sessions{engine: cfg.Engine}, slots: slots{used: map[string]int{}},
-		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(), poolLogin: cfg.Priority.NewQueue()}}
+		queues: map[string]*priority.Queue{poolMembers: cfg.Priority.NewQueue(pace),
+			poolLogin: cfg.Priority.NewQueue(pace)}}
 	var err error
 	if p.texts, err = lang.Load(files, "i18n"); err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -232,16 +233,27 @@ func TestPagesYieldToExchangesButWithdrawalsDoNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
 		token := f.login("A")
-		f.list = func() citizen.AccessList { return citizen.AccessList{} }
+		f.list = func() citizen.AccessList {
+			<-time.After(pace / 2)
+			return citizen.AccessList{}
+		}
 		f.gate.NoteExchange()
+		start := time.Now()
 		var requests sync.WaitGroup
-		for range 1 + maxInProgress { // the first does not wait
+		for range maxInProgress {
 			requests.Go(func() { f.expect(f.send(token, "GET /accesses", ""), http.StatusOK) })
 			synctest.Wait()
 		}
 		f.expect(f.send(token, "POST /api/v1/consents/1/withdrawal", ""), http.StatusOK)
 		f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusServiceUnavailable, `"code":"busy"`)
+		if waited := time.Since(start); waited > 0 {
+			t.Errorf("the withdrawal waited for %v", waited)
+		}
 		requests.Wait()
+		slots := max(1, runtime.GOMAXPROCS(0)/2)
+		if want := time.Duration((maxInProgress-1)/slots)*pace + pace/2; time.Since(start) != want {
+			t.Errorf("the pages took %v, want %v", time.Since(start), want)
+		}
 	})
 }
 

@@ -4,6 +4,7 @@ package glossary
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
@@ -11,6 +12,7 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 	"xinqiao/policy"
+	"xinqiao/policy/rule"
 )
 
 // Names holds the names of one kind of identifier.
@@ -24,68 +26,62 @@ func (n Names) Of(id string) lang.Text {
 
 // A Glossary has the names in force at one time.
 type Glossary struct {
-	Items                          map[exchange.Dept]Names // by holder
 	Departments, Purposes, Matters Names
-	fields                         map[itemName]Names
+	items                          map[exchange.Dept][]grounds.Listed // in order; a city has too many to copy for each page
 }
 
-type itemName struct {
-	holder exchange.Dept
-	item   exchange.Item
+// item returns an item, even one that is no longer in force, or the zero item.
+func (g Glossary) item(holder exchange.Dept, name exchange.Item) exchange.CatalogueItem {
+	at, found := slices.BinarySearchFunc(g.items[holder], name,
+		func(l grounds.Listed, name exchange.Item) int { return cmp.Compare(l.Item, name) })
+	if !found {
+		return exchange.CatalogueItem{}
+	}
+	return *g.items[holder][at].CatalogueItem
+}
+
+// Item returns Names that have only the title of one item.
+func (g Glossary) Item(holder exchange.Dept, item exchange.Item) Names {
+	c := g.item(holder, item)
+	return Names{string(item): {ZH: c.Title, EN: c.TitleEN}}
+}
+
+// Title returns an item's title, with its identifier in place of a missing one.
+func (g Glossary) Title(holder exchange.Dept, item exchange.Item) lang.Text {
+	return g.Item(holder, item).Of(string(item))
 }
 
 // Fields returns the names of an item's fields.
 func (g Glossary) Fields(holder exchange.Dept, item exchange.Item) Names {
-	return g.fields[itemName{holder, item}]
+	fields := Names{}
+	for _, f := range g.item(holder, item).Fields {
+		fields[string(f.Name)] = lang.Text{ZH: f.Label(), EN: f.LabelEN()}
+	}
+	return fields
 }
 
 // Read returns the names in the catalogues and the baseline.
-func Read(ctx context.Context, p *party.Party) (Glossary, error) {
-	g := Glossary{Items: map[exchange.Dept]Names{}, fields: map[itemName]Names{}}
-	items, err := p.Listed(ctx) // an item that is no longer in force keeps its name
-	if err != nil {
-		return g, err
-	}
-	former, err := formerItems(ctx, p)
-	if err != nil {
-		return g, err
-	}
-	for _, c := range append(items, former...) {
-		if g.Items[c.Holder] == nil {
-			g.Items[c.Holder] = Names{}
+func Read(ctx context.Context, p *party.Party) (g Glossary, err error) {
+	// Members compare the names in an access list with each other, so those of withdrawn members wait for a feature.
+	withFormer := p.Ledger.Enabled(ledger.FeatureSuccessions)
+	var words rule.Vocabulary
+	err = p.Ledger.Read(ctx, func(v *ledger.View) (err error) {
+		g.items = map[exchange.Dept][]grounds.Listed{}
+		for _, m := range v.All(ledger.FactMember) {
+			if m.In(v.Now()) || withFormer && !m.Active {
+				dept := exchange.Dept(m.Key)
+				g.items[dept] = p.Reader.Holdings(v, dept).Items
+			}
 		}
-		g.Items[c.Holder][string(c.Item)] = lang.Text{ZH: c.Title, EN: c.TitleEN}
-		fields := Names{}
-		for _, f := range c.Fields {
-			fields[string(f.Name)] = lang.Text{ZH: f.Label(), EN: f.LabelEN()}
-		}
-		g.fields[itemName{c.Holder, c.Item}] = fields
-	}
-	words, err := p.Words(ctx)
+		words, _, err = p.Vocabulary(v)
+		return err
+	})
 	g.Departments, g.Purposes, g.Matters = termNames(words.Depts), termNames(words.Purposes), termNames(words.Matters)
 	return g, err
 }
 
-// formerItems lists the items of withdrawn members. Members compare the names in an access list with each other, so
-// these wait for a feature.
-func formerItems(ctx context.Context, p *party.Party) (items []grounds.Listed, err error) {
-	if !p.Ledger.Enabled(ledger.FeatureSuccessions) {
-		return nil, nil
-	}
-	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
-		items = nil
-		for _, m := range v.All(ledger.FactMember) {
-			if !m.Active {
-				items = append(items, p.Reader.Holdings(v, exchange.Dept(m.Key)).Items...)
-			}
-		}
-		return nil
-	})
-	return items, err
-}
-
 func termNames(terms []policy.Term) Names {
-	names := Names{}
+	names := make(Names, len(terms))
 	for _, t := range terms {
 		names[t.Code] = lang.Text{ZH: t.ZH, EN: t.EN}
 	}

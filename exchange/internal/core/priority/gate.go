@@ -36,14 +36,14 @@ func (g *Gate) NoteExchange() { g.last.Store(int64(time.Since(g.start))) }
 func (g *Gate) Yield(ctx context.Context) {
 	now := time.Since(g.start)
 	if phase := now % period; phase >= slice {
-		g.wait(ctx, taskHold, now-phase+period)
+		g.wait(ctx, now-phase+period)
 	}
 }
 
-// wait returns once there was no exchange for hold, and at the latest when ctx ends or the gate's age is limit.
-func (g *Gate) wait(ctx context.Context, hold, limit time.Duration) {
+// wait returns once there was no exchange for taskHold, and at the latest when ctx ends or the gate's age is limit.
+func (g *Gate) wait(ctx context.Context, limit time.Duration) {
 	for {
-		pause := min(time.Duration(g.last.Load())+hold, limit) - time.Since(g.start)
+		pause := min(time.Duration(g.last.Load())+taskHold, limit) - time.Since(g.start)
 		if pause <= 0 || ctx.Err() != nil {
 			return
 		}

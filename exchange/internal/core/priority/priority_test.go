@@ -53,19 +53,22 @@ func TestShareOfTasks(t *testing.T) {
 
 func TestShareOfRequests(t *testing.T) {
 	for name, c := range map[string]struct {
-		busy        bool
-		cores, took time.Duration
-		want        int64
+		busy  bool
+		slots int
+		took  time.Duration
+		want  int64
 	}{
-		"idle":       {false, 2, 20 * time.Millisecond, 40_000},
-		"busy":       {true, 2, 20 * time.Millisecond, 1000},
-		"many cores": {true, 20, 20 * time.Millisecond, 10_000},
-		"slow":       {true, 2, time.Second, 200},
+		"idle":       {false, 1, 20 * time.Millisecond, 40_000},
+		"busy":       {true, 1, 20 * time.Millisecond, 2500},
+		"many cores": {true, 10, 20 * time.Millisecond, 25_000},
+		"quick":      {true, 1, 2 * time.Millisecond, 10_000},
+		"slow":       {true, 1, 100 * time.Millisecond, 667},
+		"hanging":    {true, 1, time.Second, 200},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := NewGate()
-			q := g.NewQueue()
-			q.cores = c.cores
+			q := g.NewQueue(40 * time.Millisecond)
+			q.slots = make(chan struct{}, c.slots)
 			got := countSteps(g, c.busy, 8, func(ctx context.Context) bool {
 				done, err := q.Admit(ctx)
 				if err == nil {
@@ -74,7 +77,7 @@ func TestShareOfRequests(t *testing.T) {
 				}
 				return err == nil
 			})
-			if got > c.want || got < c.want*98/100 { // a new queue starts slowly
+			if got != c.want {
 				t.Errorf("%s: %d requests, want %d", name, got, c.want)
 			}
 		})

@@ -3,7 +3,6 @@ package priority
 import (
 	"context"
 	"runtime"
-	"sync/atomic"
 	"time"
 )
 
@@ -11,44 +10,64 @@ const (
 	// requestHold is how long requests yield after a sign of an exchange. It exceeds taskHold because a request that
 	// has begun cannot pause for the next exchange.
 	requestHold = time.Second
-	// coresPerRequest is how many cores a node needs for each request that runs, on average, beside exchanges.
-	coresPerRequest = 10
-	// maxGap is the longest time between two starts. It guarantees a queue two requests a second.
-	maxGap = 500 * time.Millisecond
+	// coresPerSlot is how many cores a node needs for each request that runs beside exchanges.
+	coresPerSlot = 2
+	// maxTurn is the longest time that a request keeps its slot, even if it hangs. It guarantees a queue two requests a
+	// second.
+	maxTurn = 500 * time.Millisecond
 )
 
-// A Queue spaces the starts of requests while exchanges run, by how long recent requests took. A request that hangs
-// blocks no other. The caller bounds the number that wait. A Queue is safe for concurrent use.
+// A Queue limits requests while exchanges run. Each request takes a slot, which rests for a while afterwards. The
+// caller bounds the number that wait. A Queue is safe for concurrent use.
 type Queue struct {
 	gate  *Gate
-	cores time.Duration
-	gap   atomic.Int64       // a time.Duration; a moving average, so a lost update does no harm
-	turn  chan time.Duration // holds the gate's age at the last start, unless a request is at the head of the queue
+	pace  time.Duration
+	head  chan struct{} // full while a request is at the head of the queue
+	slots chan struct{} // has an element for each slot in use
 }
 
-// NewQueue returns a queue with a share of its own.
-func (g *Gate) NewQueue() *Queue {
-	q := &Queue{gate: g, cores: time.Duration(runtime.GOMAXPROCS(0)), turn: make(chan time.Duration, 1)}
-	q.gap.Store(int64(maxGap))
-	q.turn <- 0
-	return q
+// NewQueue returns a queue with a share of its own. pace is the usual time between two starts in one slot.
+func (g *Gate) NewQueue(pace time.Duration) *Queue {
+	slots := max(1, runtime.GOMAXPROCS(0)/coresPerSlot)
+	return &Queue{gate: g, pace: pace, head: make(chan struct{}, 1), slots: make(chan struct{}, slots)}
 }
 
 // Admit waits for a request's turn, and fails only if ctx ends. Call done when the request has been handled.
 func (q *Queue) Admit(ctx context.Context) (done func(), err error) {
-	var started time.Duration
 	select {
-	case started = <-q.turn:
-		defer func() { q.turn <- started }()
-		q.gate.wait(ctx, requestHold, started+min(time.Duration(q.gap.Load()), maxGap))
+	case q.head <- struct{}{}:
+		defer func() { <-q.head }()
 	case <-ctx.Done():
 	}
-	if err := ctx.Err(); err != nil {
-		return nil, err
+	for ctx.Err() == nil {
+		busy := time.Duration(q.gate.last.Load()) + requestHold - time.Since(q.gate.start)
+		if busy <= 0 {
+			return func() {}, nil
+		}
+		select {
+		case q.slots <- struct{}{}:
+			return q.occupy(), nil
+		case <-time.After(busy):
+		case <-ctx.Done():
+		}
 	}
-	started = time.Since(q.gate.start)
+	return nil, ctx.Err()
+}
+
+// occupy frees a slot when the turn of the request that has just taken it ends.
+func (q *Queue) occupy() (done func()) {
+	started := time.Now()
+	release := time.AfterFunc(maxTurn, func() { <-q.slots })
 	return func() {
-		gap := min((time.Since(q.gate.start)-started)*coresPerRequest/q.cores, 2*maxGap)
-		q.gap.Store((q.gap.Load() + int64(gap)) / 2)
-	}, nil
+		if release.Stop() {
+			took := time.Since(started)
+			release.Reset(q.turn(took) - took)
+		}
+	}
+}
+
+// turn returns for how long a request keeps its slot. A quick one is all computation, and runs for a fifth of that
+// time. A slow one mostly waits for disks and other nodes, and runs for two thirds.
+func (q *Queue) turn(took time.Duration) time.Duration {
+	return min(max(q.pace, took*3/2), took*5, maxTurn)
 }

@@ -3,6 +3,7 @@
 package viewlog
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -28,7 +29,7 @@ type Recorder struct {
 	party     *party.Party
 	keptUntil func(profile.Profile, time.Time) time.Time
 	deleted   func(exchange.Dept, ledger.ID)
-	viewings  records.Timed[looked] // by ledger entry
+	viewings  records.Timed[looked] // by keyOf
 	recent    recentViews
 }
 
@@ -90,16 +91,9 @@ func always(string) error { return nil }
 
 // view is Record, for whoever may look.
 func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string, may func(who string) error) error {
-	l := looked{Sight: v.Sight, By: v.By, For: maps.Clone(v.For)}
-	if l.For == nil {
-		l.For = map[string]string{}
-	}
-	if subject != "" {
-		mark, err := r.Pseudonym(subject)
-		if err != nil {
-			return err
-		}
-		l.For[exchange.LookedFor] = mark
+	l, err := r.recordOf(v, subject)
+	if err != nil {
+		return err
 	}
 	act := r.party.Engine.Sum(append([]byte(v.Action), canon.MustMarshal(l)...))
 	defer r.party.DB.Lock("viewing" + string(act[:]))()
@@ -114,6 +108,22 @@ func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string,
 	}
 	r.recent.add(act, r.party.Clock())
 	return nil
+}
+
+// recordOf returns the record of a viewing, without its salt.
+func (r *Recorder) recordOf(v exchange.Viewing, subject string) (looked, error) {
+	l := looked{Sight: v.Sight, By: v.By, For: maps.Clone(v.For)}
+	if l.For == nil {
+		l.For = map[string]string{}
+	}
+	if subject != "" {
+		mark, err := r.Pseudonym(subject)
+		if err != nil {
+			return l, err
+		}
+		l.For[exchange.LookedFor] = mark
+	}
+	return l, nil
 }
 
 // Pseudonym returns what stands for a person in this department's viewings.
@@ -132,26 +142,35 @@ func (r *Recorder) mayLook(who string) error {
 		Hint: "find the cause, and check for a stolen token; the limit resets at midnight UTC (08:00 in Beijing)"}
 }
 
-// recordView keeps who and what before it appends the entry that commits to it, so that there is
-// no entry of which nobody can say whose it is.
+// recordView records a viewing under a new entry.
 func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l looked) error {
 	id, err := ledger.NewID()
 	if err != nil {
 		return err
 	}
 	l.Salt = party.Nonce()
-	now := r.party.Clock()
-	c, err := r.viewings.Set(id[:], now, l)
+	return r.write(ctx, id, r.commitTo(v, l), l)
+}
+
+func (r *Recorder) store(author exchange.Dept, id ledger.ID, l looked) error {
+	c, err := r.viewings.Set(r.keyOf(author, id), r.party.Clock(), l)
 	if err != nil {
 		return err
 	}
-	if err := r.party.DB.Commit(c); err != nil {
+	return r.party.DB.Commit(c)
+}
+
+// write keeps who and what before it appends the entry that commits to it, so that there is
+// no entry of which nobody can say whose it is.
+func (r *Recorder) write(ctx context.Context, id ledger.ID, public ledger.Viewing, l looked) error {
+	if err := r.store(r.party.Self, id, l); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, appendView)
 	defer cancel()
-	if _, err = r.party.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.party.Self, Origin: now.UnixMilli(),
-		View: &ledger.Viewing{Action: v.Action, Rows: uint32(v.Entries), Body: gm.Commit(r.party.Engine, ledger.DomainView, l.Salt[:], canon.MustMarshal(l))}}); err != nil {
+	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindView, ID: id, Author: r.party.Self,
+		Origin: r.party.Clock().UnixMilli(), View: &public}
+	if _, err := r.party.Ledger.Append(ctx, entry); err != nil {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "broker.View",
 			Msg:  "cannot record this read, so nothing is shown",
 			Hint: "try again when the ledger has a quorum", Err: err}
@@ -161,7 +180,12 @@ func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l looked)
 
 // Describe adds to a viewing of this department who looked at what, while that is known.
 func (r *Recorder) Describe(entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
-	l, ok, err := r.viewings.Get(entry[:])
+	return r.DescribeEntry(r.party.Self, entry, v)
+}
+
+// DescribeEntry is Describe for the entry of any member. This department knows only those of others that it shares.
+func (r *Recorder) DescribeEntry(author exchange.Dept, entry ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
+	l, ok, err := r.viewings.Get(r.keyOf(author, entry))
 	if err != nil || !ok {
 		return v, err
 	}
@@ -181,9 +205,9 @@ func (r *Recorder) Sweep(ctx context.Context) error {
 		}
 		id := ledger.ID(key)
 		if r.deleted != nil { // first, so that a crash cannot leave the record's words in the index
-			r.deleted(r.party.Self, id)
+			r.deleted(cmp.Or(exchange.Dept(key[len(id):]), r.party.Self), id)
 		}
-		if err := r.viewings.Delete(id[:]); err != nil {
+		if err := r.viewings.Delete(key); err != nil {
 			return err
 		}
 		return ctx.Err()

@@ -95,7 +95,7 @@ func (b *batch) addEntries(ctx context.Context, now time.Time) (err error) {
 			archived.Index, archived.Count = cmp.Or(archived.Index, new(b.Next)), archived.Count+1
 			continue
 		} else if row.Kind == "access" && row.Requester == b.Self && row.Result == "committed" && !row.Open &&
-			now.Sub(row.Time).Abs() < detailWait {
+			now.Sub(row.Time).Abs() < detailWait || b.Awaited(row) {
 			break
 		}
 		b.EntryAt, err = row.Time.UnixMilli(), b.addEntry(row)
@@ -111,7 +111,7 @@ func (b *batch) addEntries(ctx context.Context, now time.Time) (err error) {
 
 func (b *batch) addEntry(row exchange.LedgerRow) error {
 	own := slices.Contains([]exchange.Dept{row.Author, row.Holder, row.Requester}, b.Self)
-	if row.Kind == "clock" || !own && (row.Author != exchange.Authority || row.Holder != "") {
+	if row.Kind == "clock" || !own && row.Viewing == nil && (row.Author != exchange.Authority || row.Holder != "") {
 		return nil
 	}
 	e := event{ID: "ledger/" + string(row.Author) + "/" + row.Entry, Time: row.Time, Type: row.Kind, Index: &row.Index,
@@ -131,9 +131,12 @@ func (b *batch) addEntry(row exchange.LedgerRow) error {
 			e.Item, e.Purpose = row.Item, row.Purpose
 		}
 	} else if id, err := ledger.ParseID(row.Entry); row.Viewing != nil && err == nil {
-		v, err := b.Viewed(id, *row.Viewing)
+		v, err := b.Viewed(row.Author, id, *row.Viewing)
 		if exchange.Is(err, exchange.Unavailable) { // a damaged record costs only the reader's name
 			return err
+		}
+		if !own && v.Sight == "" { // another member's read, which this one had no part in
+			return nil
 		}
 		e.Actor, e.Action, e.Count = string(signing.OperatorOf(v.By)), v.Action, v.Entries
 	}

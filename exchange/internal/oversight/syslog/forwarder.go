@@ -36,7 +36,8 @@ type Config struct {
 	DB        *records.DB
 	Index     *index.Index
 	IndexLag  func() (lag, of uint64)
-	Viewed    func(ledger.ID, exchange.Viewing) (exchange.Viewing, error)
+	Viewed    func(exchange.Dept, ledger.ID, exchange.Viewing) (exchange.Viewing, error)
+	Awaited   func(exchange.LedgerRow) bool // whether Viewed may yet learn of a row
 	Acts      *adminlog.Log
 	Flags     iter.Seq[detect.Summary]
 	Restore   func() (recovery.State, error)

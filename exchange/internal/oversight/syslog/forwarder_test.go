@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/privacy/recovery"
+	"xinqiao/ledger"
 	"xinqiao/ledger/index"
 	"xinqiao/ledger/store"
 )
@@ -62,6 +63,7 @@ func newSite(t *testing.T) *site {
 		Restore: func() (r recovery.State, _ error) { return r, nil },
 		Log:     slog.New(slog.NewTextHandler(t.Output(), nil))}
 	s.cfg.Collector = &Collector{}
+	s.cfg.Awaited = func(exchange.LedgerRow) bool { return false }
 	s.cfg.Flags = func(func(detect.Summary) bool) {}
 	s.cfg.Acts, err = adminlog.Open(s.cfg.DB, store.KindAdminLog, time.Now, s.cfg.Log)
 	ok(t, err)
@@ -89,6 +91,27 @@ func (s *site) expect(t *testing.T, from cursor, now time.Time, patterns ...stri
 		t.Fatalf("got %s, want %q", b.frames, patterns)
 	}
 	return b.cursor
+}
+
+func TestSharedReads(t *testing.T) {
+	s := newSite(t)
+	now := time.Now()
+	for i, author := range []exchange.Dept{"gongan", "renshe"} {
+		s.cfg.Index.Add(exchange.LedgerRow{Index: uint64(i), Entry: fmt.Sprintf("%032x", i), Kind: "view", Time: now,
+			Result: "committed", Author: author, Viewing: &exchange.Viewing{Action: "search"}})
+		s.size.Add(1)
+	}
+	s.cfg.Viewed = func(author exchange.Dept, _ ledger.ID, v exchange.Viewing) (exchange.Viewing, error) {
+		if author == "renshe" {
+			v.Sight = exchange.BySystem
+			v.By = "portal:renshe"
+		}
+		return v, nil
+	}
+	s.cfg.Awaited = func(row exchange.LedgerRow) bool { return row.Author == "renshe" }
+	c := s.expect(t, cursor{Drained: now.UnixMilli()}, now)
+	s.cfg.Awaited = func(exchange.LedgerRow) bool { return false }
+	s.expect(t, c, now, `ledger/renshe/.*"actor":"portal"`)
 }
 
 func TestSourcesAndGaps(t *testing.T) {

@@ -40,8 +40,8 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	ready := func() error { return b.Service.Ready("node.Public") }
 
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
-		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(),
-		MayAct: b.Broker.Consents().MayAct})
+		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Pace),
+		MayAct: b.Broker.Consents().MayAct, Shared: b.Query.SharedRecorder})
 	predecessors := host.NewPredecessors(h)
 	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Broker.View, Predecessor: predecessors.Keys})
 	network.HandleMember(block.OpCheck, blocks.Answer)

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
@@ -93,7 +94,8 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	})
 	stopping, stop := context.WithCancel(context.Background())
 	forwarder := syslog.New(syslog.Config{Collector: h.Config.Syslog, Self: h.Config.Department, DB: db,
-		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag, Viewed: b.Broker.Viewed,
+		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag,
+		Viewed: broker.SharedViewsOf(b.Broker).Describe, Awaited: b.Query.AwaitsCopy,
 		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
 		Flags: flags.Summaries})
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{

@@ -51,7 +51,12 @@ func (l *Ledger) pending() []uint64 {
 			l.unfinished.done(awaitDeletion, name)
 		}
 	}
-	return l.unfinished.indices(awaitDetail, awaitDeletion, awaitRestart)
+	for _, name := range l.unfinished.names(awaitCopy) {
+		if row, _ := l.index.LookupHeader(name.author, name.id.String()); !l.acceptsCopy(row.Time) {
+			l.unfinished.done(awaitCopy, name)
+		}
+	}
+	return l.unfinished.indices(awaitDetail, awaitDeletion, awaitRestart, awaitCopy)
 }
 
 // A wait is why an entry is unfinished.
@@ -61,6 +66,7 @@ const (
 	awaitDetail   wait = iota // a requester gets the detail after the entry, or never
 	awaitDeletion             // the broker has yet to delete an erased detail; named by the access
 	awaitRestart              // handling it failed
+	awaitCopy                 // a member stores its record of a shared audited read after the entry, or never
 	waits
 )
 

@@ -166,7 +166,7 @@ func (l *Ledger) shown(rows []exchange.LedgerRow) error {
 	}
 	for i := range rows {
 		row := &rows[i]
-		if row.Viewing != nil && row.Author == l.host.Config.Department {
+		if row.Viewing != nil {
 			if *row, err = l.viewed(*row); err != nil {
 				return err
 			}

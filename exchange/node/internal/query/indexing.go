@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
@@ -194,6 +195,11 @@ func (l *Ledger) indexDetails(batch []ledger.Told) {
 			own = append(own, e)
 			if t.Leaf.Result == ledger.Committed || l.isParty(e.Author) { // others never send the detail of the rest
 				l.unfinished.add(awaitDetail, entryName{e.Author, e.ID}, t.Index)
+			}
+		} else if viewlog.IsShared(e) {
+			own = append(own, e)
+			if l.acceptsCopy(t.Leaf.At()) {
+				l.unfinished.add(awaitCopy, entryName{e.Author, e.ID}, t.Index)
 			}
 		}
 	}

@@ -128,6 +128,9 @@ func (a Reader) Feed(_ context.Context, after int64, limit int) ([]exchange.Ledg
 	if gap {
 		return nil, a.query.gapAfter(after)
 	}
+	if i := slices.IndexFunc(rows, a.query.AwaitsCopy); i >= 0 {
+		rows = rows[:i]
+	}
 	if err := a.query.shown(rows); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ func (l *Ledger) Subjects() Subjects { return Subjects{l} }
 
 // awaitIndexed waits until the index has the first size entries with their details.
 func (s Subjects) awaitIndexed(ctx context.Context, size uint64) error {
+	_ = s.query.host.Ledger.AwaitVerified(ctx, size) // that suffices unless the index is being built
 	for s.query.indexed.Load() < size && ctx.Err() == nil {
 		host.Sleep(ctx, 5*time.Millisecond)
 	}
