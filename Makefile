@@ -15,6 +15,7 @@ REQUESTS    = 200000
 STEPS       = 500
 REPLAYS     = 8
 FULL        = true
+TESTBIN     = bin/.tests
 SEED        = $(shell date +%s)
 
 # The offline pages' programs, which only build for the browser.
@@ -25,6 +26,8 @@ WASM_PACKAGES = ./exchange/internal/oversight/offline/wasm/...
 # the compiler's time; plain `go build` keeps it. deploy/packaging/stage.sh has the same flags.
 export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
 export CGO_ENABLED = 0
+# The compiler saves a sixth of its time if it collects garbage only at this size. BUILDGC= needs less memory.
+BUILDGC = GOGC=off GOMEMLIMIT=768MiB
 # Property tests also assert how often their generators reach each case, so they get a fixed seed. 0 draws a new one.
 export RAPID_SEED ?= 20261217
 
@@ -34,7 +37,8 @@ CORES   = $(shell getconf _NPROCESSORS_ONLN)
 JOBS    = $$(($(CORES) + 1))
 TESTSUM = GOGC=400 go run ./.ci/testsum
 GOTEST  = go test -json -vet=off -timeout $(TIMEOUT) -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS)
-SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify
+SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify \
+	./exchange/broker ./exchange/client ./crypto/channel ./exchange/source ./ledger/audit
 # e2e: tests that need outside programs or many processes. long: fault injection, exhaustive inputs and benchmarks.
 TAGS    = e2e,long
 # Its nodes are processes, which the race detector does not watch, so only `failover` runs it.
@@ -70,7 +74,7 @@ RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
 	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
 
-.PHONY: install dist java java-client test-install test-arch
+.PHONY: programs extras story install dist java java-client test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
 .PHONY: simulate simulate-faults chaos failover byzantine bitflip evidence-vectors privacy drill decisions
 
@@ -99,12 +103,18 @@ help:
 	@echo 'make test-arch  runs the demo and its tour on other CPUs under qemu-user 10 (ARCHS="arm64 loong64")'
 	@echo 'make fmt        formats the Go files'
 
-build:
-	@mkdir -p bin
-	@echo 'building the programs and offline pages in bin/ (the first time this takes some minutes)' >&2
-	@go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
-	@if [ "$$(go env GOOS)" = linux ]; then go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
-	@go run ./exchange/internal/oversight/offline/build bin bin/.wasm
+build: programs
+	@$(MAKE) --no-print-directory extras
+
+programs:
+	@mkdir -p bin/.wasm
+	@echo 'building the programs in bin/ (the first time this takes some minutes)' >&2
+	@$(BUILDGC) go build -trimpath -o bin/ ./cmd/xinqiao ./cmd/xqverify
+
+# What the demo's story does not need: the offline pages and the helper for cryptographic devices.
+extras:
+	@$(BUILDGC) $(NICE) go run ./exchange/internal/oversight/offline/build bin bin/.wasm
+	@if [ "$$(go env GOOS)" = linux ]; then $(NICE) go build -trimpath -o bin/ ./crypto/internal/sdf/xinqiao-sdf; fi
 
 # The examples and the test are compiled too, but stay out of the jar. The path lint is off because the manifest of
 # Debian's bcprov.jar names optional jars.
@@ -134,11 +144,13 @@ test-install:
 test-arch:
 	@.ci/arch $(ARCHS)
 
-demo: build
-	@bin/xinqiao demo $(DEMOFLAGS)
+# The extras are built while the story runs.
+demo-tour: TOUR = --tour
+demo demo-tour: programs
+	@$(MAKE) --no-print-directory -j2 story extras NICE='nice -n 19' TOUR=$(TOUR)
 
-demo-tour: build
-	@bin/xinqiao demo --tour $(DEMOFLAGS)
+story:
+	@bin/xinqiao demo $(TOUR) $(DEMOFLAGS)
 
 fmt:
 	@gofmt -w cmd crypto deploy exchange ledger policy .ci/*.go .ci/testsum
@@ -150,8 +162,10 @@ vet:
 	@$(WASM) go vet $(WASM_PACKAGES)
 
 # The slowest packages start first. The last line counts the tests. In CI a skipped test is a failure.
+# TESTBIN keeps the linked tests for the next run; TESTBIN= saves that disk space.
+test: JOBS = $$(($(CORES) + 2))
 test:
-	@$(TESTSUM) -budget .ci/budgets/test.txt $(GOTEST) $(SLOWEST) ./...
+	@$(TESTSUM) -budget .ci/budgets/test.txt -keep '$(TESTBIN)' $(GOTEST) $(SLOWEST) ./...
 
 test-all: test race tagged trials check
 

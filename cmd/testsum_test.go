@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // TestCISummary runs the counting of tests over what go test would print.
@@ -83,5 +84,35 @@ func TestCIBudgets(t *testing.T) {
 		if code != c.code || !strings.Contains(out, c.want) {
 			t.Errorf("budgets %q: exit %d, want %d and %q:\n%s", c.budgets, code, c.code, c.want, out)
 		}
+	}
+}
+
+// Kept binaries must follow their source, also in packages with the same name.
+func TestKeptBinaries(t *testing.T) {
+	t.Parallel()
+	bin := buildTestsum(t)
+	dir := t.TempDir()
+	source := func(body string) []byte {
+		return fmt.Appendf(nil, "package p\nimport \"testing\"\nfunc Test(t *testing.T) { %s }\n", body)
+	}
+	err := os.CopyFS(dir, fstest.MapFS{"go.mod": {Data: []byte("module m\n")},
+		"a/p/p_test.go": {Data: source("")}, "b/p/p_test.go": {Data: source("")}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := func(want string, wantCode int) os.FileInfo {
+		out, code := output(t, dir, nil, bin, "-keep", ".kept", "go", "test", "-json", "-vet=off", "-count=1", "./...")
+		unchanged, err := os.Stat(filepath.Join(dir, ".kept/1/p.test"))
+		if err != nil || code != wantCode || !strings.Contains(out, want) {
+			t.Fatalf("exit %d, %v; want %d and %q:\n%s", code, err, wantCode, want, out)
+		}
+		return unchanged
+	}
+	before := run("2 passed, 0 failed", 0)
+	if err := os.WriteFile(filepath.Join(dir, "a/p/p_test.go"), source("t.Fail()"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if !os.SameFile(before, run("1 passed, 1 failed", 1)) {
+		t.Error("the unchanged package was linked again")
 	}
 }

@@ -1,7 +1,7 @@
 // Command testsum runs go test, prints a line for each package and the output of failed tests, and ends with a count:
 // "12 passed, 0 failed, 0 skipped".
 //
-//	testsum [-v] [-budget FILE] go test -json [FLAGS] PACKAGES|TEST_FILES [-args FLAGS]
+//	testsum [-v] [-budget FILE] [-keep DIR] go test -json [FLAGS] PACKAGES|TEST_FILES [-args FLAGS]
 //
 // Test files stand for the tests that they declare. The exit code is 1 if a test failed, if none ran, if a package
 // exceeded its budget, or if a test was skipped while CI=true.
@@ -22,6 +22,7 @@ import (
 
 func main() {
 	budgetFile := flag.String("budget", "", "file with the packages' budgets; CPU is checked with -count=1 only")
+	keepDir := flag.String("keep", "", "directory that keeps the test binaries, so that a later run need not link them")
 	verbose := flag.Bool("v", false, "also print the output of tests that pass")
 	measuring := flag.Bool("measure", false, "run a test binary and print its CPU time (for go test -exec)")
 	calibrating := flag.Bool("calibrate", false, "run the reference workload")
@@ -36,7 +37,7 @@ func main() {
 	case *measuring:
 		err = measure(flag.Args())
 	default:
-		err = run(flag.Args(), *budgetFile, *verbose)
+		err = run(flag.Args(), *budgetFile, *keepDir, *verbose)
 	}
 	if err != nil {
 		if !errors.Is(err, errReported) {
@@ -48,7 +49,7 @@ func main() {
 
 var errReported = errors.New("the failure is already reported")
 
-func run(command []string, budgetFile string, verbose bool) error {
+func run(command []string, budgetFile, keepDir string, verbose bool) error {
 	command, err := expandFiles(command)
 	if err != nil {
 		return err
@@ -60,22 +61,16 @@ func run(command []string, budgetFile string, verbose bool) error {
 	if budgetFile != "" && slices.Contains(command, "-count=1") { // -exec would turn the test cache off
 		command = addFlags(command, "-exec", "'"+self+"' -measure")
 	}
-	cmd := exec.Command(command[0], command[1:]...)
-	cmd.Stderr = os.Stderr
-	pipe, err := cmd.StdoutPipe()
+	commands, err := keepBinaries(command, keepDir)
 	if err != nil {
 		return err
 	}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
 	s := &summary{out: os.Stdout, verbose: verbose, said: map[string][]string{}, used: map[string]*usage{}}
-	for lines := bufio.NewReader(pipe); err == nil; {
-		var line string
-		line, err = lines.ReadString('\n')
-		s.line(line)
+	for _, command := range commands {
+		if err := s.collect(command); err != nil {
+			return err
+		}
 	}
-	exit := cmd.Wait()
 	var overBudget error
 	if budgetFile != "" {
 		overBudget = checkBudgets(budgetFile, s.used, self)
@@ -85,7 +80,7 @@ func run(command []string, budgetFile string, verbose bool) error {
 	}
 	fmt.Printf("%d passed, %d failed, %d skipped\n", s.passed, s.failed, s.skipped)
 	switch {
-	case exit != nil || s.failed > 0 || s.broken:
+	case s.failed > 0 || s.broken:
 		return errReported
 	case s.skipped > 0 && os.Getenv("CI") == "true":
 		return errors.New("in CI nothing may be skipped: install what the tests above name")
@@ -93,6 +88,28 @@ func run(command []string, budgetFile string, verbose bool) error {
 		return errors.New("no test ran")
 	}
 	return overBudget
+}
+
+// collect runs a command and adds its events to the summary.
+func (s *summary) collect(command []string) error {
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Stderr = os.Stderr
+	pipe, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	for lines := bufio.NewReader(pipe); err == nil; {
+		var line string
+		line, err = lines.ReadString('\n')
+		s.line(line)
+	}
+	if cmd.Wait() != nil {
+		s.broken = true
+	}
+	return nil
 }
 
 // addFlags inserts flags after "go test".

@@ -107,5 +107,11 @@ func (s *story) signerPage() string {
 			return "file://" + filepath.ToSlash(path)
 		}
 	}
+	// make demo creates this directory, and builds the page while the story runs.
+	cache, err := filepath.Abs(filepath.Join(filepath.Dir(s.Exe), ".wasm"))
+	if _, missing := os.Stat(cache); err == nil && missing == nil {
+		return "file://" + filepath.ToSlash(filepath.Join(filepath.Dir(cache), name)) + " " +
+			s.text("（make demo 约一分钟后生成此页）", "(make demo needs about another minute to build it)")
+	}
 	return name + " (xinqiao manual govern/signer)"
 }

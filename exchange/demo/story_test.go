@@ -41,3 +41,22 @@ func TestForgeryMustFailTheProof(t *testing.T) {
 		file[len(file)/2] ^= 1
 	}
 }
+
+func TestSignerPageAddress(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	s := &story{Options: Options{Exe: filepath.Join(dir, "xinqiao"), Lang: "en"}}
+	address := "file://" + filepath.ToSlash(dir) + "/xinqiao-signer.html"
+	for _, step := range []struct{ create, want string }{
+		{"xinqiao", "xinqiao-signer.html (xinqiao manual govern/signer)"},
+		{".wasm", address + " (make demo needs about another minute to build it)"},
+		{"xinqiao-signer.html", address},
+	} {
+		if err := os.WriteFile(filepath.Join(dir, step.create), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := s.signerPage(); got != step.want {
+			t.Errorf("with %s: got %q, want %q", step.create, got, step.want)
+		}
+	}
+}
