@@ -62,7 +62,7 @@ func TestShareOfRequests(t *testing.T) {
 		"busy":       {true, 1, 20 * time.Millisecond, 2500},
 		"many cores": {true, 10, 20 * time.Millisecond, 25_000},
 		"quick":      {true, 1, 2 * time.Millisecond, 10_000},
-		"slow":       {true, 1, 100 * time.Millisecond, 667},
+		"slow":       {true, 1, 100 * time.Millisecond, 500},
 		"hanging":    {true, 1, time.Second, 200},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -67,7 +67,7 @@ func (q *Queue) occupy() (done func()) {
 }
 
 // turn returns for how long a request keeps its slot. A quick one is all computation, and runs for a fifth of that
-// time. A slow one mostly waits for disks and other nodes, and runs for two thirds.
+// time. A slow one mostly waits for disks and other nodes, and runs for half.
 func (q *Queue) turn(took time.Duration) time.Duration {
-	return min(max(q.pace, took*3/2), took*5, maxTurn)
+	return min(max(q.pace, took*2), took*5, maxTurn)
 }
