@@ -122,5 +122,7 @@ func (c *cluster) revive(ctx context.Context, was *node) error {
 		return fmt.Errorf("start the node of %s again: %w", was.dept, err)
 	}
 	c.node(was.dept).access = was.access
-	return c.settled(ctx) // the checkpoint comes to it with the next one
+	ctx, cancel := context.WithTimeout(ctx, appendWithin)
+	defer cancel()
+	return c.node(was.dept).ledger.AwaitVerified(ctx, c.size()) // the checkpoint comes to it with the next one
 }

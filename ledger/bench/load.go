@@ -1,13 +1,14 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
-	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
 
@@ -96,16 +97,11 @@ func (n *node) append(ctx context.Context) error {
 
 const appendWithin = 20 * time.Second
 
-// many appends from workers spread over the nodes; the time ends when every node
-// has verified all of it, by both engines where that is its part. Cosigning goes on throughout, and what it was behind in
-// the end is waited for before anything else is measured.
+// many appends from workers spread over the nodes. The time includes all the work that the entries cause.
 func (c *cluster) many(ctx context.Context, workers int, d time.Duration) (load, error) {
 	list := depts()
 	do := func(ctx context.Context, w int) error { return c.node(list[w%len(list)]).append(ctx) }
-	l, err := spell(ctx, workers, 0, d, do, func() error { return c.settled(ctx) })
-	if err == nil {
-		err = c.cosigned(ctx)
-	}
+	l, err := spell(ctx, workers, 0, d, do, func() error { return c.drain(ctx) })
 	if err == nil {
 		err = c.failed()
 	}
@@ -119,36 +115,24 @@ func (c *cluster) size() (size uint64) {
 	return size
 }
 
-// settled requests a checkpoint, and waits until every node has verified everything and owes no verdict.
-func (c *cluster) settled(ctx context.Context) error {
-	if n := c.leader(); n != nil {
-		ctx, cancel := context.WithTimeout(ctx, appendWithin)
-		defer cancel()
-		if err := n.ledger.AwaitCheckpoint(ctx, c.size()); err != nil {
-			return fmt.Errorf("wait for a checkpoint: %w", err)
-		}
-	}
-	return c.reach(ctx, "settled", func(s ledger.Stats) uint64 { return s.Settled })
-}
-
-// cosigned waits until a checkpoint over everything has reached every node.
-func (c *cluster) cosigned(ctx context.Context) error {
-	return c.reach(ctx, "cosigned", func(s ledger.Stats) uint64 { return s.CosignedSize })
-}
-
-// reach waits until a figure of every node has come to the size of the ledger.
-func (c *cluster) reach(ctx context.Context, what string, of func(ledger.Stats) uint64) error {
+// drain waits until every node has verified all entries with both engines, written them to bbolt, and stored a
+// checkpoint that covers them.
+func (c *cluster) drain(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, appendWithin)
 	defer cancel()
 	size := c.size()
-	for _, d := range depts() {
-		for of(c.node(d).ledger.Stats()) < size {
-			if err := pause(ctx, time.Millisecond); err != nil {
-				return fmt.Errorf("the node of %s has not %s %d leaves: %w", d, what, size, err)
+	var wg sync.WaitGroup
+	errs := make([]error, len(depts()))
+	for i, dept := range depts() {
+		l := c.node(dept).ledger
+		wg.Go(func() {
+			if err := cmp.Or(l.AwaitCheckpoint(ctx, size), l.AwaitFlushed(ctx, l.AppliedIndex())); err != nil {
+				errs[i] = fmt.Errorf("the node of %s has not stored %d leaves with a checkpoint: %w", dept, size, err)
 			}
-		}
+		})
 	}
-	return nil
+	wg.Wait()
+	return errors.Join(errs...)
 }
 
 // bare applies commands of the entries' size to raft alone.

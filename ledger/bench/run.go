@@ -229,7 +229,7 @@ func (m *measuring) alone(ctx context.Context, leading bool, rest, d time.Durati
 	}
 	l, err := spell(ctx, 1, rest, d, func(ctx context.Context, _ int) error { return n.append(ctx) }, nil)
 	if err == nil {
-		err = m.c.settled(ctx) // or what comes next would run beside it
+		err = m.c.drain(ctx) // or what comes next would run beside it
 	}
 	return l, err
 }
