@@ -65,6 +65,9 @@ type Config struct {
 	ParsedRoot *cert.Root
 	// StartExpired lets New accept expired credentials. Peers refuse them until Reload brings valid ones.
 	StartExpired bool
+	// TjfocRecords has gmtls protect the data too, and not only perform the handshake. That is slower, and the peer
+	// sees no difference.
+	TjfocRecords bool
 
 	// Admit decides about membership and revocation. It is asked in each handshake
 	// about the peer's signing identity, after the certificates were verified and

@@ -52,9 +52,10 @@ type guard struct {
 	broken   error        // why nothing more is let through
 	farewell bool         // the last record was an alert: the end of the stream is no cut
 
-	certs [][]byte // that were judged
-	peer  cert.Identity
-	same  bool // gmtls has read those certificates and no others
+	certs   [][]byte // that were judged
+	peer    cert.Identity
+	same    bool // gmtls has read those certificates and no others
+	secrets secrets
 
 	encrypted bool        // we have sent ChangeCipherSpec: alerts are gmtls's alone now
 	open      atomic.Bool // the handshake is over
@@ -76,10 +77,10 @@ func (g *guard) handshake(dialing bool) (*Conn, error) {
 	var inner *gmtls.Conn
 	if dialing {
 		g.steps = stepsOfServer()
-		inner = gmtls.Client(g, g.endpoint.clientConfig(g.own, g.confirm))
+		inner = gmtls.Client(g, g.withSecrets(g.endpoint.clientConfig(g.own, g.confirm)))
 	} else {
 		g.steps = stepsOfClient()
-		inner = gmtls.Server(g, g.endpoint.serverConfig(g.own, g.confirm))
+		inner = gmtls.Server(g, g.withSecrets(g.endpoint.serverConfig(g.own, g.confirm)))
 	}
 	if err := inner.Handshake(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrProtocol, err)
@@ -88,7 +89,23 @@ func (g *guard) handshake(dialing bool) (*Conn, error) {
 		return nil, fmt.Errorf("%w: gmtls ended it early", ErrProtocol)
 	}
 	g.open.Store(true)
-	return &Conn{Conn: joined{inner, g}, raw: g.Conn, peer: g.peer, accepted: !dialing}, nil
+	if g.endpoint.cfg.TjfocRecords {
+		return &Conn{Conn: joined{inner, g}, raw: g.Conn, peer: g.peer, accepted: !dialing}, nil
+	}
+	// gmtls has buffered nothing after Finished: until now, Read gave it one record at a time.
+	records, err := newRecordConn(g, dialing)
+	if err != nil {
+		return nil, err
+	}
+	return &Conn{Conn: records, raw: g.Conn, peer: g.peer, accepted: !dialing}, nil
+}
+
+// withSecrets has gmtls hand over the master secret, if a recordConn will need it.
+func (g *guard) withSecrets(c *gmtls.Config) *gmtls.Config {
+	if !g.endpoint.cfg.TjfocRecords {
+		c.KeyLogWriter = &g.secrets
+	}
+	return c
 }
 
 // joined is gmtls with each message sent at once. gmtls takes GM TLS for TLS 1.0, whose records
@@ -177,6 +194,10 @@ func (g *guard) Write(p []byte) (int, error) {
 			break
 		}
 		switch rest[0] {
+		case recordHandshake:
+			if g.secrets.serverRandom == nil && rest[headerLen] == msgServerHello {
+				g.secrets.noteServerHello(rest[headerLen:])
+			}
 		case recordCCS:
 			g.encrypted = true
 		case recordAlert:
@@ -343,6 +364,9 @@ func (g *guard) takeMessages() error {
 		}
 		if err := s.check(g, bytes.Clone(b[head:head+n])); err != nil {
 			return err
+		}
+		if s.message == msgServerHello {
+			g.secrets.noteServerHello(b)
 		}
 		g.messages.Next(head + n)
 		g.steps = g.steps[1:]

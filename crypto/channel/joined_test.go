@@ -27,7 +27,7 @@ func TestMessageIsOneWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	here, err := a.endpoint(t, "zhujian", nil).Dial(t.Context(), l.Addr().String(), "minzheng")
+	here, err := a.endpoint(t, "zhujian", withTjfocRecords).Dial(t.Context(), l.Addr().String(), "minzheng")
 	if err != nil {
 		t.Fatal(err)
 	}

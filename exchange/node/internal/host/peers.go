@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -28,6 +29,7 @@ func (h *Host) OpenPeers() error {
 	}
 	h.addresses.learn(listed)
 	h.Endpoint, err = channel.New(channel.Config{ParsedRoot: h.ID.root, Credentials: h.ID.Credentials.Load().Channel(),
+		TjfocRecords: h.ID.Engine.Name() == gm.Tjfoc().Name(),
 		StartExpired: true, Mode: mode, Admit: h.admit, Issuers: h.KnownIssuers, Clock: h.Clock, Log: h.Log})
 	if err != nil {
 		return err

@@ -1,0 +1,137 @@
+package channel
+
+import (
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/subtle"
+	"encoding/binary"
+	"fmt"
+	"hash"
+	"slices"
+
+	"github.com/emmansun/gmsm/sm3"
+	"github.com/emmansun/gmsm/sm4"
+	"github.com/tjfoc/gmsm/gmtls"
+)
+
+const (
+	randomSize = 32
+	maxPadding = 256 // with its length byte
+)
+
+// secrets collects from a handshake what its record keys derive from.
+type secrets struct{ master, clientRandom, serverRandom []byte }
+
+// Write takes the line that gmtls gives to a KeyLogWriter, which is its only way to hand out the master secret.
+func (s *secrets) Write(line []byte) (int, error) {
+	_, err := fmt.Sscanf(string(line), "CLIENT_RANDOM %x %x", &s.clientRandom, &s.master)
+	return len(line), err
+}
+
+// noteServerHello takes the random from a well-formed ServerHello, where it follows type, length and version.
+func (s *secrets) noteServerHello(message []byte) {
+	s.serverRandom = slices.Clone(message[1+3+2:][:randomSize])
+}
+
+// ciphers expands the master secret (GB/T 38636 6.5.2) into the ciphers with which each side writes, and erases it.
+func (s *secrets) ciphers() (client, server *recordCipher, err error) {
+	if len(s.master) == 0 || len(s.clientRandom) != randomSize || len(s.serverRandom) != randomSize {
+		return nil, nil, fmt.Errorf("%w: gmtls did not reveal the session's secrets", ErrProtocol)
+	}
+	prf := hmac.New(sm3.New, s.master)
+	clear(s.master)
+	sum := func(parts ...[]byte) []byte {
+		prf.Reset()
+		prf.Write(slices.Concat(parts...))
+		return prf.Sum(nil)
+	}
+	seed := slices.Concat([]byte("key expansion"), s.serverRandom, s.clientRandom)
+	var blocks [3][]byte // the client's MAC key, the server's, and both SM4 keys
+	chain := seed
+	for i := range blocks {
+		chain = sum(chain)
+		blocks[i] = sum(chain, seed)
+	}
+	client, err = newRecordCipher(blocks[0], blocks[2][:sm4.BlockSize])
+	if err != nil {
+		return nil, nil, err
+	}
+	server, err = newRecordCipher(blocks[1], blocks[2][sm4.BlockSize:])
+	return client, server, err
+}
+
+// A recordCipher protects the records of one direction with HMAC-SM3 and then SM4-CBC (GB/T 38636 6.3.3.4).
+type recordCipher struct {
+	block    cipher.Block
+	mac      hash.Hash
+	sequence uint64
+	scratch  [sm3.Size]byte
+}
+
+func newRecordCipher(macKey, key []byte) (*recordCipher, error) {
+	block, err := sm4.NewCipher(key)
+	return &recordCipher{block: block, mac: hmac.New(sm3.New, macKey), sequence: 1}, err // Finished was record 0
+}
+
+func appendHeader(b []byte, typ byte, length int) []byte {
+	b = binary.BigEndian.AppendUint16(append(b, typ), gmtls.VersionGMSSL)
+	return binary.BigEndian.AppendUint16(b, uint16(length))
+}
+
+// nextMAC returns the MAC of the next record. It is valid until the following call.
+func (c *recordCipher) nextMAC(typ byte, content []byte) []byte {
+	prefix := binary.BigEndian.AppendUint64(c.scratch[:0], c.sequence)
+	c.sequence++
+	c.mac.Reset()
+	c.mac.Write(appendHeader(prefix, typ, len(content)))
+	c.mac.Write(content)
+	return c.mac.Sum(c.scratch[:0])
+}
+
+// seal appends a record of at most maxPlaintext bytes of content to b.
+func (c *recordCipher) seal(b []byte, typ byte, content []byte) []byte {
+	padding := sm4.BlockSize - (len(content)+sm3.Size)%sm4.BlockSize
+	length := sm4.BlockSize + len(content) + sm3.Size + padding
+	b = appendHeader(slices.Grow(b, headerLen+length), typ, length)
+	iv := b[len(b) : len(b)+sm4.BlockSize]
+	rand.Read(iv)
+	start := len(b) + len(iv)
+	b = append(b[:start], content...)
+	b = append(b, c.nextMAC(typ, content)...)
+	for range padding {
+		b = append(b, byte(padding-1))
+	}
+	cipher.NewCBCEncrypter(c.block, iv).CryptBlocks(b[start:], b[start:])
+	return b
+}
+
+// open decrypts the payload of the next record in place. Wrong padding and a wrong MAC take the same steps and have the
+// same result, so that neither tells anything about the plaintext.
+func (c *recordCipher) open(typ byte, payload []byte) (content []byte, ok bool) {
+	if len(payload)%sm4.BlockSize != 0 || len(payload) <= sm4.BlockSize+sm3.Size {
+		return nil, false
+	}
+	plain := payload[sm4.BlockSize:]
+	cipher.NewCBCDecrypter(c.block, payload[:sm4.BlockSize]).CryptBlocks(plain, plain)
+	padding, valid := paddingOf(plain[sm3.Size:])
+	end := len(plain) - padding - sm3.Size
+	valid &= subtle.ConstantTimeCompare(c.nextMAC(typ, plain[:end]), plain[end:end+sm3.Size])
+	c.mac.Write(plain[end+sm3.Size:]) // the number of bytes hashed does not depend on the padding
+	if valid != 1 || end > maxPlaintext {
+		return nil, false
+	}
+	return plain[:end], true
+}
+
+// paddingOf returns the length of the padding that ends b, and 1 if it is valid. It does not branch on b's content.
+func paddingOf(b []byte) (length, valid int) {
+	last := b[len(b)-1]
+	length = int(last) + 1
+	valid = subtle.ConstantTimeLessOrEq(length, len(b))
+	for i := range min(len(b), maxPadding) {
+		outside := subtle.ConstantTimeLessOrEq(length, i)
+		valid &= outside | subtle.ConstantTimeByteEq(b[len(b)-1-i], last)
+	}
+	return subtle.ConstantTimeSelect(valid, length, 1), valid
+}
