@@ -33,7 +33,7 @@ func RecoverError(err error) error {
 // Serve runs the node that a configuration file describes until ctx ends or the node fails.
 func Serve(ctx context.Context, path string) error {
 	// First: a large configuration leaves garbage, and the runtime would reuse its pages for this and clear them.
-	defer runtime.KeepAlive(tuneCollector())
+	defer runtime.KeepAlive(TuneCollector())
 	cfg, err := cli.LoadNode(path)
 	if err != nil {
 		return err
@@ -54,10 +54,10 @@ func Serve(ctx context.Context, path string) error {
 	})
 }
 
-// tuneCollector has the garbage collector wait for 80 MiB of garbage and 40 % of the live heap. By default it waits for
+// TuneCollector has the garbage collector wait for 80 MiB of garbage and 40 % of the live heap. By default it waits for
 // the whole live heap, which is too soon for a small node under load, and doubles the memory of a large one. The result
 // counts as live, but is never touched and so takes no page. The operator's own settings come first.
-func tuneCollector() (ballast []byte) {
+func TuneCollector() (ballast []byte) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return make([]byte, 64<<20)
 	}

@@ -6,11 +6,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/localnode"
 	"xinqiao/ledger/bench"
 )
 
@@ -72,6 +74,7 @@ func benchLedger(cmd *cobra.Command, f *benchFlags) error {
 		})
 	}
 	return measure(cmd, printLedgerBench, func(dir string) (bench.Report, error) {
+		defer runtime.KeepAlive(localnode.TuneCollector()) // as in a node
 		return bench.Run(cmd.Context(), bench.Options{Dir: dir, For: time.Duration(f.seconds) * time.Second,
 			Appenders: f.appenders, Full: f.full, Progress: benchProgress(cmd)})
 	})
