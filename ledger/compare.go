@@ -428,30 +428,44 @@ func (l *Ledger) Heads() [][]byte {
 // until ctx ends, also when this ledger has halted: what contradicts its tree is
 // what somebody will want to see then.
 func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
-	tick := time.NewTicker(compareEvery)
-	defer tick.Stop()
-	for turn := 0; ; turn++ {
+	var current time.Time // when a comparison last left this node with a recent checkpoint
+	for turn := 0; ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-onMultiple(compareEvery):
 		}
 		l.lookAgain(ctx)
+		if time.Since(current) < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {
+			continue
+		}
 		members := l.comparedWith()
 		if len(members) == 0 {
 			continue
 		}
+		began := time.Now()
 		l.compare(ctx, from, members[turn%len(members)])
+		turn++
+		if turn >= len(members) && l.checkpointCurrent() { // the first pass after a start does not pause
+			current = began
+		}
 	}
 }
 
-// comparedWith lists whom this node asks for heads. A witness asks every member. The others ask only the witnesses,
-// so that they keep few connections.
+// checkpointCurrent reports whether the newest checkpoint here covers everything, or is from the latest round.
+func (l *Ledger) checkpointCurrent() bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.cosigned.size >= l.state.size || l.cfg.Clock().Sub(l.cosigned.at) < roundEvery
+}
+
+// comparedWith lists whom this node asks for heads. A witness that votes asks every member. The others ask only the
+// witnesses, so that they keep few connections.
 func (l *Ledger) comparedWith() []exchange.Dept {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	list := l.state.witnesses()
-	if slices.Contains(list, l.cfg.Self) {
+	if slices.Contains(list, l.cfg.Self) && !l.replicatesOnly(l.cfg.Self) {
 		list = l.state.members()
 	}
 	// A standby also asks its own department's active host, which may be the only witness.
@@ -488,22 +502,42 @@ func (l *Ledger) compare(ctx context.Context, from Heads, dept exchange.Dept) {
 	voters := l.electorate()
 	for _, text := range notes[:min(len(notes), maxHeads)] {
 		n, err := checkpoint.Parse(text)
-		if err != nil || n.Origin != l.cfg.Origin || l.knows(n) {
+		if err != nil || n.Origin != l.cfg.Origin || l.superseded(n) {
+			continue
+		}
+		if l.knows(n) && !l.lacks(n, voters) {
 			continue
 		}
 		valid, short := voters.verify(n, l.cfg.Engine) // those that do not verify count for nothing
 		n = only(n, valid)
-		l.mu.RLock()
-		reached := n.Size <= l.verified
-		l.mu.RUnlock()
+		reached := n.Size <= l.Verified() || l.Bystander(l.cfg.Self) // whose next batch is on its way
 		if !reached || short != nil {
 			l.weigh(ctx, n)
 			continue
 		}
-		if err := l.Accept(ctx, n.Encode()); err != nil {
+		if err := l.take(ctx, n, n.Encode(), valid, voters); err != nil {
 			l.cfg.Log.Debug("checkpoint not accepted", "dept", string(dept), "err", err)
 		}
 	}
+}
+
+// lacks reports whether n claims a quorum for more of this node's tree than the newest checkpoint here covers. Its
+// cosignatures may be known already, from a time when this node had not reached it.
+func (l *Ledger) lacks(n checkpoint.Note, voters electorate) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.haltErr == nil && n.Size > l.cosigned.size && voters.count(signers(n)) >= voters.quorum()
+}
+
+// superseded reports whether n is a head of this node's tree whose signers are all known to have signed a larger one.
+// Verifying it would change nothing.
+func (l *Ledger) superseded(n checkpoint.Note) bool {
+	l.mu.RLock()
+	news := slices.ContainsFunc(n.Cosignatures, func(c checkpoint.Cosignature) bool {
+		return l.heads.newest[exchange.Dept(c.Name)].Size <= n.Size
+	})
+	l.mu.RUnlock()
+	return !news && l.covers(n.Checkpoint)
 }
 
 // knows reports whether every cosignature of n has been weighed: in quiet times all

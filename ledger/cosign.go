@@ -384,7 +384,7 @@ func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bo
 		}
 		if size <= done && !clock {
 			if _, text, err := l.Checkpoint(); err == nil && ticked(spreadDue) {
-				l.spread(ctx, w, text)
+				l.spread(ctx, w, l.recipients(), text)
 				l.askLate(ctx, w, checkpoint.Checkpoint{Origin: l.cfg.Origin, Size: size, Root: root}, &wg)
 			}
 			continue
@@ -424,10 +424,11 @@ func (l *Ledger) publish(ctx context.Context, w Witnesses, size uint64, root gm.
 	for i, c := range note.Cosignatures {
 		valid[i] = c.Name
 	}
+	recipients := l.recipients() // before the checkpoint makes bystanders of some
 	if err := l.take(ctx, note, text, valid, voters); err != nil {
 		return note, err
 	}
-	l.spread(ctx, w, text)
+	l.spread(ctx, w, recipients, text)
 	return note, nil
 }
 
@@ -447,12 +448,14 @@ func (l *Ledger) askLate(ctx context.Context, w Witnesses, head checkpoint.Check
 	}
 }
 
-// spread sends a checkpoint to all others and does not wait for them.
-func (l *Ledger) spread(ctx context.Context, w Witnesses, text []byte) {
-	for _, dept := range l.Members() {
-		if dept == l.cfg.Self {
-			continue
-		}
+// recipients lists the other members that need a checkpoint now. Idle ones fetch theirs in CompareLoop.
+func (l *Ledger) recipients() []exchange.Dept {
+	return slices.DeleteFunc(l.Members(), func(dept exchange.Dept) bool { return dept == l.cfg.Self || l.Idle(dept) })
+}
+
+// spread sends a checkpoint to the members and does not wait for them.
+func (l *Ledger) spread(ctx context.Context, w Witnesses, members []exchange.Dept, text []byte) {
+	for _, dept := range members {
 		go func() {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), publishWithin)
 			defer cancel()

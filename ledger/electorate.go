@@ -44,6 +44,15 @@ func WitnessesAmong(members, named []exchange.Dept) []exchange.Dept {
 
 // witnesses lists the active members that cosign checkpoints, in order of name.
 func (s *State) witnesses() []exchange.Dept {
+	list := s.witnessCache.Load()
+	if list == nil {
+		list = new(s.findWitnesses())
+		s.witnessCache.Store(list)
+	}
+	return slices.Clone(*list)
+}
+
+func (s *State) findWitnesses() []exchange.Dept {
 	var named []exchange.Dept
 	if f := s.facts.get(FactWitnesses, string(exchange.Authority)); f != nil && f.Active {
 		named, _ = DecodeWitnesses(f.Content) // an entry with malformed content does not decode
@@ -78,7 +87,11 @@ func (c *FactChange) setsPending() bool {
 }
 
 // AppliedWitnesses returns the members that cosign checkpoints in the applied state, in order of name.
-func (l *Ledger) AppliedWitnesses() []exchange.Dept { return l.electorate().witnesses }
+func (l *Ledger) AppliedWitnesses() []exchange.Dept {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.state.witnesses()
+}
 
 // Witnesses returns the members that cosign checkpoints, in order of name.
 func (v *View) Witnesses() []exchange.Dept {

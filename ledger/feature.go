@@ -91,6 +91,8 @@ const (
 	FeatureCourtOrders Feature = "court-orders"
 	// FeatureSignedSystems lets a department sign its list of calling systems.
 	FeatureSignedSystems Feature = "signed-systems"
+	// FeatureBystanders lets members follow the ledger in batches while no entry concerns them.
+	FeatureBystanders Feature = "bystanders"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -147,6 +149,7 @@ func gates() []gate {
 		{feature: FeatureRepresentatives, facts: []FactType{FactBlockKey, FactBlock}},
 		{feature: FeatureCourtOrders},
 		{feature: FeatureSignedSystems, facts: []FactType{FactSignedSystems}},
+		{feature: FeatureBystanders},
 	}
 }
 

@@ -19,6 +19,7 @@ func (l *Ledger) flushLoop() {
 	tick := time.NewTicker(flushEvery)
 	defer tick.Stop()
 	var previous uint64 // the watermark at the previous tick
+	flushed := time.Now()
 	for {
 		select {
 		case <-l.stop:
@@ -26,13 +27,27 @@ func (l *Ledger) flushLoop() {
 		case <-tick.C:
 			l.settle(previous) // newer frames are left to the next cosignature, so that it and the flush share a verdict
 			previous = l.Verified()
+			if time.Since(flushed) < bystanderFlushEvery-flushEvery/2 && l.Bystander(l.cfg.Self) {
+				l.postponeFlush()
+				continue
+			}
 		case <-l.flushNow:
 			l.settle(l.Verified())
 		}
+		flushed = time.Now()
 		if err := l.flush(); err != nil {
 			l.haltWith(fmt.Errorf("flush: %w", err))
 			return
 		}
+	}
+}
+
+// postponeFlush keeps a flush that was skipped on purpose from counting as a slow disk.
+func (l *Ledger) postponeFlush() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.unflushed.IsZero() {
+		l.unflushed = time.Now()
 	}
 }
 

@@ -70,21 +70,23 @@ type Config struct {
 // flushed, and the watermark up to which this node has itself verified who
 // wrote what. It is safe for concurrent use.
 type Ledger struct {
-	cfg        Config
-	members    contentCache[Member]
-	idents     *Identities
-	gates      []gate
-	queue      chan *appending
-	clocks     chan *appending // a clock entry or change of roles, which goes in front of the queue
-	pending    atomic.Int64    // bytes of the entries in queue
-	writers    writerGauge
-	flushNow   signal // for flushLoop
-	publishNow signal // for PublishLoop
-	requestNow signal // for RequestLoop
-	halt       chan struct{}
-	stop       chan struct{}
-	once       sync.Once
-	wg         sync.WaitGroup
+	cfg           Config
+	members       contentCache[Member]
+	idents        *Identities
+	gates         []gate
+	queue         chan *appending
+	clocks        chan *appending // a clock entry or change of roles, which goes in front of the queue
+	pending       atomic.Int64    // bytes of the entries in queue
+	writers       writerGauge
+	flushNow      signal // for flushLoop
+	publishNow    signal // for PublishLoop
+	requestNow    signal // for RequestLoop
+	entriesWanted signal // for RequestLoop
+	involved      involvement
+	halt          chan struct{}
+	stop          chan struct{}
+	once          sync.Once
+	wg            sync.WaitGroup
 
 	flushedDaily dailyCounts // of the leaves on disk; only flush uses it
 
@@ -174,7 +176,8 @@ func newLedger(cfg Config) *Ledger {
 	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
 		disputed: map[gm.Digest]struct{}{}, expected: map[ID][]*appending{}, witnesses: map[exchange.Dept]witnessed{}, opened: cfg.Clock(), changed: make(chan struct{}),
 		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates(),
-		flushNow: newSignal(), publishNow: newSignal(), requestNow: newSignal()}
+		flushNow: newSignal(), publishNow: newSignal(), requestNow: newSignal(), entriesWanted: newSignal()}
+	l.involved.note(0, time.Now(), everybody)
 	if l.cfg.Crash == nil {
 		l.cfg.Crash = func(string) {}
 	}
@@ -266,6 +269,7 @@ func (l *Ledger) place(leaves []newLeaf) {
 		l.tree.Append(leaves[i].hash)
 		l.arrived(leaves[i].entry)
 	}
+	l.noteParties(leaves)
 	l.leaves = append(l.leaves, leaves...)
 	if l.unflushed.IsZero() && len(l.leaves) > 0 {
 		l.unflushed = time.Now() // a duration is measured, not a time told

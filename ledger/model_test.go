@@ -465,7 +465,8 @@ func (m *machine) crash(t rapid.TB, r *replica) {
 	}
 	opts := cmp.Options{cmp.AllowUnexported(State{}, rooms{}, room{}, daily{}, authorID{}, placed{}, tagKey{}), cmp.FilterPath(func(p cmp.Path) bool {
 		field, ok := p.Last().(cmp.StructField)
-		return ok && slices.Contains([]string{"engine", "cache", "certs", "prints", "counters", "grants"}, field.Name())
+		ignored := []string{"engine", "cache", "certs", "prints", "counters", "grants", "witnessCache"}
+		return ok && slices.Contains(ignored, field.Name())
 	}, cmp.Ignore()),
 		// cmp is slow to compare byte by byte.
 		cmp.Comparer(func(a, b []byte) bool { return bytes.Equal(a, b) && (a == nil) == (b == nil) }),

@@ -44,17 +44,20 @@ func decodeAuthor(value []byte) (authorState, error) {
 	return authorState{seq, last}, err
 }
 
+func (k authorID) key() []byte { return slices.Concat([]byte(k.author), []byte{0}, k.id[:]) }
+
 func (k authorID) record(p placed) Record {
-	return Record{TableID, append(append([]byte(k.author), 0), k.id[:]...), append(append(be64(p.index), p.hash[:]...), p.requester...)}
+	return Record{TableID, k.key(), slices.Concat(be64(p.index), p.hash[:], []byte(p.requester))}
 }
 
-func (k tagKey) record(last uint64) Record {
-	key := append(append([]byte(k.holder), 0), k.epoch...)
-	return Record{TableBack, append(append(key, 0), k.tag[:]...), be64(last)}
+func (k tagKey) key() []byte {
+	return slices.Concat([]byte(k.holder), []byte{0}, []byte(k.epoch), []byte{0}, k.tag[:])
 }
+
+func (k tagKey) record(last uint64) Record { return Record{TableBack, k.key(), be64(last)} }
 
 func (k authorID) erased(by uint64) Record {
-	return Record{TableErased, k.record(placed{}).Key, be64(by)}
+	return Record{TableErased, k.key(), be64(by)}
 }
 
 // decodePlaced reads the value of a record of TableID.
@@ -116,7 +119,7 @@ func (s *State) placed(author exchange.Dept, id ID) (p placed, ok bool, err erro
 	if p, ok = s.ids[key]; ok {
 		return p, true, nil
 	}
-	b, err := s.stored(key.record(placed{}))
+	b, err := s.stored(Record{Table: TableID, Key: key.key()})
 	if b == nil || err != nil {
 		return placed{}, false, err
 	}

@@ -68,7 +68,7 @@ func (l *Ledger) CheckSigner(dept exchange.Dept) error {
 	if _, _, err := l.usable(cert, now); err != nil {
 		return expiredError(dept, err)
 	}
-	if _, ok := l.cfg.Signers(l.cfg.Engine.Sum(cert)); dept == l.cfg.Self && !ok {
+	if _, ok := l.cfg.Signers(l.state.prints.of(cert)); dept == l.cfg.Self && !ok {
 		return errNoKey()
 	}
 	return nil

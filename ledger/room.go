@@ -85,6 +85,9 @@ func (s *State) put(f *Fact) (created bool) {
 		dept, _ := cutCatalogueKey(f.Key)
 		s.earlierStatus[dept] = max(s.earlierStatus[dept], f.Version)
 	}
+	if f.Type == FactMember || f.Type == FactCert || f.Type == FactWitnesses {
+		s.witnessCache.Store(nil)
+	}
 	s.facts.put(f)
 	return created
 }

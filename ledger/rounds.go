@@ -25,6 +25,12 @@ func (s signal) raise() {
 	}
 }
 
+// onMultiple returns a channel that receives when the wall clock next reaches a multiple of d. A node's periodic work
+// thus shares one wake-up, which costs more than most of that work.
+func onMultiple(d time.Duration) <-chan time.Time {
+	return time.After(d - time.Duration(time.Now().UnixNano())%d)
+}
+
 // ticked reports whether t has ticked since the last call.
 func ticked(t *time.Ticker) bool {
 	select {
@@ -78,12 +84,13 @@ func (l *Ledger) wantedSize() uint64 {
 // AwaitCheckpoint blocks until a cosigned checkpoint has size leaves or ctx ends. It has the leader start a round
 // at once, instead of when the next one is due.
 func (l *Ledger) AwaitCheckpoint(ctx context.Context, size uint64) error {
-	if err := l.waitFor(ctx, func() bool { return max(l.verified, l.cosigned.size) >= size }); err != nil {
+	if err := l.waitFor(ctx, func() bool { return l.cosigned.size >= size || l.hasVerified(size) }); err != nil {
 		return err
 	}
 	l.mu.Lock()
 	if size > max(l.wanted, l.cosigned.size) {
 		l.wanted = size
+		l.involved.note(size, time.Now(), l.cfg.Self)
 		l.publishNow.raise()
 		l.requestNow.raise()
 	}
@@ -92,18 +99,23 @@ func (l *Ledger) AwaitCheckpoint(ctx context.Context, size uint64) error {
 }
 
 // RequestLoop calls request whenever somebody on this node waits for a checkpoint, until ctx ends. request has the
-// leader call AwaitCheckpoint. If it fails, the checkpoint comes with the next regular round.
+// leader call Involve and AwaitCheckpoint. If it fails, the checkpoint comes with the next regular round. A bystander
+// that only waits for entries requests the size 0.
 func (l *Ledger) RequestLoop(ctx context.Context, request func(ctx context.Context, size uint64) error) {
 	for {
+		var size uint64
 		select {
 		case <-ctx.Done():
 			return
+		case <-l.entriesWanted:
 		case <-l.requestNow:
-		}
-		if size := l.wantedSize(); size > 0 && l.Enabled(FeatureRounds) {
-			if err := request(ctx, size); err != nil {
-				l.cfg.Log.Debug("failed to request a checkpoint", "size", size, "err", err)
+			size = l.wantedSize()
+			if size == 0 || !l.Enabled(FeatureRounds) {
+				continue
 			}
+		}
+		if err := request(ctx, size); err != nil {
+			l.cfg.Log.Debug("failed to request a checkpoint", "size", size, "err", err)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -40,6 +41,8 @@ type State struct {
 
 	earlierStatus map[exchange.Dept]uint64 // see View.EarlierStatusVersion
 	newest        map[FactType]uint64      // see View.Newest
+
+	witnessCache atomic.Pointer[[]exchange.Dept] // put clears it; readers fill it while they share Ledger.mu
 }
 
 // factTable holds the present version of each fact, by type and key.
@@ -175,9 +178,10 @@ func (s *State) apply(b Batch, frames []*parsedFrame) (leaves []newLeaf, late in
 		s.time = at
 		from := len(leaves)
 		leaves = slices.Grow(leaves, len(fresh))
+		links := s.storedBackLinks(f)
 		for _, pos := range fresh {
 			if _, twice := s.ids[authorID{f.Dept, f.entries[pos].ID}]; !twice {
-				leaves = append(leaves, s.place(f, pos))
+				leaves = append(leaves, s.place(f, pos, links[pos]))
 			}
 		}
 		s.authors[f.Dept] = authorState{Seq: f.Seq, Last: f.hash}
@@ -204,12 +208,7 @@ func (s *State) accepts(f *parsedFrame) (cert []byte, fresh []int) {
 	if !ok {
 		return nil, nil
 	}
-	for pos, e := range f.entries {
-		if !s.known(f.Dept, e.ID) {
-			fresh = append(fresh, pos)
-		}
-	}
-	return cert, fresh
+	return cert, s.newEntries(f)
 }
 
 // signCert returns the signing certificate in force for dept, or nil.
@@ -244,11 +243,13 @@ func renewal(old *Fact, c *FactChange) bool {
 	return err == nil && next.renews(before)
 }
 
-func (s *State) place(f *parsedFrame, pos int) newLeaf {
+func (s *State) place(f *parsedFrame, pos int, storedBack uint64) newLeaf {
 	e := f.entries[pos]
 	leaf := Leaf{Entry: f.raw[pos], Frame: f.hash, Pos: uint32(pos), Time: s.time}
 	leaf.Result, leaf.Slot = s.judge(e)
-	leaf.Back = s.backOf(e)
+	if a := e.Access; a != nil {
+		leaf.Back = max(storedBack, s.back[tagKey{e.Author, a.Epoch, a.HolderTag}])
+	}
 	n := newLeaf{index: s.size, leaf: leaf, bytes: canon.MustMarshal(leaf), entry: e, entryHash: f.record.Leaves[pos]}
 	s.take(&n)
 	return n

@@ -172,6 +172,9 @@ func (l *Ledger) Await(ctx context.Context, author exchange.Dept, id ID) (index 
 	err = l.waitFor(ctx, func() bool {
 		p, ok, err := l.state.placed(author, id)
 		index, unread = p.index, err
+		if !ok {
+			l.requestEntries()
+		}
 		return err != nil || ok && l.verified > p.index
 	})
 	if err = cmp.Or(err, unread); err != nil {
@@ -253,6 +256,16 @@ func (l *Ledger) AppliedCerts(dept exchange.Dept) (Certs, bool) {
 	if fact == nil || !fact.Active {
 		return Certs{}, false
 	}
-	certs, err := DecodeCerts(fact.Content)
+	certs, err := l.state.certsOf(fact)
 	return certs, err == nil
+}
+
+// Certs returns the content of a FactCert.
+func (v *View) Certs(f *Fact) (Certs, error) { return v.state.certsOf(f) }
+
+// certsOf is DecodeCerts with a cache. The result shares its certificates with other callers.
+func (s *State) certsOf(f *Fact) (Certs, error) {
+	certs, err := s.certs.decode(f, DecodeCerts)
+	certs.Earlier = slices.Clone(certs.Earlier)
+	return certs, err
 }

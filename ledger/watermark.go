@@ -264,7 +264,7 @@ func (l *Ledger) Verified() uint64 {
 
 // AwaitVerified blocks until this node has verified size leaves or ctx ends.
 func (l *Ledger) AwaitVerified(ctx context.Context, size uint64) error {
-	return l.waitFor(ctx, func() bool { return l.verified >= size })
+	return l.waitFor(ctx, func() bool { return l.hasVerified(size) })
 }
 
 // Leaf returns the exact bytes of a leaf that was applied here.

@@ -120,7 +120,7 @@ func ReadParty(v *ledger.View, dept exchange.Dept) (Party, error) {
 		return p, nil
 	}
 	var err error
-	p.Certs, err = ledger.DecodeCerts(p.Cert.Content)
+	p.Certs, err = v.Certs(p.Cert)
 	return p, err
 }
 

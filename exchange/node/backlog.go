@@ -147,10 +147,7 @@ func (b *backlog) countNotices(ctx context.Context) {
 		} else if ctx.Err() == nil {
 			b.host.Log.Debug("failed to count notices, disposals and licences", "err", err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-jobs.Tick(min(max(time.Second, 100*time.Since(begun)), countEvery)):
-		}
+		jobs.Rest(ctx, min(max(time.Second, 100*time.Since(begun)), countEvery), b.host.Idle)
 	}
 }
 

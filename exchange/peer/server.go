@@ -109,6 +109,8 @@ type ServerConfig struct {
 	Health func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
 	// Round blocks until this node has a checkpoint of at least size leaves.
 	Round func(ctx context.Context, size uint64) error
+	// RoundFor is Round for a server that needs to know who asks. It takes precedence.
+	RoundFor func(ctx context.Context, from exchange.Dept, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
 	// newest that dept itself has cosigned.
 	Notes func(dept exchange.Dept) [][]byte
@@ -296,10 +298,13 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 			return nil, malformed(err)
 		}
 		return nil, s.cfg.Witness.Accept(ctx, p.Note)
-	case path == pathRound && s.cfg.Round != nil:
+	case path == pathRound && (s.cfg.Round != nil || s.cfg.RoundFor != nil):
 		var size uint64
 		if err := canon.Unmarshal(body, &size); err != nil {
 			return nil, malformed(err)
+		}
+		if s.cfg.RoundFor != nil {
+			return nil, s.cfg.RoundFor(ctx, from, size)
 		}
 		return nil, s.cfg.Round(ctx, size)
 	case path == pathHeads && s.cfg.Witness != nil:

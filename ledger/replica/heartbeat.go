@@ -52,8 +52,14 @@ func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 // heartbeatPause returns how much longer a heartbeat can wait. Voters renew the leader's lease, and keep the library's
 // longest interval. Non-voters, which are nearly all nodes of a large exchange, only have to remember their leader.
 func (n *network) heartbeatPause(id raft.ServerID, f *follower) time.Duration {
-	interval, voter := n.cfg.Heartbeat/5, n.cfg.Voter(exchange.Dept(id))
-	if f.nonVoter.Store(!voter); !voter {
+	interval := n.cfg.Heartbeat / 5
+	switch {
+	case n.bystander(id, f):
+		interval *= 4
+	case n.cfg.Voter(exchange.Dept(id)):
+		f.nonVoter.Store(false)
+	default:
+		f.nonVoter.Store(true)
 		interval *= 3
 	}
 	if !f.alive.Load() { // only a heartbeat makes the library report that the node is back

@@ -27,7 +27,7 @@ func TestNonVoterGetsOneMessagePerCommand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sent := &recordedPipeline{}
 		p := &pipeline{AppendPipeline: sent, follower: &follower{}, advanced: make(chan struct{}, 1),
-			silentIn: new(network).silentIn}
+			silentIn: new(network).silentIn, holdTime: func() time.Duration { return 0 }}
 		n := &network{pipelines: map[*pipeline]bool{p: true}}
 		send := func(index uint64, wantDelay time.Duration) {
 			t.Helper()

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"xinqiao/exchange"
 )
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -15,7 +17,9 @@ func (n *network) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddr
 		return nil, err
 	}
 	p := &pipeline{AppendPipeline: to, answers: make(chan raft.AppendFuture), over: make(chan struct{}),
-		follower: n.follower(id), silentIn: n.silentIn, advanced: make(chan struct{}, 1)}
+		follower: n.follower(id), silentIn: n.silentIn, advanced: make(chan struct{}, 1),
+		dept: departmentOf(exchange.Dept(id))}
+	p.holdTime = func() time.Duration { return n.holdTime(id, p.follower) }
 	go p.pass()
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -41,8 +45,8 @@ func (n *network) committed(index uint64, more bool) {
 		case p.advanced <- struct{}{}:
 		default:
 		}
-		if !more {
-			go p.committed()
+		if !more && p.holdTime() <= 0 {
+			go p.deliver()
 		}
 	}
 }
@@ -58,6 +62,8 @@ type pipeline struct {
 	end      func()
 	follower *follower
 	silentIn func(term uint64) bool
+	dept     exchange.Dept
+	holdTime func() time.Duration
 
 	newest   atomic.Uint64 // position that is known to be committed
 	advanced chan struct{} // holds one after newest has changed
@@ -65,7 +71,9 @@ type pipeline struct {
 
 	sending sync.Mutex
 	// sending protects what follows.
-	next raft.AppendEntriesRequest // what raft would send if it had nothing new
+	next   raft.AppendEntriesRequest // what raft would send if it had nothing new
+	held   *heldMessage
+	failed error // of a message that Raft did not send itself
 }
 
 // AppendEntries implements raft.AppendPipeline.
@@ -75,17 +83,33 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	}
 	p.sending.Lock()
 	defer p.sending.Unlock()
-	next := *args
-	if n := len(args.Entries); n > 0 {
-		last := args.Entries[n-1]
-		next.PrevLogEntry, next.PrevLogTerm = last.Index, last.Term
-		if p.follower.nonVoter.Load() && last.Type == raft.LogCommand && last.Index > args.LeaderCommitIndex {
+	if p.failed != nil {
+		return nil, p.failed
+	}
+	if p.hold(args) {
+		return nil, nil // Raft ignores this future, and reads the responses from Consumer
+	}
+	if p.held != nil {
+		args = p.takeHeld()
+	}
+	if n := len(args.Entries); n > 0 && p.follower.nonVoter.Load() {
+		if last := args.Entries[n-1]; last.Type == raft.LogCommand && last.Index > args.LeaderCommitIndex {
 			p.awaitCommit(last.Index)
 		}
 	}
-	args.LeaderCommitIndex = max(args.LeaderCommitIndex, min(p.newest.Load(), next.PrevLogEntry))
-	next.Entries, next.LeaderCommitIndex = nil, args.LeaderCommitIndex
-	p.next = next
+	return p.send(args, resp)
+}
+
+// send adds the newest commit index to a request, and sends it. The caller holds sending.
+func (p *pipeline) send(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	p.next = *args
+	p.next.Entries = nil
+	if n := len(args.Entries); n > 0 {
+		p.next.PrevLogEntry = args.Entries[n-1].Index
+		p.next.PrevLogTerm = args.Entries[n-1].Term
+	}
+	args.LeaderCommitIndex = max(args.LeaderCommitIndex, min(p.newest.Load(), p.next.PrevLogEntry))
+	p.next.LeaderCommitIndex = args.LeaderCommitIndex
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
 
@@ -103,24 +127,26 @@ func (p *pipeline) awaitCommit(index uint64) {
 	}
 }
 
-// committed sends a message without entries. It names no position as committed that
+// deliver sends the held message, or else a new commit index alone. It names no position as committed that
 // it has not also asked the follower to compare, since the library (v1.8.0) would
 // believe it about entries of another history. It waits for who is sending, since raft
 // itself may send nothing more for CommitTimeout.
-func (p *pipeline) committed() {
+func (p *pipeline) deliver() {
 	if !p.telling.CompareAndSwap(false, true) {
 		return
 	}
 	p.sending.Lock()
 	defer p.sending.Unlock()
 	p.telling.Store(false)
-	index := min(p.newest.Load(), p.next.PrevLogEntry)
-	if index <= p.next.LeaderCommitIndex {
+	args := new(p.next)
+	if p.held != nil {
+		args = p.takeHeld()
+	} else if min(p.newest.Load(), args.PrevLogEntry) <= args.LeaderCommitIndex {
 		return
 	}
-	p.next.LeaderCommitIndex = index
-	args := p.next
-	_, _ = p.AppendPipeline.AppendEntries(&args, new(raft.AppendEntriesResponse)) // raft reads the answer, and meets the error itself
+	if p.failed == nil && !p.silentIn(args.Term) {
+		_, p.failed = p.send(args, new(raft.AppendEntriesResponse))
+	}
 }
 
 // Consumer implements raft.AppendPipeline.

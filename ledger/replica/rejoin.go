@@ -93,9 +93,10 @@ func markRejoin(dir string) error {
 // vote. A vote that was forgotten was cast in that term or an earlier one, and the
 // log then refuses everybody but those who have heard that leader.
 type mute struct {
-	path string
-	on   atomic.Bool
-	used atomic.Bool // on has been set since Open
+	path  string
+	on    atomic.Bool
+	used  atomic.Bool   // on has been set since Open
+	begun chan struct{} // closed when beginRejoin sets used
 
 	term, commit atomic.Uint64 // as the leader said last
 }
@@ -159,7 +160,9 @@ func (r *Replica) beginRejoin() error {
 		}
 	}
 	r.mute.on.Store(true)
-	r.mute.used.Store(true)
+	if !r.mute.used.Swap(true) {
+		close(r.mute.begun)
+	}
 	return nil
 }
 
@@ -178,15 +181,15 @@ func (r *Replica) ReportForgotten() error {
 
 // rejoinLoop ends the muting once the node has caught up.
 func (r *Replica) rejoinLoop() {
-	tick := time.NewTicker(rejoinEvery)
-	defer tick.Stop()
-	for !r.mute.muted() {
+	if !r.mute.muted() {
 		select {
 		case <-r.done:
 			return
-		case <-tick.C:
+		case <-r.mute.begun:
 		}
 	}
+	tick := time.NewTicker(rejoinEvery)
+	defer tick.Stop()
 	r.cfg.Log.Warn("this node rejoins: it takes no part in elections before it has caught up")
 	for rounds := 0; rounds < rejoinRounds; {
 		select {

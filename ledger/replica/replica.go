@@ -101,6 +101,9 @@ type Config struct {
 	// CaughtUp reports whether dept's node has shown that it has the whole ledger.
 	// The leader gives a vote to nobody else.
 	CaughtUp func(dept exchange.Dept) bool
+	// Bystander reports whether a member's entries may wait for most of a Heartbeat. It must be false for a member that
+	// is to vote. It may be nil.
+	Bystander func(dept exchange.Dept) bool
 	// Check refuses a frame that must not enter the log: malformed, or not signed
 	// by a member. What does not parse halts every node that applies it, so the
 	// leader asks first. It is called concurrently.
@@ -205,7 +208,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
 		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
 		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, Heartbeat: cfg.Heartbeat,
-		BeforeVote: cfg.BeforeVote})
+		BeforeVote: cfg.BeforeVote, Bystander: cfg.Bystander})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)
 	if err := r.start(rc, st); err != nil {
@@ -294,6 +297,7 @@ func (r *Replica) openStores(logger hclog.Logger) (s stores, err error) {
 		return s, err
 	}
 	r.mute.path = filepath.Join(r.cfg.Dir, rejoinFile)
+	r.mute.begun = make(chan struct{})
 	r.mute.on.Store(exists(r.mute.path))
 	r.mute.used.Store(r.mute.muted())
 	if s.votes, err = openStable(filepath.Join(r.cfg.Dir, "votes"), r.fault, r.cfg.Crash); err != nil {

@@ -43,6 +43,7 @@ type netConfig struct {
 	Stopping <-chan struct{} // closed when nobody is to wait for a connection any more
 
 	BeforeVote func(candidate exchange.Dept) error // see Config
+	Bystander  func(exchange.Dept) bool            // see Config
 }
 
 // network is the transport given to raft. What goes out is raft's own

@@ -79,6 +79,7 @@ type Config struct {
 	Engine gm.Engine
 	Clock  func() time.Time
 	Log    *slog.Logger
+	Idle   func() bool // reports whether scans can be rarer; it may be nil
 }
 
 // A Journal is a node's ordered list of events. It is safe for concurrent use.

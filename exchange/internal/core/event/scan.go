@@ -43,10 +43,7 @@ func (j *Journal) Scan(ctx context.Context, s Scanner) {
 			j.cfg.Log.Warn("failed to derive events; this will be retried", "scan", s.Name, "err", err)
 		}
 		failing, costs[i%len(costs)] = err != nil, time.Since(started)
-		select {
-		case <-ctx.Done():
-		case <-jobs.Tick(min(max(100*slices.Min(costs[:]), shortestScanPause), longestScanPause)):
-		}
+		jobs.Rest(ctx, min(max(100*slices.Min(costs[:]), shortestScanPause), longestScanPause), j.cfg.Idle)
 	}
 }
 

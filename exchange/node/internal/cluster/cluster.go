@@ -90,7 +90,7 @@ func (c *Cluster) unmark() error {
 func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
-		Round: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
+		RoundFor: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
 		Health: c.Health.Answer, Self: h.Config.Department, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 
@@ -103,7 +103,7 @@ func (c *Cluster) Run(ctx context.Context) {
 	}
 	var wg sync.WaitGroup
 	wg.Go(func() { c.Health.Run(ctx) })
-	wg.Go(func() { h.Ledger.PublishLoop(ctx, h.Peers, mayPublish) })
+	wg.Go(func() { h.Ledger.PublishLoop(ctx, cosigners{h.Peers, c.Replica}, mayPublish) })
 	wg.Go(func() { h.Ledger.RequestLoop(ctx, c.requestRound) })
 	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })
 	wg.Go(func() { c.recheckLoop(ctx) })
@@ -135,7 +135,7 @@ func (c *Cluster) replicaConfig() replica.Config {
 	self := replica.ServerID(c.host.Config.Department, host.Number(c.host.Config))
 	cfg := replica.Config{Self: self, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
 		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog,
-		Heartbeat: c.host.Heartbeat}
+		Heartbeat: c.host.Heartbeat, Bystander: c.host.Ledger.Bystander}
 	for dept, m := range c.host.ID.Anchors.Members {
 		if m.Voter {
 			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})

@@ -23,5 +23,5 @@ func (c *Cluster) newHealthMonitor() *health.Monitor {
 	publishing := health.Progress(func() (uint64, bool) { return c.rounds.Load(), c.Replica.IsLeader() })
 	return health.New(health.Config{Self: h.Config.Department, Passive: h.Mode == host.Passive, Raft: c.Replica,
 		Peers: h.Peers, Dirs: []string{h.Config.Data, h.Config.Vault},
-		Probes: []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log})
+		Probes: []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
 }

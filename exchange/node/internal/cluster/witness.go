@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/replica"
 )
 
 // voteGrace is how long a department may go on voting whose membership the
@@ -74,8 +75,35 @@ func (c *Cluster) requestRound(ctx context.Context, size uint64) error {
 }
 
 // round serves another node's requestRound.
-func (c *Cluster) round(ctx context.Context, size uint64) error {
-	return headError("node.Round", c.host.Ledger.AwaitCheckpoint(ctx, size))
+func (c *Cluster) round(ctx context.Context, from exchange.Dept, size uint64) error {
+	l := c.host.Ledger
+	cosigned, _, _ := l.Checkpoint()            // 0 before the first
+	omitted := size <= cosigned || l.Idle(from) // from the recipients of the checkpoint, perhaps
+	l.Involve(from)
+	c.Replica.Deliver(from)
+	if err := l.AwaitCheckpoint(ctx, size); err != nil {
+		return headError("node.Round", err)
+	}
+	if size == 0 || !omitted || slices.Contains(l.AppliedWitnesses(), from) {
+		return nil
+	}
+	_, note, err := l.Checkpoint()
+	if err != nil {
+		return err
+	}
+	return c.host.Peers.Publish(ctx, from, note)
+}
+
+// cosigners sends each witness its entries before it asks for a cosignature.
+type cosigners struct {
+	ledger.Witnesses
+	replica *replica.Replica
+}
+
+func (c cosigners) Cosign(ctx context.Context, dept exchange.Dept, size uint64,
+	root gm.Digest) (checkpoint.Cosignature, error) {
+	c.replica.Deliver(dept)
+	return c.Witnesses.Cosign(ctx, dept, size, root)
 }
 
 // headError tells a peer what its tree head lacks. Whatever a peer sends is no

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/ledger/replica"
 )
 
@@ -29,6 +30,8 @@ const (
 	restTicks = 15 * second
 	// lastResortTicks is how long the others have to elect a leader. Then a sick node stands too: its log may be needed.
 	lastResortTicks = 8 * second
+	// idleTickEvery replaces tickEvery while a node is idle and has no doubt about its health.
+	idleTickEvery = time.Second
 )
 
 // confirmTicks returns how long a suspicion must last to become a fault.
@@ -61,8 +64,10 @@ type Config struct {
 	Peers   Peers
 	Dirs    []string // whose disks are probed
 	Probes  []Probe  // besides those of the disks and Raft
-	Clock   func() time.Time
-	Log     *slog.Logger
+	// Idle reports whether nothing depends on this node at present. It may block, and may be nil.
+	Idle  func() bool
+	Clock func() time.Time
+	Log   *slog.Logger
 }
 
 // Monitor checks one node. Its loop takes no lock of the ledger and writes no log, because a hung disk can block both.
@@ -70,6 +75,7 @@ type Monitor struct {
 	cfg    Config
 	links  links
 	latest atomic.Pointer[Report]
+	idle   atomic.Bool // as of the latest round
 
 	// Only Run uses the rest.
 	background sync.WaitGroup
@@ -109,7 +115,7 @@ func (m *Monitor) Answer(_ context.Context, from exchange.Dept, message []byte) 
 
 // Run checks the node until ctx ends.
 func (m *Monitor) Run(ctx context.Context) {
-	probes := append(slices.Clone(m.cfg.Probes), Progress(m.raftProgress))
+	probes := append(slices.Clone(m.cfg.Probes), Progress(m.raftProgress), Probe{Stalled, m.noteIdle})
 	for _, dir := range m.cfg.Dirs {
 		disk := &diskProbe{dir: dir}
 		defer disk.close()
@@ -123,11 +129,26 @@ func (m *Monitor) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(tickEvery):
+		case <-m.nextTick():
 		}
 		runtime.Gosched() // a timer jumps the scheduler's queue, in which a probe waits after a system call
 		m.step(ctx, tick%roundTicks == 0)
 	}
+}
+
+// noteIdle runs as a probe, because Config.Idle takes a lock of the ledger.
+func (m *Monitor) noteIdle(context.Context) bool {
+	m.idle.Store(m.cfg.Idle != nil && m.cfg.Idle())
+	return true
+}
+
+func (m *Monitor) nextTick() <-chan time.Time {
+	slow := slices.ContainsFunc(m.probes, func(p *probeRun) bool { return p.age > 0 })
+	unanswered := m.links.view().count(func(l link) bool { return l.failed || l.skewed || l.oneSided >= doubtAfter })
+	if !m.idle.Load() || slow || unanswered > 0 || len(m.suspected) > 0 || m.leaderless > 0 {
+		return time.After(tickEvery)
+	}
+	return jobs.Tick(idleTickEvery)
 }
 
 func (m *Monitor) raftProgress() (position uint64, pending bool) {

@@ -14,6 +14,9 @@ const fullMesh = 10
 // Contacts returns the other members that this node asks for checkpoints, members and status without being told to.
 func (h *Host) Contacts() []exchange.Dept { return contacts(h.Members(), h.Config.Department) }
 
+// Idle reports whether nothing depends on this node at present, so that its periodic work can slow down.
+func (h *Host) Idle() bool { return h.Ledger.Idle(h.Config.Department) }
+
 // contacts returns all other members for a voter or in a small exchange, and otherwise the voters. Connections
 // between all pairs would need thousands of handshakes in a city.
 func contacts(members map[exchange.Dept]ledger.Member, self exchange.Dept) []exchange.Dept {

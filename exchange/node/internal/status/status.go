@@ -43,6 +43,8 @@ type Monitor struct {
 	latest   atomic.Pointer[surveyResult] // of the watched members
 	everyone atomic.Pointer[surveyResult] // nil until somebody asks
 	requests chan chan struct{}           // for a survey of everyone; each is closed when it is done
+
+	lastComplete time.Time // when Run last surveyed all watched members
 }
 
 type surveyResult struct {
@@ -141,7 +143,7 @@ func (m *Monitor) LastBackup() time.Time {
 func (m *Monitor) Run(ctx context.Context) {
 	pause, before := surveySoon, 0
 	for ; ctx.Err() == nil; m.pause(ctx, pause) {
-		m.latest.Store(&surveyResult{m.host.Clock(), m.survey(ctx, m.watched())})
+		m.latest.Store(&surveyResult{m.host.Clock(), m.surveyDue(ctx)})
 		switch tolerance, _ := m.Cosigning(); {
 		case tolerance != before:
 			pause, before = surveySoon, tolerance
