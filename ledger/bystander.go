@@ -62,7 +62,7 @@ func (e Entry) parties() (first, second exchange.Dept) {
 		return e.Author, e.Access.Requester
 	case e.Ack != nil:
 		return e.Author, e.Ack.Holder
-	case e.View != nil, e.Statement != nil && len(e.Statement.Content) == 0:
+	case e.Statement != nil && len(e.Statement.Content) == 0:
 		return e.Author, e.Author
 	case e.Fact != nil && e.Fact.Type.perDay() && (e.Author == e.Fact.Provider || e.Author == e.Fact.Grantee):
 		return e.Fact.Provider, e.Fact.Grantee
