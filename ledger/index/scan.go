@@ -149,8 +149,13 @@ func (m *matcher) begin(number uint64) *scan {
 
 // load prepares a scan for matches, and reports whether a row can match.
 func (m *matcher) load(s *scan) bool {
-	for i, t := range m.terms {
+	switch {
+	case m.q.Subject != "" && s.held != nil && !s.widened(0):
+		s.private = s.held.detailsAbout(m.terms[0])
+	case len(m.terms) > 0:
 		s.private = s.details()
+	}
+	for i, t := range m.terms {
 		marks := s.private.holders(t)
 		if marks == nil && s.widened(i) {
 			marks = make([]bool, len(s.private.ends))

@@ -159,6 +159,21 @@ func (s *segment) record(at int) *record {
 	return s.compiled.Load().record(at)
 }
 
+// detailsAbout is details, but may leave out the rows of other subjects. The newest segment changes with every
+// exchange, and compiling all of it for each search would be the largest cost of an access list.
+func (s *segment) detailsAbout(subject term) *details {
+	if d := s.compiled.Load(); d != nil {
+		return d
+	}
+	about := make([]*record, len(s.draft))
+	for at, r := range s.draft {
+		if r != nil && slices.Contains(subject, r.words[colSubject]) {
+			about[at] = r
+		}
+	}
+	return compile(about)
+}
+
 // details returns the searchable form. Several readers may call it at once.
 func (s *segment) details() *details {
 	d := s.compiled.Load()
