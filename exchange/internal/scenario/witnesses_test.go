@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 )
@@ -39,12 +40,29 @@ func TestNamedWitnesses(t *testing.T) {
 	c.Sync(t)
 	proves(demo.Weijian, named.Index) // waits until the earlier witnesses have approved the change
 
-	c.Stop(t, demo.Renshe, demo.Shuiwu, demo.Weijian)
-	form, q := must(demo.People())(t).Housing(1)
-	q.Authority = must(c.Clients[demo.Zhujian].Register(ctx, client.NewKey(), form))(t).ID
-	answer := must(c.Clients[demo.Zhujian].Ask(ctx, client.NewKey(), q))(t)
-	if answer.Outcome != exchange.Allowed {
-		t.Fatalf("%s: %v", answer.Outcome, answer.Reasons)
+	people := must(demo.People())(t)
+	access := func() uint64 {
+		form, q := people.Housing(1)
+		q.Authority = must(c.Clients[demo.Zhujian].Register(ctx, client.NewKey(), form))(t).ID
+		answer := must(c.Clients[demo.Zhujian].Ask(ctx, client.NewKey(), q))(t)
+		if answer.Outcome != exchange.Allowed {
+			t.Fatalf("%s: %v", answer.Outcome, answer.Reasons)
+		}
+		return answer.Receipt.Index
 	}
-	proves(demo.Zhujian, answer.Receipt.Index)
+	awaitCheckpoint := func(at exchange.Dept, index uint64) {
+		socket := c.Admin(t, at)
+		wait.Until(t, "a checkpoint at "+string(at), func() bool {
+			return must(admin.Status().Call(ctx, socket, admin.None{}))(t).Cosigned > index
+		})
+	}
+	// After a regular round about others, the members that are no witnesses are idle: the leader sends them no
+	// checkpoint unless they ask.
+	awaitCheckpoint(demo.Zhujian, access())
+	unrelated := access()
+	awaitCheckpoint(demo.Shuiwu, unrelated)
+	proves(demo.Weijian, unrelated)
+
+	c.Stop(t, demo.Renshe, demo.Shuiwu, demo.Weijian)
+	proves(demo.Zhujian, access())
 }
