@@ -436,14 +436,14 @@ func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
 		case <-onMultiple(compareEvery):
 		}
 		l.lookAgain(ctx)
-		if time.Since(current) < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {
+		if l.cfg.Clock().Sub(current).Abs() < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {
 			continue
 		}
 		members := l.comparedWith()
 		if len(members) == 0 {
 			continue
 		}
-		began := time.Now()
+		began := l.cfg.Clock()
 		l.compare(ctx, from, members[turn%len(members)])
 		turn++
 		if turn >= len(members) && l.checkpointCurrent() { // the first pass after a start does not pause

@@ -130,7 +130,8 @@ type Store struct {
 	wg      sync.WaitGroup
 
 	// turn is held by the writer that commits what has been queued.
-	turn sync.Mutex
+	turn  sync.Mutex
+	pacer groupPacer
 
 	// mu protects what follows; it is held for no I/O.
 	mu       sync.Mutex
@@ -377,7 +378,7 @@ func (s *Store) SealErr() error {
 
 // do queues w and returns when it is on disk. Whoever gets the turn first
 // commits everything queued by then, so writers wait for at most the transaction
-// under way and their own, and there is no timer.
+// under way and their own, and under load for groupPacer.
 func (s *Store) do(w *write) error {
 	s.mu.Lock()
 	if s.failed != nil {
@@ -392,12 +393,15 @@ func (s *Store) do(w *write) error {
 	if w.done {
 		return w.err
 	}
+	s.pacer.gather(s.queued)
 	s.mu.Lock()
 	group, failed := s.queue, s.failed
 	s.queue = nil
 	s.mu.Unlock()
 	if failed == nil {
+		began := time.Now()
 		failed = s.commit(group)
+		s.pacer.committed(len(group), began)
 	}
 	for _, w := range group {
 		w.done = true
