@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -126,4 +127,14 @@ func (l *Ledger) hasVerified(size uint64) bool {
 		l.requestEntries()
 	}
 	return l.verified >= size
+}
+
+// standBy blocks while this node is a bystander, and so cannot lead.
+func (l *Ledger) standBy(ctx context.Context) {
+	for ctx.Err() == nil && l.Bystander(l.cfg.Self) {
+		select {
+		case <-ctx.Done():
+		case <-onWholeSecond(time.Second):
+		}
+	}
 }

@@ -433,7 +433,7 @@ func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-onMultiple(compareEvery):
+		case <-onWholeSecond(compareEvery):
 		}
 		l.lookAgain(ctx)
 		if l.cfg.Clock().Sub(current).Abs() < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {

@@ -372,6 +372,7 @@ func (l *Ledger) PublishLoop(ctx context.Context, w Witnesses, leading func() bo
 	for rest := publishEvery; l.awaitRound(ctx, rest); {
 		rest = publishEvery
 		if !leading() {
+			l.standBy(ctx)
 			continue
 		}
 		l.mu.RLock()

@@ -16,15 +16,15 @@ const (
 )
 
 func (l *Ledger) flushLoop() {
-	tick := time.NewTicker(flushEvery)
-	defer tick.Stop()
+	tick := onWholeSecond(flushEvery)
 	var previous uint64 // the watermark at the previous tick
 	flushed := time.Now()
 	for {
 		select {
 		case <-l.stop:
 			return
-		case <-tick.C:
+		case <-tick:
+			tick = onWholeSecond(flushEvery)
 			l.settle(previous) // newer frames are left to the next cosignature, so that it and the flush share a verdict
 			previous = l.Verified()
 			if time.Since(flushed) < bystanderFlushEvery-flushEvery/2 && l.Bystander(l.cfg.Self) {

@@ -25,10 +25,10 @@ func (s signal) raise() {
 	}
 }
 
-// onMultiple returns a channel that receives when the wall clock next reaches a multiple of d. A node's periodic work
-// thus shares one wake-up, which costs more than most of that work.
-func onMultiple(d time.Duration) <-chan time.Time {
-	return time.After(d - time.Duration(time.Now().UnixNano())%d)
+// onWholeSecond returns a channel that receives after d, or up to a second sooner. A node's periodic work thus shares
+// one wake-up, which costs more than most of that work.
+func onWholeSecond(d time.Duration) <-chan time.Time {
+	return time.After(d - time.Duration(time.Now().Nanosecond()))
 }
 
 // ticked reports whether t has ticked since the last call.

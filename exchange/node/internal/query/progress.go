@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger/index"
 )
@@ -194,7 +195,7 @@ func (l *Ledger) MaintainIndex(ctx context.Context) {
 	var rebuilder sync.WaitGroup
 	defer rebuilder.Wait()
 	rebuilder.Go(func() {
-		for ; ctx.Err() == nil; host.Sleep(ctx, rebuildCheck) {
+		for ; ctx.Err() == nil; jobs.Rest(ctx, rebuildCheck, nil) {
 			if l.index.Damaged() == nil {
 				continue
 			}
@@ -204,7 +205,7 @@ func (l *Ledger) MaintainIndex(ctx context.Context) {
 		}
 	})
 	building := false
-	for host.Sleep(ctx, savePause); ctx.Err() == nil; host.Sleep(ctx, savePause) {
+	for jobs.Rest(ctx, savePause, nil); ctx.Err() == nil; jobs.Rest(ctx, savePause, nil) {
 		lag, of := l.IndexLag()
 		if lag > 0 {
 			l.host.Log.Info("building the search index; searches are unavailable until it is complete",
