@@ -25,7 +25,10 @@ const (
 	// From this backlog on, the load counts as sustained. A single burst, such as the requests of a case, stays below.
 	sustainedBacklog     = 6
 	maxSustainedPatience = 80 * time.Millisecond
-	peakDecay            = 0.97
+	peakDecay            = 0.99
+	sustainedRounds      = 8 // the patience under sustained load, in durations of the previous frame
+	// From this peak on, a frame with one writer is chance, and does not end sustained load.
+	busyPeak = 4
 	// A frame of this size already shares its costs well, and waiting would leave the CPU idle.
 	largeFrame = 16
 )
@@ -33,9 +36,12 @@ const (
 // update plans the next frame after one that took round and carried some of the active writers. Under sustained load
 // the next frame waits longer: the CPU is then the limit, and fewer frames lower the latency.
 func (c *crowd) update(carried, active int, round time.Duration) {
+	if time.Since(c.deadline) > round+maxSustainedPatience { // there was a pause, so the load has ended
+		*c = crowd{missed: c.missed}
+	}
 	c.peak = max(c.peak*peakDecay, float64(active))
 	switch {
-	case active <= 1:
+	case active <= 1 && c.peak < busyPeak:
 		c.backlog = 0
 	case active > carried:
 		c.backlog = min(c.backlog+1, sustainedBacklog)
@@ -43,8 +49,8 @@ func (c *crowd) update(carried, active int, round time.Duration) {
 		c.backlog = max(c.backlog-1, 0)
 	}
 	writers, patience := active, min(round/4, maxPatience)>>c.missed
-	if c.backlog == sustainedBacklog && active < largeFrame {
-		writers, patience = min(int(c.peak), largeFrame), min(4*round, maxSustainedPatience)
+	if c.backlog == sustainedBacklog && active > 1 && active < largeFrame {
+		writers, patience = min(int(c.peak), largeFrame), min(sustainedRounds*round, maxSustainedPatience)
 	}
 	c.writers, c.deadline = writers, time.Now().Add(patience)
 }

@@ -26,7 +26,7 @@ const (
 	// savePause is the least time between two saves, and how long an erased detail may stay in a subscriber's state.
 	savePause = 5 * time.Second
 
-	rebuildCheck = 200 * time.Millisecond
+	rebuildCheck = time.Second
 	// rebuildPause is the least time between the end of a rebuild and the next, so that a bad disk does not keep the
 	// node busy.
 	rebuildPause = time.Minute
