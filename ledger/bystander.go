@@ -106,10 +106,15 @@ func (l *Ledger) replicatesOnly(dept exchange.Dept) bool {
 	return err == nil && !m.Voter && m.Standby.Raft == ""
 }
 
-// Idle reports whether nothing depends on a member's node at present: it is a bystander, and no witness.
-func (l *Ledger) Idle(dept exchange.Dept) bool {
-	return l.Bystander(dept) && !slices.Contains(l.AppliedWitnesses(), dept)
+// Observer reports whether a member has no vote and no standby, and is no witness. It needs FeatureBystanders.
+func (l *Ledger) Observer(dept exchange.Dept) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.replicatesOnly(dept) && !slices.Contains(l.state.witnesses(), dept)
 }
+
+// Idle reports whether nothing depends on a member's node at present: it is an observer and a bystander.
+func (l *Ledger) Idle(dept exchange.Dept) bool { return l.Bystander(dept) && l.Observer(dept) }
 
 // requestEntries has RequestLoop tell the leader that this node is waiting, unless the leader surely knows. The caller
 // holds mu, at least for reading.

@@ -112,5 +112,14 @@ func TestOnlySustainedLoadWaitsLonger(t *testing.T) {
 		if c.update(1, 1, round); c.writers != 1 {
 			t.Errorf("a lone writer waits for %d writers", c.writers)
 		}
+		c.update(2, 3, round)
+		if patience() <= round {
+			t.Errorf("one lone writer has ended the sustained load: it waits %v", patience())
+		}
+		<-time.After(time.Second)
+		c.update(2, 3, round)
+		if patience() > round/4 {
+			t.Errorf("after a pause it waits %v", patience())
+		}
 	})
 }

@@ -36,7 +36,31 @@ func (n *network) holdTime(id raft.ServerID, f *follower) time.Duration {
 	if !f.alive.Load() || !n.bystander(id, f) {
 		return 0
 	}
-	return n.cfg.Heartbeat*7/10 - time.Since(*f.responded.Load())
+	return n.timeoutOf(id)*7/10 - time.Since(*f.responded.Load())
+}
+
+// longTimeout replaces Config.Heartbeat on a node that neither votes nor cosigns.
+func longTimeout(heartbeat time.Duration) time.Duration { return heartbeat * 5 / 2 }
+
+// timeoutOf returns for how long a node remembers a silent leader.
+func (n *network) timeoutOf(id raft.ServerID) time.Duration {
+	if n.cfg.Observer != nil && n.cfg.Observer(departmentOf(exchange.Dept(id))) {
+		return longTimeout(n.cfg.Heartbeat)
+	}
+	return n.cfg.Heartbeat
+}
+
+// UpdateTimeout applies what Config.Observer says of this node. Call it every second.
+func (r *Replica) UpdateTimeout() error {
+	timeout := r.net.timeoutOf(raft.ServerID(r.cfg.Self))
+	c := r.raft.ReloadableConfig()
+	// A member that has lost its vote may keep it in Raft for a while, and even lead.
+	if c.HeartbeatTimeout == timeout || timeout > r.cfg.Heartbeat && hasVote(r.configuration(), r.cfg.Self) {
+		return nil
+	}
+	c.HeartbeatTimeout = timeout
+	c.ElectionTimeout = timeout
+	return r.raft.ReloadConfig(c)
 }
 
 func (n *network) bystander(id raft.ServerID, f *follower) bool {

@@ -78,6 +78,16 @@ func TestBystanderGetsEntriesInBatches(t *testing.T) {
 			<-time.After(l.replica.net.heartbeatPause("dd", l.pipe.follower) - time.Millisecond)
 			l.expect(both)
 		},
+		"less often if it is an observer": func(l *batchingLeader) {
+			l.replica.Deliver("dd")
+			l.expect(both)
+			l.replica.net.cfg.Observer = func(exchange.Dept) bool { return true }
+			l.replicate(raft.Log{})
+			<-time.After(1700 * time.Millisecond)
+			l.expect(both)
+			<-time.After(l.replica.net.heartbeatPause("dd", l.pipe.follower) - time.Millisecond)
+			l.expect(both, "2+[3] commit 2")
+		},
 		"on request": func(l *batchingLeader) {
 			l.replica.Deliver("ee")
 			l.expect()

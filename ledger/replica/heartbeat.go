@@ -55,7 +55,7 @@ func (n *network) heartbeatPause(id raft.ServerID, f *follower) time.Duration {
 	interval := n.cfg.Heartbeat / 5
 	switch {
 	case n.bystander(id, f):
-		interval *= 4
+		interval = n.timeoutOf(id) * 4 / 5
 	case n.cfg.Voter(exchange.Dept(id)):
 		f.nonVoter.Store(false)
 	default:

@@ -104,6 +104,9 @@ type Config struct {
 	// Bystander reports whether a member's entries may wait for most of a Heartbeat. It must be false for a member that
 	// is to vote. It may be nil.
 	Bystander func(dept exchange.Dept) bool
+	// Observer reports whether a member neither votes nor cosigns, and so has a longer Heartbeat. It may be nil. See
+	// UpdateTimeout.
+	Observer func(dept exchange.Dept) bool
 	// Check refuses a frame that must not enter the log: malformed, or not signed
 	// by a member. What does not parse halts every node that applies it, so the
 	// leader asks first. It is called concurrently.
@@ -208,7 +211,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
 		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
 		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, Heartbeat: cfg.Heartbeat,
-		BeforeVote: cfg.BeforeVote, Bystander: cfg.Bystander})
+		BeforeVote: cfg.BeforeVote, Bystander: cfg.Bystander, Observer: cfg.Observer})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)
 	if err := r.start(rc, st); err != nil {

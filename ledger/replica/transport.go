@@ -44,6 +44,7 @@ type netConfig struct {
 
 	BeforeVote func(candidate exchange.Dept) error // see Config
 	Bystander  func(exchange.Dept) bool            // see Config
+	Observer   func(exchange.Dept) bool            // see Config
 }
 
 // network is the transport given to raft. What goes out is raft's own

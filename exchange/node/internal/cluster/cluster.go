@@ -106,6 +106,8 @@ func (c *Cluster) Run(ctx context.Context) {
 	wg.Go(func() { h.Ledger.PublishLoop(ctx, cosigners{h.Peers, c.Replica}, mayPublish) })
 	wg.Go(func() { h.Ledger.RequestLoop(ctx, c.requestRound) })
 	wg.Go(func() { h.Ledger.CompareLoop(ctx, h.Peers) })
+	updateTimeout := func(context.Context) error { return c.Replica.UpdateTimeout() }
+	wg.Go(func() { jobs.Every(ctx, h.Log, time.Second, "failed to change Raft's timeout", updateTimeout) })
 	wg.Go(func() { c.recheckLoop(ctx) })
 	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to discover members", c.discover) })
 	wg.Go(func() { jobs.Every(ctx, h.Log, meetEvery, "failed to renew the expired certificates", c.renewExpired) })
@@ -135,7 +137,7 @@ func (c *Cluster) replicaConfig() replica.Config {
 	self := replica.ServerID(c.host.Config.Department, host.Number(c.host.Config))
 	cfg := replica.Config{Self: self, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
 		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog,
-		Heartbeat: c.host.Heartbeat, Bystander: c.host.Ledger.Bystander}
+		Heartbeat: c.host.Heartbeat, Bystander: c.host.Ledger.Bystander, Observer: c.host.Ledger.Observer}
 	for dept, m := range c.host.ID.Anchors.Members {
 		if m.Voter {
 			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})
