@@ -37,6 +37,7 @@ type member struct {
 	lie        string // sent in place of its report
 	busy       bool
 	stuck      bool
+	isIdle     bool
 	position   uint64
 
 	resignations int
@@ -50,6 +51,7 @@ func startCity(t *testing.T) *city {
 		m := &member{city: c, dept: dept}
 		m.Monitor = New(Config{Self: dept, Raft: m, Peers: m, Log: slog.New(slog.DiscardHandler),
 			Clock: func() time.Time { return time.Now().Add(m.now().skew) },
+			Idle:  func() bool { return m.now().isIdle },
 			Probes: []Probe{
 				{Disk, func(ctx context.Context) bool { return sleep(ctx, m.now().writeTime) == nil }},
 				{Keys, func(context.Context) bool { return !m.now().noKeys }}}})

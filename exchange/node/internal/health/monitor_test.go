@@ -58,6 +58,14 @@ func TestSickMember(t *testing.T) {
 		{"clock ahead", func(m *member) { m.skew = 8 * time.Second }, Clock},
 		{"clock behind", func(m *member) { m.skew = -time.Hour }, Clock},
 	} {
+		inCity(t, test.name+" at an idle member", func(t *testing.T, c *city) {
+			c.change(func(m *member) { m.isIdle = true }, "dd")
+			<-time.After(time.Minute)
+			c.wantFault(t, "dd", "")
+			c.change(test.inject, "dd")
+			<-time.After(36 * time.Second)
+			c.wantFault(t, "dd", test.want)
+		})
 		for sick, resignations := range map[exchange.Dept]int{"aa": 1, "cc": 0, "dd": 0} {
 			inCity(t, test.name+" at "+string(sick), func(t *testing.T, c *city) {
 				c.change(test.inject, sick)
