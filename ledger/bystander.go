@@ -14,7 +14,7 @@ import (
 const (
 	// involvedFor is how long a member stays involved after an entry that concerns it, or after it has waited for one.
 	involvedFor = 2 * time.Second
-	// bystanderEvery is how often a bystander fetches a checkpoint. Two unreachable witnesses still leave it within
+	// bystanderEvery is how often a bystander fetches a checkpoint. An unreachable witness still leaves it within
 	// uncosignedRelease.
 	bystanderEvery = 5 * time.Second
 	// bystanderFlushEvery is how long a bystander that does not vote keeps entries in its Raft log alone.

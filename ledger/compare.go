@@ -429,11 +429,13 @@ func (l *Ledger) Heads() [][]byte {
 // what somebody will want to see then.
 func (l *Ledger) CompareLoop(ctx context.Context, from Heads) {
 	var current time.Time // when a comparison last left this node with a recent checkpoint
+	tick := onWholeSecond(compareEvery)
 	for turn := 0; ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-onWholeSecond(compareEvery):
+		case <-tick:
+			tick = onWholeSecond(compareEvery)
 		}
 		l.lookAgain(ctx)
 		if l.cfg.Clock().Sub(current).Abs() < bystanderEvery-compareEvery/2 && l.Bystander(l.cfg.Self) {

@@ -317,7 +317,7 @@ func (e *Endpoint) handshake(a *attempt, dept string, dialing bool) (c *Conn, er
 // unusable. Read returns io.EOF only if the peer closed; a cut connection is
 // io.ErrUnexpectedEOF.
 type Conn struct {
-	net.Conn // gmtls over the guard, or TLS 1.3
+	net.Conn // GM TLS records over the guard, or TLS 1.3
 	raw      net.Conn
 	peer     cert.Identity
 	cut      func() bool // whether the end of the stream was a cut; nil where Conn tells by itself
