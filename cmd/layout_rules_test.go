@@ -114,8 +114,6 @@ func house() houseRules {
 			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing",
 				"exchange/node/internal/editing/itemdraft"},
 			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
-			"github.com/emmansun/gmsm/sm3":   {"crypto/gm", "crypto/channel"},
-			"github.com/emmansun/gmsm/sm4":   {"crypto/gm", "crypto/channel"},
 		},
 		closed: map[string][]string{
 			"cmd/xqverify": {"exchange/node", "exchange/broker", "exchange/api", "exchange/peer", "ledger/store", "ledger/replica",

@@ -10,12 +10,13 @@ import (
 	"hash"
 	"slices"
 
-	"github.com/emmansun/gmsm/sm3"
-	"github.com/emmansun/gmsm/sm4"
 	"github.com/tjfoc/gmsm/gmtls"
+
+	"xinqiao/crypto/gm"
 )
 
 const (
+	blockSize  = 16
 	randomSize = 32
 	maxPadding = 256 // with its length byte
 )
@@ -39,7 +40,7 @@ func (s *secrets) ciphers() (client, server *recordCipher, err error) {
 	if len(s.master) == 0 || len(s.clientRandom) != randomSize || len(s.serverRandom) != randomSize {
 		return nil, nil, fmt.Errorf("%w: gmtls did not reveal the session's secrets", ErrProtocol)
 	}
-	prf := hmac.New(sm3.New, s.master)
+	prf := hmac.New(gm.Emmansun().NewHash, s.master)
 	clear(s.master)
 	sum := func(parts ...[]byte) []byte {
 		prf.Reset()
@@ -53,11 +54,11 @@ func (s *secrets) ciphers() (client, server *recordCipher, err error) {
 		chain = sum(chain)
 		blocks[i] = sum(chain, seed)
 	}
-	client, err = newRecordCipher(blocks[0], blocks[2][:sm4.BlockSize])
+	client, err = newRecordCipher(blocks[0], blocks[2][:gm.SM4KeySize])
 	if err != nil {
 		return nil, nil, err
 	}
-	server, err = newRecordCipher(blocks[1], blocks[2][sm4.BlockSize:])
+	server, err = newRecordCipher(blocks[1], blocks[2][gm.SM4KeySize:])
 	return client, server, err
 }
 
@@ -66,12 +67,13 @@ type recordCipher struct {
 	block    cipher.Block
 	mac      hash.Hash
 	sequence uint64
-	scratch  [sm3.Size]byte
+	scratch  [gm.HashSize]byte
 }
 
 func newRecordCipher(macKey, key []byte) (*recordCipher, error) {
-	block, err := sm4.NewCipher(key)
-	return &recordCipher{block: block, mac: hmac.New(sm3.New, macKey), sequence: 1}, err // Finished was record 0
+	block, err := gm.NewRecordBlock(key)
+	mac := hmac.New(gm.Emmansun().NewHash, macKey)
+	return &recordCipher{block: block, mac: mac, sequence: 1}, err // Finished was record 0
 }
 
 func appendHeader(b []byte, typ byte, length int) []byte {
@@ -91,10 +93,10 @@ func (c *recordCipher) nextMAC(typ byte, content []byte) []byte {
 
 // seal appends a record of at most maxPlaintext bytes of content to b.
 func (c *recordCipher) seal(b []byte, typ byte, content []byte) []byte {
-	padding := sm4.BlockSize - (len(content)+sm3.Size)%sm4.BlockSize
-	length := sm4.BlockSize + len(content) + sm3.Size + padding
+	padding := blockSize - (len(content)+gm.HashSize)%blockSize
+	length := blockSize + len(content) + gm.HashSize + padding
 	b = appendHeader(slices.Grow(b, headerLen+length), typ, length)
-	iv := b[len(b) : len(b)+sm4.BlockSize]
+	iv := b[len(b) : len(b)+blockSize]
 	rand.Read(iv)
 	start := len(b) + len(iv)
 	b = append(b[:start], content...)
@@ -109,15 +111,15 @@ func (c *recordCipher) seal(b []byte, typ byte, content []byte) []byte {
 // open decrypts the payload of the next record in place. Wrong padding and a wrong MAC take the same steps and have the
 // same result, so that neither tells anything about the plaintext.
 func (c *recordCipher) open(typ byte, payload []byte) (content []byte, ok bool) {
-	if len(payload)%sm4.BlockSize != 0 || len(payload) <= sm4.BlockSize+sm3.Size {
+	if len(payload)%blockSize != 0 || len(payload) <= blockSize+gm.HashSize {
 		return nil, false
 	}
-	plain := payload[sm4.BlockSize:]
-	cipher.NewCBCDecrypter(c.block, payload[:sm4.BlockSize]).CryptBlocks(plain, plain)
-	padding, valid := paddingOf(plain[sm3.Size:])
-	end := len(plain) - padding - sm3.Size
-	valid &= subtle.ConstantTimeCompare(c.nextMAC(typ, plain[:end]), plain[end:end+sm3.Size])
-	c.mac.Write(plain[end+sm3.Size:]) // the number of bytes hashed does not depend on the padding
+	plain := payload[blockSize:]
+	cipher.NewCBCDecrypter(c.block, payload[:blockSize]).CryptBlocks(plain, plain)
+	padding, valid := paddingOf(plain[gm.HashSize:])
+	end := len(plain) - padding - gm.HashSize
+	valid &= subtle.ConstantTimeCompare(c.nextMAC(typ, plain[:end]), plain[end:end+gm.HashSize])
+	c.mac.Write(plain[end+gm.HashSize:]) // the number of bytes hashed does not depend on the padding
 	if valid != 1 || end > maxPlaintext {
 		return nil, false
 	}

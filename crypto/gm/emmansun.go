@@ -121,6 +121,9 @@ func (*emmansun) Decrypt(key *PrivateKey, ciphertext []byte) ([]byte, error) {
 
 func (*emmansun) newBlock(key []byte) (cipher.Block, error) { return esm4.NewCipher(key) }
 
+// NewRecordBlock returns emmansun's SM4 for GM TLS records, whose suite prescribes CBC. Everything else uses NewAEAD.
+func NewRecordBlock(key []byte) (cipher.Block, error) { return esm4.NewCipher(key) }
+
 func (e *emmansun) NewAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := e.newBlock(key)
 	if err != nil {
