@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -61,7 +62,12 @@ func TestNamedWitnesses(t *testing.T) {
 	awaitCheckpoint(demo.Zhujian, access())
 	unrelated := access()
 	awaitCheckpoint(demo.Shuiwu, unrelated)
-	proves(demo.Weijian, unrelated)
+	fresh := access()
+	rows, _, err := c.Clients[demo.Shuiwu].Search(ctx, exchange.LedgerQuery{Kind: "access"})
+	if err != nil || len(rows) == 0 || rows[0].Index != fresh {
+		t.Errorf("an idle member's search lacks entry %d: %v", fresh, err)
+	}
+	must(c.Nodes[demo.Weijian].Export(ctx, verify.Range{First: fresh, Next: fresh + 1}, false, io.Discard))(t)
 
 	c.Stop(t, demo.Renshe, demo.Shuiwu, demo.Weijian)
 	proves(demo.Zhujian, access())

@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/material"
@@ -95,7 +96,7 @@ func (s *Survey) Add(r ledger.Recorded) {
 		s.addAccess(e)
 	case e.Fact != nil:
 		s.addFact(e.Author, e.Fact, Loss{ID: e.Fact.Key, Index: r.Index, Time: r.Leaf.At()})
-	case e.View != nil && e.Author == s.self:
+	case e.View != nil && e.Author == s.self, viewlog.IsShared(e): // a portal login is a read at every member
 		s.losses.AuditedReads++
 	case e.Erase != nil && s.lastUse[e.Erase.Entry] != nil:
 		s.lastUse[e.Erase.Entry].uses--

@@ -147,6 +147,19 @@ func (c *Cluster) SyncWithLeader(ctx context.Context) error {
 	}
 }
 
+// Refresh fetches the entries that the leader may be holding back from this node. If the leader does not respond,
+// the caller reads what is here, as on any replica.
+func (c *Cluster) Refresh(ctx context.Context) {
+	if self := c.host.Config.Department; !c.host.Ledger.Bystander(self) && !c.host.Ledger.Observer(self) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	if size, err := c.leadersSize(ctx); err == nil {
+		_ = c.host.Ledger.AwaitVerified(ctx, size)
+	}
+}
+
 func (c *Cluster) leadersSize(ctx context.Context) (uint64, error) {
 	if c.Replica.IsLeader() {
 		return c.host.Ledger.Size(), nil

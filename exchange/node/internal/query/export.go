@@ -22,6 +22,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	if !l.cluster.Current() {
 		return x, cluster.NotCurrent("node.Export")
 	}
+	l.cluster.Refresh(ctx)
 	if size := l.host.Ledger.Size(); r.First >= size || r.Next > size {
 		return x, NoEntry(ledger.ErrNotFound)
 	}

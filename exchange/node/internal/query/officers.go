@@ -30,6 +30,9 @@ type Reader struct {
 // person is recorded.
 func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error) {
 	byDetail := q.ByDetail()
+	if !byDetail && q.Page.Cursor == "" { // entries with a detail here concern this member, and are never held back
+		a.query.cluster.Refresh(ctx)
+	}
 	if err := a.query.whole("node.Search"); err != nil {
 		return nil, "", err
 	}
