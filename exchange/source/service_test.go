@@ -416,6 +416,7 @@ func TestSlowItem(t *testing.T) {
 			asked.Add(1)
 			if !works.Load() {
 				<-r.Context().Done()
+				panic(http.ErrAbortHandler) // a client that is closing its connection could still read a response
 			}
 		}
 		w.Header().Set("Content-Type", "application/json")
