@@ -205,7 +205,7 @@ func (l *Ledger) member(f *Fact) (Member, error) {
 func (l *Ledger) AppliedMembers() map[exchange.Dept]Member {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	found := map[exchange.Dept]Member{}
+	found := make(map[exchange.Dept]Member, len(l.state.facts[FactMember]))
 	for key, fact := range l.state.facts[FactMember] {
 		if m, err := l.member(fact); err == nil && fact.Active {
 			found[exchange.Dept(key)] = m

@@ -27,7 +27,8 @@ func (n Names) Of(id string) lang.Text {
 // A Glossary has the names in force at one time.
 type Glossary struct {
 	Departments, Purposes, Matters Names
-	items                          map[exchange.Dept][]grounds.Listed // in order; a city has too many to copy for each page
+
+	items map[exchange.Dept][]grounds.Listed // in order; a city has too many to copy for each page
 }
 
 // item returns an item, even one that is no longer in force, or the zero item.

@@ -15,7 +15,7 @@ const meetEvery = 2 * time.Second
 func (c *Cluster) discover(ctx context.Context) error {
 	if leader := c.Replica.Leader(); leader == "" {
 		c.host.DiscoverMembers(ctx)
-	} else if c.host.Ledger.AppliedMembers()[leader].Voter {
+	} else if member, _ := c.host.Ledger.AppliedMember(leader); member.Voter {
 		c.host.ForgetDiscovered()
 	}
 	return nil
