@@ -1,10 +1,12 @@
 package maintain
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
+	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/health"
 	"xinqiao/ledger"
@@ -28,5 +30,20 @@ func TestDoctorIgnoresAnotherMembersWrongClock(t *testing.T) {
 	d.clocks(map[exchange.Dept]told{"gongan": {ahead: time.Minute, fault: health.Clock}, "zhujian": {}})
 	if d.found[0].State != FindingOK {
 		t.Errorf("got %+v", d.found)
+	}
+}
+
+func TestFrozenPeerIsSilent(t *testing.T) {
+	t.Parallel()
+	for cause, want := range map[error]Finding{
+		context.DeadlineExceeded: {State: FindingWarn, Reason: ReasonPeerSilent},
+		channel.ErrRefused:       {State: FindingFail, Reason: ReasonPeerRefuses},
+	} {
+		d := &doctor{}
+		failure := &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Err: cause}
+		d.reached(map[exchange.Dept]ledger.Member{"shuiwu": {}}, map[exchange.Dept]told{"shuiwu": {err: failure}}, "")
+		if got := d.found[0]; got.State != want.State || got.Reason != want.Reason {
+			t.Errorf("%v: got %+v, want %+v", cause, got, want)
+		}
 	}
 }

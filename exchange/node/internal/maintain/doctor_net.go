@@ -241,7 +241,7 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 		explained := d.memberFaults(dept, members[dept], t)
 		switch {
 		case t.err != nil && explained:
-		case errors.Is(t.err, errSilent):
+		case errors.Is(t.err, errSilent), errors.Is(t.err, context.DeadlineExceeded): // a frozen host still accepts
 			d.add(check, FindingWarn, ReasonPeerSilent, members[dept].Peer)
 		case t.err != nil:
 			d.add(check, FindingFail, ReasonPeerRefuses, t.err.Error())
