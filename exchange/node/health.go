@@ -159,6 +159,7 @@ func (n *Node) health(mux *http.ServeMux) {
 		_, _ = w.Write([]byte("ok\n"))
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
+		n.monitor.NotePoll()
 		checks := n.readiness()
 		status := http.StatusOK
 		for _, c := range checks {

@@ -13,6 +13,10 @@ import (
 // every pair.
 const idleSurveyEvery = 3 * surveyEvery
 
+// NotePoll records that somebody watches this node's readiness, so that its next survey covers the voters and witnesses
+// even if it is idle.
+func (m *Monitor) NotePoll() { m.polled.Store(true) }
+
 // surveyDue surveys the watched members, except those whose last result may stand. Only Run calls it.
 func (m *Monitor) surveyDue(ctx context.Context) diagnosis {
 	due := m.watched()
@@ -25,7 +29,7 @@ func (m *Monitor) surveyDue(ctx context.Context) diagnosis {
 	}
 	var kept []admin.MemberStatus
 	self := m.host.Config.Department
-	selfIdle := m.host.Ledger.Idle(self)
+	selfIdle := !m.polled.Swap(false) && m.host.Ledger.Idle(self)
 	due = slices.DeleteFunc(due, func(member admin.MemberStatus) bool {
 		last := previous.member(member.Department)
 		healthy := last.Reachable && !last.Halted && last.Fault == "" && !last.CannotSign && !member.CannotSign

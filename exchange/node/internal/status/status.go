@@ -44,7 +44,8 @@ type Monitor struct {
 	everyone atomic.Pointer[surveyResult] // nil until somebody asks
 	requests chan chan struct{}           // for a survey of everyone; each is closed when it is done
 
-	lastComplete time.Time // when Run last surveyed all watched members
+	lastComplete time.Time   // when Run last surveyed all watched members
+	polled       atomic.Bool // see NotePoll
 }
 
 type surveyResult struct {
