@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -51,10 +52,11 @@ func BenchmarkLeaderChange(b *testing.B) {
 	b.Setenv("GOGC", "") // the nodes' default, whatever builds use
 	r := &leaderRun{network: newCityNetwork(b, program)}
 	b.Cleanup(func() { r.keepLogsOfFailure(b) })
+	b.Cleanup(r.searching.Wait)
 	r.startCity(b)
 	r.load = startLoad(b, r.network, *leaderRate)
 	r.phase(b, "steady", func() {})
-	r.phase(b, "kill", func() { r.stopLeader(b, syscall.SIGKILL) })
+	r.phase(b, "kill", func() { r.killLeader(b) })
 	r.phase(b, "restart1", func() { r.restart(b) })
 	r.phase(b, "stop", func() { r.stopLeader(b, syscall.SIGTERM) })
 	r.phase(b, "restart2", func() { r.restart(b) })
@@ -81,8 +83,9 @@ func BenchmarkLeaderChange(b *testing.B) {
 // leaderRun is the state of BenchmarkLeaderChange.
 type leaderRun struct {
 	*network
-	load *steadyLoad
-	down exchange.Dept // stopped on purpose, if any
+	load      *steadyLoad
+	down      exchange.Dept // stopped on purpose, if any
+	searching sync.WaitGroup
 }
 
 func (r *leaderRun) startCity(b *testing.B) {
@@ -182,6 +185,21 @@ func (r *leaderRun) stopLeader(b *testing.B, signal syscall.Signal) {
 	r.down = r.leader(b)
 	check(b, r.Signal(r.down, signal))
 	check(b, r.Wait(ctx, r.down))
+}
+
+// killLeader kills the leader while it holds an access back from an idle member, whose search must still find it.
+func (r *leaderRun) killLeader(b *testing.B) {
+	index, err := r.load.exchange(b.Context())
+	check(b, err)
+	r.stopLeader(b, syscall.SIGKILL)
+	idle := r.depts[len(r.depts)-1]
+	r.searching.Go(func() { // beside the exchange that times the pause
+		query := exchange.LedgerQuery{Kind: "access", Page: exchange.Page{Limit: 1}}
+		rows, _, err := r.Client(idle).Once().Search(b.Context(), query)
+		if err != nil || len(rows) == 0 || rows[0].Index < index {
+			b.Errorf("a search at %s lacks entry %d: %v", idle, index, err)
+		}
+	})
 }
 
 func (r *leaderRun) restart(b *testing.B) {

@@ -147,16 +147,20 @@ func (c *Cluster) SyncWithLeader(ctx context.Context) error {
 	}
 }
 
-// Refresh fetches the entries that the leader may be holding back from this node. If the leader does not respond,
-// the caller reads what is here, as on any replica.
+// Refresh fetches the entries that the leader may be holding back from this node. If the leader has just failed, it
+// waits for the next one. In a longer outage the caller reads what is here, as on any replica.
 func (c *Cluster) Refresh(ctx context.Context) {
 	if self := c.host.Config.Department; !c.host.Ledger.Bystander(self) && !c.host.Ledger.Observer(self) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	silence := c.Replica.Stats().LastContact
+	if silence == 0 || silence >= levelWithin { // zero before the first contact
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, levelWithin-silence)
 	defer cancel()
-	if size, err := c.leadersSize(ctx); err == nil {
-		_ = c.host.Ledger.AwaitVerified(ctx, size)
+	if err := c.SyncWithLeader(ctx); err != nil {
+		c.host.Log.Debug("reading the ledger without the leader's newest entries", "err", err)
 	}
 }
 
