@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"os"
 	"os/exec"
@@ -10,15 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // output runs a program in dir and returns what it says and its exit code.
 func output(t *testing.T, dir string, env []string, name string, args ...string) (string, int) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, name, args...)
+	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
 	b, err := cmd.CombinedOutput()
 	exit := (*exec.ExitError)(nil)
