@@ -30,8 +30,10 @@ func largeExport(value string) string {
 	for n := range 50_000 {
 		b.WriteString(numbered(n) + ",a value that is long enough to fill a file,\n")
 	}
-	for n := range 14 {
-		b.WriteString(numbered(50_000+n) + ",," + strings.Repeat("a", 1<<20) + "\n")
+	// The reader scans a line that exceeds its buffer several times, which is slow under the race detector.
+	padding := strings.Repeat("a", 14<<10)
+	for n := range 1 << 10 {
+		b.WriteString(numbered(50_000+n) + ",," + padding + "\n")
 	}
 	return b.String() + idA + "," + value + ",\n"
 }
