@@ -165,7 +165,7 @@ vet:
 # TESTBIN keeps the linked tests for the next run; TESTBIN= saves that disk space.
 test: JOBS = $$(($(CORES) + 2))
 test:
-	@$(TESTSUM) -budget .ci/budgets/test.txt -keep '$(TESTBIN)' $(GOTEST) $(SLOWEST) ./...
+	@$(TESTSUM) -budget .ci/budgets/test.txt -keep '$(TESTBIN)' $(GOTEST) $(SLOWEST) ./... ./.ci/testsum
 
 test-all: test race tagged trials check
 

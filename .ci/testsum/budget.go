@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -65,33 +64,15 @@ func measure(command []string) error {
 	return nil
 }
 
-// referenceSeconds is the CPU time of referenceWorkload on the machine for which the budgets are written.
-const referenceSeconds = 0.85
-
-func referenceWorkload() {
-	for range 20 {
-		set := map[string]bool{}
-		for i := range 100_000 {
-			set[strconv.Itoa(i)] = true
-		}
-		slices.Sort(slices.Collect(maps.Keys(set)))
-	}
-}
-
 // checkBudgets prints the total cost, and returns an error for each exceeded budget. CPU budgets grow on a machine that
-// is slower than the reference. self is the path of this program.
-func checkBudgets(file string, used map[string]*usage, self string) error {
+// is slower than the reference. One package may have run wholly while the machine was slowest, but all of them
+// together ran at its mean speed.
+func checkBudgets(file string, used map[string]*usage, slower slowdown) error {
 	budgets, err := readBudgets(file)
 	if err != nil {
 		return err
 	}
-	calibration := exec.Command(self, "-calibrate")
-	calibration.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1")
-	if err := calibration.Run(); err != nil {
-		return fmt.Errorf("calibrate: %w", err)
-	}
-	scale := max(1, calibration.ProcessState.UserTime().Seconds()/referenceSeconds)
-	check := func(name string, c cost) {
+	check := func(name string, c cost, scale float64) {
 		budget, ok := budgets[name]
 		if !ok {
 			budget = budgets["default"]
@@ -104,11 +85,11 @@ func checkBudgets(file string, used map[string]*usage, self string) error {
 	var total cost
 	for _, name := range slices.Sorted(maps.Keys(used)) {
 		c := used[name].cost()
-		check(strings.TrimPrefix(name, "xinqiao/"), c)
+		check(strings.TrimPrefix(name, "xinqiao/"), c, slower.peak)
 		total = cost{total.clusters + c.clusters, total.cpu + c.cpu}
 	}
-	check("total", total)
-	fmt.Printf("all packages%s (CPU budgets scaled by %.2f)\n", total, scale)
+	check("total", total, slower.mean)
+	fmt.Printf("all packages%s (CPU budgets scaled by %.2f, a package's by %.2f)\n", total, slower.mean, slower.peak)
 	return err
 }
 

@@ -58,7 +58,8 @@ func run(command []string, budgetFile, keepDir string, verbose bool) error {
 	if err != nil {
 		return err
 	}
-	if budgetFile != "" && slices.Contains(command, "-count=1") { // -exec would turn the test cache off
+	measuresCPU := budgetFile != "" && slices.Contains(command, "-count=1") // -exec would turn the test cache off
+	if measuresCPU {
 		command = addFlags(command, "-exec", "'"+self+"' -measure")
 	}
 	commands, err := keepBinaries(command, keepDir)
@@ -66,14 +67,19 @@ func run(command []string, budgetFile, keepDir string, verbose bool) error {
 		return err
 	}
 	s := &summary{out: os.Stdout, verbose: verbose, said: map[string][]string{}, used: map[string]*usage{}}
-	for _, command := range commands {
-		if err := s.collect(command); err != nil {
-			return err
-		}
+	tests := func() error { return s.collectAll(commands) }
+	slower := slowdown{mean: 1, peak: 1}
+	if measuresCPU {
+		slower, err = slowdownDuring(tests, func() (float64, error) { return timeReference(self) })
+	} else {
+		err = tests()
+	}
+	if err != nil {
+		return err
 	}
 	var overBudget error
 	if budgetFile != "" {
-		overBudget = checkBudgets(budgetFile, s.used, self)
+		overBudget = checkBudgets(budgetFile, s.used, slower)
 	}
 	for _, name := range s.skips {
 		fmt.Println("skipped:", name)
@@ -88,6 +94,15 @@ func run(command []string, budgetFile, keepDir string, verbose bool) error {
 		return errors.New("no test ran")
 	}
 	return overBudget
+}
+
+func (s *summary) collectAll(commands [][]string) error {
+	for _, command := range commands {
+		if err := s.collect(command); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // collect runs a command and adds its events to the summary.
