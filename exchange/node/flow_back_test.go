@@ -310,11 +310,13 @@ func BenchmarkFlowBack(b *testing.B) {
 		metrics.Read(sample)
 		return float64(sample[0].Value.Uint64()) / 1e6
 	}
-	f := startFlowBack(b)
+	// The first export has the same district, because a load that loses districts is held.
+	oneDistrict := func(int) string { return "990102" }
+	f := startFlowBack(b, func(t testing.TB, f *flowBack) { f.export(t, flowBackRows, oneDistrict) })
 	before := peak()
 	for b.Loop() {
 		b.StopTimer()
-		f.export(b, rows, func(int) string { return "990102" })
+		f.export(b, rows, oneDistrict)
 		b.StartTimer()
 		a := f.request(b)
 		size := got(f.Clients[demo.Zhujian].File(b.Context(), a.ID, exchange.TableField, 0, io.Discard))(b)
