@@ -28,7 +28,7 @@ func layers() []layer {
 		types   = " exchange exchange/lang"
 		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/verify" // without disk or network
 		formats = " exchange/cases exchange/governance exchange/grounds exchange/impact exchange/material" +
-			" exchange/matches exchange/normalize exchange/rejudge exchange/schema exchange/table"
+			" exchange/matches exchange/normalize exchange/reading exchange/rejudge exchange/schema exchange/table"
 		logic  = types + proofs + formats + " crypto/... policy/..."
 		shared = logic + " exchange/peer ledger/buildinfo ledger/durable ledger/index ledger/store"
 		all    = "crypto/... deploy exchange/... ledger/... policy/..."

@@ -17,6 +17,9 @@ import (
 // A Contract is what an item's owner declares about the meaning of its data. Units and the key are in the catalogue,
 // because readers need them too.
 type Contract struct {
+	// Strict marks an item that item add or the console has drafted. What is only suspected of its data, such as a
+	// value that may end a row, withholds the responses concerned. Without it, a suspicion is only reported.
+	Strict bool `yaml:"strict,omitempty"`
 	// Columns are named by an export's header, a query's result or a service's paths.
 	Columns map[string]ColumnContract `yaml:"columns,omitempty"`
 	// Sheets are read after the item's sheet, and must be present. IgnoredSheets are no part of the register.

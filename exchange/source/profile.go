@@ -23,6 +23,8 @@ type Profile struct {
 	Declared  bool       `json:"declared"`
 	Contract  []Term     `json:"contract,omitempty"`
 	Proposals []Proposal `json:"proposals,omitempty"`
+	// Doubts are the open questions that a yes or a no does not settle.
+	Doubts []*exchange.Message `json:"doubts,omitempty"`
 }
 
 // A ColumnProfile describes one column, mapped or not.
