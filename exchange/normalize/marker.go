@@ -14,6 +14,7 @@ const (
 	Unresolved    = "#UNRESOLVED!"
 	NotMillis     = "#MILLISECONDS!"
 	Struck        = "#STRUCK!"
+	OtherUnit     = "#UNIT!"
 )
 
 // MarkerError returns the error that a marker stands for, or nil for any other cell.
@@ -34,6 +35,9 @@ func MarkerError(cell string) *Error {
 	case Struck:
 		return &Error{Cause: "all or part of the value is struck through",
 			Remedy: "delete the struck text, or remove the strike-through"}
+	case OtherUnit:
+		return &Error{Cause: "the cell's format states a unit that differs from the column's title or other cells",
+			Remedy: "convert the column to one unit, and state it in the title"}
 	case NotMillis:
 		return &Error{Cause: "the number is not a plausible time in milliseconds",
 			Remedy: "check the unit, or remove the field from milliseconds"}

@@ -20,10 +20,11 @@ type exportRows struct {
 	identifier       func(cells []string) string // of the first subject column; nil for a table
 }
 
-func (x *export) openRows(file *pinnedFile, sheet string, subjects []string) (*exportRows, error) {
+func (x *export) openRows(file *pinnedFile, sheet string, subjects []string, units map[string]string) (
+	*exportRows, error) {
 	names := slices.Concat(subjects, x.item.notSubjects, x.item.contract.fieldColumns)
 	reader, err := table.Stream(file, file.size,
-		table.Options{Encoding: x.Encoding, Sheet: sheet, Columns: names, MarkBadCells: true})
+		table.Options{Encoding: x.Encoding, Sheet: sheet, Columns: names, MarkBadCells: true, Units: units})
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +78,15 @@ func (e *exportRows) each(visit func(row) error) error {
 			return err
 		}
 	}
+}
+
+// unitsByColumn returns the units that the catalogue gives to the item's fields.
+func (m *mapping) unitsByColumn() map[string]string {
+	units := map[string]string{}
+	for i, f := range m.Fields {
+		units[m.contract.fieldColumns[i]] = f.Unit
+	}
+	return units
 }
 
 // isAmount reports whether a field is a number that does not label its row, as a year does.

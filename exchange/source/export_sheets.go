@@ -15,7 +15,8 @@ type exportReader struct {
 	file     *pinnedFile
 	subjects []string
 
-	header         []column // of the first sheet
+	header         []column          // of the first sheet
+	units          map[string]string // see table.Options
 	lines, skipped int
 	state          loadState
 }
@@ -23,6 +24,7 @@ type exportReader struct {
 // each calls visit with every row of the declared sheets. The row's slices are reused.
 func (e *exportReader) each(visit func(row) error) error {
 	c := &e.item.contract
+	e.units = e.item.unitsByColumn()
 	sheets := []Literal{Literal(e.Sheet)}
 	for _, sheet := range c.Sheets {
 		if !lists(sheets, string(sheet)) {
@@ -42,7 +44,7 @@ func (e *exportReader) each(visit func(row) error) error {
 }
 
 func (e *exportReader) readSheet(name string, visit func(row) error) error {
-	rows, err := e.openRows(e.file, name, e.subjects)
+	rows, err := e.openRows(e.file, name, e.subjects, e.units)
 	if err != nil {
 		return err
 	}

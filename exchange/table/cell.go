@@ -76,24 +76,21 @@ func (b *workbook) readString(r *xmlReader, e xml.StartElement) error {
 	return cmp.Or(err, b.strings.add(c.text, &b.memory))
 }
 
-// readValue returns a cell's text, and whether any of it is struck through.
-func (b *workbook) readValue(kind, style, rowStyle, value string) (text string, struck bool, err error) {
+// readValue returns a cell's text, and a marker if its fonts make it a bad cell.
+func (b *workbook) readValue(kind string, format numberFormat, struck bool, value string) (
+	text, marker string, err error) {
 	if kind == "s" && value != "" {
 		i, err := strconv.Atoi(strings.TrimSpace(value))
 		if err != nil {
-			return "", false, err
+			return "", "", err
 		}
 		if value, err = b.strings.get(i); err != nil {
-			return "", false, err
+			return "", "", err
 		}
 	}
-	format, struck := b.style(style)
-	if style == "" {
-		_, struck = b.style(rowStyle)
-	}
-	value, struck = joinRuns(value, struck)
+	value, marker = readRuns(value, struck)
 	text, err = b.cellText(kind, format, value)
-	return text, struck, err
+	return text, marker, err
 }
 
 // cellText converts a stored value to text. An error value such as #N/A is returned as it would be saved in CSV.

@@ -16,6 +16,9 @@ var (
 	formatToken = regexp.MustCompile(`(?is)"[^"]*"|[\\_*].|\[[^\]]*\]|general|G/通用格式|am/pm|a/p|e[+-]|.`)
 	condition   = regexp.MustCompile(`\[[<>=]`)
 	elapsedTime = regexp.MustCompile(`(?i)\[(h+|m+|s+)\]`)
+	fixedPlaces = regexp.MustCompile(`^[#0]*\.(0+)$`)
+	// Each comma after the last digit divides the number that is shown by 1,000.
+	scaling     = regexp.MustCompile(`[0#?],+(?:$|[.%e])`)
 	zeroPadding = regexp.MustCompile(`^(0{2,32})(\.0+)?$`)
 
 	// These match a section's shape, in which each run of placeholders is one #.
@@ -38,6 +41,12 @@ func sections(code string) [][]token {
 			t = token{strings.Trim(s, `"`), true}
 		case s[0] == '\\':
 			t = token{s[1:], true}
+		case strings.HasPrefix(s, "[$"): // a currency sign, then a locale
+			sign, _, _ := strings.Cut(s[2:len(s)-1], "-")
+			if !currencySign.MatchString(sign) {
+				continue
+			}
+			t = token{sign, true}
 		case strings.Contains("[_*", s[:1]), t.text == "am/pm", t.text == "a/p":
 			continue // colour, locale and alignment
 		case t.text == "general", t.text == "g/通用格式":
@@ -65,6 +74,9 @@ func describe(section []token) (placeholders, shape string) {
 // isPlain reports whether a section shows only the number, with its sign, currency or unit.
 func isPlain(section []token) bool {
 	placeholders, shape := describe(section)
+	if scaling.MatchString(placeholders) {
+		return false
+	}
 	fraction := strings.Contains(placeholders, "?") && strings.Trim(shape, "-# /0123456789") == ""
 	return fraction || plainShape.MatchString(shape) ||
 		strings.ContainsAny(placeholders, ".,") && quantityShape.MatchString(shape)
@@ -89,6 +101,14 @@ func parseFormat(code string) (f numberFormat) {
 		if m := zeroPadding.FindStringSubmatch(placeholders); m != nil {
 			f.digits = len(m[1])
 		}
+		if m := fixedPlaces.FindStringSubmatch(placeholders); m != nil {
+			f.places = len(m[1])
+		}
+		f.unit = unitOfSection(all[0])
+		f.unknown = slices.ContainsFunc(all[1:], func(section []token) bool {
+			other := unitOfSection(section).name
+			return other != f.unit.name && condition.MatchString(code)
+		})
 	case len(all) == 1 && placeholders != "" && strings.Trim(placeholders, "0#@") == "" && !condition.MatchString(code):
 		f.number = all[0]
 	default:

@@ -23,7 +23,7 @@ type htmlScanner struct {
 	grid
 	tokens *html.Tokenizer
 	header header // zero during the preview
-	styles struckSelectors
+	styles styleSheet
 	ready  []record
 	err    error
 
@@ -62,7 +62,8 @@ func openHTML(c chunks, head []byte, o Options) (*Reader, error) {
 }
 
 func newHTMLScanner(input decoder, h header) *htmlScanner {
-	s := &htmlScanner{tokens: html.NewTokenizer(&input), header: h, styles: struckSelectors{}, covered: map[int]int{}}
+	s := &htmlScanner{tokens: html.NewTokenizer(&input), header: h, covered: map[int]int{}}
+	s.styles.selectors = map[string]effect{}
 	s.tokens.SetMaxBuf(maxText)
 	s.offset = func() int64 { return input.offset }
 	return s
@@ -101,10 +102,16 @@ func (s *htmlScanner) readToken() error {
 		if s.tokens.Next() == html.TextToken && t.Data == "style" {
 			return s.styles.add(string(s.tokens.Text()))
 		}
+	case t.Data == "meta":
+		s.styles.byExcel = s.styles.byExcel || strings.HasPrefix(htmlAttribute(t, "content"), "Microsoft Excel")
 	case !s.readStructure(t):
-		cell.readTag(t, s.styles.match(t))
+		effects := s.styles.effectsOf(t)
+		if s.styles.byExcel && len(cell.text) > 0 {
+			effects &^= hides
+		}
+		cell.readTag(t, effects)
 	}
-	if len(cell.text) > maxText || len(cell.struckBy) > maxDepth {
+	if len(cell.text) > maxText || len(cell.open) > maxDepth {
 		return tooLarge("a cell with too much text or markup")
 	}
 	return nil
@@ -133,13 +140,14 @@ func (s *htmlScanner) readStructure(t html.Token) bool {
 		s.endCell()
 		if start {
 			s.startRow()
-			s.current = &htmlCell{tag: t, struck: s.groupStruck || s.rowStruck || s.styles.match(t)}
+			s.current = &htmlCell{tag: t, struck: s.groupStruck || s.rowStruck || s.styles.strikes(t)}
 		}
 	case "tr":
 		s.endRow()
 		if start {
 			s.startRow()
-			s.rowStruck = s.styles.match(t)
+			s.rowStruck = s.styles.strikes(t)
+			s.row.Hidden = s.styles.effectsOf(t)&hides != 0
 		}
 	case "table":
 		if start && s.row != nil {
@@ -169,11 +177,12 @@ func (s *htmlScanner) endGroup(next html.Token) {
 	s.endNote()
 	s.active = nil
 	clear(s.covered)
-	s.groupStruck = s.styles.match(next)
+	s.groupStruck = s.styles.strikes(next)
 }
 
 func (s *htmlScanner) endNote() {
-	text, _ := s.outside.value()
+	text, _ := joinRuns(string(s.outside.text), false) // hidden text may state a row count too
+	text = collapseSpace(text)
 	s.outside = htmlCell{}
 	if text != "" {
 		s.line++

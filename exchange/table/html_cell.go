@@ -17,40 +17,8 @@ import (
 const lineBreak = "\u2028"
 
 var (
-	lineThrough = regexp.MustCompile(`(?i)decoration[^;]*line-through|line-through:\s*(single|double)`)
-	cssRule     = regexp.MustCompile(`([^{}]+)\{([^{}]*)\}`)
-	cssSelector = regexp.MustCompile(`([.#][-\pL\w]+)(?:[\s>]+(?:tr|td|span|\*))*\s*(?:,|$)`)
 	shownNumber = regexp.MustCompile(`^[¥￥]?(-?[\d,.]+)(E[-+]\d+|%)?元?$`)
 )
-
-// struckSelectors has the classes (.name) and IDs (#name) that a page's style sheets strike through.
-type struckSelectors map[string]bool
-
-func (s struckSelectors) add(css string) error {
-	for _, rule := range cssRule.FindAllStringSubmatch(css, -1) {
-		if !lineThrough.MatchString(rule[2]) {
-			continue
-		}
-		for _, m := range cssSelector.FindAllStringSubmatch(rule[1], -1) {
-			if len(s) > maxColumns || len(m[1]) > 1024 {
-				return tooLarge("too many styles")
-			}
-			s[strings.Clone(m[1])] = true
-		}
-	}
-	return nil
-}
-
-// match reports whether an element strikes its content through.
-func (s struckSelectors) match(t html.Token) bool {
-	for class := range strings.FieldsSeq(htmlAttribute(t, "class")) {
-		if s["."+class] {
-			return true
-		}
-	}
-	return t.Data == "s" || t.Data == "strike" || t.Data == "del" || s["#"+htmlAttribute(t, "id")] ||
-		lineThrough.MatchString(htmlAttribute(t, "style"))
-}
 
 func htmlAttribute(t html.Token, name string) string {
 	for _, a := range t.Attr {
@@ -63,25 +31,44 @@ func htmlAttribute(t html.Token, name string) string {
 
 // htmlCell collects the content of a cell.
 type htmlCell struct {
-	tag      html.Token
-	text     []byte // for joinRuns
-	struck   bool
-	struckBy []atom.Atom // the open elements, from the outermost that strikes its content through
-	picture  bool        // an image or a control could stand for the value
-	unknown  bool        // markup has taken part of the value
+	tag     html.Token
+	text    []byte // for readRuns
+	struck  bool
+	open    []styledElement // from the outermost that has an effect
+	picture bool            // an image or a control could stand for the value
+	unknown bool            // markup has taken part of the value
+}
+
+// styledElement is an open element with its own effects and those that it inherits.
+type styledElement struct {
+	name    atom.Atom
+	effects effect
+}
+
+func (c *htmlCell) effects() effect {
+	if len(c.open) == 0 {
+		return 0
+	}
+	return c.open[len(c.open)-1].effects
 }
 
 func (c *htmlCell) write(text string) {
-	switch {
+	switch effects := c.effects(); {
 	case len(c.text) == 0 && strings.TrimSpace(text) == "":
-	case len(c.struckBy) > 0:
+	case effects&hides != 0:
+		c.text = append(c.text, hiddenRun+text+cellRun...)
+	case effects&strikes != 0:
 		c.text = append(c.text, struckRun+text+cellRun...)
+	case effects&raises != 0:
+		c.text = append(c.text, raisedRun+text+cellRun...)
+	case effects&unclear != 0:
+		c.text = append(c.text, seam+text+seam...)
 	default:
 		c.text = append(c.text, text...)
 	}
 }
 
-func (c *htmlCell) readTag(t html.Token, strikes bool) {
+func (c *htmlCell) readTag(t html.Token, effects effect) {
 	switch t.Data {
 	case "br", "p", "div", "li", "h1", "h2", "h3", "h4":
 		c.write(lineBreak)
@@ -92,12 +79,13 @@ func (c *htmlCell) readTag(t html.Token, strikes bool) {
 	default: // an unescaped < starts a tag that neither HTML nor Office defines
 		c.unknown = c.unknown || t.DataAtom == 0 && !strings.Contains(t.Data, ":")
 	}
-	if t.Type == html.StartTagToken && (strikes || len(c.struckBy) > 0) {
-		c.struckBy = append(c.struckBy, t.DataAtom)
+	void := slices.Contains([]atom.Atom{atom.Br, atom.Img, atom.Input, atom.Col, atom.Hr, atom.Wbr}, t.DataAtom)
+	if t.Type == html.StartTagToken && !void && (effects != 0 || len(c.open) > 0) {
+		c.open = append(c.open, styledElement{t.DataAtom, effects | c.effects()})
 	}
-	for i, open := range slices.Backward(c.struckBy) {
-		if t.Type == html.EndTagToken && open == t.DataAtom {
-			c.struckBy = c.struckBy[:i]
+	for i, open := range slices.Backward(c.open) {
+		if t.Type == html.EndTagToken && open.name == t.DataAtom {
+			c.open = c.open[:i]
 			break
 		}
 	}
@@ -105,7 +93,7 @@ func (c *htmlCell) readTag(t html.Token, strikes bool) {
 
 // value returns the cell's text, and a marker if it is a bad cell. Excel adds the stored value as x:str or x:num.
 func (c *htmlCell) value() (text, marker string) {
-	text, struck := joinRuns(string(c.text), c.struck)
+	text, marker = readRuns(string(c.text), c.struck)
 	text = unguard(collapseSpace(text))
 	if stored := htmlAttribute(c.tag, "x:str"); stored != "" {
 		text = strings.TrimPrefix(stored, "'")
@@ -113,9 +101,9 @@ func (c *htmlCell) value() (text, marker string) {
 		text = numberFormat{}.apply(stored, false)
 	}
 	switch {
-	case struck && text != "":
-		return text, normalize.Struck
-	case c.unknown, c.picture && text == "":
+	case marker == normalize.Struck && text != "":
+		return text, marker
+	case c.unknown, marker == normalize.UnknownFormat, c.picture && text == "":
 		return text, normalize.UnknownFormat
 	case text == "" && htmlAttribute(c.tag, "x:fmla") != "":
 		return text, normalize.Uncomputed

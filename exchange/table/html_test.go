@@ -47,7 +47,17 @@ func TestHTML(t *testing.T) {
 		"x:num=42875>20170520": "20170520", "x:num=0.125>13%": "0.125", "x:num=$A>9.9E+17": "9.90102198808080E+17",
 		"><s>52</s>48": "#STRUCK!", "style='text-decoration: line-through'>a": "#STRUCK!", "><s></s>a": "a",
 		">a<b</td>": "#FORMAT!", "><input value=a>": "#FORMAT!", "x:fmla='=A1'>": "#UNCOMPUTED!",
-		"><p><s>a</s></p>": "#STRUCK!",
+		"><p><s>a</s></p>":                           "#STRUCK!",
+		"><span style='display: none'>0048</span>48": "48", ">48<i hidden><b>1</b></i>": "48",
+		"><style>.k{visibility:hidden}</style><a class=k>1</a>48": "48", "><span hidden>48</span>": "#FORMAT!",
+		"><span class=undefined>0048</span>48": "#FORMAT!", "><span style='opacity:0'>1</span>48": "48",
+		"><span class=undefined>48</span>.5": "48.5", "><b>4</b><span style='color:red'>8</span>": "48",
+		"><span style='color:#fff'>0048</span>48": "#FORMAT!", "style='display:none'>48": "48",
+		">48<sup>1</sup>": "#FORMAT!", ">48<span style='vertical-align:super'>1</span>": "#FORMAT!",
+		">48<sub>1</sub>": "#FORMAT!", ">48<a href=#n>1</a>": "#FORMAT!", ">张三<sup>1</sup>": "#FORMAT!",
+		">48m<sup>2</sup>": "48m2", ">B<sub>12</sub>": "B12", ">$X<sup>1</sup>": "$X",
+		">990102199<span style='display:none'>00101001X</span>":                      "$X",
+		"><meta content='Microsoft Excel 15'>东区<span style='display:none'>1号</span>": "东区1号",
 	} {
 		file := expand(htmlHead + "<tr><td>$A<td " + cell + "</table>")
 		wantRows(t, cell, []byte(file), table.Options{MarkBadCells: true}, "2:$A|"+want)

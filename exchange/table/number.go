@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -18,11 +19,16 @@ type numberFormat struct {
 	clock   bool // a time of day or a duration
 	elapsed bool // a duration, whose hours go beyond 24
 	digits  int  // the integer part is padded with zeros to this length
+	places  int  // the decimal places that are always shown
+	unit    formatUnit
 	unknown bool // it changes a number's text in a way that is not rendered
 
 	// The tokens of a format that adds text to a whole number or to a string; otherwise nil.
 	number, text []token
 }
+
+// yearMonth matches a month or a day that was typed as a number. Without its last zero, 2019.10 would read as January.
+var yearMonth = regexp.MustCompile(`^(?:19|20)\d\d\.(?:10|(?:0[1-9]|1[0-2])[123]0)$`)
 
 // cellStyle has the IDs of a number format and a font.
 type cellStyle struct{ format, font int }
@@ -76,6 +82,12 @@ func builtinFormat(id int) numberFormat {
 	if in(18, 21) || in(32, 35) || in(45, 47) || in(55, 56) {
 		return numberFormat{clock: true, elapsed: id == 46}
 	}
+	switch id {
+	case 2:
+		return numberFormat{places: 2}
+	case 9, 10:
+		return numberFormat{unit: formatUnit{name: percent}}
+	}
 	return numberFormat{date: in(14, 22) || in(27, 36) || in(50, 58), unknown: in(59, 81)}
 }
 
@@ -107,7 +119,10 @@ func (f numberFormat) apply(value string, date1904 bool) string {
 		return serialDate(seconds, date1904)
 	}
 	text := strconv.FormatFloat(math.Abs(n), 'f', -1, 64)
-	whole, _, _ := strings.Cut(text, ".")
+	whole, fraction, _ := strings.Cut(text, ".")
+	if shown := text + strings.Repeat("0", max(0, f.places-len(fraction))); shown != text && yearMonth.MatchString(shown) {
+		text = shown
+	}
 	text = strings.Repeat("0", max(0, f.digits-len(whole))) + text
 	if n < 0 {
 		return "-" + text

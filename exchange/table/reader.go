@@ -42,6 +42,10 @@ type Options struct {
 	// CellCost is for a caller that keeps all rows: the bytes that it needs for a cell, beside the text. The rows then
 	// count against a workbook's memory limit. Text files ignore it.
 	CellCost int
+	// Units has the units of amounts, by column name. Without an entry, a column has the unit in its title. A number
+	// whose cell format states another unit is a bad cell. The Reader adds the units that it finds in cell formats, so
+	// that the sheets of one table can share the map.
+	Units map[string]string
 }
 
 // Row is one data row.
@@ -57,12 +61,15 @@ type Row struct {
 	Merged []int
 	// Struck is set if the row's identifier, or every filled cell, is struck through. The cells keep their text.
 	Struck bool
+	// Hidden is set if a spreadsheet program or a browser does not show the row, as when a filter leaves it out.
+	Hidden bool
 }
 
 // record is a row before it is classified.
 type record struct {
 	Row
 	bad          []badCell
+	units        []cellUnit
 	unterminated bool // no line ending follows
 	note         bool // it is outside the table
 }
@@ -95,6 +102,7 @@ type Reader struct {
 
 	book     *workbook // nil for a text file
 	cellCost int
+	units    *columnUnits // nil for a text file
 }
 
 // Open detects the format of data and finds the header row. It fails if one of o.Columns is missing.
@@ -311,6 +319,11 @@ func (r *Reader) markBadCells(rec *record) error {
 				rec.Line)
 		}
 		rec.bad = slices.DeleteFunc(rec.bad, badCell.struck)
+	}
+	for _, c := range rec.units {
+		if r.used[c.column] && !r.units.allows(c) {
+			rec.bad = append(rec.bad, badCell{c.column, normalize.OtherUnit})
+		}
 	}
 	for _, c := range rec.bad {
 		if r.used[c.column] && !r.mark {

@@ -81,6 +81,7 @@ func (s *sheetScanner) scan() (record, error) {
 		case xml.StartElement:
 			if t.Name.Local == "row" && isSpreadsheetML(t.Name) {
 				s.err = s.startRow(t)
+				rec.Hidden = isHiddenRow(t)
 			} else if t.Name.Local == "c" {
 				s.err = s.readCell(t, &rec)
 			}
@@ -110,6 +111,12 @@ func (s *sheetScanner) startRow(start xml.StartElement) error {
 	return nil
 }
 
+// isHiddenRow is also true of a row that a filter leaves out.
+func isHiddenRow(row xml.StartElement) bool {
+	hidden := attribute(row, "hidden")
+	return hidden == "1" || hidden == "true" || attribute(row, "ht") == "0"
+}
+
 func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error) {
 	column := len(s.cells) + 1
 	if name := attribute(start, "r"); name != "" {
@@ -129,9 +136,17 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 			s.arrays[c] = bottom
 		}
 	}
-	text, struck, err := s.book.readValue(kind, attribute(start, "s"), s.rowStyle, content.text)
-	if struck {
-		rec.bad = append(rec.bad, badCell{column - 1, normalize.Struck})
+	style := attribute(start, "s")
+	format, struck := s.book.style(style)
+	if style == "" {
+		_, struck = s.book.style(s.rowStyle)
+	}
+	text, marker, err := s.book.readValue(kind, format, struck, content.text)
+	if marker != "" {
+		rec.bad = append(rec.bad, badCell{column - 1, marker})
+	}
+	if format.unit.name != "" && text != "" && (kind == "" || kind == "n") {
+		rec.units = append(rec.units, cellUnit{column - 1, format.unit})
 	}
 	missing := content.text == "" && (kind != "str" || !content.stored)
 	if content.formula && (s.stale || missing) || s.arrays[column] >= s.line {

@@ -14,6 +14,10 @@ const (
 	cellRun   = runStart + "c"
 	plainRun  = runStart + "p"
 	struckRun = runStart + "s"
+	raisedRun = runStart + "r"
+	hiddenRun = runStart + "h"
+	// A seam is the edge of an HTML element whose appearance is unknown. Digits on its two sides may be two numbers.
+	seam = runStart + "e"
 )
 
 // isStrike reports whether a property of a font turns strike-through on.
@@ -30,6 +34,8 @@ func runMark(e xml.StartElement) string {
 		return plainRun
 	case isStrike(e):
 		return struckRun
+	case e.Name.Local == "vertAlign" && attribute(e, "val") == "superscript":
+		return raisedRun
 	}
 	return ""
 }

@@ -60,6 +60,7 @@ func openWorkbook(file io.ReaderAt, size int64, memory budget, o Options) (_ *Re
 	}
 	r := newReader(book.scanner(chosen), nil, h)
 	r.mark, r.book, r.cellCost = o.MarkBadCells, book, o.CellCost
+	r.units = newColumnUnits(book, chosen, h, o.Units)
 	return r, nil
 }
 

@@ -87,6 +87,11 @@ func TestWorkbookCells(t *testing.T) {
 		{1, `[=1]"男";[=2]"女"`, "#FORMAT!"}, {0, `0;-0;"未知"`, "#FORMAT!"}, {5.5, `0.0"万"`, "#FORMAT!"},
 		{42876, `"JZ"yyyymmdd`, "#FORMAT!"}, {42875.5, "h:mm", "#FORMAT!"}, {42875.5, 21, "#FORMAT!"},
 		{42875.5, 46, "#FORMAT!"}, {1.5, 46, "36:00:00"},
+		{148000, "#,##0,", "#FORMAT!"}, {148000, `0.0,,"元"`, "#FORMAT!"}, {148000, `#,##0,.00_ `, "#FORMAT!"},
+		{148000, `#,##0;-#,##0,`, "#FORMAT!"}, {148000, "#,##0", "148000"}, {5, `[>9]0.0"亩";0.0"㎡"`, "#FORMAT!"},
+		{2019.1, 2, "2019.10"}, {1998.1, "0.00_ ", "1998.10"}, {2019.102, "0.0000", "2019.1020"},
+		{2019.01, 2, "2019.01"}, {2019.1, "0.0", "2019.1"}, {2019.1, 4, "2019.1"}, {2019.5, 2, "2019.5"},
+		{12.5, `[$€-2]\ #,##0.00`, "12.5"},
 	} {
 		f, style := fill(t, excelize.NewFile(), first, "$H\n$A"), excelize.Style{}
 		if code, ok := c.format.(string); ok {
@@ -102,6 +107,37 @@ func TestWorkbookCells(t *testing.T) {
 		}
 	}
 	wantRows(t, "minimal", rawWorkbook(t, rawRows), table.Options{}, "3:$A|已婚")
+}
+
+func TestUnitsInCellFormats(t *testing.T) {
+	const mu, metres, yuan = `0.00"亩"`, `0.00"㎡"`, `"¥"#,##0.00`
+	for _, c := range []struct{ title, declared, firstFormat, secondFormat, want string }{
+		{"面积", "", mu, metres, "#UNIT! #UNIT!"},
+		{"面积", "", `0.0"桶"`, `0.0"箱"`, "#UNIT! #UNIT!"},
+		{"面积（平方米）", "", mu, metres, "#UNIT! 2.5"},
+		{"面积", "m2", mu, mu, "#UNIT! #UNIT!"},
+		{"面积", "", mu, mu, "2.5 2.5"},
+		{"面积", "", `0.0"平方米"`, metres, "2.5 2.5"},
+		{"金额", "", yuan, `[$$-409]0.00`, "#UNIT! #UNIT!"},
+		{"金额", "", yuan, `0.00"元"`, "2.5 2.5"},
+		{"金额（万元）", "", yuan, `0.00"元"`, "2.5 #UNIT!"},
+		{"租金（元/月）", "", yuan, `0.00"元"`, "2.5 2.5"},
+		{"比例（%）", "", "0%", "0.0", "#UNIT! 2.5"},
+		{"比例", "", "0%", "0.0%", "2.5 2.5"},
+	} {
+		f := fill(t, excelize.NewFile(), first, "身份证号,"+c.title+"\n$A\n$X")
+		for cell, code := range map[string]string{"B2": c.firstFormat, "B3": c.secondFormat} {
+			style, err := f.NewStyle(&excelize.Style{CustomNumFmt: &code})
+			check(t, err, f.SetCellValue(first, cell, 2.5), f.SetCellStyle(first, cell, cell, style))
+		}
+		o := table.Options{MarkBadCells: true, Units: map[string]string{c.title: c.declared}}
+		wantRows(t, fmt.Sprint(c), save(t, f), o, "2:$A|"+strings.Replace(c.want, " ", " 3:$X|", 1))
+	}
+}
+
+func TestFootnoteMarkInWorkbook(t *testing.T) {
+	rows := strings.Replace(rawRows, "<r><t>_x5A5A_", `<r><rPr><vertAlign val="superscript"/></rPr><t>1`, 1)
+	wantRows(t, "raised", rawWorkbook(t, rows), table.Options{MarkBadCells: true}, "3:$A|#FORMAT!")
 }
 
 func TestWorkbookLayout(t *testing.T) {
