@@ -113,6 +113,10 @@ func Judge(c Column) Verdict {
 	return c.judgeDescription()
 }
 
+// IsOtherStatus reports whether a title names a fact about the subject, as 婚姻状况, or the status of something else
+// than the row, as 抵押状态.
+func IsOtherStatus(title string) bool { return otherStatusTitle.MatchString(headword(title)) }
+
 // isFlag reports whether the title is itself a status, as 有效 or is_deleted, above values such as yes and no.
 func (c Column) isFlag(title string) bool {
 	for value := range c.Values {

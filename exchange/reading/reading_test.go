@@ -158,3 +158,13 @@ func FuzzTitlesAndCells(f *testing.F) {
 		reading.NewDeadline(title, normalize.Format{}).Force(cell, "2020-06-15")
 	})
 }
+
+func TestEndingIn(t *testing.T) {
+	t.Parallel()
+	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "已搬", "已于2020年3月搬走": "已于",
+		"不再享受": "不再享", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": ""} {
+		if got, force := reading.EndingIn(remark); got != want || (force == reading.InForce) != (want == "") {
+			t.Errorf("%s: %q, %d", remark, got, force)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
 )
 
@@ -32,7 +33,8 @@ type Contract struct {
 // A ColumnContract says what the values of one column mean.
 type ColumnContract struct {
 	// InForce and NotInForce say which rows count. If InForce is set, any other value makes its row doubtful.
-	// "*" stands for all values, and "*WORD*" for those that contain a word.
+	// "*" stands for all values, "*WORD*" for those that contain a word, and "(passed)" for the dates that have
+	// passed at the time of the data.
 	InForce    []Literal `yaml:"in_force,omitempty"`
 	NotInForce []Literal `yaml:"not_in_force,omitempty"`
 	// NoValue stands for an empty cell, and NoEnd for 9999-12-31.
@@ -42,6 +44,9 @@ type ColumnContract struct {
 	RealValues []Literal `yaml:"real_values,omitempty"`
 	// Unconfirmed values are doubtful until the owner moves them to one of the lists above.
 	Unconfirmed []Literal `yaml:"unconfirmed,omitempty"`
+	// ReaderDecides is for a status that the item shares as a field. A row whose value is not known to count is then
+	// given out, but only in a response that has this field.
+	ReaderDecides bool `yaml:"reader_decides,omitempty"`
 	// Groups must each have rows in every load, and so must that many Months up to the latest.
 	Groups []Literal `yaml:"groups,omitempty"`
 	Months int       `yaml:"months,omitempty"`
@@ -64,6 +69,7 @@ type contract struct {
 	byColumn     map[string]ColumnContract // by folded name
 	standIns     map[exchange.Field]ColumnContract
 	filters      []rowFilter
+	subjectLabel string // a database's own name for the subject's column
 }
 
 // bindContract checks an item's contract, which may be nil, against its source and its catalogue entry.
@@ -73,6 +79,9 @@ func (m *mapping) bindContract(declared *Contract, source Config) error {
 	c.standIns = map[exchange.Field]ColumnContract{}
 	for _, f := range m.Fields {
 		c.fieldColumns = append(c.fieldColumns, source.columnOf(m.Item, f.Name))
+	}
+	if source.Database != nil {
+		c.subjectLabel = subjectLabel(source.Database.Queries[m.Item])
 	}
 	if declared == nil {
 		return nil
@@ -106,9 +115,9 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	field, mapped := m.fieldIn(name)
 	kind := profile.StatusOf(name, field.Title)
 	aboutCells := mapped && (field.Type == "date" || field.Type == "number" || kind == profile.NoStatus) &&
-		!m.isKey(field)
+		!m.isKey(field) && !(c.Strict && slices.ContainsFunc(terms.Unconfirmed, mayEndRow))
 	if len(terms.InForce)+len(terms.NotInForce) > 0 || len(terms.Unconfirmed) > 0 && !aboutCells {
-		c.filters = append(c.filters, rowFilter{name, terms, kind})
+		c.filters = append(c.filters, m.newFilter(name, terms, kind))
 		terms.Unconfirmed = nil
 	}
 	for i, column := range c.fieldColumns {
@@ -127,6 +136,8 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	switch {
 	case len(terms.NoValue) > 0 && !mapped, len(terms.NoEnd) > 0 && field.Type != "date":
 		return errors.New("no_value needs the column of a field, and no_end that of a date")
+	case terms.ReaderDecides && (!mapped || m.Table != nil || m.IsMatch()):
+		return errors.New("reader_decides needs the column of a field, in an item that is looked up by subject")
 	case lists(terms.NotInForce, profile.Any) && kind != profile.DeletedFlag &&
 		slices.ContainsFunc(literalTexts(terms.InForce), profile.Filled):
 		return errors.New(`list the values under not_in_force: with "*", a new or misspelt one would drop its rows`)
@@ -136,6 +147,11 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 		return errors.New("groups and months need all rows, which a service does not give")
 	}
 	return nil
+}
+
+func mayEndRow(value Literal) bool {
+	return value == passed || strings.HasPrefix(string(value), profile.Any) ||
+		reading.ForceOf("", string(value)) == reading.Ended
 }
 
 // columnOf returns a source's name for a field.

@@ -1,12 +1,16 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"slices"
 	"strings"
+	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
 )
 
@@ -22,32 +26,53 @@ const (
 
 const presentAndDeleted = "a row is both present and deleted: keep only its last change"
 
+// passed stands in a contract for the dates that have passed at the time of the data.
+const passed = "(passed)"
+
 // A rowFilter is a column that tells which rows are in force.
 type rowFilter struct {
-	column string
-	terms  ColumnContract
-	kind   profile.Status
+	column   string
+	terms    ColumnContract
+	kind     profile.Status
+	dated    bool // the terms name passed
+	deadline reading.Deadline
 }
 
-// statusOf takes a trimmed cell. The most specific declaration wins.
-func (f rowFilter) statusOf(cell string) rowStatus {
-	excluded := notInForce
-	if f.kind == profile.Operation {
-		excluded = deletion
+func (m *mapping) newFilter(column string, terms ColumnContract, kind profile.Status) rowFilter {
+	field, _ := m.fieldIn(column)
+	return rowFilter{column: column, terms: terms, kind: kind,
+		dated:    lists(slices.Concat(terms.InForce, terms.NotInForce, terms.Unconfirmed), passed),
+		deadline: reading.NewDeadline(cmp.Or(field.Title, column), m.format)}
+}
+
+// dayOf returns the date of a time at the source.
+func (m *mapping) dayOf(t time.Time) string { return t.In(m.format.Zone).Format(time.DateOnly) }
+
+// statusOf takes a trimmed cell, and the day of the data.
+func (f rowFilter) statusOf(cell, day string) rowStatus {
+	if _, listed := f.listed(cell); listed || !f.dated {
+		return f.statusOfTerm(cell)
 	}
-	for _, matches := range []func([]Literal, string) bool{lists, listsWordOf} {
-		switch {
-		case matches(f.terms.InForce, cell), matches(f.terms.RealValues, cell):
-			return inForce
-		case matches(f.terms.NotInForce, cell):
-			return excluded
-		case matches(f.terms.Unconfirmed, cell):
-			return undeclared
-		}
+	force := f.deadline.Force(cell, day)
+	switch {
+	case force == reading.InForce, lists(f.terms.InForce, passed):
+		return inForce
+	case force == reading.Ended:
+		return f.statusOfTerm(passed)
+	}
+	return undeclared
+}
+
+// statusOfTerm takes a cell that is no date, or a pattern of the contract. The most specific declaration wins.
+func (f rowFilter) statusOfTerm(cell string) rowStatus {
+	if status, listed := f.listed(cell); listed {
+		return status
 	}
 	switch {
 	case lists(f.terms.NotInForce, profile.Any) && profile.Filled(cell):
-		return excluded
+		return f.excluded()
+	case f.kind == profile.NoStatus && lists(f.terms.Unconfirmed, profile.Any) && profile.Filled(cell):
+		return undeclared
 	case f.kind == profile.DeletedOn && lists(f.terms.InForce, "") && !profile.Filled(cell):
 		return inForce
 	case lists(f.terms.InForce, profile.Any) && len(f.terms.NotInForce) == 0,
@@ -55,6 +80,37 @@ func (f rowFilter) statusOf(cell string) rowStatus {
 		return inForce
 	}
 	return undeclared
+}
+
+// listed returns the status of a cell that the terms name, whole or by a word in it.
+func (f rowFilter) listed(cell string) (rowStatus, bool) {
+	for _, matches := range []func([]Literal, string) bool{lists, listsWordOf} {
+		switch {
+		case matches(f.terms.InForce, cell), matches(f.terms.RealValues, cell):
+			return inForce, true
+		case matches(f.terms.NotInForce, cell):
+			return f.excluded(), true
+		case matches(f.terms.Unconfirmed, cell):
+			return undeclared, true
+		}
+	}
+	return undeclared, false
+}
+
+func (f rowFilter) excluded() rowStatus {
+	if f.kind == profile.Operation {
+		return deletion
+	}
+	return notInForce
+}
+
+// declares reports whether the owner has said if the rows with a value count.
+func (f rowFilter) declares(value string) bool {
+	status, listed := f.listed(value)
+	if !listed {
+		status = f.statusOfTerm(value)
+	}
+	return status >= notInForce || status == inForce && (listed || len(f.terms.InForce) > 0)
 }
 
 func listsWordOf(values []Literal, cell string) bool {
@@ -78,15 +134,44 @@ func (c *contract) filterColumns() (names []string) {
 }
 
 // statusOf applies the filters to a row that a lookup has returned.
-func (c *contract) statusOf(cell func(column string) (string, bool)) (status rowStatus, err error) {
-	for _, f := range c.filters {
+func (m *mapping) statusOf(cell func(column string) (string, bool)) (status rowStatus, err error) {
+	for _, f := range m.contract.filters {
 		raw, present := cell(f.column)
 		if !present {
 			return undeclared, errNoContractColumn(f.column)
 		}
-		status = max(status, f.statusOf(normalize.Text(raw)))
+		var today string
+		if f.dated {
+			today = m.dayOf(m.clock())
+		}
+		if found := f.statusOf(normalize.Text(raw), today); !f.leavesToReader(found) {
+			status = max(status, found)
+		}
 	}
 	return status, nil
+}
+
+func (f rowFilter) leavesToReader(status rowStatus) bool {
+	return f.terms.ReaderDecides && status == undeclared
+}
+
+// checkStatusShown refuses a row that may have ended, unless the response has the field from which its reader sees that.
+func (m *mapping) checkStatusShown(r record, views []exchange.View, asOf time.Time) error {
+	for _, f := range m.contract.filters {
+		if !f.terms.ReaderDecides {
+			continue
+		}
+		field, _ := m.fieldIn(f.column)
+		shown := slices.ContainsFunc(views, func(v exchange.View) bool {
+			_, isTotal := v.Total()
+			return v.Field == field.Name && v.Mode > exchange.Exists && !isTotal
+		})
+		if !shown && f.statusOf(normalize.Text(r.values[field.Name]), m.dayOf(cmp.Or(asOf, m.clock()))) == undeclared {
+			return fmt.Errorf("%w: the row may have ended, and is only given out together with the field %s",
+				ErrIncomplete, field.Name)
+		}
+	}
+	return nil
 }
 
 func errNoContractColumn(name string) error {

@@ -24,9 +24,10 @@ const (
 	SetSheets        Setting = "sheets"
 	SetIgnoredSheets Setting = "ignored_sheets"
 	// These have one value, not a list.
-	SetMonths Setting = "months"
-	SetVaries Setting = "varies"
-	SetMaxAge Setting = "max_age_days"
+	SetMonths        Setting = "months"
+	SetVaries        Setting = "varies"
+	SetReaderDecides Setting = "reader_decides"
+	SetMaxAge        Setting = "max_age_days"
 )
 
 // A Term is one setting of a contract.
@@ -65,6 +66,7 @@ func (c *Contract) Terms() (terms []Term) {
 		list(name, SetGroups, column.Groups)
 		scalar(name, SetMonths, column.Months)
 		scalar(name, SetVaries, column.Varies)
+		scalar(name, SetReaderDecides, column.ReaderDecides)
 	}
 	return terms
 }
@@ -76,11 +78,24 @@ func literalTexts(values []Literal) (texts []string) {
 	return texts
 }
 
+func literals(texts []string) (values []Literal) {
+	for _, text := range texts {
+		values = append(values, Literal(text))
+	}
+	return values
+}
+
 // Describe words one of p.Contract.
 func (p *Profile) Describe(t Term) *exchange.Message {
 	column := p.Label(t.Column)
 	values := "“" + strings.Join(t.Values, "”, “") + "”"
+	if slices.Equal(t.Values, []string{passed}) {
+		return describeDeadline(column, t.Setting)
+	}
 	switch t.Setting {
+	case SetReaderDecides:
+		return exchange.Messagef("A row with another value in column %s is only given out together with that value.",
+			column)
 	case SetInForce:
 		return exchange.Messagef("A row counts if column %s says %s.", column, values)
 	case SetNotInForce:
@@ -105,4 +120,14 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 		return exchange.Messagef("These sheets are no part of the register: %s.", values)
 	}
 	return exchange.Messagef("The data may be at most %s days old.", t.Values[0])
+}
+
+func describeDeadline(column string, setting Setting) *exchange.Message {
+	switch setting {
+	case SetInForce:
+		return exchange.Messagef("A row still counts after the date in column %s.", column)
+	case SetNotInForce:
+		return exchange.Messagef("A row does not count after the date in column %s.", column)
+	}
+	return exchange.Messagef("The owner has not said whether a row counts after the date in column %s.", column)
 }

@@ -89,7 +89,7 @@ func deriveScan(lookup, blanked string) string {
 // eachOf runs the lookup for one spelling of an identifier, and skips the rows that are not in force.
 func (q *query) eachOf(ctx context.Context, tx transaction, spelling string, visit func(row) error) error {
 	err := q.each(ctx, tx, q.SQL, slices.Repeat([]any{spelling}, q.parameters), func(r row) (err error) {
-		r.status, err = q.item.contract.statusOf(r.cell)
+		r.status, err = q.item.statusOf(r.cell)
 		if err != nil || r.status == notInForce {
 			return err
 		}

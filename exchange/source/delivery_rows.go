@@ -30,7 +30,7 @@ func newRowConverter(item *mapping, columns []string) *rowConverter {
 	return &rowConverter{item: item, columns: columns, area: item.position(item.Table.Area),
 		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
 		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true},
-		survey: survey{item: item}}
+		survey: survey{item: item, asOf: item.clock()}}
 }
 
 func (m *mapping) position(name exchange.Field) int {

@@ -6,6 +6,7 @@ import (
 	"hash"
 	"hash/maphash"
 	"io"
+	"time"
 )
 
 const pinnedBlock = 256 << 10
@@ -20,6 +21,8 @@ type pinnedFile struct {
 	size int64
 	seed maphash.Seed
 	sums []uint64 // of each block
+
+	modified time.Time
 
 	block  []byte
 	number int   // of block

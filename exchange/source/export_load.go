@@ -61,7 +61,7 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 	if err == nil {
 		defer done()
 	}
-	if previous.has(v.hash) {
+	if previous.has(v.hash) && (err != nil || previous.index.holdsOn(modified)) {
 		next := *previous
 		if next.version = v; err == nil {
 			next.modified = modified
@@ -118,26 +118,49 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	if err == nil && x.office.UseExport != nil {
 		err = x.office.UseExport(x.item.Item, hash, info.ModTime())
 	}
+	if err == nil {
+		file.modified = info.ModTime()
+	}
 	return file, info.ModTime(), f.Close, err
 }
 
-// parse indexes the rows with their mapped cells. Its errors quote no cell.
+// parse indexes the rows with their mapped cells. Its errors quote no cell. A question that only the whole load raises
+// costs a second pass, which sets the rows concerned aside.
 func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
+	index, overlooked, err := x.parseWith(ctx, file, nil)
+	if overlooked == nil {
+		return index, err
+	}
+	index.close()
+	index, _, err = x.parseWith(ctx, file, overlooked)
+	return index, err
+}
+
+func (x *export) parseWith(
+	ctx context.Context, file *pinnedFile, imposed []rowFilter,
+) (_ *index, overlooked []rowFilter, err error) {
 	index, err := newIndex(x.item, x.Subject, x.item.contract.fieldColumns, x.office, true)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer index.endBuild()
+	index.survey.asOf = file.modified
+	index.survey.imposed = imposed
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
 	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := rows.eachUndeclared(index.noteOtherSheet); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	index.report.Skipped = rows.skipped
 	if err := index.finish(ctx, rows.state); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return index, nil
+	return index, index.survey.overlooked, nil
+}
+
+// holdsOn reports whether the same rows are in force if the same content is of another time. x may be nil.
+func (x *index) holdsOn(asOf time.Time) bool {
+	return x == nil || x.day == "" || x.day == x.item.dayOf(asOf)
 }

@@ -34,6 +34,8 @@ type index struct {
 	report   Report
 	size     loadSize
 	lastLine int
+	day      string // of the data, if the rows in force depend on it
+	names    matchNames
 
 	rows       *diskmap.Map // the rows with a valid identifier, by group
 	retained   atomic.Int32 // users of rows besides the first
@@ -104,7 +106,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
-		progress: o.Progress, report: Report{Scanned: true}, survey: survey{item: item},
+		progress: o.Progress, report: Report{Scanned: true}, survey: survey{item: item, asOf: item.clock()},
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
 		above: make([]normalize.ID, 1+len(item.otherSubjects))}, err
 }
@@ -215,6 +217,9 @@ func (x *index) addRecord(r row, kind rowKind) error {
 		err = x.store(r, ownRow, listKey)
 	default:
 		err = x.store(r, fillerRow, "")
+	}
+	if x.item.IsMatch() {
+		x.names.noteUnidentified(x, r)
 	}
 	x.checkCells(r, kind, listKey != "")
 	return cmp.Or(err, x.searchOtherCells(r))
@@ -333,6 +338,9 @@ func (x *index) finish(ctx context.Context, state loadState) (err error) {
 	r.Skipped += x.nonRecords
 	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state.rows)
 	x.size.load = x.survey.finish(state.layout, r)
+	if x.survey.dated {
+		x.day = x.survey.day
+	}
 	switch {
 	case cmp.Or(x.quarantine.Overflow, x.doubtful.Overflow) > 0:
 		r.setIncomplete("more than %d different identifiers are damaged or misplaced: "+

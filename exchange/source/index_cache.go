@@ -106,8 +106,10 @@ func (c *IndexCache) index(
 		return x.parse(ctx, file)
 	}
 	if reuse && file.size >= cacheFrom {
-		if cached, err := c.load(x, content); err == nil {
+		if cached, err := c.load(x, content); err == nil && cached.holdsOn(file.modified) {
 			return cached, nil
+		} else if err == nil {
+			cached.close()
 		} else if errors.Is(err, diskmap.ErrStorage) {
 			c.log.Warn("rebuilding a damaged cached index", "item", x.item.Item, "err", err)
 		}
@@ -135,6 +137,8 @@ type indexState struct {
 	Rows, Stated, LastLine int
 	Quarantine, Doubtful   suspects
 	Profile                *profile.Profile
+	Day                    string
+	Names                  matchNames
 }
 
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
@@ -152,7 +156,7 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
 		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
 			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
-			built.size.load.Profile})
+			built.size.load.Profile, built.day, built.names})
 	}, nil)
 }
 
@@ -170,7 +174,7 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 	}
 	size := loadSize{rows: s.Rows, stated: s.Stated, load: &measuredLoad{Profile: s.Profile}}
 	return &index{item: x.item, rows: rows, report: s.Report, size: size,
-		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful}, nil
+		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day, names: s.Names}, nil
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

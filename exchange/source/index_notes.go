@@ -101,6 +101,7 @@ func (x *index) searchOtherCells(r row) (err error) {
 			switch {
 			case err != nil, x.among(x.allOwners(), id):
 			case id.State == normalize.Valid:
+				x.survey.noteMention(c.name)
 				err = x.note(mentioned, r.line, c.name, id)
 			case !id.CouldBe(x.item.keys(x.owners[0].Key)): // unless it is a masked copy of the row's own identifier
 				x.doubtful.add(suspect{id, r.line})

@@ -32,10 +32,11 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 		if id.State != normalize.Valid || x.among(owners[:i], id) {
 			continue
 		}
-		if i > 0 && x.item.IsMatch() {
-			r.values = x.otherNames(r)
+		values := r.values
+		if x.item.IsMatch() && len(owners) > 1 {
+			values = x.names.of(x, r, i)
 		}
-		if err := x.put(kind, listKey, r.line, id.Key, r.values...); err != nil {
+		if err := x.put(kind, listKey, r.line, id.Key, values...); err != nil {
 			return err
 		}
 	}

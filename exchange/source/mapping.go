@@ -39,6 +39,8 @@ type Options struct {
 	MaxShrinkPercent *float64 `yaml:"max_shrink_percent,omitempty"`
 	// OtherSubjects names further columns, or a service's paths, whose identifiers a row is also about.
 	OtherSubjects []string `yaml:"other_subjects,omitempty"`
+	// OtherNames gives, for a match, the column with the names of each of OtherSubjects whose titles do not show it.
+	OtherNames map[string]string `yaml:"other_names,omitempty"`
 	// NotSubjects names the columns whose identifiers a row is not about, such as that of an applicant's agent.
 	NotSubjects []string `yaml:"not_subjects,omitempty"`
 	// ContinuationRows states that an export's row with a blank identifier or a ditto mark is about the subject above.
@@ -82,8 +84,10 @@ type mapping struct {
 	maxUnidentified float64 // percent
 	documents       *Documents
 	bounds          bounds
+	clock           func() time.Time
 
 	otherSubjects, notSubjects []string
+	otherNames                 map[string]string
 	continuationRows           bool
 	key                        int // position of a list's key among the fields, or -1
 
@@ -104,7 +108,11 @@ func newMapping(
 		format: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
 		allowEmpty: o.AllowEmpty, maxUnidentified: defaultUnidentifiedPercent, documents: o.Documents, codes: o.Codes,
 		otherSubjects: o.OtherSubjects, notSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
-		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent}
+		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent, otherNames: o.OtherNames,
+		clock: office.Clock}
+	if m.clock == nil { // an Office that only checks a configuration may have none
+		m.clock = func() time.Time { return time.Time{} }
+	}
 	if item.Rows != nil {
 		m.key = m.position(item.Rows.Key)
 	}
@@ -146,6 +154,11 @@ func (m *mapping) checkSubjectOptions(c Config) error {
 		return errors.New("a table has no other_subjects")
 	case m.NameField != "" && len(m.otherSubjects) > 0:
 		return errors.New("an item with other_subjects cannot have a nameField: it names only one of them")
+	}
+	for subject := range m.otherNames {
+		if !m.IsMatch() || !slices.Contains(m.otherSubjects, subject) {
+			return fmt.Errorf("other_names: %s is not one of a match's other_subjects", subject)
+		}
 	}
 	return nil
 }

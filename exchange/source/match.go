@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"regexp"
-	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -86,7 +84,11 @@ func (x *index) match(
 		case err != nil:
 			found = append(found, exchange.PresenceUnsure)
 		default:
-			found = append(found, x.item.presence(rows, indexEvidence(doubt), name))
+			presence := x.item.presence(rows, indexEvidence(doubt), name)
+			if presence == exchange.PresenceAbsent && x.names.lacksNumber(name) {
+				presence = exchange.PresenceUnsure
+			}
+			found = append(found, presence)
 		}
 	}
 	return found, ctx.Err()
@@ -98,7 +100,7 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	for i, r := range rows {
 		records[i].status = r.status
 		if len(r.values) > 0 {
-			records[i].values = map[exchange.Field]string{exchange.MatchField: strings.Join(r.values, "\x00")}
+			records[i].values = map[exchange.Field]string{exchange.MatchField: r.values[0]}
 		}
 	}
 	records, err := m.recordsInForce(records)
@@ -110,29 +112,14 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	}
 	result := exchange.PresenceUnsure // a blank cell is the holder's fault, and no sign of an invented name
 	for _, r := range records {
-		names, hasColumn := r.values[exchange.MatchField]
-		for cell := range strings.SplitSeq(names, "\x00") {
-			if !hasColumn || normalize.Text(cell) != "" {
-				result = exchange.PresenceOtherName
-			}
-			stored, bad := m.convert(m.Fields[0], cell)
-			if same, _ := normalize.Equal("text", stored, name); same && bad == nil { // incomparable is not the same
-				return exchange.PresenceFound
-			}
+		cell, hasColumn := r.values[exchange.MatchField]
+		if !hasColumn || normalize.Text(cell) != "" {
+			result = exchange.PresenceOtherName
+		}
+		stored, bad := m.convert(m.Fields[0], cell)
+		if same, _ := normalize.Equal("text", stored, name); same && bad == nil { // incomparable is not the same
+			return exchange.PresenceFound
 		}
 	}
 	return result
-}
-
-var otherNameTitle = regexp.MustCompile(`(?i)姓名|名字|name$|xm$|^(?:共有人|配偶|[男女]方)$`)
-
-// otherNames returns a row's names beside the mapped one, which is the first subject's. The other subjects need a name
-// too, or guessed numbers would find them unnoticed.
-func (x *index) otherNames(r row) (names []string) {
-	for i, c := range r.header[:min(len(r.header), len(r.cells))] {
-		if title := normalize.Trim(c.name); title != x.columns[0] && otherNameTitle.MatchString(title) {
-			names = append(names, r.cells[i])
-		}
-	}
-	return names
 }

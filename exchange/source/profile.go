@@ -23,6 +23,8 @@ type Profile struct {
 	Declared  bool       `json:"declared"`
 	Contract  []Term     `json:"contract,omitempty"`
 	Proposals []Proposal `json:"proposals,omitempty"`
+	// Reading is the summary that the owner confirms.
+	Reading *Reading `json:"reading,omitempty"`
 	// Doubts are the open questions that a yes or a no does not settle.
 	Doubts []*exchange.Message `json:"doubts,omitempty"`
 }
@@ -39,8 +41,10 @@ type ColumnProfile struct {
 }
 
 func (s *survey) describe(p *profile.Profile) *Profile {
-	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, Pages: p.Pages, Proposals: s.propose(p),
+	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, Pages: p.Pages,
 		Declared: s.item.contract.declared, Contract: s.item.contract.Terms()}
+	s.read(p, shown)
+	shown.Proposals = append(shown.Proposals, s.propose(p)...)
 	for _, c := range p.Columns {
 		out := ColumnProfile{Name: c.Name, Label: c.Label(), Dominant: c.Dominant,
 			BlankPercent: int(math.Ceil(100 * float64(c.Shape.Blank) / float64(p.Rows)))}

@@ -38,6 +38,8 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 		return exchange.Messagef(`Does %s in column %s stand for "no value"? (rows: %d)`, q.Value, column, q.Rows)
 	case q.Value == "":
 		return exchange.Messagef("Does a row count if column %s is blank? (rows: %d)", column, q.Rows)
+	case q.Value == passed:
+		return exchange.Messagef("Does a row still count after the date in column %s? (rows: %d)", column, q.Rows)
 	case q.Value == profile.Any:
 		return exchange.Messagef("Does a row count if column %s is filled in? (rows: %d)", column, q.Rows)
 	case strings.HasPrefix(q.Value, profile.Any):
@@ -47,10 +49,19 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 	return exchange.Messagef("Does a row count if column %s says %s? (rows: %d)", column, q.Value, q.Rows)
 }
 
-func (s *survey) propose(p *profile.Profile) (all []Proposal) {
-	for _, w := range s.watched {
-		all = append(all, w.propose(&p.Columns[w.at])...)
+// OpenQuestions words all that the owner has yet to settle: Questions, then Doubts. p may be nil.
+func (p *Profile) OpenQuestions() (texts []*exchange.Message) {
+	if p == nil {
+		return nil
 	}
+	for _, q := range p.Questions() {
+		texts = append(texts, p.Question(q))
+	}
+	return append(texts, p.Doubts...)
+}
+
+// propose returns the proposals about stand-ins and sheets. Those about rows in force are a statusColumn's.
+func (s *survey) propose(p *profile.Profile) (all []Proposal) {
 	for _, c := range p.Columns {
 		f, _ := s.item.fieldIn(c.Name)
 		for _, value := range slices.Sorted(maps.Keys(c.StandIns)) {
@@ -62,43 +73,6 @@ func (s *survey) propose(p *profile.Profile) (all []Proposal) {
 	}
 	for _, sheet := range p.OtherSheets {
 		all = append(all, Proposal{Value: sheet, Yes: SetSheets, No: SetIgnoredSheets})
-	}
-	return all
-}
-
-func (w *watchedColumn) propose(c *profile.Column) (all []Proposal) {
-	listed := len(w.terms.InForce) > 0
-	counts := SetInForce
-	if !listed && w.kind < profile.RowStatus {
-		counts = SetRealValues // in_force would have to list all other values of a free text
-	}
-	for _, value := range slices.Sorted(maps.Keys(c.Cancelled)) {
-		all = append(all, Proposal{c.Name, value, c.Cancelled[value], SetNotInForce, counts, SetNotInForce})
-	}
-	if counts != SetInForce {
-		return all
-	}
-	values := c.StatusValues()
-	if w.kind == profile.DeletedOn {
-		values = map[string]int{"": c.Shape.Blank} // which covers its stand-ins
-	}
-	if w.kind == profile.Operation && !listed && values["I"] > 0 {
-		all = append(all, Proposal{Column: c.Name, Value: "U", Proposed: SetInForce}) // updates come sooner or later
-		delete(values, "U")
-	}
-	for _, value := range slices.Sorted(maps.Keys(values)) {
-		p := Proposal{Column: c.Name, Value: value, Rows: values[value]}
-		ordinary := len(w.terms.NotInForce) > 0 || w.kind.Ordinary(value, float64(p.Rows)/float64(c.Shape.Rows))
-		switch status := w.statusOf(value); {
-		case status >= notInForce, status == inForce && listed, w.kind.Cancels(value) != "":
-			continue
-		case status == inForce && ordinary:
-			p.Proposed = SetInForce
-		default:
-			p.Yes = SetInForce
-			p.No = SetNotInForce
-		}
-		all = append(all, p)
 	}
 	return all
 }

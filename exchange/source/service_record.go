@@ -96,7 +96,7 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		other, _, _ := row.get(path)
 		found.others = append(found.others, other.Literal())
 	}
-	found.status, _ = e.item.contract.statusOf(func(path string) (string, bool) { // an unreadable one is undeclared
+	found.status, _ = e.item.statusOf(func(path string) (string, bool) { // an unreadable one is undeclared
 		v, _, err := row.get(path)
 		text, single := v.Text()
 		return text, err == nil && single

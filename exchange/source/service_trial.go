@@ -184,7 +184,7 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 			header = append(header, column{path, path == e.Subject})
 		}
 	}
-	s := survey{item: e.item}
+	s := survey{item: e.item, asOf: e.item.clock()}
 	for _, r := range rows {
 		var cells []string
 		for _, c := range header {

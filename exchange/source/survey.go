@@ -6,9 +6,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
 )
 
@@ -20,6 +22,19 @@ type survey struct {
 	cells   []string
 	section bool // a heading has announced cancelled rows
 	counted int  // the rows that are not left out
+
+	asOf      time.Time              // the time of the data
+	day       string                 // its date
+	imposed   []rowFilter            // doubt further rows; see overlooked
+	undecided int                    // rows
+	mentions  map[string]bool        // the undeclared columns that have identifiers
+	remarks   map[int]map[string]int // by column, the rows by result of reading.EndingIn
+
+	// Results of finish:
+	dated bool // the day of the data matters
+	// overlooked would doubt the rows of a strict item about which a question is open, and which were let count because
+	// only the whole load has raised it.
+	overlooked []rowFilter
 }
 
 // watchedColumn is a filter of the contract, or a column that the contract may have overlooked.
@@ -27,12 +42,14 @@ type watchedColumn struct {
 	rowFilter
 	at       int
 	declared bool
+	imposed  bool
 	verdicts map[string]verdict // by cell, because the patterns are too slow for every row
 }
 
 type verdict struct {
 	status    rowStatus
 	cancelled string // see profile.Status.Cancels
+	ending    string // see reading.EndingIn
 }
 
 func (s *survey) begin(header []column) error {
@@ -43,8 +60,16 @@ func (s *survey) begin(header []column) error {
 			w.at = i
 			s.watched = append(s.watched, w)
 		}
+		for _, f := range s.imposed {
+			if f.column == c.name {
+				s.watched = append(s.watched,
+					watchedColumn{rowFilter: f, at: i, declared: true, imposed: true, verdicts: map[string]verdict{}})
+			}
+		}
 	}
-	s.builder = profile.NewBuilder(columns)
+	s.day = s.item.dayOf(s.asOf)
+	s.remarks = map[int]map[string]int{}
+	s.builder = profile.NewBuilder(columns, s.asOf)
 	s.cells = make([]string, len(header))
 	for name := range s.item.contract.Columns {
 		if !slices.ContainsFunc(header, func(c column) bool { return sameName(c.name, name) }) {
@@ -90,8 +115,11 @@ func (m *mapping) watch(c column) (w watchedColumn, ok bool) {
 		}
 	}
 	field, shared := m.fieldIn(c.name)
-	w.rowFilter = rowFilter{c.name, m.contract.byColumn[profile.Fold(c.name)], profile.StatusOf(c.name, field.Title)}
+	w.rowFilter = m.newFilter(c.name, m.contract.byColumn[profile.Fold(c.name)], profile.StatusOf(c.name, field.Title))
 	w.terms.Unconfirmed = nil // those of a column that is no filter are about its cells
+	if m.contract.Strict && w.kind == profile.OtherStatus && reading.IsOtherStatus(cmp.Or(field.Title, c.name)) {
+		return w, false
+	}
 	// The reader of a single record sees a shared status, and judges it. A list's total would hide it.
 	return w, !c.declared && (!shared || m.isKey(field) || m.Rows != nil && w.kind != profile.NoStatus)
 }
@@ -115,12 +143,15 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 	}
 	for i := range s.watched {
 		w := &s.watched[i]
-		if !w.declared && w.kind <= profile.Remark && w.kind.Cancels(s.cells[w.at]) == "" {
+		if !w.declared && w.kind == profile.NoStatus && w.kind.Cancels(s.cells[w.at]) == "" {
 			continue
 		}
-		v := w.judge(s.cells[w.at])
+		v := w.judge(s.cells[w.at], s.day)
 		if v.cancelled != "" {
 			s.builder.Cancelled(w.at, v.cancelled)
+		}
+		if v.ending != "" {
+			s.noteRemark(w.at, v.ending)
 		}
 		if v.status > status && s.item.contract.declared {
 			status = v.status
@@ -130,7 +161,28 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 	if status < notInForce {
 		s.counted++
 	}
+	if status == undeclared {
+		s.undecided++
+	}
 	return status, column, nil
+}
+
+func (s *survey) noteRemark(at int, words string) {
+	const maxPhrases = 64
+	if s.remarks[at] == nil {
+		s.remarks[at] = map[string]int{}
+	}
+	if phrases := s.remarks[at]; len(phrases) < maxPhrases || phrases[words] > 0 {
+		phrases[words]++
+	}
+}
+
+// noteMention takes an undeclared column in which an identifier was found.
+func (s *survey) noteMention(column string) {
+	if s.mentions == nil {
+		s.mentions = map[string]bool{}
+	}
+	s.mentions[column] = true
 }
 
 // noteHeading takes a row without a subject.
@@ -138,15 +190,21 @@ func (s *survey) noteHeading(cells []string) {
 	s.section = s.section || profile.AnnouncesCancelled(cells)
 }
 
-func (w *watchedColumn) judge(cell string) verdict {
+func (w *watchedColumn) judge(cell, day string) verdict {
 	v, known := w.verdicts[cell]
 	if known {
 		return v
 	}
 	cell = strings.Clone(cell)
-	v.status = w.statusOf(cell)
-	if v.status == undeclared {
+	v.status = w.statusOf(cell, day)
+	switch _, listed := w.listed(cell); {
+	case w.leavesToReader(v.status), w.imposed && !listed && !w.dated && !lists(w.terms.Unconfirmed, profile.Any):
+		v.status = inForce
+	case v.status == undeclared && !w.dated && !w.imposed:
 		v.cancelled = w.kind.Cancels(cell)
+	}
+	if w.kind == profile.Remark && w.kind.Cancels(cell) == "" {
+		v.ending, _ = reading.EndingIn(profile.AboutRow(cell))
 	}
 	const maxVerdicts, maxCell = 256, 64
 	if len(w.verdicts) < maxVerdicts && len(cell) <= maxCell {
@@ -157,7 +215,7 @@ func (w *watchedColumn) judge(cell string) verdict {
 
 // finish returns the load's profile, and adds to the report what can be shown of it.
 func (s *survey) finish(layout profile.Layout, r *Report) *measuredLoad {
-	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(layout)
+	p := cmp.Or(s.builder, profile.NewBuilder(nil, s.asOf)).Finish(layout)
 	p.InForce = s.counted
 	p.Duplicates = r.Duplicates
 	for _, f := range s.item.contract.filters {

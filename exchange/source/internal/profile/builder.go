@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"xinqiao/exchange/normalize"
 )
@@ -38,6 +39,7 @@ type Builder struct {
 // counter measures one column.
 type counter struct {
 	*Column
+	asOf      time.Time
 	frequent  frequent
 	maxGroups int
 	personal  bool
@@ -51,11 +53,11 @@ type namedGroup struct {
 	*Group
 }
 
-// NewBuilder takes columns that have only a name and a Spec.
-func NewBuilder(columns []Column) *Builder {
+// NewBuilder takes columns that have only a name and a Spec, and the time of the data.
+func NewBuilder(columns []Column, asOf time.Time) *Builder {
 	b := &Builder{profile: Profile{Columns: columns}, shortest: math.MaxInt}
 	for i := range columns {
-		c := counter{Column: &columns[i], maxGroups: min(maxGroups, maxAllGroups/len(columns))}
+		c := counter{Column: &columns[i], asOf: asOf, maxGroups: min(maxGroups, maxAllGroups/len(columns))}
 		if c.Grouped {
 			c.maxGroups = MaxDeclaredGroups
 		}
@@ -104,6 +106,9 @@ func (b *Builder) Cancelled(column int, value string) {
 
 func (c *counter) add(cell string, subject uint32) {
 	c.Shape.Rows++
+	if c.Role != Subject {
+		c.dates.Add(cell, c.asOf)
+	}
 	switch {
 	case cell == "":
 		c.Shape.Blank++

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/width"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 )
 
 const (
@@ -86,6 +87,7 @@ type Column struct {
 	StandIns  map[string]int    `json:",omitempty"` // values that often mean "no value"
 	Cancelled map[string]int    `json:"-"`          // results of Status.Cancels
 	Dominant  string            `json:"-"`          // the value of most rows, unless it is rare
+	dates     reading.Dates
 }
 
 // Shape is the distribution of a column's values. A reference keeps that of the accepted load.

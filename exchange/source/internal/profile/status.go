@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"xinqiao/exchange/reading"
 )
 
 // Any stands for every value that a contract does not list, and for any text around a word.
@@ -116,20 +118,29 @@ func endedPhraseIn(cell string) string {
 	return Any + phrase + Any
 }
 
-// StatusValues returns the rows by value, blank included, for the values of a status column that can be shown.
-func (c *Column) StatusValues() map[string]int {
-	values := map[string]int{}
+// Facts returns the column as reading.Judge needs it.
+func (c *Column) Facts() reading.Column {
+	facts := reading.Column{Title: c.Label(), Rows: c.Shape.Rows, Blank: c.Shape.Blank, Dates: c.dates}
+	if c.Groups == nil {
+		return facts
+	}
+	facts.Values = map[string]int{}
 	if c.Shape.Blank > 0 {
-		values[""] = c.Shape.Blank
+		facts.Values[""] = c.Shape.Blank
 	}
 	for value, g := range c.Groups {
-		word := Fold(value)
-		if g.Common() || shortCode.MatchString(word) || currentWord.MatchString(word) ||
-			strings.Trim(word, "-/无") == "" {
-			values[value] = g.Rows
-		}
+		facts.Values[value] = g.Rows
 	}
-	return values
+	return facts
+}
+
+// Shows reports whether a value may be named. The usual words and codes of a status may, however rare they are.
+func (c *Column) Shows(value string, isStatus bool) bool {
+	word := Fold(value)
+	if g := c.Groups[value]; g != nil && g.Common() {
+		return true
+	}
+	return isStatus && (shortCode.MatchString(word) || currentWord.MatchString(word) || strings.Trim(word, "-/无") == "")
 }
 
 // Ordinary reports whether a value that does not cancel its row can be taken as in force without a question. share
