@@ -61,6 +61,7 @@ func house() houseRules {
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
 				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli"},
+			"github.com/mozillazg": {"exchange/node/internal/editing/itemdraft"},
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",

@@ -40,6 +40,7 @@ var (
 	// standInRole is the subject of some registers, and stands beside the subject in others.
 	standInRole = regexp.MustCompile(`(?:户主|申请人|申报人|当事人|单位|企业|公司|机构|主体)$|` +
 		`^(?:applicant|company|org|organi[sz]ation|enterprise|employer|hz|sqr)$`)
+	applicantRole = regexp.MustCompile(`^(?:申请人|申报人|当事人|applicant|sqr)$`)
 )
 
 // Whose says whose identifier a column holds, by the titles of the table's columns.
@@ -56,16 +57,16 @@ func Whose(titles []string, column int) Party {
 		return whosePlain(titles, column)
 	case isOwn(role), standInRole.MatchString(role) && !namesSomebodyElse(titles, role):
 		return Own
+	case applicantRole.MatchString(role) && column > 0 && isPlainName(titles[column-1]):
+		return Own
 	}
 	return UnknownParty
 }
 
 // whosePlain judges a title that names no role. It may belong to the name before it, as in 家属姓名, 身份证号.
 func whosePlain(titles []string, column int) Party {
-	if next := column + 1; next < len(titles) {
-		if role, named := nameRole(titles[next]); named && role == "" {
-			return Own
-		}
+	if next := column + 1; next < len(titles) && isPlainName(titles[next]) {
+		return Own
 	}
 	for _, title := range slices.Backward(titles[:column]) {
 		role, named := nameRole(title)
@@ -91,7 +92,10 @@ func namesSomebodyElse(titles []string, role string) bool {
 // NameColumn returns the column with the name of the person whose identifier is in the given column. It reports false
 // if the titles do not single one out.
 func NameColumn(titles []string, identifier int) (int, bool) {
-	own, _ := identifierRole(titles[identifier])
+	own, titled := identifierRole(titles[identifier])
+	if !titled && !isThirdParty(own) {
+		own = ""
+	}
 	tests := []func(role string, adjacent bool) bool{
 		func(role string, _ bool) bool { return role == own },
 		func(role string, adjacent bool) bool { return role == own && adjacent },
@@ -155,6 +159,11 @@ var (
 	thingName = regexp.MustCompile(`^(?:file|bank|dept|department|org|company|unit|district|city|town|village|` +
 		`project|item|school|user|login|type|status|first|last|given|family|nick)$`)
 )
+
+func isPlainName(title string) bool {
+	role, named := nameRole(title)
+	return named && role == ""
+}
 
 func isOwn(role string) bool     { return ownRole.MatchString(role) && !isThirdParty(role) }
 func isStandIn(role string) bool { return standInRole.MatchString(role) && !isThirdParty(role) }

@@ -127,5 +127,5 @@ func (d *duplicates) endGroup() {
 func (d *duplicates) sameSubject(a, b int) Finding {
 	return keyedFinding(Duplicate, max(a, b), d.index.subjects[0],
 		exchange.Messagef("line %d has the same subject", min(a, b)),
-		`keep one row per subject, or declare a list in the catalogue: "rows": {"key": FIELD, "max": N}`)
+		"keep one row per subject, or make the item a list with xinqiao item add --replace --rows KEY:MAX")
 }

@@ -25,7 +25,7 @@ var (
 	// can say, so none is shown.
 	ErrAmbiguous error = &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyIdentity,
 		Msg: "the source has several records of the subject: remove the duplicates, " +
-			`or declare a list with "rows" in the catalogue`,
+			"or make the item a list with xinqiao item add --replace --rows KEY:MAX",
 		Hint: "see xinqiao manual integrate/lists"}
 )
 

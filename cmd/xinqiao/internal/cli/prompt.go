@@ -11,16 +11,17 @@ import (
 	"golang.org/x/term"
 )
 
-// TerminalPrompt returns a function that asks for one line, or nil if standard input is not a terminal. The function
-// must not be called again after an error.
+// TerminalPrompt returns a function that asks for one line, or nil unless standard input and output are both
+// terminals. The function must not be called again after an error.
 func TerminalPrompt(cmd *cobra.Command) func(question string) (string, error) {
 	in, ok := cmd.InOrStdin().(*os.File)
-	if !ok || !term.IsTerminal(int(in.Fd())) {
+	out, isFile := cmd.OutOrStdout().(*os.File)
+	if !ok || !isFile || !term.IsTerminal(int(in.Fd())) || !term.IsTerminal(int(out.Fd())) {
 		return nil
 	}
 	lines := bufio.NewScanner(in)
 	return func(question string) (string, error) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "\n%s\n> ", strings.Map(SafeRune, question))
+		fmt.Fprintf(out, "\n%s\n> ", strings.Map(SafeRune, question))
 		scanned := make(chan bool, 1)
 		go func() { scanned <- lines.Scan() }() // Ctrl-C cancels the context but does not interrupt the read
 		select {

@@ -33,8 +33,25 @@ func SourceProfile(l *cli.Locale, w io.Writer, p *source.Profile) {
 	for _, term := range p.Contract {
 		fmt.Fprintf(w, "    %s\n", say(p.Describe(term)))
 	}
+	if p.Reading != nil {
+		fmt.Fprintln(w, l.Text("  how the data is read:"))
+		SourceReading(l, w, p.Reading)
+	}
+	SourceQuestions(l, w, p)
+}
+
+// SourceReading prints the summary that an item's owner confirms.
+func SourceReading(l *cli.Locale, w io.Writer, r *source.Reading) {
+	for _, line := range r.Summary() {
+		fmt.Fprintf(w, "    %s\n", cli.Visible(l.Translate(line.Text)))
+	}
+}
+
+// SourceQuestions prints an item's open questions, with the flags that answer them. p may be nil.
+func SourceQuestions(l *cli.Locale, w io.Writer, p *source.Profile) {
+	say := func(m *exchange.Message) string { return cli.Visible(l.Translate(m)) }
 	switch {
-	case len(p.Questions()) == 0:
+	case len(p.OpenQuestions()) == 0:
 		return
 	case p.Declared:
 		fmt.Fprintln(w, l.Text("  questions for the data's owner:"))
@@ -45,7 +62,10 @@ func SourceProfile(l *cli.Locale, w io.Writer, p *source.Profile) {
 		fmt.Fprintf(w, "    %s\n", say(p.Question(q)))
 		fmt.Fprintf(w, l.Text("      yes: %s\n      no:  %s\n"), answerFlag(l, p, q, q.Yes), answerFlag(l, p, q, q.No))
 	}
-	fmt.Fprintln(w, l.Text("  Repeat xinqiao item add with --replace and these flags, or edit the contract: "+
+	for _, doubt := range p.Doubts {
+		fmt.Fprintf(w, "    %s\n", say(doubt))
+	}
+	fmt.Fprintln(w, l.Text("  Answer in the console, or repeat xinqiao item add with --replace and the flags: "+
 		"see xinqiao manual integrate/completeness"))
 }
 

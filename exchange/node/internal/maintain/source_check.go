@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
 )
@@ -89,14 +90,29 @@ func (d *doctor) sources(ctx context.Context) {
 		_ = own.Close() // nothing was written
 	}
 	for _, r := range loaded {
-		state, why, value := judgeSource(r)
+		d.found = append(d.found, sourceFindings(r)...)
+	}
+}
+
+// sourceFindings returns the state of an item's data, and a warning for each of its open questions.
+func sourceFindings(r source.Report) (found []Finding) {
+	const maxQuestions = 20 // source check has all
+	questions := r.Profile.OpenQuestions()
+	state, why, value := judgeSource(r)
+	if state == FindingFail || r.Warning != "" || len(questions) == 0 {
 		f := Finding{Check: "source " + r.Source, State: state, Reason: why,
 			Value: fmt.Sprintf("%s: %s", r.Item, value)}
-		if key := causeKey(r, why, value); key != nil {
-			f.ValueKey = exchange.Messagef("%s: %v", r.Item, key)
+		if value == r.Incomplete && r.IncompleteKey != nil {
+			f.ValueKey = exchange.Messagef("%s: %v", r.Item, r.IncompleteKey)
 		}
-		d.found = append(d.found, f)
+		found = append(found, f)
 	}
+	for _, q := range questions[:min(len(questions), maxQuestions)] {
+		text := lang.Catalogue{}.Format(q.Key, q.Args, error.Error) // its numbers may have come through JSON
+		found = append(found, Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonSourceContract,
+			Value: fmt.Sprintf("%s: %s", r.Item, text), ValueKey: exchange.Messagef("%s: %v", r.Item, q)})
+	}
+	return found
 }
 
 // notLoaded warns of configured items that the running node does not have.
@@ -107,17 +123,6 @@ func (d *doctor) notLoaded(configured, loaded []source.Report) {
 			d.add("source "+c.Source, FindingWarn, ReasonSourceStale, string(c.Item))
 		}
 	}
-}
-
-// causeKey returns a result of judgeSource in translatable form, or nil.
-func causeKey(r source.Report, why Reason, value string) *exchange.Message {
-	if why == ReasonSourceContract {
-		return r.Profile.Question(r.Profile.Questions()[0])
-	}
-	if value == r.Incomplete {
-		return r.IncompleteKey
-	}
-	return nil
 }
 
 func judgeSource(r source.Report) (state string, why Reason, value string) {
@@ -132,8 +137,6 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 		return FindingWarn, ReasonSourceStale, r.Summary() + "; " + r.Warning
 	case r.Rows > 0 && r.Quarantined == r.Rows:
 		return FindingFail, ReasonSourceData, r.Summary()
-	case len(r.Profile.Questions()) > 0:
-		return FindingWarn, ReasonSourceContract, r.Profile.Question(r.Profile.Questions()[0]).Error()
 	case !r.Reliable() || r.Unidentified > 0:
 		return FindingWarn, ReasonSourceData, r.Summary()
 	}

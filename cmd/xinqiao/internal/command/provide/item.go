@@ -39,8 +39,11 @@ func newItemAdd() *cobra.Command {
 workbook, a database query or a service's saved response. The subject column and the field types
 are inferred from the data.
 
-On a terminal the command prompts for what it cannot infer. Otherwise it lists every missing
-flag and exits with code 2. Separate list values with commas, or repeat the flag.
+On a terminal the command prompts for what it cannot infer. It then shows how it will read the data,
+and you confirm or correct that. --yes accepts its proposals without a prompt.
+
+In a script it lists every missing flag and exits with code 2. Rows that may not be in force get no
+answer until you say whether they count. Separate list values with commas, or repeat the flag.
 
 The drafts are checked before any file changes. No data is shared until two administrators
 have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
@@ -69,6 +72,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	flags.StringVar(&r.Response, "response", "", "a `file` with a configured service's JSON or XML response")
 	flags.BoolVar(&r.Replace, "replace", false, "redraft an existing item, and show every line that changes")
 	flags.BoolVar(&r.Match, "match", false, "draft an item that says only who on a roll is in the data (数据比对)")
+	flags.BoolVar(&r.AcceptProposals, "yes", false, "accept the proposed reading of the data, and never prompt")
 	for _, q := range r.Questions() {
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}
@@ -106,7 +110,13 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	if r.Provider = standing.Member(cfg.Department).USCC; r.Provider == "" {
 		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
 	}
-	r.Config, r.Now, r.Prompt, r.Progress = cfg, time.Now(), cli.TerminalPrompt(cmd), cmd.ErrOrStderr()
+	r.Config = cfg
+	r.Now = time.Now()
+	r.Progress = cmd.ErrOrStderr()
+	if !r.AcceptProposals {
+		r.Prompt = cli.TerminalPrompt(cmd)
+		r.Confirm = r.Prompt
+	}
 	r.Features = standing.Features
 	r.Translate = cli.LocaleOf(cmd).Translate
 	if inTrial {
@@ -116,13 +126,14 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	if inTrial && r.LacksSubject(err) {
 		return cli.Hint(err, render.PopulationHint)
 	}
-	if _, input := errors.AsType[*node.ItemInputError](err); input {
-		return cli.UsageError(cmd, err)
+	if input, ok := errors.AsType[*node.ItemInputError](err); ok {
+		return cli.Usagef(cmd, "missing or invalid input; nothing was written:\n  %s",
+			strings.Join(input.Problems, "\n  "))
 	} else if err != nil {
 		return cli.Advise(err, cli.On(table.ErrSheets, cli.ExitUsage, "name the sheet with --sheet"))
 	}
 	dropKeys(cmd, &result.Report)
-	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result) })
+	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result, r.Confirm != nil) })
 	if inTrial {
 		if result.Report.Quarantined > 0 {
 			cli.Notef(cmd, "\nIf the quarantined identifiers are synthetic, run xinqiao trial start --synthetic%s\n",
@@ -151,7 +162,8 @@ Each requester also needs a share grant for the item (xinqiao share request).
 	return err
 }
 
-func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
+// printDraftedItem leaves out the reading if the owner has just confirmed it.
+func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem, confirmed bool) {
 	for _, column := range append([]string{r.Subject}, r.OtherSubjects...) {
 		cli.Printf(cmd, w, "subject: %s, in column %s\n", r.Entry.About[0], cli.Visible(column))
 	}
@@ -175,8 +187,15 @@ func printDraftedItem(cmd *cobra.Command, w io.Writer, r node.DraftedItem) {
 		cli.Printf(cmd, w, "This item cannot check names: it has no nameField. See xinqiao manual govern/catalogue.\n")
 	}
 	render.SourceReport(cli.LocaleOf(cmd), w, r.Report)
-	render.SourceProfile(cli.LocaleOf(cmd), w, r.Report.Profile)
-	if r.ProposedRows != "" {
+	if confirmed {
+		render.SourceQuestions(cli.LocaleOf(cmd), w, r.Report.Profile)
+	} else {
+		render.SourceProfile(cli.LocaleOf(cmd), w, r.Report.Profile)
+	}
+	if r.ProposedRows != "" && r.Entry.Rows == nil {
+		cli.Printf(cmd, w, "Some subjects have several rows, and get no answer. Are these rows different records? "+
+			"Then repeat this with --replace --rows %s\n", r.ProposedRows)
+	} else if r.ProposedRows != "" {
 		cli.Printf(cmd, w, "Some rows have the same key. If they are different records, repeat this with "+
 			"--replace --rows %s\n", r.ProposedRows)
 	}

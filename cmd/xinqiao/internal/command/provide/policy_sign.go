@@ -224,6 +224,7 @@ func signRules(cmd *cobra.Command, dir string, w signingFlags, until time.Time) 
 		if err := showRules(cmd, cmd.OutOrStdout(), list[i], book); err != nil {
 			return err
 		}
+		showReadings(cmd, cmd.OutOrStdout(), cfg, list[i], book)
 		waiting[i] = signing{&list[i], list[i].Sign}
 	}
 	return w.sign(cmd, "policy", waiting)

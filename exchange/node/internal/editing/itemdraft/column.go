@@ -43,8 +43,9 @@ type column struct {
 
 func newColumns(names []string) []*column {
 	columns := make([]*column, len(names))
+	seed := maphash.MakeSeed()
 	for i, name := range names {
-		columns[i] = &column{name: name, values: map[string]bool{}, seed: maphash.MakeSeed(),
+		columns[i] = &column{name: name, values: map[string]bool{}, seed: seed,
 			mentions: map[exchange.SubjectKind]bool{}, room: maxValueBytes / len(names),
 			fingerprints: make([]uint64, 0, min(fingerprintRows, maxFingerprints/len(names)))}
 	}
@@ -99,6 +100,30 @@ func (c *column) observe(cell string, p exchange.Population) {
 	count(&c.numbers, numberErr == nil)
 	count(&c.shortCodes, shortCode.MatchString(cell))
 	count(&c.serials, serialDigits.MatchString(cell))
+}
+
+// mayHave reports whether some cell has a value, as far as that is known.
+func (c *column) mayHave(value string) bool {
+	return c.values[value] || len(c.values) > maxCodes || c.room < 0 || c.filled >= sampleRows
+}
+
+// isMostlyIn reports whether nine in ten of the filled cells are also somewhere in another column.
+func (c *column) isMostlyIn(other *column) bool {
+	known := map[uint64]bool{}
+	for _, fingerprint := range other.fingerprints {
+		known[fingerprint] = true
+	}
+	var filled, found int
+	for _, fingerprint := range c.fingerprints {
+		if fingerprint == 0 {
+			continue
+		}
+		filled++
+		if known[fingerprint] {
+			found++
+		}
+	}
+	return found > 0 && 10*found >= 9*filled
 }
 
 // mostly tolerates a few bad cells, which the source check then reports.

@@ -3,8 +3,6 @@ package itemdraft
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -34,8 +32,27 @@ func (c *contract) declare(column string, setting source.Setting, value string) 
 	(*c)[i].Values = append((*c)[i].Values, value)
 }
 
+// decide records whether the rows with a value count, if that changes anything.
+func (c *contract) decide(column source.ColumnReading, v source.ValueReading, counts bool) {
+	switch {
+	case !counts:
+		c.declare(column.Name, source.SetNotInForce, v.Value)
+	case v.Effect == source.SetInForce:
+	case c.has(column.Name, source.SetInForce) || v.Value == "(passed)":
+		c.declare(column.Name, source.SetInForce, v.Value)
+	default: // in_force would have to list all other values
+		c.declare(column.Name, source.SetRealValues, v.Value)
+	}
+}
+
+func (c contract) has(column string, setting source.Setting) bool {
+	return slices.ContainsFunc(c, func(t source.Term) bool {
+		return t.Column == column && t.Setting == setting && len(t.Values) > 0
+	})
+}
+
 func isScalar(s source.Setting) bool {
-	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge
+	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetReaderDecides
 }
 
 func isMeaning(s source.Setting) bool { return !isScalar(s) && s != source.SetGroups }
@@ -44,7 +61,7 @@ func (c contract) names(column string) bool {
 	return slices.ContainsFunc(c, func(t source.Term) bool { return t.Column == column })
 }
 
-// yaml returns the value of the key contract. An empty contract still makes unforeseen cancellations doubtful.
+// yaml returns the value of the key contract. Every drafted contract is strict.
 func (c contract) yaml() any {
 	byColumn := map[string]mapping{}
 	for _, t := range c {
@@ -54,7 +71,7 @@ func (c contract) yaml() any {
 			byColumn[t.Column] = append(byColumn[t.Column], pair(string(t.Setting), t.Values))
 		}
 	}
-	settings := byColumn[""]
+	settings := append(mapping{pair("strict", fileedit.Encoded("true"))}, byColumn[""]...)
 	delete(byColumn, "")
 	var columns mapping
 	for _, name := range slices.Sorted(maps.Keys(byColumn)) {
@@ -62,9 +79,6 @@ func (c contract) yaml() any {
 	}
 	if columns != nil {
 		settings = append(settings, pair("columns", columns))
-	}
-	if settings == nil {
-		return fileedit.Encoded("{}")
 	}
 	return settings
 }
@@ -79,7 +93,7 @@ func (d *draft) takeContract() {
 		for _, answer := range d.answers[flagOf(setting)] {
 			d.resolve("--"+flagOf(setting), "COLUMN:VALUE,VALUE,…", answer, func(answer string) error {
 				if !strings.ContainsAny(answer, ":：") {
-					return errors.New("write the column, a colon and the values")
+					return exchange.Errorf("write the column, a colon and the values")
 				}
 				name, values := cutColon(answer)
 				return d.setTerm(name, setting, values)
@@ -111,7 +125,7 @@ func (d *draft) setTerm(name string, setting source.Setting, values string) erro
 	}
 	f := d.fieldOf(c)
 	if setting == source.SetNoValue && f.column == nil || setting == source.SetNoEnd && f.Type != "date" {
-		return errors.New("the column must be one of the item's fields, and a date to have no end")
+		return exchange.Errorf("the column must be one of the item's fields, and a date to have no end")
 	}
 	for _, value := range splitList(strings.ReplaceAll(values, "、", ",")) {
 		d.contract.declare(d.origin.nameOf(d, c), setting, value)
@@ -130,7 +144,7 @@ func (d *draft) fieldOf(c *column) *field {
 func (d *draft) setMaxAge(answer string) error {
 	days, err := strconv.ParseFloat(answer, 64)
 	if err != nil || !(days >= 0 && days < 100_000) || d.File == "" {
-		return errors.New("write a number of days, for an exported file")
+		return exchange.Errorf("write a number of days, for an exported file")
 	}
 	d.contract.declare("", source.SetMaxAge, strconv.FormatFloat(days, 'f', -1, 64))
 	return nil
@@ -144,7 +158,7 @@ func (d *draft) setUnits(answer string) error {
 			return err
 		}
 		if d.fields != nil && f.Type != "number" || unit == "" {
-			return fmt.Errorf("%q is not a number's field with its unit, as in income:元", spec)
+			return exchange.Errorf("%q is not a number's field with its unit, as in income:元", spec)
 		}
 		f.Unit = unit
 	}
@@ -172,6 +186,9 @@ func (d *draft) completeContract(
 			if p.Yes != "" {
 				setting = answer(p, report.Profile.Question(p))
 			}
+			if setting == source.SetReaderDecides && d.withholds(p.Column) {
+				continue // the next check asks about its values
+			}
 			if setting != "" || p.Column != "" {
 				d.contract.declare(p.Column, cmp.Or(setting, source.SetUnconfirmed), p.Value)
 			}
@@ -183,21 +200,25 @@ func (d *draft) completeContract(
 	}
 }
 
-// askOwner is the command line's answer for completeContract.
+// withholds reports whether the drafted rule keeps every requester from seeing a column.
+func (d *draft) withholds(column string) bool {
+	return d.terms.purposes != nil && d.fieldOf(d.columnNamed(column)).allowed <= exchange.Exists
+}
+
+// askOwner is the command line's answer for completeContract. It fills in a proposal only where the summary shows it.
 func (d *draft) askOwner(p source.Proposal, question *exchange.Message) (setting source.Setting) {
-	if d.prompt == nil {
+	if d.proposing() && p.No == source.SetNotInForce && p.Proposed != "" {
+		return p.Proposed
+	}
+	if d.prompt == nil || d.deferred[[2]string{p.Column, p.Value}] {
 		return ""
 	}
-	text := question.Error()
-	if d.Translate != nil {
-		text = d.Translate(question)
-	}
-	d.resolve("contract", text+"\n      yes (是), no (否), later (稍后)", "", func(answer string) error {
-		answer = strings.ToLower(answer)
-		answer = cmp.Or(map[string]string{"y": "yes", "是": "yes", "n": "no", "否": "no", "稍后": "later"}[answer], answer)
+	d.resolve(d.sayf("contract"), d.say(question)+"\n      yes (是), no (否), later (稍后)", "", func(answer string) error {
+		answer = yesOrNo(answer)
 		setting = map[string]source.Setting{"yes": p.Yes, "no": p.No}[answer]
 		return checkChoices([]string{"yes", "no", "later"}, answer)
 	})
+	d.deferred[[2]string{p.Column, p.Value}] = setting == ""
 	return setting
 }
 

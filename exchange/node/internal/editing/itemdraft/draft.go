@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -38,7 +39,12 @@ type Request struct {
 	Trial Trial
 	// Prompt asks the user for a missing answer. If it is nil, missing answers are an *InputError.
 	Prompt func(question string) (string, error)
-	// Translate, if set, words the questions about the contract.
+	// Confirm, if set beside Prompt, shows a person how the data is read, with the proposed answers filled in, and
+	// returns their reply. Fields then get names in pinyin where they would get numbers.
+	Confirm func(summary string) (string, error)
+	// AcceptProposals takes the proposed answers as confirmed, without showing them.
+	AcceptProposals bool
+	// Translate, if set, words the questions, the problems and the progress.
 	Translate func(error) string
 	// Progress receives a line before each slow step.
 	Progress io.Writer
@@ -56,7 +62,7 @@ type Result struct {
 	NamesUnchecked bool `json:"namesUnchecked,omitempty"`
 	// NameColumn has the names that a match compares.
 	NameColumn string `json:"nameColumn,omitempty"`
-	// ProposedRows is an answer to the question rows whose key tells apart the rows that the given one does not.
+	// ProposedRows is an answer to the question rows whose key tells apart the rows that repeat a subject.
 	ProposedRows string `json:"proposedRows,omitempty"`
 }
 
@@ -69,13 +75,16 @@ type draft struct {
 	origin  origin
 	columns []*column
 	subjectColumns
-	fields    []*field
-	dateOrder string
-	rows      *exchange.RowSpec
-	params    []exchange.Param
-	entry     exchange.CatalogueItem
-	terms     ruleTerms
-	contract  contract
+	nameColumns
+	spellsNames bool // a field without a usual name gets one in pinyin
+	fields      []*field
+	dateOrder   string
+	rows        *exchange.RowSpec
+	params      []exchange.Param
+	entry       exchange.CatalogueItem
+	terms       ruleTerms
+	contract    contract
+	deferred    map[[2]string]bool // the columns and values about which the owner will answer later
 }
 
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
@@ -84,16 +93,17 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 		return Result{}, &InputError{[]string{fmt.Sprintf("item %q: use CLASS/NAME, as in civil/marriage-record",
 			r.Item)}}
 	}
-	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath),
-		interview: interview{answers: map[string][]string{}, prompt: r.Prompt}}
+	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath), deferred: map[[2]string]bool{},
+		interview: interview{answers: map[string][]string{}, prompt: r.Prompt, translate: r.Translate}}
 	maps.Copy(d.answers, r.Answers)
+	d.spellsNames = r.Confirm != nil && !strings.Contains(fmt.Sprint(r.Answers), "column_")
 	if err := d.findOld(); err != nil {
 		return Result{}, err
 	}
 	if err := d.checkMatchFlags(); err != nil {
 		return Result{}, err
 	}
-	fmt.Fprintln(r.Progress, "reading the data")
+	fmt.Fprintln(r.Progress, d.sayf("reading the data"))
 	if err := d.read(ctx); err != nil {
 		return Result{}, err
 	}
@@ -108,6 +118,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 		}
 		d.askFields()
 		d.askRows()
+		d.askNames()
 	}
 	if s, ok := d.origin.(*service); ok {
 		s.askPaging(d)
@@ -121,7 +132,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if err := d.interview.err(); err != nil {
 		return Result{}, err
 	}
-	fmt.Fprintln(r.Progress, "checking the drafts")
+	fmt.Fprintln(r.Progress, d.sayf("checking the drafts"))
 	return d.save(ctx)
 }
 

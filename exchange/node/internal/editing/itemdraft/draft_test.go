@@ -241,6 +241,7 @@ func TestNameField(t *testing.T) {
 	} {
 		r := newRequest(t, titles+"\n99010219900101001X,测一,测二\n")
 		delete(r.Answers, "codes")
+		r.Answers["subject"] = []string{"1"}
 		r.Answers["field"] = []string{"who=2"}
 		r.Answers["allow"] = []string{"who"}
 		r.Answers["sensitive"] = []string{"none"}

@@ -37,18 +37,18 @@ func (d *draft) conditions(purposes []string) *exchange.Conditions {
 	return c
 }
 
+// addFields gives the entry the fields and the key as they are now.
 func (d *draft) addFields() {
+	d.entry.Fields = nil
 	for _, f := range d.fields {
-		own := d.isOwnName(f.column) || f.Name == "name" && d.entry.NameField == ""
-		if own && f.Type == "text" && !f.Sensitive && slices.Contains(f.Modes, exchange.Compare) &&
-			d.rows == nil && len(d.otherSubjects) == 0 {
-			d.entry.NameField = f.Name
-		}
+		shared := f.CatalogueField
 		if len(f.Predicates) > 0 {
-			f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Predicate)))
+			shared.Modes = slices.Sorted(slices.Values(append(slices.Clone(f.Modes), exchange.Predicate)))
 		}
-		d.entry.Fields = append(d.entry.Fields, f.CatalogueField)
+		d.entry.Fields = append(d.entry.Fields, shared)
 	}
+	d.entry.Rows = d.rows
+	d.entry.NameField = d.nameField()
 }
 
 // askEntry completes the catalogue entry. The item is shared on conditions: for the rule's purposes only.
@@ -63,7 +63,8 @@ func (d *draft) askEntry() {
 	e.Class = d.text("class")
 	e.Updated = d.oneOf("updated", "realtime", "daily", "weekly", "monthly", "quarterly", "yearly", "irregular")
 	e.Grade = d.oneOf("grade", "general", "important")
-	d.ask("sensitive", d.fieldNames()+"\n      categories: "+strings.Join(exchange.Categories(), ", "), d.setSensitive)
+	d.ask("sensitive", d.fieldNames()+"\n      "+d.sayf("categories: %s", strings.Join(exchange.Categories(), ", ")),
+		d.setSensitive)
 	personal := d.subject.kind() == exchange.Person
 	for _, f := range d.fields {
 		f.Modes = []exchange.Mode{exchange.Compare, exchange.Value}
@@ -74,13 +75,16 @@ func (d *draft) askEntry() {
 			f.Modes = nil
 		}
 	}
+	if d.Confirm != nil || d.nameColumns.stated {
+		d.offerName()
+	}
 	d.addFields()
 	e.Privacy = d.askAssessment("privacy", personal)
 	e.Risk = d.askAssessment("risk", e.Grade == "important")
 	e.Approval = d.text("approval")
 	d.ask("secrets", "", func(answer string) error {
 		if answer != "none" {
-			return errors.New("only data without state and work secrets can be shared")
+			return exchange.Errorf("only data without state and work secrets can be shared")
 		}
 		e.NoStateSecret, e.NoWorkSecret = true, true
 		return nil
@@ -101,7 +105,7 @@ func (d *draft) setSensitive(answer string) error {
 			return err
 		}
 		if !slices.Contains(exchange.Categories(), category) {
-			return fmt.Errorf("%q needs one of the categories, as in %s:other", spec, name)
+			return exchange.Errorf("%q needs one of the categories, as in %s:other", spec, name)
 		}
 		f.Sensitive, f.Category = true, category
 	}
@@ -116,7 +120,7 @@ func (d *draft) askAssessment(kind string, required bool) *exchange.Assessment {
 	d.ask(kind+"-report", "", func(name string) error {
 		report, err := os.ReadFile(name)
 		if err == nil && len(report) == 0 {
-			err = fmt.Errorf("%s is empty", name)
+			err = exchange.Errorf("%s is empty", name)
 		}
 		a.Hash = sm3(report)
 		return err

@@ -14,16 +14,10 @@ import (
 // field is a column that goes into the catalogue.
 type field struct {
 	exchange.CatalogueField
-	column  *column
-	codes   map[string]string
-	allowed exchange.Mode
-}
-
-// usualNames has field names for common column titles.
-var usualNames = map[string]string{
-	"姓名": "name", "企业名称": "name", "性别": "sex", "民族": "ethnicity", "出生日期": "birth_date", "住址": "address",
-	"地址": "address", "联系电话": "phone", "婚姻状况": "marital_status", "登记日期": "registered_on",
-	"登记机关": "registry_office", "法定代表人": "legal_representative", "状态": "status", "金额": "amount", "备注": "remarks",
+	column       *column
+	codes        map[string]string
+	allowed      exchange.Mode
+	onlyCompared bool // it is there for the check of names alone
 }
 
 // describe lists columns with their positions and inferred types.
@@ -32,7 +26,7 @@ func (d *draft) describe(columns []*column) string {
 	for _, c := range columns {
 		line := fmt.Sprintf("%d %s (%s)", slices.Index(d.columns, c)+1, c.title(), c.fieldType())
 		if c.coded() {
-			line += ", needs --codes"
+			line += d.sayf(", needs --codes")
 		}
 		if c.title() != "" {
 			lines = append(lines, line)
@@ -50,12 +44,20 @@ func (d *draft) column(name string) (*column, error) {
 	}
 	i := slices.IndexFunc(d.columns, titled)
 	if i < 0 {
-		return nil, fmt.Errorf("there is no column %q", name)
+		return nil, exchange.Errorf("there is no column %q", name)
 	}
 	if slices.ContainsFunc(d.columns[i+1:], titled) {
 		return nil, exchange.Errorf("column %q appears twice: rename one of them", name)
 	}
 	return d.columns[i], nil
+}
+
+// columnNamed returns the column that the source knows by a name, or nil.
+func (d *draft) columnNamed(name string) *column {
+	if i := slices.IndexFunc(d.columns, func(c *column) bool { return d.origin.nameOf(d, c) == name }); i >= 0 {
+		return d.columns[i]
+	}
+	return nil
 }
 
 // field finds a chosen field by its name or title.
@@ -68,7 +70,7 @@ func (d *draft) field(name string) (*field, error) {
 	if d.fields == nil { // --field is reported already; check the rest of the answer
 		return &field{}, nil
 	}
-	return nil, fmt.Errorf("%q is not one of the item's fields", name)
+	return nil, exchange.Errorf("%q is not one of the item's fields", name)
 }
 
 func (d *draft) fieldNames() string {
@@ -76,7 +78,7 @@ func (d *draft) fieldNames() string {
 	for _, f := range d.fields {
 		names = append(names, string(f.Name))
 	}
-	return "fields: " + cmp.Or(strings.Join(names, ", "), "those of --field")
+	return d.sayf("fields: %s", cmp.Or(strings.Join(names, ", "), d.sayf("those of --field")))
 }
 
 func (d *draft) askFields() {
@@ -96,9 +98,9 @@ func (d *draft) askFields() {
 			given[f] = cmp.Or(given[f], "keep")
 		}
 		if f.column.coded() || given[f] != "" {
-			help := "what the codes mean, as 1=男,2=女; or keep, to share them unchanged; or number, for a quantity"
+			help := d.sayf("what the codes mean, as 1=男,2=女; or keep, to share them unchanged; or number, for a quantity")
 			if codes := f.unmapped(); codes != "" {
-				help += "\n      codes in the data: " + codes
+				help += "\n      " + d.sayf("codes in the data: %s", codes)
 			}
 			d.resolve("--codes "+string(f.Name), help, given[f], f.setCodes)
 		}
@@ -121,7 +123,7 @@ func (d *draft) setFields(answer string) error {
 		if err != nil {
 			return err
 		}
-		name = cmp.Or(strings.TrimSpace(name), string(defaultName(c)))
+		name = cmp.Or(strings.TrimSpace(name), string(d.defaultName(c)))
 		f := &field{column: c}
 		f.Name, f.Title, f.Type = exchange.Field(name), c.title(), c.fieldType()
 		switch {
@@ -129,26 +131,17 @@ func (d *draft) setFields(answer string) error {
 			unnamed = append(unnamed, f.Title)
 			continue
 		case slices.ContainsFunc(fields, func(other *field) bool { return other.Name == f.Name }):
-			return fmt.Errorf("two fields are named %s", name)
+			return exchange.Errorf("two fields are named %s", name)
 		}
-		f.TitleEN = englishTitle(name)
+		f.TitleEN = englishTitleOf(f)
 		fields = append(fields, f)
 	}
 	if unnamed != nil {
-		return fmt.Errorf("choose field names for %q: lower-case letters, digits and underscores, as in my_name=%s",
+		return exchange.Errorf("choose field names for %q: lower-case letters, digits and underscores, as in my_name=%s",
 			unnamed, unnamed[0])
 	}
 	d.fields = fields
 	return nil
-}
-
-func defaultName(c *column) exchange.Field {
-	name := strings.NewReplacer(" ", "_", "/*", "", "/", "_", "@", "").Replace(c.title())
-	return exchange.Field(cmp.Or(usualNames[c.title()], strings.ToLower(name)))
-}
-
-func usableName(name exchange.Field) bool {
-	return name.Valid() && name != subjectAlias && name != exchange.ECertField
 }
 
 func (f *field) setCodes(answer string) error {
@@ -164,14 +157,14 @@ func (f *field) setCodes(answer string) error {
 		code, meaning, _ := strings.Cut(pair, "=")
 		code, meaning = strings.TrimSpace(code), strings.TrimSpace(meaning)
 		if code == "" || meaning == "" || f.codes[code] != "" {
-			return fmt.Errorf("%q is not CODE=MEANING, or repeats a code", pair)
+			return exchange.Errorf("%q is not CODE=MEANING, or repeats a code", pair)
 		}
 		if f.codes[code] = meaning; !slices.Contains(f.Values, meaning) {
 			f.Values = append(f.Values, meaning)
 		}
 	}
 	if codes := f.unmapped(); codes != "" {
-		return fmt.Errorf("no meaning is given for %s", codes)
+		return exchange.Errorf("no meaning is given for %s", codes)
 	}
 	return nil
 }
@@ -181,10 +174,4 @@ func (f *field) unmapped() string {
 	return strings.Join(slices.DeleteFunc(slices.Sorted(maps.Keys(f.column.values)), func(value string) bool {
 		return !shortCode.MatchString(value) || f.codes[value] != ""
 	}), ", ")
-}
-
-// englishTitle turns a valid item or field name into words.
-func englishTitle(name string) string {
-	words := strings.NewReplacer("_", " ", "-", " ").Replace(name)
-	return strings.ToUpper(words[:1]) + words[1:]
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/catalogue"
 )
@@ -32,7 +33,7 @@ type Form struct {
 
 // NewForm reads the request's data. scratch is a directory for personal data.
 func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
-	f := &Form{d: draft{Request: r, scratch: scratch}}
+	f := &Form{d: draft{Request: r, scratch: scratch, spellsNames: true}}
 	if err := f.d.read(ctx); err != nil {
 		return nil, err
 	}
@@ -61,9 +62,11 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		case !shown.Identifiers:
 			d.fields = append(d.fields, &field{column: c,
 				CatalogueField: exchange.CatalogueField{Name: exchange.Field(strconv.Itoa(i + 1)),
-					Type: c.fieldType()}})
-		case c == d.subject && d.problems == nil, equalParty.MatchString(c.name) && !otherParty.MatchString(c.name):
+					Title: c.title(), Type: c.fieldType()}})
+		case c == d.subject && d.problems == nil, d.whose(c) == reading.Joint:
 			set("role", "subject")
+		case d.whose(c) == reading.Other, d.problems == nil && c.isMostlyIn(d.subject):
+			set("role", "other")
 		}
 		if c.coded() {
 			shown.Codes = (&field{column: c}).unmapped()
@@ -82,8 +85,13 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		set("type", c.fieldType())
 		columns = append(columns, shown)
 	}
-	if r := d.countRepeats(); 100*r.several > listPercent*r.subjects {
-		key, most := cutColon(d.proposeRows(r))
+	if c := d.ownName(); c != nil && d.problems == nil {
+		answers.Set("name-column", strconv.Itoa(slices.Index(d.columns, c)+1))
+	}
+	r := d.countRepeats()
+	if proposal := d.proposeRows(r); 100*r.several > listPercent*r.subjects ||
+		r.several > 0 && d.isDocumentNumber(proposal) {
+		key, most := cutColon(proposal)
 		parts := strings.Split(key, "+")
 		answers["key"] = parts[:1]
 		answers["key-parts"] = parts[1:]
@@ -109,6 +117,9 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	} else if len(d.fields) == 0 {
 		return source.Report{}, offer.Refuse("fields", "")
 	} else if err := d.mapRows(answers); err != nil {
+		return source.Report{}, err
+	}
+	if err := d.mapName(answers); err != nil {
 		return source.Report{}, err
 	}
 	if err := d.mapContract(answers); err != nil {
@@ -151,10 +162,10 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	}
 	f := &field{column: c}
 	named := exchange.Field(strings.TrimSpace(answers.Get("name" + n)))
-	f.Name = cmp.Or(named, defaultName(c))
+	f.Name = cmp.Or(named, d.defaultName(c))
 	f.Title, f.Type = strings.TrimSpace(answers.Get("label"+n)), answers.Get("type"+n)
 	if usableName(f.Name) && !slices.ContainsFunc(d.fields, func(other *field) bool { return other.Name == f.Name }) {
-		f.TitleEN = englishTitle(string(f.Name))
+		f.TitleEN = englishTitleOf(f)
 	} else if named != "" {
 		return d.refuseColumn(c, "name", "name")
 	} else {
@@ -176,6 +187,23 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 		return d.refuseColumn(c, "codes", "codes")
 	case f.Type == "date" && c.ambiguousDate && d.dateOrder == "":
 		return offer.Refuse("date-order", c.title())
+	}
+	return nil
+}
+
+// mapName takes the column with the subject's name. It need not be shared, and can always be compared.
+func (d *draft) mapName(answers url.Values) error {
+	d.nameColumns = nameColumns{stated: true, names: []*column{nil}}
+	number, _ := strconv.Atoi(answers.Get("name-column")) // 0 for none
+	if number == 0 || !d.canCheckNames() {
+		return nil
+	}
+	if number < 1 || number > len(d.columns) || d.setNames(d.columns[number-1].title()) != nil {
+		return offer.Invalid("name-column")
+	}
+	d.offerName()
+	if f := d.fieldOf(d.ownName()); !slices.Contains(f.Modes, exchange.Compare) {
+		f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Compare)))
 	}
 	return nil
 }

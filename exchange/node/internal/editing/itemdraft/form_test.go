@@ -18,10 +18,10 @@ func TestForm(t *testing.T) {
 		guessed.Set(name, "yes")
 	}
 	for change, want := range map[string]string{
-		"":                     "&{column_3 20} [] 0",
+		"":                     "&{jiao_fei_yue_fen 20} [] 0",
 		"key=":                 "<nil> [] 1",
-		"sum=4&least=5":        "&{column_3 20} [sum(amount)>=5] 0",
-		"period=3&unit=months": "&{column_3 20} [] 0",
+		"sum=4&least=5":        "&{jiao_fei_yue_fen 20} [sum(amount)>=5] 0",
+		"period=3&unit=months": "&{jiao_fei_yue_fen 20} [] 0",
 
 		"role-1=": "role: 身份证号", "role-1=other": "no-subject: ", "label-2=": "column: 姓名", "modes-2=x": "column: 姓名",
 		"type-2=file": "column: 姓名", "codes-4=1": "codes: 金额", "key=1": "field: key", "most=0": "field: key",

@@ -1,11 +1,12 @@
 package itemdraft
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
@@ -25,7 +26,8 @@ func (Request) Questions() []Question {
 		{"not-subject", "the `columns` with identifiers of others, such as an agent, whom a row is not about"},
 		{"issued-code", "credit `codes` that were really issued although their check character is wrong"},
 		{"field", "the `columns` to put in the catalogue, by title or position: COLUMN,field_name=COLUMN,…"},
-		{"name-column", "the `column` with the names that a match compares"},
+		{"name-column", "the `column` with the subject's own name, against which a name is checked; or none. " +
+			"A match takes one for each subject column"},
 		{"codes", "the `meanings` of a field's codes, as FIELD:1=男,2=女; or FIELD:keep, or FIELD:number"},
 		{"date-order", "the `order` of day and month in dates such as 03/04/2017"},
 		{"param", "the `parameters` by which requests select rows, each as year:FIELD or months:FIELD"},
@@ -75,10 +77,11 @@ func (e *InputError) Error() string {
 
 // interview takes answers from flags or prompts. Without a prompt it collects problems and continues.
 type interview struct {
-	answers  map[string][]string
-	prompt   func(string) (string, error)
-	problems []string
-	aborted  error
+	answers   map[string][]string
+	prompt    func(string) (string, error)
+	translate func(error) string // may be nil
+	problems  []string
+	aborted   error
 }
 
 func (v *interview) err() error {
@@ -90,14 +93,33 @@ func (v *interview) err() error {
 
 func (v *interview) given(flag string) bool { return len(v.answers[flag]) > 0 }
 
+// say returns a message in the user's language.
+func (v *interview) say(message error) string {
+	if v.translate == nil {
+		return message.Error()
+	}
+	return v.translate(message)
+}
+
+func (v *interview) sayf(format string, args ...any) string {
+	return v.say(exchange.Messagef(format, args...))
+}
+
 // ask passes the answer to a question to accept. Repeated flags are joined with commas.
 func (v *interview) ask(flag, choices string, accept func(string) error) {
 	all := Request{}.Questions()
 	help := all[slices.IndexFunc(all, func(q Question) bool { return q.Flag == flag })].Help
+	help = v.say(errors.New(strings.ReplaceAll(help, "`", ""))) // the flag's help has the same key
 	if choices != "" {
 		help += "\n      " + choices
 	}
-	v.resolve("--"+flag, strings.ReplaceAll(help, "`", ""), strings.Join(v.answers[flag], ","), accept)
+	v.resolve("--"+flag, help, strings.Join(v.answers[flag], ","), accept)
+}
+
+// askAgain prompts for a new answer.
+func (v *interview) askAgain(flag, choices string, accept func(string) error) {
+	delete(v.answers, flag)
+	v.ask(flag, choices, accept)
 }
 
 // resolve prompts until accept takes an answer, starting with the one given.
@@ -109,7 +131,7 @@ func (v *interview) resolve(label, help, answer string, accept func(string) erro
 			if err == nil {
 				return
 			}
-			question = fmt.Sprintf("%s: %v\n      expected: %s", label, err, help)
+			question = v.sayf("%s: %v\n      expected: %s", label, err, help)
 		}
 		if v.prompt == nil {
 			v.problems = append(v.problems, question)
@@ -123,7 +145,7 @@ func (v *interview) text(flag string) (text string) {
 	v.ask(flag, "", func(answer string) error {
 		text = answer
 		if !authority.Printable(answer) {
-			return errors.New("write one line of printable text")
+			return exchange.Errorf("write one line of printable text")
 		}
 		return nil
 	})
@@ -131,7 +153,7 @@ func (v *interview) text(flag string) (text string) {
 }
 
 func (v *interview) oneOf(flag string, choices ...string) (choice string) {
-	v.ask(flag, "one of: "+strings.Join(choices, ", "), func(answer string) error {
+	v.ask(flag, v.sayf("one of: %s", strings.Join(choices, ", ")), func(answer string) error {
 		choice = answer
 		return checkChoices(choices, answer)
 	})
@@ -147,7 +169,7 @@ func (v *interview) someOf(flag string, terms []policy.Term) (chosen []string) {
 	if len(choices) == 1 && !v.given(flag) {
 		return choices
 	}
-	v.ask(flag, "one or more of these codes: "+strings.Join(labels, ", "), func(answer string) error {
+	v.ask(flag, v.sayf("one or more of these codes: %s", strings.Join(labels, ", ")), func(answer string) error {
 		chosen = splitList(answer)
 		return checkChoices(choices, chosen...)
 	})
@@ -157,7 +179,7 @@ func (v *interview) someOf(flag string, terms []policy.Term) (chosen []string) {
 func checkChoices(choices []string, answers ...string) error {
 	for _, answer := range answers {
 		if !slices.Contains(choices, answer) {
-			return fmt.Errorf("%q is not one of the choices", answer)
+			return exchange.Errorf("%q is not one of the choices", answer)
 		}
 	}
 	return nil
@@ -180,4 +202,10 @@ func cutColon(s string) (before, after string) {
 		return s, ""
 	}
 	return strings.TrimSpace(s[:i]), strings.TrimLeft(s[i:], ":： ")
+}
+
+// yesOrNo returns "yes" or "no" for their usual spellings, and any other answer in lower case.
+func yesOrNo(answer string) string {
+	answer = strings.ToLower(answer)
+	return cmp.Or(map[string]string{"y": "yes", "是": "yes", "n": "no", "否": "no", "稍后": "later"}[answer], answer)
 }

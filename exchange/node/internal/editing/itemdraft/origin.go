@@ -53,6 +53,9 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	if coded != nil {
 		item = append(item, pair("codes", coded))
 	}
+	if names := d.otherNames(); names != nil {
+		item = append(item, pair("other_names", names))
+	}
 	item = append(item.With("date_order", d.dateOrder), pair("contract", d.contract.yaml()))
 	at := d.origin.location()
 	if old := d.oldLocation(); d.Replace && old.source != "" {

@@ -22,15 +22,15 @@ func (d *draft) findOld() error {
 	case i < 0 && !d.Replace:
 		return nil
 	case i < 0:
-		return fmt.Errorf("%s is not in %s: leave out --replace", d.Item, d.Config.Catalogue)
+		return exchange.Errorf("%s is not in %s: leave out --replace", d.Item, d.Config.Catalogue)
 	case !d.Replace:
-		return fmt.Errorf("%s is already in %s: add --replace, or choose another name", d.Item, d.Config.Catalogue)
+		return exchange.Errorf("%s is already in %s: add --replace, or choose another name", d.Item, d.Config.Catalogue)
 	}
 	if d.old = d.Book.Words.Items[i]; d.old.Table != nil || d.old.Denial != nil {
-		return fmt.Errorf("%s is a delivered table or is not shared: edit it in %s", d.Item, d.Config.Catalogue)
+		return exchange.Errorf("%s is a delivered table or is not shared: edit it in %s", d.Item, d.Config.Catalogue)
 	}
 	if d.Match && !d.old.IsMatch() { // its grants were given for single lookups
-		return fmt.Errorf("%s is looked up by subject: add the match under another name", d.Item)
+		return exchange.Errorf("%s is looked up by subject: add the match under another name", d.Item)
 	}
 	d.Match = d.old.IsMatch()
 	d.assume("title", d.old.Title)
@@ -71,12 +71,15 @@ func (d *draft) keepOldContract() {
 	case c.Service != nil:
 		options = c.Service.Items[d.Item].Options
 	}
-	d.contract = slices.DeleteFunc(cmp.Or(options, &source.Options{}).Contract.Terms(), func(t source.Term) bool {
+	old := contract(cmp.Or(options, &source.Options{}).Contract.Terms())
+	d.contract = slices.DeleteFunc(slices.Clone(old), func(t source.Term) bool {
 		if t.Column == "" {
 			return d.File == "" || t.Setting == source.SetSheets && d.Sheet == ""
 		}
-		return t.Setting == source.SetUnconfirmed ||
-			!slices.ContainsFunc(d.columns, func(c *column) bool { return d.origin.nameOf(d, c) == t.Column })
+		// What was left to the reader is proposed again, because the column may no longer be shared.
+		leftToReader := old.has(t.Column, source.SetReaderDecides) &&
+			(t.Setting == source.SetReaderDecides || !old.has(t.Column, source.SetNotInForce))
+		return t.Setting == source.SetUnconfirmed || leftToReader || d.columnNamed(t.Column) == nil
 	})
 }
 

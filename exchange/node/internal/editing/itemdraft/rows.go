@@ -1,7 +1,6 @@
 package itemdraft
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -111,9 +110,9 @@ func (d *draft) askRows() {
 	}
 	help := d.fieldNames()
 	if proposal != "" {
-		help = fmt.Sprintf("%d of %d subjects have several rows, at most %d; proposed: %s", r.several, r.subjects,
+		help = d.sayf("%d of %d subjects have several rows, at most %d; proposed: %s", r.several, r.subjects,
 			r.most, proposal)
-		if d.inTrial() {
+		if d.inTrial() || d.proposing() {
 			d.assume("rows", proposal)
 		}
 	}
@@ -121,7 +120,8 @@ func (d *draft) askRows() {
 }
 
 func (d *draft) setRows(answer string) error {
-	if d.rows = nil; answer == "none" {
+	if answer == "none" {
+		d.setKey(nil, 0)
 		return nil
 	}
 	name, limit := cutColon(answer)
@@ -135,14 +135,30 @@ func (d *draft) setRows(answer string) error {
 	}
 	n, err := strconv.Atoi(limit)
 	if err != nil || n < 1 || n > exchange.MaxRows {
-		return fmt.Errorf("write the most rows of one response, 1 to %d, after the key, as in %s:20",
+		return exchange.Errorf("write the most rows of one response, 1 to %d, after the key, as in %s:20",
 			exchange.MaxRows, name)
 	}
-	for _, f := range key {
-		f.KeyPart = f != key[0]
-	}
-	d.rows = &exchange.RowSpec{Key: key[0].Name, Max: n}
+	d.setKey(key, n)
 	return nil
+}
+
+// setKey makes the item a list of at most that many rows or, without a key, a single record.
+func (d *draft) setKey(key []*field, most int) {
+	for _, f := range d.fields {
+		f.KeyPart = slices.Index(key, f) > 0
+	}
+	d.rows = nil
+	if key != nil {
+		d.rows = &exchange.RowSpec{Key: key[0].Name, Max: most}
+	}
+}
+
+// isDocumentNumber reports whether a result of proposeRows is a number such as a vehicle's or a deed's. A few subjects
+// with several of those are no mistake in the data.
+func (d *draft) isDocumentNumber(proposal string) bool {
+	name, _ := cutColon(proposal)
+	f, err := d.field(name)
+	return err == nil && f.Type == "code" && !f.column.coded() && !contactTitle.MatchString(f.Title)
 }
 
 // setParams declares parameters that are named as their types.
@@ -178,9 +194,9 @@ func (d *draft) allowTotal(predicate string) error {
 	total, ok := exchange.View{Field: f.Name, Mode: exchange.Predicate, Predicate: predicate}.Total()
 	switch {
 	case !ok || total.Sum && f.Type != "number":
-		return fmt.Errorf("%q is not a total such as count(FIELD)<=0, or sum(FIELD)>=1200.50 of a number", predicate)
+		return exchange.Errorf("%q is not a total such as count(FIELD)<=0, or sum(FIELD)>=1200.50 of a number", predicate)
 	case d.rows == nil:
-		return errors.New("a total needs a list: give --rows")
+		return exchange.Errorf("a total needs a list: give --rows")
 	}
 	f.Predicates = append(f.Predicates, predicate)
 	return nil

@@ -27,7 +27,7 @@ func TestAddProposesList(t *testing.T) {
 	result, err := r.Add(t.Context())
 	check(t, err)
 	if result.Entry.Rows != nil || result.Report.Duplicates != 1 ||
-		!strings.Contains(fmt.Sprint(result.Report.Findings), `"rows": {"key"`) {
+		!strings.Contains(fmt.Sprint(result.Report.Findings), "--rows") || result.ProposedRows != "month:20" {
 		t.Errorf("got %+v", result)
 	}
 }

@@ -65,7 +65,7 @@ func (d *draft) setAllowed(answer string) error {
 			return err
 		}
 		if f.allowed != exchange.Never {
-			return fmt.Errorf("%s is given with two modes", name)
+			return exchange.Errorf("%s is given with two modes", name)
 		}
 		if f.allowed, err = exchange.ParseMode(cmp.Or(mode, "value")); err != nil {
 			return err

@@ -33,15 +33,17 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 	for _, e := range catalogue.Check(d.entry) {
 		err = errors.Join(err, errors.New(e.Msg+": "+e.Hint))
 	}
-	result := Result{Subject: d.subject.title(), NamesUnchecked: d.namesUnchecked()}
+	var result Result
 	if err == nil {
-		result.Report, err = d.completeContract(ctx, d.askOwner)
+		result.Report, err = d.settleReading(ctx)
 	}
+	result.Subject = d.subject.title()
+	result.NamesUnchecked = d.namesUnchecked()
 	result.Entry = d.entry
 	if d.Match {
 		result.NameColumn = d.fields[0].column.title()
 	}
-	if result.Report.Duplicates > 0 && d.rows != nil {
+	if result.Report.Duplicates > 0 && !d.Match {
 		result.ProposedRows = d.proposeRows(d.countRepeats())
 	}
 	files, editErr := d.files()
@@ -54,7 +56,7 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 		ruleFile.Content, err = d.ruleText(id)
 	}
 	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return Result{}, fmt.Errorf("check the drafts (nothing was written): %w", err)
+		return Result{}, exchange.Errorf("check the drafts (nothing was written): %w", err)
 	}
 	if files = append(files, ruleFile); d.Replace {
 		files = slices.Insert(files, 0, d.diffFile(files))
@@ -87,7 +89,7 @@ func (d *draft) scan(ctx context.Context, c source.Config) (source.Report, error
 	cfg := d.Config
 	cfg.Sources = map[string]source.Config{d.origin.location().source: c}
 	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, func(_ exchange.Item, rows int) {
-		fmt.Fprintf(d.Progress, "%d rows read\n", rows)
+		fmt.Fprintln(d.Progress, d.sayf("%d rows read", rows))
 	})
 	if reports[0].Error != "" {
 		err = errors.New(reports[0].Error)

@@ -82,7 +82,7 @@ func (s *service) findRows(d *draft) error {
 	} else if len(choices) == 1 {
 		d.assume("record", choices[0])
 	}
-	d.ask("record", "with identifiers: "+strings.Join(choices, ", "), func(answer string) (err error) {
+	d.ask("record", d.sayf("with identifiers: %s", strings.Join(choices, ", ")), func(answer string) (err error) {
 		s.record = strings.TrimSuffix(answer, "/")
 		s.rows, err = config.Sample(s.response, s.record)
 		return err

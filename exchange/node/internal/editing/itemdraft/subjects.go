@@ -1,10 +1,12 @@
 package itemdraft
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
-	"regexp"
 	"slices"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
 )
 
 // ErrNoSubject means that no column could identify whom the rows are about.
@@ -13,11 +15,6 @@ var ErrNoSubject = errors.New("no column has valid citizen numbers or credit cod
 
 // LacksSubject reports whether an error of Add means that no column has identifiers.
 func (Request) LacksSubject(err error) bool { return errors.Is(err, ErrNoSubject) }
-
-var (
-	otherParty = regexp.MustCompile(`(?i)配偶|监护|代理|代表|经办|联系人|父|母|子女|spouse|guardian|agent|parent`)
-	equalParty = regexp.MustCompile(`(?i)[男女夫妻]方|丈夫|妻子|共有权?人|husband|wife|co.?owner`)
-)
 
 // subjectColumns says whom a row is about.
 type subjectColumns struct {
@@ -45,22 +42,43 @@ func (s subjectColumns) settings(name func(*column) string) (m mapping) {
 	return m
 }
 
+// candidates returns the columns that could be the subject's.
+func (d *draft) candidates() []*column {
+	return slices.DeleteFunc(slices.Clone(d.columns), func(c *column) bool { return !c.identifies() })
+}
+
+// proposeSubject returns the only column whose title is known to mean the subject's identifier. For an owner who
+// confirms it, the first of a couple will do.
+func (d *draft) proposeSubject() *column {
+	byParty := map[reading.Party][]*column{}
+	for _, c := range d.candidates() {
+		byParty[d.whose(c)] = append(byParty[d.whose(c)], c)
+	}
+	own := byParty[reading.Own]
+	if joint := byParty[reading.Joint]; own == nil && len(joint) > 1 && d.proposing() {
+		own = joint[:1]
+	}
+	if len(own) != 1 || 2*(own[0].persons+own[0].orgCodes) < own[0].filled {
+		return nil
+	}
+	return own[0]
+}
+
 func (d *draft) askSubject() error {
-	candidates := slices.DeleteFunc(slices.Clone(d.columns), func(c *column) bool { return !c.identifies() })
+	candidates := d.candidates()
 	if len(candidates) == 0 {
 		return ErrNoSubject
 	}
-	d.subject = candidates[0]
-	certain := len(candidates) == 1 && 2*(d.subject.persons+d.subject.orgCodes) >= d.subject.filled &&
-		!otherParty.MatchString(d.subject.name)
-	if !certain || d.given("subject") {
+	proposed := d.proposeSubject()
+	d.subject = cmp.Or(proposed, candidates[0])
+	if proposed == nil || d.given("subject") {
 		d.ask("subject", d.describe(candidates), d.setSubjects)
 	}
 	if d.given("not-subject") {
 		d.ask("not-subject", d.describe(d.columns), func(answer string) (err error) {
 			d.notSubjects, err = d.columnList(answer)
 			if slices.ContainsFunc(d.subjects(), func(c *column) bool { return slices.Contains(d.notSubjects, c) }) {
-				return errors.New("a column is also given as a subject")
+				return exchange.Errorf("a column is also given as a subject")
 			}
 			return err
 		})
@@ -80,29 +98,37 @@ func (d *draft) setSubjects(answer string) error {
 	}
 	for i, c := range list {
 		if !c.identifies() && (i == 0 || c.filled > 0) {
-			return fmt.Errorf("column %q has no valid identifier", c.title())
+			return exchange.Errorf("column %q has no valid identifier", c.title())
 		}
 	}
 	d.subject, d.otherSubjects = list[0], list[1:]
 	return nil
 }
 
-// askRole asks about a column with identifiers. Without a terminal it stays undeclared, which the source check reports.
+// askRole settles a further column with identifiers. One that stays undeclared is an open question of the item.
 func (d *draft) askRole(c *column) {
-	if d.prompt != nil {
-		help := "this column has identifiers too. Is a row also about them, as about a spouse or co-owner " +
-			"and not an agent?\n      one of: yes, no"
-		d.resolve(c.title(), help, "", func(answer string) error {
-			if answer == "yes" {
-				d.otherSubjects = append(d.otherSubjects, c)
-			} else if answer == "no" {
-				d.notSubjects = append(d.notSubjects, c)
-			}
-			return checkChoices([]string{"yes", "no"}, answer)
-		})
-	} else if d.inTrial() && c.identifies() && equalParty.MatchString(c.name) && !otherParty.MatchString(c.name) {
+	switch party := d.whose(c); {
+	case d.prompt != nil && !d.proposing():
+		d.promptRole(c)
+	case party == reading.Joint && c.identifies() && (d.proposing() || d.inTrial()):
 		d.otherSubjects = append(d.otherSubjects, c)
+	case d.proposing() && (party == reading.Other || c.isMostlyIn(d.subject)): // as the heads of households are
+		d.notSubjects = append(d.notSubjects, c)
 	}
+}
+
+func (d *draft) promptRole(c *column) {
+	help := d.sayf("this column has identifiers too. Is a row also about them, as about a spouse or co-owner " +
+		"and not an agent?\n      one of: yes, no")
+	d.resolve(c.title(), help, "", func(answer string) error {
+		answer = yesOrNo(answer)
+		if answer == "yes" {
+			d.otherSubjects = append(d.otherSubjects, c)
+		} else if answer == "no" {
+			d.notSubjects = append(d.notSubjects, c)
+		}
+		return checkChoices([]string{"yes", "no"}, answer)
+	})
 }
 
 func (d *draft) columnList(answer string) (list []*column, err error) {

@@ -33,7 +33,7 @@ func (d *draft) assumeFields() {
 		if c == d.subject && len(d.otherSubjects) == 0 || c.title() == "" {
 			continue
 		}
-		name := defaultName(c)
+		name := d.defaultName(c)
 		if !usableName(name) || slices.Contains(taken, name) {
 			name = exchange.Field(fmt.Sprintf("column_%d", i+1))
 		}
