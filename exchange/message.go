@@ -1,6 +1,9 @@
 package exchange
 
-import "fmt"
+import (
+	"encoding/json"
+	"fmt"
+)
 
 // Message is an English text that keeps its format and arguments, so that a front end can print it in another
 // language. It is also an error, which wraps the arguments of %w. Only strings and numbers survive JSON as arguments.
@@ -25,3 +28,25 @@ func (m *Message) Error() string { return m.Unwrap().Error() }
 
 // Unwrap returns the error that fmt.Errorf makes of the message.
 func (m *Message) Unwrap() error { return fmt.Errorf(m.Key, m.Args...) }
+
+// UnmarshalJSON also restores the arguments that are messages themselves.
+func (m *Message) UnmarshalJSON(data []byte) error {
+	type plain Message
+	if err := json.Unmarshal(data, (*plain)(m)); err != nil {
+		return err
+	}
+	m.restoreNested()
+	return nil
+}
+
+func (m *Message) restoreNested() {
+	for i, arg := range m.Args {
+		fields, _ := arg.(map[string]any)
+		if key, ok := fields["key"].(string); ok {
+			nested := &Message{Key: key}
+			nested.Args, _ = fields["args"].([]any)
+			nested.restoreNested()
+			m.Args[i] = nested
+		}
+	}
+}

@@ -128,5 +128,5 @@ func (c *rowConverter) finish(state loadState) Report {
 	}
 	size := measure(r.Rows, r.Unidentified, state.rows)
 	size.load = c.survey.finish(state.layout, r)
-	return r.withHold(c.item.admit(size))
+	return c.item.withDoubts(*r, size).withHold(c.item.admit(size))
 }

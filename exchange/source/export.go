@@ -112,7 +112,7 @@ func (x *export) reportOf(s *snapshot) Report {
 	if s == nil || s.err != nil {
 		return Report{}
 	}
-	r := s.index.report.withHold(x.item.hold(s.index.size))
+	r := x.item.withDoubts(s.index.report, s.index.size).withHold(x.item.hold(s.index.size))
 	r.AsOf = s.modified
 	if r.WarningKey = x.warning.Load(); r.WarningKey != nil {
 		r.Warning = r.WarningKey.Error()

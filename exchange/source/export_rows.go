@@ -20,31 +20,31 @@ type exportRows struct {
 	identifier       func(cells []string) string // of the first subject column; nil for a table
 }
 
-func (x *export) openRows(file *pinnedFile, sheet string, subjects []string, units map[string]string) (
-	*exportRows, error) {
-	names := slices.Concat(subjects, x.item.notSubjects, x.item.contract.fieldColumns)
-	reader, err := table.Stream(file, file.size,
-		table.Options{Encoding: x.Encoding, Sheet: sheet, Columns: names, MarkBadCells: true, Units: units})
+func (e *exportReader) openRows(sheet string) (*exportRows, error) {
+	subjects := e.subjects
+	names := slices.Concat(subjects, e.item.notSubjects, e.item.contract.fieldColumns)
+	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: names,
+		MarkBadCells: true, Units: e.units, Tally: &e.tally})
 	if err != nil {
 		return nil, err
 	}
-	at, declared := make([]int, len(names)), len(names)-len(x.item.Fields)
+	at, declared := make([]int, len(names)), len(names)-len(e.item.Fields)
 	for i, name := range names {
 		if at[i], err = reader.Index(name); err != nil {
 			return nil, err
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(x.item.contract.Columns)) {
+	for _, name := range slices.Sorted(maps.Keys(e.item.contract.Columns)) {
 		if _, err := reader.Index(name); err != nil {
 			return nil, err
 		}
 	}
-	rows := &exportRows{Reader: reader, item: x.item, subjects: at[:len(subjects)], fields: at[declared:]}
+	rows := &exportRows{Reader: reader, item: e.item, subjects: at[:len(subjects)], fields: at[declared:]}
 	for i, name := range reader.Columns() {
 		rows.header = append(rows.header, column{normalize.Trim(name), slices.Contains(at[:declared], i)})
 	}
 	if len(subjects) > 0 {
-		rows.identifier, err = x.item.documents.identifier(reader, at[0])
+		rows.identifier, err = e.item.documents.identifier(reader, at[0])
 	}
 	return rows, err
 }

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"errors"
 	"slices"
 
 	"xinqiao/exchange"
@@ -17,6 +16,8 @@ type exportReader struct {
 
 	header         []column          // of the first sheet
 	units          map[string]string // see table.Options
+	tally          table.Tally
+	unread         []string // the sheets that are neither read nor declared
 	lines, skipped int
 	state          loadState
 }
@@ -37,14 +38,15 @@ func (e *exportReader) each(visit func(row) error) error {
 		}
 	}
 	layout := &e.state.layout
-	layout.OtherSheets = slices.DeleteFunc(layout.OtherSheets, func(name string) bool {
-		return lists(slices.Concat(sheets, c.IgnoredSheets), normalize.Text(name))
-	})
+	layout.Completeness = e.tally.Completeness()
+	declared := func(name string) bool { return lists(slices.Concat(sheets, c.IgnoredSheets), normalize.Text(name)) }
+	layout.OtherSheets = slices.DeleteFunc(layout.OtherSheets, declared)
+	e.unread = slices.DeleteFunc(e.unread, declared)
 	return nil
 }
 
 func (e *exportReader) readSheet(name string, visit func(row) error) error {
-	rows, err := e.openRows(e.file, name, e.subjects, e.units)
+	rows, err := e.openRows(name)
 	if err != nil {
 		return err
 	}
@@ -67,6 +69,7 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 		return exchange.Errorf("sheet %s has no rows, although the contract requires it", name)
 	}
 	e.lines += lastLine
+	e.unread = rows.UnreadSheets()
 	e.skipped += rows.Skipped()
 	e.state.rows = append(e.state.rows, rows.StatedRows()...)
 	e.addLayout(rows.Layout(), atRowLimit(count) || atRowLimit(lastLine-1))
@@ -90,21 +93,41 @@ func (e *exportReader) addLayout(sheet table.Layout, full bool) {
 }
 
 // eachUndeclared calls visit with the rows of the sheets about which a contract is silent. Call it after each.
+// A sheet with another header is only suspected of continuing the table, so it is visited only for a strict item.
 func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) error {
-	if !e.item.contract.declared {
+	if len(e.unread) == 0 {
 		return nil
 	}
-	for _, sheet := range e.state.layout.OtherSheets {
-		reader, err := table.Stream(e.file, e.file.size, table.Options{Sheet: sheet, MarkBadCells: true})
-		if err != nil {
-			return undeclaredSheet(sheet)
-		}
-		rows := exportRows{Reader: reader}
-		if err := errors.Join(rows.each(func(r row) error { return visit(sheet, r) }), rows.Close()); err != nil {
+	book, err := table.Stream(e.file, e.file.size, table.Options{Sheet: e.Sheet, Columns: e.subjects})
+	if err != nil {
+		return err
+	}
+	defer book.Close()
+	c := &e.item.contract
+	layout := &e.state.layout
+	for _, sheet := range e.unread {
+		sameHeader := slices.Contains(layout.OtherSheets, sheet)
+		visited := c.Strict || sameHeader && c.declared
+		found := false
+		err := book.ScanUnread(sheet, func(r table.Row) error {
+			found = found || slices.ContainsFunc(r.Cells, e.hasSubject)
+			if visited && (found || sameHeader) {
+				return visit(sheet, row{line: r.Line, cells: r.Cells})
+			}
+			return nil
+		})
+		if err != nil && visited {
 			return err
+		}
+		if found && !sameHeader {
+			layout.UnreadSheets = append(layout.UnreadSheets, sheet)
 		}
 	}
 	return nil
+}
+
+func (e *exportReader) hasSubject(cell string) bool {
+	return normalize.FindIDs(e.item.about, cell, e.item.population) != nil
 }
 
 func undeclaredSheet(name string) error {

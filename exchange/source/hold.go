@@ -82,6 +82,7 @@ func (m *mapping) hold(size loadSize) error {
 	peak := max(last.Peak, last.Rows)
 	accepted := last.ByOwner && last.Rows == size.rows
 	emptied := m.emptiedField(last.values, size.values)
+	partial := m.partialExport(size, last)
 	switch {
 	case errors.Is(found.breach, errMeaning):
 		return found.breach
@@ -97,6 +98,8 @@ func (m *mapping) hold(size loadSize) error {
 		return heldf("the source states %d rows and has %d"+remedy, size.stated, size.rows, m.Item, size.rows)
 	case profile.Shrunk(peak, size.rows, m.maxShrink/100):
 		return heldf("the source has shrunk from %d rows to %d"+remedy, peak, size.rows, m.Item, size.rows)
+	case partial != nil:
+		return heldError{partial}
 	case size.rows == 0 && !m.allowEmpty && !accepted:
 		return heldf("there are no rows"+remedy, m.Item, size.rows)
 	case found.loss != nil:
@@ -152,7 +155,9 @@ func (m *mapping) accept(rows int, tooOld error, record func() error) error {
 	if err := record(); err != nil {
 		return err
 	}
-	if err := m.counts.raise(m.Item, acceptedRows{Rows: rows, ByOwner: true}, *size); err != nil {
+	last, _ := m.counts.get(m.Item)
+	accepted := acceptedRows{Rows: rows, ByOwner: true, SerialGaps: last.SerialGaps || size.hasSerialGaps()}
+	if err := m.counts.raise(m.Item, accepted, *size); err != nil {
 		return fmt.Errorf("store the reference: %w", err)
 	}
 	m.held.Store(false)

@@ -3,12 +3,15 @@ package source_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/xuri/excelize/v2"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
@@ -108,4 +111,95 @@ func TestExportFromTheFuture(t *testing.T) {
 	h.wantTotal(idNone, noHome, "error")
 	h.must(os.Chtimes(file, time.Time{}, time.Now()))
 	h.wantTotal(idNone, noHome, "true")
+}
+
+// serialHomes returns a register whose serial numbers start at first.
+func serialHomes(first, rows int) string {
+	text := "序号," + homesHeader
+	for i := range rows {
+		text += fmt.Sprintf("%d,%s,F%d,80\n", first+i, numbered(i), i)
+	}
+	return text
+}
+
+func TestFirstLoadThatIsAPart(t *testing.T) {
+	t.Parallel()
+	whole := serialHomes(1, 15)
+	for _, c := range []struct{ name, content, strict, earlier string }{
+		{"whole", whole + "合计,15人,,1200", "true", "true"},
+		{"count", whole + "共120人", held, held},
+		{"total", whole + "合计,,,2000", held, "true"},
+		{"serial numbers", serialHomes(201, 15), held, "true"},
+		{"round", serialHomes(1, 500), held, "true"},
+	} {
+		for options, want := range map[string]string{"contract: {strict: true}": c.strict, "": c.earlier} {
+			h := newHomes(t)
+			h.openExport(c.content, options)
+			r := h.Reports()[0]
+			asked := want == "true" && c.strict == held
+			if got := h.ask(idNone, noHome); got != want || (len(r.Profile.Doubts) > 0) != asked {
+				t.Errorf("%s, %q: got %s and %v, want %s", c.name, options, got, r.Profile.Doubts, want)
+			}
+			h.must(h.Accept(t.Context(), marriage, r.Rows))
+			h.wantTotal(idNone, noHome, "true")
+			if doubts := h.Reports()[0].Profile.Doubts; len(doubts) > 0 {
+				t.Errorf("%s, %q: after the acceptance: %v", c.name, options, doubts)
+			}
+		}
+	}
+}
+
+func TestSerialGapsAreAcceptedOnce(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.counts = source.OpenRowCounts(h.dir, nil)
+	h.openExport(serialHomes(201, 15), "contract: {strict: true}")
+	h.must(h.Accept(t.Context(), marriage, 15))
+	h.export(serialHomes(202, 16))
+	h.wantTotal(idNone, noHome, "true")
+	h.counts = source.OpenRowCounts(h.dir, nil)
+	h.openExport(serialHomes(203, 17), "contract: {strict: true}")
+	h.wantTotal(idNone, noHome, "true")
+	h.export(serialHomes(203, 18) + "合计,,,2000")
+	h.wantTotal(idNone, noHome, held)
+}
+
+func TestSheetWithAnotherHeader(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		cell, contract, want string
+		doubts               int
+	}{
+		{idA, "{strict: true}", string(exchange.DenyIncomplete), 1},
+		{idA, "{}", "true", 1},
+		{idA, "{strict: true, ignored_sheets: [乡镇]}", "true", 0},
+		{"城关镇", "{strict: true}", "true", 0},
+	} {
+		h := newHomes(t)
+		h.openExport(h.workbook(homesHeader+otherHomes(3, ""), func(f *excelize.File, _ string) error {
+			_, err := f.NewSheet("乡镇")
+			return errors.Join(err, f.SetSheetRow("乡镇", "A1", &[]string{"权利人证件", "坐落"}),
+				f.SetSheetRow("乡镇", "A2", &[]string{c.cell, "东街"}))
+		}), "sheet: Sheet1, contract: "+c.contract)
+		h.wantTotal(idA, noHome, c.want)
+		h.wantTotal(idNone, noHome, "true")
+		if doubts := h.Reports()[0].Profile.Doubts; len(doubts) != c.doubts {
+			t.Errorf("%+v: %v", c, doubts)
+		}
+	}
+}
+
+func TestAmountsInSeveralUnitsAreNotAdded(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	rows := homesHeader + idA + ",A1\n" + idA + ",A2"
+	h.openExport(h.workbook(rows, func(f *excelize.File, sheet string) (err error) {
+		for cell, code := range map[string]string{"C2": `0.00"亩"`, "C3": `0.00"㎡"`} {
+			style, styleErr := f.NewStyle(&excelize.Style{CustomNumFmt: &code})
+			err = errors.Join(err, styleErr, f.SetCellValue(sheet, cell, 2), f.SetCellStyle(sheet, cell, cell, style))
+		}
+		return err
+	}), "")
+	h.wantTotal(idA, "sum(area)<=60", string(exchange.DenyBadValue))
+	h.wantTotal(idA, noHome, "false")
 }

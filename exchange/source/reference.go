@@ -39,6 +39,8 @@ type acceptedRows struct {
 	Rows    int  `json:"rows"`           // of the last load that has passed
 	Peak    int  `json:"peak,omitempty"` // of the largest
 	ByOwner bool `json:"byOwner,omitempty"`
+	// SerialGaps is set once the owner has accepted a load whose serial numbers have gaps, or start above 1.
+	SerialGaps bool `json:"serialGaps,omitempty"`
 
 	Sealed  []byte           `json:"profile,omitempty"`
 	profile *profile.Profile // nil if there is none yet, or without keys
@@ -122,6 +124,7 @@ func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadSize) (err error) {
 	next := acceptedRows{Rows: size.rows, Peak: max(reference.Peak, reference.Rows, size.rows), values: size.values,
 		ByOwner: reference.ByOwner && reference.Rows == size.rows, Sealed: reference.Sealed, profile: reference.profile}
+	next.SerialGaps = reference.SerialGaps
 	if size.load != nil && (reference.profile != nil || reference.Sealed == nil) {
 		next.profile = cmp.Or(reference.profile, &profile.Profile{}).Raise(size.load.Profile)
 	}

@@ -56,9 +56,7 @@ func openHTML(c chunks, head []byte, o Options) (*Reader, error) {
 	if err = cmp.Or(scanErr, err); err != nil {
 		return nil, input.explain(err)
 	}
-	r := newReader(newHTMLScanner(*input, h), input, h)
-	r.mark = o.MarkBadCells
-	return r, nil
+	return newReader(newHTMLScanner(*input, h), input, h, o), nil
 }
 
 func newHTMLScanner(input decoder, h header) *htmlScanner {

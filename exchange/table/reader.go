@@ -46,6 +46,8 @@ type Options struct {
 	// whose cell format states another unit is a bad cell. The Reader adds the units that it finds in cell formats, so
 	// that the sheets of one table can share the map.
 	Units map[string]string
+	// Tally, if it is not nil, is given every row and total that Next passes.
+	Tally *Tally
 }
 
 // Row is one data row.
@@ -95,6 +97,7 @@ type Reader struct {
 	started  bool // a data row has been found below the header
 	inFooter bool // the previous row is a footer
 	notes    layoutNotes
+	tally    *Tally // may be nil
 	skipped  int
 	stated   []int
 	mark     bool // Options.MarkBadCells
@@ -182,12 +185,17 @@ func stream(c chunks, head []byte, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newReader(t, input, t.header), nil
+	return newReader(t, input, t.header, o), nil
 }
 
-func newReader(records scanner, input *decoder, h header) *Reader {
+func newReader(records scanner, input *decoder, h header, o Options) *Reader {
 	r := &Reader{records: records, input: input, header: h, used: map[int]bool{}, titles: map[string]bool{}}
 	r.notes = layoutNotes{units: map[string]bool{}, pages: map[int]bool{}}
+	r.mark = o.MarkBadCells
+	r.tally = o.Tally
+	if r.tally != nil {
+		r.tally.beginSheet(h)
+	}
 	for i, key := range h.keys {
 		r.used[i] = len(h.wanted) == 0 || slices.Contains(h.wanted, key)
 	}
@@ -232,6 +240,9 @@ func (r *Reader) Next() (Row, error) {
 			if r.err == io.EOF && r.book != nil {
 				r.notes.OtherSheets = r.book.otherSheets(r.header)
 			}
+			if r.err == io.EOF && r.tally != nil {
+				r.tally.endSheet(&r.notes, r.Layout())
+			}
 			break
 		}
 		var data bool
@@ -242,6 +253,9 @@ func (r *Reader) Next() (Row, error) {
 		}
 		if r.err = cmp.Or(r.err, r.retain(rec.Cells, data)); data && r.err == nil {
 			r.notes.addData(&rec)
+			if r.tally != nil {
+				r.tally.addRow(rec.Row)
+			}
 			return rec.Row, nil
 		}
 	}
@@ -283,21 +297,21 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		}
 	case above, !r.started && isUnitRow(rec.Cells) && !r.header.resembles(rec.Cells):
 		r.titles[rowKey(rec.Cells)] = true
-		r.skip(rec.Cells)
+		r.skip(rec.Row)
 		return false, nil
 	case r.header.resembles(rec.Cells):
 		if !r.header.repeatedBy(rec.Cells, !r.started) {
 			return false, exchange.Errorf("line %d: a second header differs from the one on line %d: "+
 				"export one table with one order of columns", rec.Line, r.header.line)
 		}
-		r.skip(rec.Cells)
+		r.skip(rec.Row)
 		return false, nil
 	case rec.note, isFooter(rec.Cells), r.inFooter && continuesFooter(rec.Cells):
 		r.inFooter = true
-		r.skip(rec.Cells)
+		r.skip(rec.Row)
 		return false, nil
 	case len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:
-		r.skip(rec.Cells)
+		r.skip(rec.Row)
 		return false, nil
 	case !r.started: // data without an identifier, or a second tier with new names
 		r.notes.addUnits(findUnits(statedUnit, plainText(strings.Join(rec.Cells, " "))))
@@ -335,8 +349,12 @@ func (r *Reader) markBadCells(rec *record) error {
 	return nil
 }
 
-func (r *Reader) skip(cells []string) {
+func (r *Reader) skip(row Row) {
+	cells := row.Cells
 	r.skipped++
+	if r.tally != nil {
+		r.tally.addSummary(row)
+	}
 	// A repeated column name says nothing new.
 	isName := func(cell string) bool { return r.header.known[fold(cell)] }
 	r.notes.addText(slices.DeleteFunc(slices.Clone(cells), isName))

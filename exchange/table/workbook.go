@@ -58,8 +58,9 @@ func openWorkbook(file io.ReaderAt, size int64, memory budget, o Options) (_ *Re
 	if err != nil {
 		return nil, exchange.Errorf("sheet %q: %w", chosen.name, cmp.Or(scanErr, err))
 	}
-	r := newReader(book.scanner(chosen), nil, h)
-	r.mark, r.book, r.cellCost = o.MarkBadCells, book, o.CellCost
+	r := newReader(book.scanner(chosen), nil, h, o)
+	r.book = book
+	r.cellCost = o.CellCost
 	r.units = newColumnUnits(book, chosen, h, o.Units)
 	return r, nil
 }

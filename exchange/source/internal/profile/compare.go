@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/table"
 )
 
 // remedy ends the format of every difference. Comparison.differs adds its arguments.
@@ -45,14 +46,18 @@ func (c Comparison) Partial() *exchange.Message {
 		was = &Profile{}
 	}
 	switch {
-	case now.Pages > 0 && now.Pages < now.StatedPages && was.Pages >= was.StatedPages:
-		return c.differs("the file has %d of its %d pages"+remedy, now.Pages, now.StatedPages)
-	case now.Truncated && !was.Truncated:
-		return c.differs("the file says that it shows only a part of the rows" + remedy)
+	case now.statedPart() != nil && was.statedPart() == nil:
+		return c.differs("%v"+remedy, now.statedPart())
 	case now.AtRowLimit && !was.AtRowLimit:
 		return c.differs("the file ends exactly at a spreadsheet's row limit" + remedy)
 	}
 	return nil
+}
+
+// statedPart returns what a file says about its missing pages or rows. Unlike Completeness, these fields are also in
+// the references that earlier releases have stored.
+func (l Layout) statedPart() *exchange.Message {
+	return table.Completeness{Pages: l.Pages, StatedPages: l.StatedPages, Truncated: l.Truncated}.Missing()
 }
 
 // Loss returns a sign that rows are missing. The rows that are present can still be trusted.

@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
+	"xinqiao/exchange/table"
 )
 
 const (
@@ -42,6 +43,8 @@ type Layout struct {
 	Pages, StatedPages      int
 	Unterminated, Truncated bool
 	AtRowLimit              bool // a sheet ends where a spreadsheet program must
+	Completeness            table.Completeness
+	UnreadSheets            []string `json:",omitempty"` // they have identifiers, but another header than OtherSheets have
 }
 
 // lastRow describes the row that an interrupted transfer would have cut.

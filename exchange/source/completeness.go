@@ -1,0 +1,74 @@
+package source
+
+import (
+	"slices"
+	"strconv"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/table"
+)
+
+// unsettled returns the signs of a partial export that the owner has not accepted. A register whose serial numbers
+// have had gaps in an accepted load will always have them.
+func unsettled(size loadSize, last acceptedRows) table.Completeness {
+	if size.load == nil || last.ByOwner && last.Rows == size.rows {
+		return table.Completeness{}
+	}
+	c := size.load.Completeness
+	if last.SerialGaps {
+		c.FirstSerial = 0
+		c.MissingSerials = 0
+	}
+	return c
+}
+
+func (s loadSize) hasSerialGaps() bool {
+	return s.load != nil && (s.load.Completeness.FirstSerial > 1 || s.load.Completeness.MissingSerials > 0)
+}
+
+// partialExport returns why an export is held as a part of its register, or nil. A mere doubt holds only a strict item.
+func (m *mapping) partialExport(size loadSize, last acceptedRows) *exchange.Message {
+	c := unsettled(size, last)
+	if missing := c.Missing(); missing != nil {
+		return m.withRemedy(missing, size)
+	}
+	if !m.contract.Strict {
+		return nil
+	}
+	if doubts := c.Doubts(); len(doubts) > 0 {
+		return m.withRemedy(doubts[0], size)
+	}
+	return nil
+}
+
+func (m *mapping) withRemedy(sign *exchange.Message, size loadSize) *exchange.Message {
+	return exchange.Messagef("%v: export all rows, or if the file is whole, run xinqiao source accept %s --rows %s",
+		sign, m.Item, strconv.Itoa(size.rows))
+}
+
+// withDoubts adds the open questions about an export's completeness to its report. They depend on what the owner has
+// accepted, so they are not cached with the index.
+func (m *mapping) withDoubts(r Report, size loadSize) Report {
+	if r.Profile == nil || size.load == nil {
+		return r
+	}
+	shown := *r.Profile
+	shown.Doubts = slices.Clip(shown.Doubts)
+	last, _ := m.counts.get(m.Item)
+	doubts := unsettled(size, last).Doubts()
+	if m.contract.Strict && len(doubts) > 0 {
+		doubts = doubts[1:] // the hold reports the first
+	}
+	for _, doubt := range doubts {
+		shown.Doubts = append(shown.Doubts, m.withRemedy(doubt, size))
+	}
+	if m.contract.Strict || !last.ByOwner || last.Rows != size.rows {
+		for _, sheet := range size.load.UnreadSheets {
+			shown.Doubts = append(shown.Doubts, exchange.Messagef("sheet %s has identifiers and is not read: "+
+				"give it the same header and list it under sheets in the contract, or list it under ignored_sheets",
+				sheet))
+		}
+	}
+	r.Profile = &shown
+	return r
+}

@@ -1,0 +1,43 @@
+package table
+
+import (
+	"io"
+
+	"xinqiao/exchange"
+)
+
+// UnreadSheets returns the names of a workbook's sheets that Options.Sheet leaves out. Without that option there are
+// none to report, because Open fails if a second sheet has identifiers.
+func (r *Reader) UnreadSheets() (names []string) {
+	if r.book == nil {
+		return nil
+	}
+	for _, s := range r.book.unread {
+		names = append(names, s.name)
+	}
+	return names
+}
+
+// ScanUnread calls visit with each row of an unread sheet that is not blank. The sheet needs no header.
+func (r *Reader) ScanUnread(name string, visit func(Row) error) error {
+	for _, s := range r.book.unread {
+		if s.name != name {
+			continue
+		}
+		for rows := r.book.scanner(s); ; {
+			rec, err := rows.scan()
+			if err == io.EOF {
+				break
+			} else if err != nil {
+				return exchange.Errorf("sheet %q: %w", name, err)
+			}
+			if isBlank(rec.Cells) {
+				continue
+			}
+			if err := visit(rec.Row); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
