@@ -107,3 +107,7 @@ var placeholder = regexp.MustCompile(`(?i)^(?:[-/—.\s]*|0|无|暂无|n/a|(?:00
 
 // isEmpty reports whether a cell is blank, or has what people and programs write in place of a blank.
 func isEmpty(cell string) bool { return placeholder.MatchString(normalize.Fold(cell)) }
+
+// MentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to look: such a
+// word is also part of 退役军人事务科.
+func MentionsEnd(text string) bool { return statusEndingWord.MatchString(fold(text)) }

@@ -21,8 +21,8 @@ var (
 	identifierWord = regexp.MustCompile(`的?(?:(?:公民|居民|有效)?(?:身份(?:证[件明]?)?|证件)(?:[号代编]码?号?)?|` +
 		`社会保障卡?号码?|社保卡?号码?|(?:统一)?(?:社会)?信用代码证?号?|(?:组织)?机构代码证?号?|纳税人识别号|税号|号码)|` +
 		`(?:(?:gm|jm)?sfz?j?(?:mh|h|hm|mhm)|sfz|zjhm?|zjbh|shbzhm?|tyshxydm|shxydm|xydm|zzjgdm|nsrsbh|aac002|aac147|uscc?|` +
-		`(?:unified)?(?:social)?creditcode|(?:national|identity|identification)?(?:id|identity|identifier)(?:card)?` +
-		`(?:no|num|number|code)?|(?:cert|certificate|card|document)(?:no|num|number)|number)$`)
+		`(?:unified)?(?:social)?creditcode|(?:national|citizen|identity|identification)?(?:id|identity|identifier)(?:card)?` +
+		`(?:no|num|number|code)?|(?:cert|certificate|card|citizen|document)(?:no|num|number)|number|^subject)$`)
 	nameWord  = regexp.MustCompile(`的?(?:姓名|名字)|(?:xm|aac003|(?:full|real)?name)$`)
 	titleNote = regexp.MustCompile(`1[58]位|必填|文本格式|文本|或者?|[和及]|^(?:data|result|record|row)`)
 
