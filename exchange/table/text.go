@@ -166,6 +166,7 @@ func (t *textTable) rejoin(from splitter, rec record) record {
 
 // swallowsRows reports whether a quoted cell of several lines is really rows between two stray quotes, which is
 // valid CSV. It is if it has an identifier in a column where this row has one, or in lines shaped like rows.
+// In a table without such identifiers, as a roster is, the shape must be exact.
 func (t *textTable) swallowsRows(cells []string) bool {
 	if len(cells) > 1 && t.quoted == len(cells) {
 		return false // the writer quotes every cell, so a swallowed row would have ended the quote
@@ -181,11 +182,15 @@ func (t *textTable) swallowsRows(cells []string) bool {
 		// Restore the positions that the parts would have without the quotes.
 		unquoted := strings.Repeat(delimiter, column) + cell + strings.Repeat(delimiter, max(0, len(cells)-column-1))
 		shaped, identified := 0, false
+		fitting := 0 // lines with exactly the cells of a row
 		for line := range strings.FieldsFuncSeq(unquoted, isLineEnd) {
 			parts := strings.Split(line, delimiter)
 			if len(parts) >= len(t.header.names) {
 				shaped++
 				identified = identified || slices.ContainsFunc(parts, isIdentifier)
+			}
+			if len(parts) == t.header.cells || len(parts) == len(t.header.names) {
+				fitting++
 			}
 			for i, part := range parts[:min(len(parts), len(cells))] {
 				if i != column && isIdentifier(part) && shortIdentifier.MatchString(fold(part)) && isIdentifier(cells[i]) {
@@ -193,7 +198,7 @@ func (t *textTable) swallowsRows(cells []string) bool {
 				}
 			}
 		}
-		if shaped > 1 && identified {
+		if shaped > 1 && identified || fitting > 1 && !slices.ContainsFunc(cells, isFullIdentifier) {
 			return true
 		}
 	}

@@ -131,8 +131,9 @@ func (im Import) person(r row, current people) (p Person, err error) {
 	if p.ID, err = operatorID(r.cell(idCell), current); err != nil {
 		return p, err
 	}
-	if p.left, err = hasLeft(r.cell(statusCell)); err != nil || p.left {
-		return p, err
+	p.left = r.left
+	if p.left {
+		return p, nil
 	}
 	old := cmp.Or(current.byID[p.ID], &Person{})
 	p.Name = strings.Join(strings.Fields(r.cell(nameCell)), " ")
@@ -189,34 +190,26 @@ func operatorID(cell string, current people) (exchange.Operator, error) {
 	}
 }
 
-// saysLeft reports whether a cell says that somebody has left, whatever its column is called.
-func saysLeft(cell string) bool {
-	return slices.Contains([]string{"离职", "已离职", "辞职", "退休", "已退休", "调离", "调出", "开除", "停用", "死亡",
-		"inactive", "left", "retired"}, strings.ToLower(fold(cell)))
-}
+// unitPunctuation matches the signs that offices have in their names, and that the ledger does not take in a unit's.
+var unitPunctuation = regexp.MustCompile(`(?: ?[-()\[\]【】〔〕《》“”"、] ?)+`)
 
-func hasLeft(status string) (bool, error) {
-	switch strings.ToLower(fold(status)) {
-	case "", "在职", "在岗", "在编", "试用", "试用期", "正常", "启用", "active":
-		return false, nil
-	}
-	if !saysLeft(status) {
-		return false, cli.Errorf("the status %q is unknown: write 在职 or 离职 (active or left)", status)
-	}
-	return true, nil
-}
-
+// unit writes 便民服务中心（东区） as 便民服务中心-东区.
 func (im Import) unit(cell string) (exchange.Unit, error) {
 	text := fold(cell)
-	if slices.Contains(im.Department, text) || slices.Contains([]string{"", "-", "—", "/", "无"}, text) {
+	isDepartment := func(name string) bool { return fold(name) == text }
+	if slices.ContainsFunc(im.Department, isDepartment) || slices.Contains([]string{"", "-", "—", "/", "无"}, text) {
 		return "", nil
 	}
-	if !exchange.Unit(text).Valid() {
+	unit := exchange.Unit(text)
+	if !unit.Valid() {
+		unit = exchange.Unit(strings.Trim(unitPunctuation.ReplaceAllString(text, "-"), "-"))
+	}
+	if !unit.Valid() {
 		return "", cli.Errorf(
 			"the unit %q is malformed: want 2 to 40 letters and digits, separated by single spaces, hyphens or dots",
 			cell)
 	}
-	return exchange.Unit(text), nil
+	return unit, nil
 }
 
 // roles reads a list of roles, each by its code or one of its names.

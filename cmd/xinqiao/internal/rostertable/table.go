@@ -4,7 +4,6 @@ package rostertable
 import (
 	"cmp"
 	"errors"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,7 +18,12 @@ import (
 const Ignored = "-"
 
 // Columns names the columns of a table. An empty name stands for the usual ones.
-type Columns struct{ ID, Name, Role, Unit, Status string }
+type Columns struct {
+	ID, Name, Role, Unit string
+	Status               string // may name several, separated by commas
+	// Unrelated are the columns that say nothing about who has left, whatever they seem to say.
+	Unrelated []string
+}
 
 // The positions of the columns in a row.
 const (
@@ -27,7 +31,6 @@ const (
 	nameCell
 	roleCell
 	unitCell
-	statusCell
 	cellsPerRow
 )
 
@@ -51,7 +54,6 @@ func (c Columns) list() [cellsPerRow]column {
 		{"--name-column", c.Name, "姓名,人员姓名,员工姓名,职工姓名,name,full name"},
 		{"--role-column", c.Role, "角色,系统角色,业务角色,role,roles"},
 		{"--unit-column", c.Unit, "单位,所属单位,所在单位,单位名称,工作单位,unit"},
-		{"--status-column", c.Status, "状态,人员状态,在职状态,在岗状态,员工状态,在职情况,是否在职,status"},
 	}
 }
 
@@ -59,6 +61,8 @@ func (c Columns) list() [cellsPerRow]column {
 type row struct {
 	line  int
 	cells [cellsPerRow]*string
+	all   []string // the cells of all columns
+	left  bool     // a status column says that the person no longer works here
 	err   error
 }
 
@@ -67,7 +71,8 @@ func (r row) cell(i int) string { return *cmp.Or(r.cells[i], new("")) }
 // readRows returns the data rows, or an error if the file says that some are missing.
 func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error) {
 	columns := c.list()
-	r, err := open(data, columns[idCell])
+	var tally table.Tally
+	r, err := open(data, columns[idCell], &tally)
 	if err != nil {
 		return nil, err
 	}
@@ -78,19 +83,21 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 			return nil, err
 		}
 	}
+	statuses, err := findStatuses(r, c, at[:])
+	if err != nil {
+		return nil, err
+	}
 	if err := checkOneSheet(data, r.Columns(), at[idCell]); err != nil {
 		return nil, err
 	}
 	err = tableinput.ForEachRow(cmd, r, func(in table.Row) error {
-		if at[statusCell] < 0 && c.Status != Ignored {
-			if err := refuseLeavers(r, in); err != nil {
-				return err
-			}
-		}
 		out := row{line: in.Line, err: in.Err}
+		for _, cell := range in.Cells {
+			out.all = append(out.all, normalize.Text(cell))
+		}
 		for i, position := range at {
 			if position >= 0 {
-				out.cells[i] = new(normalize.Text(in.Cells[position]))
+				out.cells[i] = &out.all[position]
 			}
 		}
 		rows = append(rows, out)
@@ -99,13 +106,16 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 	if err != nil {
 		return nil, err
 	}
-	return rows, checkWhole(r, len(rows))
+	if err := checkWhole(cmd, tally.Completeness(), len(rows)); err != nil {
+		return nil, err
+	}
+	return rows, statuses.apply(cmd, rows)
 }
 
 // checkOneSheet refuses a workbook in which another sheet has people too. Operators' IDs have no form by which a table
 // would recognise them, so it takes a second header beside theirs.
 func checkOneSheet(data []byte, headers []string, id int) error {
-	for i, header := range headers[:min(len(headers), cellsPerRow)] {
+	for i, header := range headers[:min(len(headers), cellsPerRow+1)] {
 		if i == id || header == "" {
 			continue
 		}
@@ -118,21 +128,10 @@ func checkOneSheet(data []byte, headers []string, id int) error {
 	return nil
 }
 
-// refuseLeavers keeps a status under an unknown header from being ignored, which would give access to those who left.
-func refuseLeavers(r *table.Reader, in table.Row) error {
-	for i, name := range r.Columns() {
-		if i < len(in.Cells) && saysLeft(in.Cells[i]) {
-			return cli.Hint(cli.Errorf("line %d: the column %q says that somebody has left", in.Line, name),
-				"name it with --status-column, or give - there to ignore it")
-		}
-	}
-	return nil
-}
-
 // open finds the header by the column of IDs.
-func open(data []byte, id column) (*table.Reader, error) {
+func open(data []byte, id column, tally *table.Tally) (*table.Reader, error) {
 	for _, name := range id.names() {
-		if r, err := tableinput.Open(data, []string{name}); err == nil || id.chosen != "" {
+		if r, err := tableinput.OpenTallied(data, []string{name}, tally); err == nil || id.chosen != "" {
 			return r, err
 		}
 	}
@@ -165,15 +164,15 @@ func (c column) find(r *table.Reader) (int, error) {
 	return found, nil
 }
 
-func checkWhole(r *table.Reader, rows int) error {
-	layout, stated := r.Layout(), r.StatedRows()
-	switch {
-	case rows == 0:
+func checkWhole(cmd *cobra.Command, c table.Completeness, rows int) error {
+	if rows == 0 {
 		return cli.Errorf("the table lists nobody")
-	case layout.Truncated || layout.Pages < layout.StatedPages:
-		return cli.Errorf("the file says that it has only a part of the rows: export all of them")
-	case len(stated) > 0 && slices.Max(stated) > rows:
-		return cli.Errorf("the file states %d rows, but has %d: export all of them", slices.Max(stated), rows)
+	}
+	if missing := c.Missing(); missing != nil {
+		return cli.Errorf("%w: export all rows, or correct what the file says", missing)
+	}
+	for _, doubt := range c.Doubts() {
+		cli.Notef(cmd, "check that the table is complete: %s\n", cli.Visible(cli.LocaleOf(cmd).Translate(doubt)))
 	}
 	return nil
 }

@@ -24,15 +24,21 @@ func Read(cmd *cobra.Command, path string) ([]byte, error) {
 
 // Open opens a table for a command that keeps all rows and has no sheet setting.
 func Open(data []byte, columns []string) (*table.Reader, error) {
-	r, err := table.Open(data, table.Options{Columns: columns, CellCost: 128})
+	return OpenTallied(data, columns, nil)
+}
+
+// OpenTallied is Open for a command that checks whether the table is complete.
+func OpenTallied(data []byte, columns []string, tally *table.Tally) (*table.Reader, error) {
+	r, err := table.Open(data, table.Options{Columns: columns, CellCost: 128, Tally: tally})
 	if errors.Is(err, table.ErrSheets) {
 		return nil, cli.Hint(table.ErrSheets, "put all rows on one sheet, or save the sheet you need as its own file")
 	}
 	return r, err
 }
 
-// ForEachRow calls fn with each data row, then reports skipped rows on standard error.
+// ForEachRow calls fn with each data row, then reports skipped and hidden rows on standard error.
 func ForEachRow(cmd *cobra.Command, r *table.Reader, fn func(table.Row) error) error {
+	hidden := 0
 	for {
 		row, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -44,6 +50,12 @@ func ForEachRow(cmd *cobra.Command, r *table.Reader, fn func(table.Row) error) e
 		if err != nil {
 			return err
 		}
+		if row.Hidden {
+			hidden++
+		}
+	}
+	if hidden > 0 {
+		cli.Notef(cmd, "hidden or filtered rows, which are read like the others: %d\n", hidden)
 	}
 	if n := r.Skipped(); n > 0 {
 		cli.Notef(cmd, "title, repeated header and totals rows skipped: %d\n", n)

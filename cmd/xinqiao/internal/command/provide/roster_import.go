@@ -47,7 +47,9 @@ commas or on several lines. Give - as a column's name to ignore that column.`,
 	flags.StringVar(&f.Columns.Name, "name-column", "", "column with the operators' names")
 	flags.StringVar(&f.Columns.Role, "role-column", "", "column with the operators' roles")
 	flags.StringVar(&f.Columns.Unit, "unit-column", "", "column with the operators' units")
-	flags.StringVar(&f.Columns.Status, "status-column", "", "column that says who has left")
+	flags.StringVar(&f.Columns.Status, "status-column", "", "column that says who has left, or several with commas")
+	flags.StringArrayVar(&f.Columns.Unrelated, "ignore-column", nil,
+		"column that does not say who has left, although it seems to (repeatable)")
 	flags.StringVar(&f.DefaultRoles, "role", "", "roles for those who have none")
 	flags.BoolVar(&f.KeepOthers, "keep-others", false, "keep the operators whom the table does not list")
 	flags.IntVar(&f.remove, "remove", 0, "confirm the `number` of operators to remove, if it is over a tenth")
