@@ -2383,6 +2383,27 @@ components:
               cause:
                 type: string
                 examples: [malformed, struck, no_id, damaged_id, rounded_id, other_document, real_id, no_name, damaged_name, names_differ]
+        notChecked:
+          type: integer
+          description: '`notSent`, and the people whose numbers are only in columns or on sheets that are not read. Absent if it is 0.'
+        hidden: {type: integer, description: The number of lines that a spreadsheet hides or filters out. They are read like the others.}
+        warnings:
+          type: array
+          description: Which parts of the file are not read, and why it may be incomplete. Show them before the officers sign.
+          items:
+            type: object
+            additionalProperties: false
+            required: [message, key]
+            properties:
+              message: {type: string, description: In English.}
+              key:
+                type: object
+                description: The message's format and its arguments, for translation.
+                additionalProperties: false
+                required: [key]
+                properties:
+                  key: {type: string}
+                  args: {type: array, items: {type: string}}
         chunks: {$ref: '#/components/schemas/Count'}
         chunksSent: {$ref: '#/components/schemas/Count'}
         admission: {$ref: '#/components/schemas/MatchAccess'}

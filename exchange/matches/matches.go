@@ -78,6 +78,10 @@ type Match struct {
 	Repeats  int       `json:"repeats"`  // lines that repeat a person on the roll
 	NotSent  int       `json:"notSent"`  // bad lines, whose people are not checked
 	BadLines []BadLine `json:"badLines"` // the first 100 of them
+	// NotChecked is NotSent and the people whose numbers are only in columns or on sheets that are not read.
+	NotChecked int       `json:"notChecked,omitempty"`
+	Hidden     int       `json:"hidden,omitempty"` // lines that a spreadsheet hides or filters out; they are read too
+	Warnings   []Warning `json:"warnings,omitempty"`
 
 	Chunks     int `json:"chunks"`
 	ChunksSent int `json:"chunksSent"`
@@ -130,6 +134,12 @@ type Problem struct {
 type BadLine struct {
 	Line  int   `json:"line"`
 	Cause Cause `json:"cause"`
+}
+
+// A Warning says which part of the file is not read, or why the file may be incomplete or misread.
+type Warning struct {
+	Message string            `json:"message"`
+	Key     *exchange.Message `json:"key"` // Message in translatable form; its arguments are strings
 }
 
 // A ConfirmForm says which ordinary request confirms a hit. The holder, purpose, matter, case, operator and statutes

@@ -7,6 +7,9 @@
 // always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
 // sheets but never the value of a data cell, so they can be logged.
 //
+// A Tally compares the rows with the counts, totals and serial numbers that the table states. Registers, rolls and
+// rosters all use it to recognise a partial export.
+//
 // Limits: Open takes at most 256 MiB. Stream takes a workbook of that size, or a text file of 8 GiB whose rows have
 // at most 16 MiB. A workbook has at most 512 MiB when unpacked, and a row at most 16,384 cells and 2 MiB.
 // Its sheets are streamed; its compressed shared strings, styles and merged ranges must fit in 64 MiB.

@@ -60,6 +60,15 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 	if p := m.Problem; p != nil {
 		cli.Printf(cmd, w, "problem\t%s\n", cli.Visible(p.Code))
 	}
+	if m.Hidden > 0 {
+		cli.Printf(cmd, w, "hidden lines\t%d; they are read like the others\n", m.Hidden)
+	}
+	if m.NotChecked > 0 {
+		cli.Printf(cmd, w, "people NOT checked\t%d\n", m.NotChecked)
+	}
+	for _, warning := range m.Warnings {
+		cli.Printf(cmd, w, "warning\t%s\n", cli.Visible(cli.LocaleOf(cmd).Field(warning.Message, warning.Key)))
+	}
 	if m.NotSent > 0 {
 		cli.Printf(cmd, w, "lines not sent\t%d; their people are NOT checked\n", m.NotSent)
 	}

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/matches"
 )
 
@@ -46,12 +47,16 @@ type matchView struct {
 	TooMany             bool // for every rule
 	Reloads             bool
 	Why, WhyUnconfirmed []explanation
+	Doubts              []lang.Text // the match's warnings
 	Lookups             []lookup
 	ConfirmedBy         string // the item's title
 }
 
 func (r clerk) show(m ownMatch) (err error) {
 	v := matchView{ownMatch: m, Matter: termsOf(r, r.words.Matters, m.Form.Matter)}
+	for _, warning := range m.Warnings {
+		v.Doubts = append(v.Doubts, r.backend.Translate(warning.Key))
+	}
 	v.Why = r.describe(m.Problem, m.State.Running())
 	// A page that reloads keeps its session alive, so it does not during an outage or a confirmation of days.
 	v.Reloads = m.State.Running() && m.Problem == nil && !r.URL.Query().Has("paused")

@@ -150,6 +150,11 @@ func (s *Service) create(ctx context.Context, r *record, data []byte) error {
 	r.Repeats = read.Repeats
 	r.NotSent = len(read.Bad)
 	r.BadLines = append([]matches.BadLine{}, read.Bad[:min(r.NotSent, shownBadLines)]...)
+	r.NotChecked = r.NotSent + read.Unread
+	r.Hidden = read.Hidden
+	for _, warning := range read.Warnings {
+		r.Warnings = append(r.Warnings, matches.Warning{Message: warning.Error(), Key: warning})
+	}
 	r.Roll = read.File.Subject(s.party.Engine, r.People).ID
 	if r.Authority, err = s.registerDuty(ctx, r, "duty", r.question(), dutyReads); err != nil {
 		return err

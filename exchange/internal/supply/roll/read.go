@@ -17,11 +17,14 @@ import (
 
 // A Roll is what was read from a table. Each data row is a person, a repeat or a bad line.
 type Roll struct {
-	File    File
-	Lines   []uint32 // on which each person of File first appears
-	Repeats int
-	Bad     []matches.BadLine // in order
-	Layout  matches.Layout    // with the columns that were read
+	File     File
+	Lines    []uint32 // on which each person of File first appears
+	Repeats  int
+	Bad      []matches.BadLine // in order
+	Layout   matches.Layout    // with the columns that were read
+	Hidden   int               // rows that a spreadsheet does not show; they are read like the others
+	Unread   int               // people who are only in other columns or on other sheets
+	Warnings []*exchange.Message
 }
 
 // entry is a row with a usable number and name.
@@ -38,6 +41,7 @@ type reader struct {
 	Roll
 	population exchange.Population
 	entries    []entry
+	bystanders bystanders
 	sawRounded bool // some number was certainly rounded
 	sawExact   bool // and some certainly was not
 }
@@ -53,7 +57,8 @@ func Load(file io.Reader) ([]byte, error) {
 
 // Read normalises and sorts the people in a CSV file or a workbook. It calls pause between rows.
 func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (Roll, error) {
-	s, err := open(data, l)
+	var tally table.Tally
+	s, err := open(data, l, p, &tally)
 	if err != nil {
 		return Roll{}, err
 	}
@@ -61,10 +66,20 @@ func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (R
 	l.IDColumn = normalize.Trim(s.Columns()[s.id])
 	l.NameColumn = normalize.Trim(s.Columns()[s.name])
 	r := reader{Roll: Roll{Layout: l}, population: p}
+	r.bystanders = bystanders{population: p, first: map[string]place{}, damaged: map[place]int{}}
 	if err := r.readRows(s, pause); err != nil {
 		return Roll{}, err
 	}
+	completeness := tally.Completeness()
+	if missing := completeness.Missing(); missing != nil { // the missing people would pass for checked
+		return Roll{}, invalid("/file", "%w: export all rows, or correct what the file says", missing)
+	}
 	r.finish()
+	r.Unread, r.Warnings = r.bystanders.report(r.File, s.titles, pause)
+	r.Warnings = append(r.Warnings, completeness.Doubts()...)
+	if doubt := s.doubtNames(); doubt != nil {
+		r.Warnings = append(r.Warnings, doubt)
+	}
 	switch {
 	case len(r.File) > MaxSize:
 		return Roll{}, tooLarge("the numbers and names take more than %d MiB: split the roll", MaxSize>>20)
@@ -82,7 +97,7 @@ func (r *reader) readRows(s sheet, pause func()) error {
 		row, err := s.Next()
 		switch {
 		case err == io.EOF:
-			return checkWhole(s.Layout())
+			return r.bystanders.addSheets(s.Reader, pause)
 		case err != nil:
 			return invalid("/file", "%w", err)
 		case rows == exchange.MaxRoll:
@@ -94,16 +109,12 @@ func (r *reader) readRows(s sheet, pause func()) error {
 		if cause := r.add(row, s); cause != "" {
 			r.Bad = append(r.Bad, matches.BadLine{Line: row.Line, Cause: cause})
 		}
+		if row.Hidden {
+			r.Hidden++
+		}
+		r.bystanders.addRow(row, s.id)
 		pause()
 	}
-}
-
-// checkWhole refuses a partial export, whose missing people would pass for checked.
-func checkWhole(l table.Layout) error {
-	if l.Truncated || l.Pages < l.StatedPages {
-		return invalid("/file", "the file says that rows or pages are left out: export all of them")
-	}
-	return nil
 }
 
 // add keeps a row, or returns why it cannot be sent.

@@ -2,11 +2,14 @@ package roll
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/xuri/excelize/v2"
 
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
@@ -94,13 +97,17 @@ func TestValidNumberInARoundedColumn(t *testing.T) {
 func TestRefusalsNameTheirCause(t *testing.T) {
 	row := first + ",张三\n"
 	for want, text := range map[string]string{
-		"is empty":             "",
-		"no data rows":         "身份证号,姓名\n",
-		"each person's name":   "身份证号,单位\n" + row,
-		"1 (男方身份证号), 2 (女":     "男方身份证号,女方身份证号,姓名\n" + second + "," + row,
-		"may have rounded":     "身份证号,姓名\n9.90101E+17,张三\n",
-		"pages are left out":   "身份证号,姓名\n" + row + "第1页/共5页\n",
-		"more than 1000000 li": "身份证号,姓名\n" + strings.Repeat(row, exchange.MaxRoll+1),
+		"is empty":                  "",
+		"no data rows":              "身份证号,姓名\n",
+		"each person's name":        "身份证号,单位\n" + row,
+		"1 (男方身份证号), 2 (女":          "男方身份证号,女方身份证号,姓名\n" + second + "," + row,
+		"may have rounded":          "身份证号,姓名\n9.90101E+17,张三\n",
+		"1 of its 5 pages":          "身份证号,姓名\n" + row + "第1页/共5页\n",
+		"states 120 rows":           "名册（共120人）\n身份证号,姓名\n" + row,
+		"1 (代领人身份证号) may be":        "代领人身份证号,姓名\n" + row,
+		"1 (领款身份证号) may be":         "领款身份证号,姓名,id\n" + first + ",张三,1\n",
+		"no title says whose names": "身份证号,经办人姓名\n" + row,
+		"more than 1000000 li":      "身份证号,姓名\n" + strings.Repeat(row, exchange.MaxRoll+1),
 	} {
 		if _, err := read(text); !strings.Contains(fmt.Sprint(err), want) || strings.Contains(err.Error(), first) {
 			t.Errorf("want %q, got %v", want, err)
@@ -116,6 +123,50 @@ func TestTwoColumnsOfPeopleNeedAChoice(t *testing.T) {
 	r, err := Read([]byte(text), matches.Layout{IDColumn: "身份证号2", NameColumn: "4"}, exchange.Real, noPause)
 	if people := maps.Collect(r.File.People(noPause)); !maps.Equal(people, map[string]string{second: "李四"}) {
 		t.Errorf("got %v: %v", people, err)
+	}
+}
+
+func TestPeopleWhoAreNotRead(t *testing.T) {
+	rows := "\n" + first + ",张三," + second + ",李四\n"
+	for _, c := range []struct {
+		text    string
+		layout  matches.Layout
+		unread  int
+		warning string
+	}{
+		{"身份证号,姓名,身份证号,姓名" + rows, matches.Layout{IDColumn: "1", NameColumn: "2"}, 1, "column 3 (身份证号) is not"},
+		{"身份证号,姓名,代领人身份证号,代领人" + rows, matches.Layout{}, 1, "column 3 (代领人身份证号) is not"},
+		{"身份证号,姓名,代领人身份证号,代领人" + rows + second + ",李四,,", matches.Layout{}, 0, "[]"},
+		{"身份证号,姓名,备注\n" + first + ",张三,另有" + second, matches.Layout{}, 1, "column 3 (备注) is not"},
+		{"身份证号,姓名,脱敏\n" + first + ",张三," + first[:6] + "********" + first[14:], matches.Layout{}, 0, "[]"},
+		{"序号,身份证号,姓名\n7," + first + ",张三", matches.Layout{}, 0, "serial numbers start at 7"},
+		{"代领人身份证号,姓名\n" + first + ",张三", matches.Layout{IDColumn: "1", NameColumn: "2"}, 0, "different people"},
+	} {
+		r, err := Read([]byte(c.text), c.layout, exchange.Real, noPause)
+		if err != nil || r.Unread != c.unread || !strings.Contains(fmt.Sprint(r.Warnings), c.warning) {
+			t.Errorf("%q: %d unread, %v: %v", c.text, r.Unread, r.Warnings, err)
+		}
+	}
+	_, err := Read([]byte("身份证号,姓名,代领人身份证号,代领人"+rows), matches.Layout{NameColumn: "4"}, exchange.Real, noPause)
+	if !strings.Contains(fmt.Sprint(err), "names of other people") {
+		t.Errorf("an agent's name: %v", err)
+	}
+}
+
+func TestOtherSheetsAndHiddenRowsAreCounted(t *testing.T) {
+	f := excelize.NewFile()
+	_, err := f.NewSheet("河东镇")
+	err = errors.Join(err, f.SetSheetRow("Sheet1", "A1", &[]string{"身份证号", "姓名"}),
+		f.SetSheetRow("Sheet1", "A2", &[]string{first, "张三"}), f.SetRowVisible("Sheet1", 2, false),
+		f.SetSheetCol("河东镇", "B3", &[]string{first, second, second}))
+	data, writeErr := f.WriteToBuffer()
+	if err := errors.Join(err, writeErr); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Read(data.Bytes(), matches.Layout{Sheet: "Sheet1"}, exchange.Real, noPause)
+	if err != nil || len(r.Lines) != 1 || r.Hidden != 1 || r.Unread != 1 ||
+		!strings.Contains(fmt.Sprint(r.Warnings), "sheet 河东镇 is not read") {
+		t.Errorf("%+v: %v", r, err)
 	}
 }
 
