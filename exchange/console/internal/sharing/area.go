@@ -58,8 +58,13 @@ func Area(d Deps) *web.Area {
 		a.Form("/console/approvals/uploads/{id}", web.Approvers, u.show, u.decide)
 		a.Tasks(web.Approvers, u.tasks)
 	}
+	if withdrawer, ok := d.Items.(itemWithdrawer); ok && d.CanSign {
+		w := withdrawalPages{c, withdrawer}
+		a.Form("/console/items/withdraw/{item...}", web.Approvers, w.show, w.sign)
+	}
 	if d.Items != nil {
 		a.Page(web.Provide, "loads.title", "/console/loads", readers, c.loadsPage)
+		a.Handle("GET /console/loads/unused", readers, c.unusedUploadsPage)
 	}
 	if d.Approvals != nil && d.CanSign {
 		c.addApprovals(a)

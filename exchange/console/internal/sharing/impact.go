@@ -32,8 +32,43 @@ func (c *pages) breakageOf(r *web.Request, change approval.Change) (*breakage, e
 		return nil, nil
 	}
 	uses, err := finder.Breaks(r.Context(), change)
-	if err != nil || len(uses) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	return c.describeBreakage(r, uses)
+}
+
+// itemBreakage returns what breaks if an item's entry is replaced by next, or if the item is withdrawn.
+func (c *pages) itemBreakage(r *web.Request, item exchange.Item, next ...exchange.CatalogueItem) (*breakage, error) {
+	finder, ok := c.Items.(itemWithdrawer)
+	if !ok {
+		return nil, web.NotFound()
+	}
+	uses, err := finder.Breaks(r.Context(), item, next...)
+	if err != nil {
+		return nil, err
+	}
+	return c.describeBreakage(r, uses)
+}
+
+// statementFields returns pairs for itemStatement. b may be nil.
+func (b *breakage) statementFields(r *web.Request) (pairs []string) {
+	if b == nil {
+		return nil
+	}
+	for _, line := range b.Lines {
+		pairs = append(pairs, "breaks", line)
+	}
+	if b.More > 0 {
+		pairs = append(pairs, "breaks", r.T("approvals.breaks.more", b.More))
+	}
+	return pairs
+}
+
+// describeBreakage returns nil if nothing breaks.
+func (c *pages) describeBreakage(r *web.Request, uses []impact.Use) (*breakage, error) {
+	if len(uses) == 0 {
+		return nil, nil
 	}
 	shown := uses[:min(len(uses), maxBroken)]
 	lines, err := c.describeUses(r, shown)

@@ -31,8 +31,9 @@ const ownItemAddress, itemDraftAddress = "/console/items/view/", "/console/items
 
 type ownItemsView struct {
 	offer.Overview
-	Item  offer.Item
-	Pager web.Pager
+	Item    offer.Item
+	Pager   web.Pager
+	Waiting []uploadView // of Item
 }
 
 func (c *pages) ownItems(r *web.Request, item string) (v ownItemsView, err error) {
@@ -56,6 +57,10 @@ func (c *pages) ownItemsPage(r *web.Request) error {
 
 func (c *pages) itemTasks(r *web.Request) (tasks []web.Task, err error) {
 	v, err := c.ownItems(r, "")
+	if err != nil {
+		return nil, err
+	}
+	waiting, err := c.uploads(r)
 	const maxSourceTasks = 10 // more would bury the other tasks; the list of items shows all
 	for _, item := range v.Items {
 		title, address := itemTitle(r, item.CatalogueItem), ownItemAddress+string(item.Item)
@@ -63,6 +68,14 @@ func (c *pages) itemTasks(r *web.Request) (tasks []web.Task, err error) {
 		missing := state == "missing" && item.Sharing != exchange.NotShared && len(tasks) < maxSourceTasks
 		if missing || state == "held" || state == "failed" && item.Export {
 			tasks = append(tasks, web.Task{Kind: r.T("items.task"), Title: r.T("items.task."+state, title),
+				Address: address})
+		}
+		revised := slices.ContainsFunc(waiting, func(u uploadView) bool {
+			return u.Item == item.Item && u.Revision != nil && u.Stage == "half"
+		})
+		open := len(item.Report.Questions) + len(item.Report.Profile.Doubts)
+		if open > 0 && !revised { // otherwise the revision is the task
+			tasks = append(tasks, web.Task{Kind: r.T("items.contract"), Title: r.T("items.task.questions", title, open),
 				Address: address})
 		}
 		if item.Recall != nil && item.Recall.Signed != r.Role {
@@ -75,6 +88,10 @@ func (c *pages) itemTasks(r *web.Request) (tasks []web.Task, err error) {
 
 func (c *pages) ownItemPage(r *web.Request) error {
 	v, err := c.ownItems(r, cmp.Or(r.PathValue("item"), "-"))
+	if err == nil {
+		v.Waiting, err = c.uploads(r)
+		v.Waiting = slices.DeleteFunc(v.Waiting, func(u uploadView) bool { return u.Item != v.Item.Item })
+	}
 	return r.Render("items_view", v, err)
 }
 
@@ -85,6 +102,8 @@ func (c *pages) maintainItem(r *web.Request) error {
 		return err
 	case r.Form.Has("rename"):
 		return c.setKeywords(r, v.Item.Item)
+	case r.Form.Has("answer"):
+		return revisionPages{c}.answer(r, v.Item)
 	case r.Form.Has("accept"):
 		return c.acceptItem(r, v.Item)
 	}

@@ -30,6 +30,7 @@ type loadsView struct {
 	Titles    map[exchange.Item]string
 	Pager     web.Pager
 	MayRecall bool
+	Unused    int // uploads that never came into force
 }
 
 func (c *pages) loadsPage(r *web.Request) error {
@@ -42,7 +43,33 @@ func (c *pages) loadsPage(r *web.Request) error {
 		v.Titles[e.Item] = names.Names(r, "item", string(e.Item))
 	}
 	v.Title = v.Titles[item]
-	return r.Render("loads", v, err)
+	unused, unusedErr := c.unusedUploads(r)
+	v.Unused = len(unused)
+	return r.Render("loads", v, cmp.Or(err, unusedErr))
+}
+
+// unusedUploadLister is an optional part of Items.
+type unusedUploadLister interface {
+	UnusedUploads(context.Context) ([]offer.UnusedUpload, error)
+}
+
+func (c *pages) unusedUploads(r *web.Request) ([]offer.UnusedUpload, error) {
+	if lister, ok := c.Items.(unusedUploadLister); ok {
+		return lister.UnusedUploads(r.Context())
+	}
+	return nil, nil
+}
+
+type unusedUploadsView struct {
+	Uploads []offer.UnusedUpload
+	Pager   web.Pager
+}
+
+func (c *pages) unusedUploadsPage(r *web.Request) error {
+	list, err := c.unusedUploads(r)
+	var v unusedUploadsView
+	v.Uploads, v.Pager = web.Paginate(r, list)
+	return r.Render("loads_unused", v, err)
 }
 
 // recallOfLoad reads the form's load, which takes the place of a period.

@@ -26,9 +26,10 @@ type Overview struct {
 // An Item is a catalogue entry with the state of its source.
 type Item struct {
 	*exchange.CatalogueItem
-	Report Report
-	Export bool    // it is read from a file
-	Recall *Recall // that waits for its second signature
+	Report   Report
+	Export   bool    // it is read from a file
+	Database bool    // it is read from a database
+	Recall   *Recall // that waits for its second signature
 }
 
 // A Report is a source.Report for officers.
@@ -42,6 +43,13 @@ type Report struct {
 	Hold      lang.Text // the note that says why it is held
 	Findings  []Finding
 	Profile   Profile
+	Questions []Question // those of Profile, for the item's page
+}
+
+// WithoutQuestions returns the report for a page that asks the open questions itself.
+func (r Report) WithoutQuestions() Report {
+	r.Profile.Questions = nil
+	return r
 }
 
 // A Profile is a source.Profile for officers.
@@ -50,6 +58,7 @@ type Profile struct {
 	Notes     []lang.Text
 	Contract  []lang.Text
 	Questions []lang.Text // that the contract leaves open
+	Doubts    []lang.Text // open points that a yes or a no does not settle
 }
 
 // A ColumnProfile describes a column without its rare values.
@@ -60,15 +69,23 @@ type ColumnProfile struct {
 
 // A Question is answered with yes or no in the field meaning-Number.
 type Question struct {
-	Number int
-	Text   lang.Text
+	Number   int
+	Text     lang.Text
+	Proposed string // yes, no or empty
 }
 
 // A Finding is an irregular row or cell.
 type Finding struct {
 	Line          int
+	MoreLines     []uint64 // with the same finding
 	Kind, Column  string
 	Cause, Remedy lang.Text
+	Control       string // if set, it names the console's text that takes the place of Remedy
+}
+
+// Lines returns the finding's lines, as in "2-13, 40".
+func (f Finding) Lines() string {
+	return signing.Ranges(append([]uint64{uint64(f.Line)}, f.MoreLines...))
 }
 
 // A Recall has one of its two signatures.
@@ -78,7 +95,7 @@ type Recall struct {
 	Due    time.Time
 }
 
-// An Upload is an export with one of its two signatures.
+// An Upload is an export, or else a revision, with one of its two signatures.
 type Upload struct {
 	ID       string
 	Item     exchange.Item
@@ -90,6 +107,9 @@ type Upload struct {
 	Returned *Act
 	Due      time.Time
 	Outdated bool // the data in force or a mapping has changed since the check
+
+	Revision    *Revision    `json:",omitempty"` // then there is no file
+	Differences []Difference `json:",omitempty"` // of each item; set only after an audited read
 }
 
 // An Act is an administrator's signed decision.
@@ -143,8 +163,9 @@ type Column struct {
 // A Change is a complete draft. Apply carries it out, unless the node's files have changed meanwhile.
 type Change struct {
 	Draft
-	Entry exchange.CatalogueItem
-	Apply func(context.Context, signing.Signed) error
+	Entry    exchange.CatalogueItem
+	Revision *Revision // of a published item; the signature is then the first of two
+	Apply    func(context.Context, signing.Signed) error
 }
 
 // A Refusal is an error that an officer can act on.

@@ -167,11 +167,7 @@ func (s *simulation) deliverBadExport(st step) {
 	s.deliverChange(st.record())
 	defer s.deliverChange(st.record())
 	text := withoutRows(s.damagedExport(st.item, n), st.person.id)
-	owner, draft := s.checkUpload(st.item, text)
-	if !strings.Contains(draft.text(), "While it is held") {
-		s.violate(truthful, "as an upload, its signers would see no hold", draft)
-	}
-	owner.post(draft.path, url.Values{"discard": {""}}).ok()
+	s.tryUpload(st.item, text)
 	s.deliver(st.item, text)
 	s.askOnce(st)
 	if last := s.checkLastEntry(st.item, exchange.LoadDelivered); !last.Held {
@@ -192,11 +188,31 @@ func (s *simulation) deliverBadExport(st step) {
 	s.askNow(st)
 }
 
+// tryUpload has the owner discard a damaged export twice: before signing it, and after signing it and seeing its hold.
+func (s *simulation) tryUpload(it item, text string) {
+	owner, draft := s.checkUpload(it, text)
+	owner.post(draft.path, url.Values{"discard": {""}}).ok()
+	address := s.submitUpload(it, text)
+	owner = s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
+	if shown := owner.get(address).ok(); !strings.Contains(shown.text(), "While it is held") {
+		s.violate(truthful, "as an upload, its signers would see no hold", shown)
+	}
+	owner.post(address, url.Values{"step": {"discard"}}).ok()
+	unused := s.officer(it.holder, string(exchange.AuditAdmin)).logIn().get("/console/loads/unused").ok()
+	if !strings.Contains(unused.body, hashOf(text)) {
+		s.violate(recorded, "the auditor does not see a discarded upload", unused)
+	}
+}
+
 // checkUpload has the owner upload an export, and returns the draft's page.
 func (s *simulation) checkUpload(it item, text string) (*browser, page) {
 	owner := s.officer(it.holder, string(exchange.OwnerAdmin)).logIn()
 	asOf := url.Values{"as-of": {s.Now().In(exchange.Zone()).Format("2006-01-02T15:04")}}
-	return owner, owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
+	draft := owner.upload("/console/items/new?replaces="+it.name, asOf, "file", text).ok()
+	if strings.Contains(draft.text(), "subjects are gone") || strings.Contains(draft.text(), "Subjects removed") {
+		s.violate(recorded, "an unsigned upload is compared with the subjects in force", draft)
+	}
+	return owner, draft
 }
 
 // submitUpload gives an export the owner's signature, and returns the address at which the second signer finds it.
@@ -209,7 +225,7 @@ func (s *simulation) submitUpload(it item, text string) string {
 	if _, done := owner.collect(owner.post(waiting.path, url.Values{"step": {"sign"}})); done {
 		s.violate(twoSign, "one administrator has signed an upload twice", it)
 	}
-	return owner.get("/console/approvals").first(`href="(/console/approvals/uploads/\w+)"`)
+	return owner.get("/console/approvals").first(`href="(` + waiting.path + `)"`)
 }
 
 // uploadExport replaces a register in the console. Sometimes a host is lost between the signatures, or after them.

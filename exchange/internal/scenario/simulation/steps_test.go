@@ -65,6 +65,8 @@ func actions() []action {
 		{"deliver a bad export", 2, (*s).deliverBadExport, nil},
 		{"upload an export", 2, (*s).uploadExport, nil},
 		{"put an export back", 1, (*s).putExportBack, nil},
+		{"answer a question", 1, (*s).answerQuestion, nil},
+		{"withdraw an item", 1, (*s).withdrawItem, nil},
 		{"issue", 10, (*s).issue, []string{"twice"}},
 		{"revoke", 4, (*s).revoke, []string{"twice"}},
 		{"watch", 3, (*s).watch, nil},

@@ -52,6 +52,13 @@ func (r *Recorder) Approve(ctx context.Context, items []exchange.Item, x Export,
 	return install()
 }
 
+// ApproveContract names the signers in the entry of an item's new contract, if that is recorded before done is called.
+func (r *Recorder) ApproveContract(item exchange.Item, by []string) (done func()) {
+	s := r.state(item)
+	s.signers.Store(&by)
+	return func() { s.signers.Store(nil) }
+}
+
 // upload returns the upload that is in force or about to be, or the zero Export.
 func (r *Recorder) upload(item exchange.Item, last entry) (Export, error) {
 	switch a, err := r.approval(item, last); {

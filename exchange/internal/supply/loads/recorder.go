@@ -62,6 +62,7 @@ type state struct {
 	serving    atomic.Pointer[serving]
 	doubt      atomic.Pointer[doubt]
 	reinstated atomic.Bool
+	signers    atomic.Pointer[[]string] // see ApproveContract
 }
 
 // serving is data that is known to be that of an entry.
@@ -165,7 +166,8 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 	case isExport && last.Held && !now.Held && now.Contract == last.Contract: // a restore has lost the reference
 		return r.refuse(last, now)
 	case now.Contract != last.Contract:
-		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadContract))
+		by := *cmp.Or(r.state(item).signers.Load(), new([]string))
+		return r.commit(ctx, last, now, sameLoad(item, last, now, exchange.LoadContract, by...))
 	}
 	r.serve(last, now)
 	return nil

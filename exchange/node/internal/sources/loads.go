@@ -105,6 +105,20 @@ func (s *Set) Reread(ctx context.Context, item exchange.Item) (source.Report, er
 	return source.Report{}, source.ErrResting
 }
 
+// CompareExport is source.Department.CompareExport. It fails if the export at hand may not be the one in force.
+func (s *Set) CompareExport(ctx context.Context, item exchange.Item, path string, hash gm.Digest) (
+	source.Difference, error) {
+	if doubt := s.Loads.Doubt(item); doubt != nil {
+		return source.Difference{}, doubt
+	}
+	now, done, err := s.take()
+	if err != nil {
+		return source.Difference{}, err
+	}
+	defer done()
+	return now.CompareExport(ctx, item, path, hash)
+}
+
 // mapping is how an item is configured.
 type mapping struct {
 	contract gm.Digest // of all its settings

@@ -1,8 +1,8 @@
 // Package itemdesk carries out what administrators decide in the console about their department's items: it shares a
-// new one, replaces an export, accepts a shrunken source and collects a recall's signatures.
+// new one, revises or withdraws one, replaces an export, accepts a shrunken source and collects a recall's signatures.
 //
-// A draft lives in memory, and its upload in the data directory. Neither survives a restart, but an export with its
-// first signature does. The node's files change only in the functions that take a signature.
+// A draft lives in memory, and its upload in the data directory. Neither survives a restart, but an export or a
+// revision with its first signature does. The node's files change only in the functions that take a signature.
 package itemdesk
 
 import (
@@ -35,11 +35,15 @@ type Config struct {
 	Sources   *sources.Set
 	Recalls   *recall.Service
 	Records   *records.DB
+	Audit     func(context.Context, exchange.Viewing) error // records an audited read
 }
 
 // Desk implements console.Items. It is safe for concurrent use.
 type Desk struct {
 	Config
+	revisions
+	withdrawals
+	uploadAudit
 	statements records.Table[signing.Signed]
 	halfSigned records.Table[map[exchange.Item]halfSigned]
 	uploads    records.Table[[]byte] // see waitingUploads
@@ -50,6 +54,9 @@ type Desk struct {
 // New returns a Desk, and deletes the uploads that an earlier process has left.
 func New(c Config) (*Desk, error) {
 	d := &Desk{Config: c}
+	d.revisions = revisions{d}
+	d.withdrawals = withdrawals{d}
+	d.uploadAudit = uploadAudit{d}
 	d.statements = records.NewTable[signing.Signed](c.Records, "statement", records.Indefinite, records.Kept)
 	d.halfSigned = records.NewTable[map[exchange.Item]halfSigned](c.Records, "statement", records.Indefinite,
 		records.Kept)
@@ -77,7 +84,7 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 				report.State = "missing"
 			}
 			o.Items = append(o.Items, offer.Item{CatalogueItem: l.CatalogueItem, Report: report,
-				Export: export, Recall: waiting[l.Item].shown})
+				Export: export, Database: configs[r.Source].Database != nil, Recall: waiting[l.Item].shown})
 		}
 	}
 	o.Databases = slices.DeleteFunc(slices.Sorted(maps.Keys(configs)),

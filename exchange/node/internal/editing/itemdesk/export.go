@@ -15,20 +15,15 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
-	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 )
 
-// checkExport reads an upload as each item would that is read from the file it replaces.
+// checkExport prepares an upload that replaces an export for its first signature.
 func (d *Desk) checkExport(ctx context.Context, w *draft) error {
-	cfg := d.Host.Config
-	cfg.Sources = d.Sources.Configs()
-	paths := sources.ExportPaths(cfg)
-	path := paths[w.Replaces]
-	own, err := d.Overview(ctx, "", "")
-	i := slices.IndexFunc(own.Items, func(item offer.Item) bool { return item.Item == w.Replaces })
-	if err != nil || path == "" || i < 0 {
-		return errors.Join(err, offer.Refuse("changed", ""))
+	path := d.exportPaths()[w.Replaces]
+	entry, err := d.publishedEntry(ctx, w.Replaces)
+	if err != nil || path == "" {
+		return cmp.Or(err, offer.Refuse("changed", ""))
 	}
 	d.Sources.RecordLoads(ctx)
 	last, err := d.Sources.DataTime(ctx, w.Replaces)
@@ -47,40 +42,80 @@ func (d *Desk) checkExport(ctx context.Context, w *draft) error {
 	} else if err := os.WriteFile(w.path+".sm3", []byte(w.Sum), 0o600); err != nil {
 		return err
 	}
-	for _, item := range own.Items {
-		for name, c := range cfg.Sources {
-			if err == nil && paths[item.Item] == path && c.Tables != nil && c.Tables.Items[item.Item].File != "" {
-				err = d.checkItem(ctx, w, *item.CatalogueItem, name, c)
-			}
-		}
-	}
-	w.final = new(d.change(w, *own.Items[i].CatalogueItem, func(ctx context.Context, s signing.Signed) error {
+	// Without keys, only the number of rows is compared with the data in force. See uploadAudit for the rest.
+	w.Reports, err = d.readUpload(ctx, w, source.ReadRowCounts(d.Host.Config.Vault))
+	w.final = new(d.change(w, entry, func(ctx context.Context, s signing.Signed) error {
 		return d.submitUpload(ctx, w, base, s)
 	}))
 	return err
 }
 
-func (d *Desk) checkItem(ctx context.Context, w *draft, item exchange.CatalogueItem, name string,
-	c source.Config) error {
-	cfg, t := d.Host.Config, c.Tables.Items[item.Item]
-	c.Tables = &source.Tables{Dir: w.dir, Items: map[exchange.Item]source.Table{item.Item: t}}
-	// With the keys, the upload is compared with the item's reference, so that the signers see any hold.
-	office := source.Office{Items: []exchange.CatalogueItem{item}, Engine: d.Party.Engine, Clock: d.Host.Clock,
-		Population: cfg.Population, IndexDir: cfg.Data,
-		RowCounts: source.ReadRowCounts(cfg.Vault).WithKeys(d.Host.ID.Keys)}
+// publishedEntry refuses an item that is not on the ledger.
+func (d *Desk) publishedEntry(ctx context.Context, item exchange.Item) (exchange.CatalogueItem, error) {
+	listed, err := d.Party.Listed(ctx)
+	for _, l := range listed {
+		if l.Holder == d.Party.Self && l.Item == item {
+			return *l.CatalogueItem, nil
+		}
+	}
+	return exchange.CatalogueItem{}, cmp.Or(err, offer.Refuse("changed", ""))
+}
+
+// entriesOfExport returns the published items that are read from an item's export.
+func (d *Desk) entriesOfExport(ctx context.Context, item exchange.Item) (entries []exchange.CatalogueItem, err error) {
+	items := d.sameFile(item)
+	listed, err := d.Party.Listed(ctx)
+	for _, l := range listed {
+		if l.Holder == d.Party.Self && slices.Contains(items, l.Item) {
+			entries = append(entries, *l.CatalogueItem)
+		}
+	}
+	if entries == nil {
+		return nil, cmp.Or(err, offer.Refuse("changed", ""))
+	}
+	return entries, err
+}
+
+// readUpload reads an upload as each item would that is read from the file it replaces.
+func (d *Desk) readUpload(ctx context.Context, w *draft, counts *source.RowCounts) (reports []offer.Report, err error) {
+	entries, err := d.entriesOfExport(ctx, w.Replaces)
+	for _, entry := range entries {
+		settings, err := d.settingsOf(entry.Item)
+		if err != nil {
+			return nil, err
+		}
+		settings.Config.Tables.Dir = w.dir
+		report, err := d.try(ctx, entry, settings, counts)
+		if err != nil {
+			return nil, err
+		}
+		shown := describe(report, true)
+		shown.Title = lang.Text{ZH: entry.Title, EN: entry.TitleEN}
+		reports = append(reports, shown)
+	}
+	return reports, err
+}
+
+// try reads an item's data with settings that are not in use.
+func (d *Desk) try(ctx context.Context, entry exchange.CatalogueItem, s itemSettings, counts *source.RowCounts) (
+	source.Report, error) {
+	office := source.Office{Items: []exchange.CatalogueItem{entry}, Engine: d.Party.Engine, Clock: d.Host.Clock,
+		Population: d.Host.Config.Population, IndexDir: d.Host.Config.Data, RowCounts: counts}
 	var trial source.Department
-	if err := trial.Attach(name, c, office); err != nil {
-		return err
+	if err := cmp.Or(d.Sources.CheckLogin(ctx, s.Source), trial.Attach(s.Source, s.Config, office)); err != nil {
+		return source.Report{}, errors.Join(err, trial.Close())
 	}
 	_ = trial.Probe(ctx) // the report has its error
-	reports := trial.Reports()
-	err := trial.Close()
-	if reports[0].Error != "" { // only text, so the table is read again for an error that can be translated
-		columns := append(slices.Sorted(maps.Values(t.Fields)), t.Subject)
-		return cmp.Or(itemdraft.CheckTable(w.path, t, columns), errors.New(reports[0].Error))
+	report := trial.Reports()[0]
+	if err := trial.Close(); report.Error == "" {
+		return report, err
 	}
-	report := describe(reports[0], true)
-	report.Title = lang.Text{ZH: item.Title, EN: item.TitleEN}
-	w.Reports = append(w.Reports, report)
-	return err
+	if tables := s.Config.Tables; tables != nil { // the error is only text; reading again gives one to translate
+		t := tables.Items[entry.Item]
+		columns := append(slices.Sorted(maps.Values(t.Fields)), t.Subject)
+		if err := itemdraft.CheckTable(filepath.Join(tables.Dir, t.File), t, columns); err != nil {
+			return report, err
+		}
+	}
+	return report, errors.New(report.Error)
 }

@@ -3,6 +3,7 @@ package itemdesk
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 
@@ -49,7 +50,8 @@ func describe(r source.Report, export bool) offer.Report {
 		out.State = "failed"
 	case r.Held:
 		out.State = "held"
-	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "" || len(r.Profile.Questions()) > 0:
+	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "",
+		len(out.Profile.Questions)+len(out.Profile.Doubts) > 0:
 		out.State = "findings"
 	}
 	for _, note := range []lang.Text{translate(r.Incomplete, r.IncompleteKey), translate(r.Warning, r.WarningKey)} {
@@ -61,14 +63,50 @@ func describe(r source.Report, export bool) offer.Report {
 	if r.Held && len(out.Notes) > 0 {
 		out.Hold = out.Notes[0]
 	}
+	out.Findings = describeFindings(r.Findings)
+	for _, q := range r.Profile.Questions() {
+		proposed := map[source.Setting]string{q.Yes: "yes", q.No: "no"}[q.Proposed]
+		out.Questions = append(out.Questions,
+			offer.Question{Number: questionNumber(q), Text: translate("", r.Profile.Question(q)), Proposed: proposed})
+	}
+	return out
+}
+
+// describeFindings takes the first findings of each kind, and merges those that differ only in their line.
+func describeFindings(findings []source.Finding) (out []offer.Finding) {
 	shown := map[source.FindingKind]int{}
-	for _, f := range r.Findings {
-		if shown[f.Kind]++; shown[f.Kind] <= findingsShown {
-			out.Findings = append(out.Findings, offer.Finding{Line: f.Line, Kind: string(f.Kind), Column: f.Column,
-				Cause: translate(f.Cause, f.CauseKey), Remedy: translate(f.Remedy, nil)})
+	for _, f := range findings {
+		shown[f.Kind]++
+		if shown[f.Kind] > findingsShown {
+			continue
+		}
+		next := offer.Finding{Line: f.Line, Kind: string(f.Kind), Column: f.Column,
+			Cause: translate(f.Cause, f.CauseKey), Remedy: translate(f.Remedy, nil), Control: controlFor(f.Remedy)}
+		i := slices.IndexFunc(out, func(other offer.Finding) bool {
+			return other.Kind == next.Kind && other.Column == next.Column && other.Cause == next.Cause
+		})
+		if i < 0 {
+			out = append(out, next)
+		} else {
+			out[i].MoreLines = append(out[i].MoreLines, uint64(f.Line))
 		}
 	}
 	return out
+}
+
+// controlFor names the console's control for a remedy that is written for the editor of the node's files. It returns
+// "" if the remedy mentions no setting.
+func controlFor(remedy string) string {
+	for _, c := range []struct{ setting, control string }{
+		{"in_force", "question"}, {"no_value", "question"}, {"ignored_sheets", "question"}, {"not_subjects", "role"},
+		{"--rows", "key"}, {"rows.key", "other-key"}, {"rows.max", "most"}, {"continuation_rows", "identifier"},
+		{"date_order", "date-order"}, {"no_end", "no-end"},
+	} {
+		if strings.Contains(remedy, c.setting) {
+			return c.control
+		}
+	}
+	return ""
 }
 
 func describeProfile(p *source.Profile) (out offer.Profile) {
@@ -82,6 +120,7 @@ func describeProfile(p *source.Profile) (out offer.Profile) {
 		return texts
 	}
 	out.Notes = translateAll(p.Notes())
+	out.Doubts = translateAll(p.Doubts)
 	for _, c := range p.Columns {
 		out.Columns = append(out.Columns, offer.ColumnProfile{Title: c.Label, Notes: translateAll(c.Notes())})
 	}

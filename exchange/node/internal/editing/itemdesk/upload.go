@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/supply/loads"
@@ -23,11 +24,13 @@ import (
 
 const uploadsKey = "item-uploads"
 
-// waitingUpload is an export with its first signature. An item has at most one.
+// waitingUpload is an export or a revision with its first signature. An item has at most one of each.
 type waitingUpload struct {
 	offer.Upload
-	Key  string // of the first signer
-	Base string // see baseOf
+	Key        string      // of the first signer
+	Base       string      // see Desk.baseOf and revisions.baseOf
+	Comparison *comparison `json:",omitempty"` // of an export
+	Settings   []byte      `json:",omitempty"` // of a revision; see itemSettings
 }
 
 func exportOf(sum string, asOf time.Time) loads.Export {
@@ -60,39 +63,64 @@ func (d *Desk) baseOf(ctx context.Context, item exchange.Item) (base string, err
 	return base, nil
 }
 
-// waitingUploads leaves out the expired ones.
-func (d *Desk) waitingUploads(ctx context.Context) (list []waitingUpload, err error) {
-	raw, found, err := d.uploads.Get([]byte(uploadsKey))
+func readList[T any](table records.Table[[]byte], key string) (list []T, err error) {
+	raw, found, err := table.Get([]byte(key))
 	if !found || err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(raw, &list); err != nil {
-		return nil, err
-	}
+	err = json.Unmarshal(raw, &list)
+	return list, err
+}
+
+// waitingUploads leaves out the expired ones.
+func (d *Desk) waitingUploads(ctx context.Context) ([]waitingUpload, error) {
+	list, err := readList[waitingUpload](d.uploads, uploadsKey)
 	list = slices.DeleteFunc(list, func(u waitingUpload) bool { return d.Host.Clock().After(u.Due) })
 	for i, u := range list {
-		base, err := d.baseOf(ctx, u.Item)
+		baseOf := d.baseOf
+		if u.Revision != nil {
+			baseOf = d.revisions.baseOf
+		}
+		base, err := baseOf(ctx, u.Item)
 		if err != nil {
 			return nil, err
 		}
 		list[i].Outdated = base != u.Base
 	}
-	return list, nil
+	return list, err
 }
 
-// setUpload replaces an item's waiting upload with next, or with none. The caller holds applying.
-func (d *Desk) setUpload(ctx context.Context, item exchange.Item, next ...waitingUpload) error {
-	list, err := d.waitingUploads(ctx)
-	if err != nil {
+// replaces reports whether only one of the two can wait at a time.
+func (u waitingUpload) replaces(other waitingUpload) bool {
+	return u.Item == other.Item && (u.Revision == nil) == (other.Revision == nil)
+}
+
+// replaceUploads removes the waiting uploads that match and the expired ones, and adds next. reason is why those that
+// match end unused, or empty. The caller holds applying.
+func (d *Desk) replaceUploads(ctx context.Context, match func(waitingUpload) bool, reason offer.Outcome,
+	next ...waitingUpload) error {
+	stored, storedErr := readList[waitingUpload](d.uploads, uploadsKey)
+	unused, err := readList[offer.UnusedUpload](d.uploads, unusedUploadsKey)
+	if err := cmp.Or(storedErr, err); err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(u waitingUpload) bool { return u.Item == item })
-	raw, err := json.Marshal(append(list, next...))
-	if err != nil {
+	var kept []waitingUpload
+	now := d.Host.Clock()
+	for _, u := range stored {
+		if match(u) || now.After(u.Due) {
+			unused = u.appendIfUnused(unused, reason, now)
+		} else {
+			kept = append(kept, u)
+		}
+	}
+	rawKept, keptErr := json.Marshal(append(kept, next...))
+	rawUnused, unusedErr := json.Marshal(unused)
+	listUnused, err := d.uploads.Set([]byte(unusedUploadsKey), rawUnused)
+	if err := cmp.Or(keptErr, unusedErr, err); err != nil {
 		return err
 	}
 	defer d.pruneUploads(ctx)
-	return d.uploads.Put([]byte(uploadsKey), raw)
+	return d.uploads.Put([]byte(uploadsKey), rawKept, listUnused)
 }
 
 // pruneUploads deletes the stored files that neither wait nor are in force. The caller holds applying.
@@ -100,7 +128,7 @@ func (d *Desk) pruneUploads(ctx context.Context) {
 	list, err := d.waitingUploads(ctx)
 	var waiting []gm.Digest
 	for _, u := range list {
-		if u.Returned == nil {
+		if u.Returned == nil && u.Revision == nil {
 			waiting = append(waiting, exportOf(u.Sum, u.AsOf).Hash)
 		}
 	}
@@ -117,16 +145,27 @@ func (d *Desk) submitUpload(ctx context.Context, w *draft, base string, s signin
 	if now, err := d.baseOf(ctx, w.Replaces); err != nil || now != base {
 		return cmp.Or(err, offer.Refuse("changed", ""))
 	}
+	compared, err := d.uploadAudit.compare(ctx, w)
+	if err != nil {
+		return err
+	}
 	if err := d.Sources.Loads.Uploads.Put(exportOf(w.Sum, w.AsOf).Hash, w.path); err != nil {
 		return err
 	}
-	now := d.Host.Clock()
-	u := offer.Upload{ID: w.ID, Item: w.Replaces, File: w.File, Sum: w.Sum, AsOf: w.AsOf, Reports: w.Reports,
-		First: offer.Act{By: s.Signer, Role: s.Role, Time: now}, Due: now.Add(rule.PublishWithin)}
-	return d.setUpload(ctx, u.Item, waitingUpload{Upload: u, Key: s.Key, Base: base})
+	u := offer.Upload{ID: w.ID, Item: w.Replaces, File: w.File, Sum: w.Sum, AsOf: w.AsOf, Reports: w.Reports}
+	return d.awaitSecond(ctx, waitingUpload{Upload: u, Base: base, Comparison: compared}, s)
 }
 
-// Uploads returns the exports that wait for a second signature or were returned.
+// awaitSecond stores an upload with its first signature. The caller holds applying.
+func (d *Desk) awaitSecond(ctx context.Context, u waitingUpload, first signing.Signed) error {
+	now := d.Host.Clock()
+	u.First = offer.Act{By: first.Signer, Role: first.Role, Time: now}
+	u.Key = first.Key
+	u.Due = now.Add(rule.PublishWithin)
+	return d.replaceUploads(ctx, u.replaces, offer.Superseded, u)
+}
+
+// Uploads returns the exports and revisions that wait for a second signature or were returned.
 func (d *Desk) Uploads(ctx context.Context) (shown []offer.Upload, err error) {
 	list, err := d.waitingUploads(ctx)
 	for _, u := range list {
@@ -146,7 +185,7 @@ func (d *Desk) withUpload(ctx context.Context, id string, do func(waitingUpload)
 	return do(list[i])
 }
 
-// SignUpload takes the second signature, and puts the export in force.
+// SignUpload takes the second signature, and puts the export or the revision in force.
 func (d *Desk) SignUpload(ctx context.Context, id string, s signing.Signed) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyTimeout)
 	defer cancel()
@@ -158,15 +197,22 @@ func (d *Desk) SignUpload(ctx context.Context, id string, s signing.Signed) erro
 		if err := d.keep(u.Item, s); err != nil {
 			return err
 		}
-		x := exportOf(u.Sum, u.AsOf)
-		install := func() error { return explainWrite(d.Sources.Loads.Sources.Install(u.Item, x)) }
-		err := d.Sources.Loads.Approve(ctx, d.sameFile(u.Item), x, []string{u.First.By, s.Signer}, install)
-		if err != nil {
+		apply := d.installUpload
+		if u.Revision != nil {
+			apply = d.revisions.apply
+		}
+		if err := apply(ctx, u, []string{u.First.By, s.Signer}); err != nil {
 			return err
 		}
-		_, err = d.Sources.Probe(ctx)
-		return errors.Join(err, d.setUpload(ctx, u.Item), d.Host.ReplicateFiles())
+		_, err := d.Sources.Probe(ctx)
+		return errors.Join(err, d.replaceUploads(ctx, u.replaces, ""), d.Host.ReplicateFiles())
 	})
+}
+
+func (d *Desk) installUpload(ctx context.Context, u waitingUpload, signers []string) error {
+	x := exportOf(u.Sum, u.AsOf)
+	install := func() error { return explainWrite(d.Sources.Loads.Sources.Install(u.Item, x)) }
+	return d.Sources.Loads.Approve(ctx, d.sameFile(u.Item), x, signers, install)
 }
 
 // checkSigners requires two different people, of whom the first is still in office.
@@ -191,7 +237,7 @@ func (d *Desk) ReturnUpload(ctx context.Context, id, reason string, s signing.Si
 			return err
 		}
 		u.Returned = &offer.Act{By: s.Signer, Role: s.Role, Time: d.Host.Clock(), Reason: reason}
-		return d.setUpload(ctx, u.Item, u)
+		return d.replaceUploads(ctx, u.replaces, "", u)
 	})
 }
 
@@ -201,6 +247,6 @@ func (d *Desk) DiscardUpload(ctx context.Context, id string, by exchange.AdminRo
 		if by != u.First.Role {
 			return offer.Refuse("changed", "")
 		}
-		return d.setUpload(ctx, u.Item)
+		return d.replaceUploads(ctx, u.replaces, offer.Discarded)
 	})
 }

@@ -1,0 +1,121 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/demo"
+)
+
+const tenantsTitle = "公租房承租人名册"
+
+// tenants writes a register of 302 tenants, of whom the first few are cancelled.
+func (w workbench) tenants(cancelled int) string {
+	statuses := slices.Concat(slices.Repeat([]string{"已注销"}, cancelled), slices.Repeat([]string{"在保"}, 255-cancelled),
+		slices.Repeat([]string{"已退出"}, 30), slices.Repeat([]string{"暂停"}, 12), slices.Repeat([]string{"已清退"}, 5))
+	rows := [][]string{{"承租人姓名", "身份证号码", "月租金（元）", "保障状态"}}
+	for i, status := range statuses {
+		digits := fmt.Sprintf("99010219800101%03d", i+1)
+		id := digits + "X" // a synthetic number has a wrong check character
+		if exchange.CitizenCheck(digits) == 'X' {
+			id = digits + "1"
+		}
+		rows = append(rows, []string{fmt.Sprintf("王%c", '一'+rune(i)), id, fmt.Sprint(300 + i), status})
+	}
+	return w.workbook(rows, "名册")
+}
+
+// correctTenants publishes December's register, corrects it after January's, and puts December's back.
+func correctTenants(w workbench) {
+	b, december := w.b, w.tenants(0)
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open("/console/items/new")
+	w.uploadExport(december)
+	w.shareColumns("1", "3")
+	b.click("#next")
+	eval[bool](b, `[...document.querySelectorAll('[name^="meaning-"][value="no"]')].every(e => e.checked = true)`)
+	b.click("#next")
+	w.declareItem(tenantsTitle)
+	item := w.publishItem()
+	page := "/console/items/view/" + string(item)
+
+	w.submitExport(w.tenants(12))
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.click(`#tasks a[href*="/uploads/"]`)
+	b.click("#sign")
+	w.s.sign(b, "12 名有变化")
+	w.answerQuestion(page)
+
+	w.submitExport(december)
+	shown := strings.Join(strings.Fields(b.shownText("main")), " ")
+	for _, want := range []string{"新增的当事人 0", "移除的当事人 0", "有变化的当事人 12", "保障状态：已注销 12 0", "保障状态：在保 243 255"} {
+		if !strings.Contains(shown, want) {
+			w.t.Errorf("the comparison lacks %q:\n%s", want, shown)
+		}
+	}
+	b.inspectBoth("tenants-older-file")
+	b.click("#discard")
+	w.submitExport(december)
+	w.withdrawTenants(page)
+
+	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/loads")
+	b.click("#unused")
+	b.wants(tenantsTitle, "签名人已放弃", "目录项已撤回", "302 行")
+	b.inspectBoth("loads-unused")
+	b.open("/console/ledger?kind=view")
+	b.wants("查看与现行数据的差异")
+}
+
+// submitExport gives a file its first signature, from its item's page.
+func (w workbench) submitExport(path string) {
+	w.b.click("#replace")
+	w.uploadExport(path)
+	w.b.lacks("有变化的当事人")
+	w.b.click("#next")
+	w.s.sign(w.b, "更换数据文件")
+}
+
+// answerQuestion has the security administrator answer what January's register has raised, and the owner agree.
+func (w workbench) answerQuestion(page string) {
+	b, task := w.b, `#tasks a[href="`+page+`"]`
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.require(task)
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.click(task)
+	b.wants("“保障状态”列写有“已注销”的行计入吗")
+	b.lacks("in_force", "告知系统管理员")
+	b.inspectBoth("tenants-question")
+	b.click("#answer")
+	w.s.sign(b, "修改已发布的目录项", "已注销")
+	b.open(page)
+	b.require("#questions") // one signature has changed nothing
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.click(`#tasks a[href*="/uploads/"]`)
+	b.inspectBoth("tenants-answer")
+	b.click("#sign")
+	w.s.sign(b, "已注销")
+	b.wants("未发现影响查询的问题")
+}
+
+// withdrawTenants withdraws the item while the catalogue's file has an unpublished edit.
+func (w workbench) withdrawTenants(page string) {
+	b, catalogue := w.b, w.Config(w.t, demo.Minzheng).Catalogue
+	w.editFile(catalogue, tenantsTitle, tenantsTitle+"（修订）")
+	b.open("/console/items/withdraw/" + string(demo.MarriageRecord))
+	b.wants("规则 minzheng-marriage-01", "的授权")
+	b.inspectBoth("items-withdraw")
+	b.open(page)
+	b.click("#withdraw")
+	b.wants("都不受影响")
+	b.click("#withdraw")
+	w.s.sign(b, "撤回目录项", tenantsTitle)
+	b.lacks(tenantsTitle)
+	must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{}))
+	b.open("/console/items")
+	b.lacks(tenantsTitle)
+}

@@ -1,0 +1,90 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"net/url"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/client"
+)
+
+// approver returns the owner or the security administrator.
+func approver(n int) exchange.AdminRole {
+	return []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin}[n%2]
+}
+
+// withdrawItem has one administrator withdraw a register, which then stays withdrawn until its entry is put back.
+func (s *simulation) withdrawItem(st step) {
+	n := s.turn(st)
+	st = s.aboutRegister(st, n)
+	holder := st.item.holder
+	b := s.register(st, "duty", shortLife)
+	s.epoch++
+	s.submitAs(holder, approver(n/2), "/console/items/withdraw/"+st.item.name, nil)
+	switch n % 3 {
+	case 0:
+		must(call(s.town, holder, admin.PublishCatalogue, admin.None{}))
+	case 1:
+		s.interrupt(st, holder, false)
+	}
+	a, err := s.send(client.NewKey(), s.question(b, b.record, st.clerk))
+	if err == nil && a.Outcome != exchange.Refused {
+		s.violate(revoked, "a withdrawn item is answered", a)
+	}
+	s.publishEntry(st.item.catalogueEntry())
+	s.Sync(s.t, s.Running()...)
+	s.askNow(st)
+}
+
+// withStatus adds a column to a register, in which only one person's rows are cancelled.
+func withStatus(register string, cancelled person) string {
+	lines := strings.Split(strings.TrimSpace(register), "\n")
+	lines[1] += ",状态"
+	for i := 2; i < len(lines); i++ {
+		if strings.HasPrefix(lines[i], cancelled.id) {
+			lines[i] += ",已注销"
+		} else {
+			lines[i] += ",有效"
+		}
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// answerQuestion has the administrators declare that a person's cancelled row does not count. It counts until both have
+// signed, because the register has no contract.
+func (s *simulation) answerQuestion(st step) {
+	n := s.turn(st)
+	st = s.aboutRegister(st, n)
+	holder := st.item.holder
+	must(call(s.town, holder, admin.PublishCatalogue, admin.None{})) // after a restore, the file may differ
+	s.deliverChange(st.record())
+	defer func() {
+		s.writeConfig(holder)
+		must(call(s.town, holder, admin.ReloadSources, admin.None{}))
+		s.deliverChange(st.record())
+	}()
+	s.deliver(st.item, withStatus(s.exports[st.item], st.person))
+	first := s.officer(holder, string(approver(n))).logIn()
+	address := "/console/items/view/" + st.item.name
+	question := first.get(address).ok().first(`name="(meaning-\d+)"`)
+	waiting, done := first.collect(first.post(address, url.Values{"answer": {""}, question: {"no"}}))
+	if !done {
+		check(waiting)
+	}
+	if _, done := first.collect(first.post(waiting.path, url.Values{"step": {"sign"}})); done {
+		s.violate(twoSign, "one administrator has signed an answer twice", st)
+	}
+	if n%3 == 1 {
+		s.interrupt(st, holder, false)
+	}
+	s.askNow(st)
+	s.submitAs(holder, approver(n+1), waiting.path, url.Values{"step": {"sign"}})
+	s.valuesOf(st.record(), "valid")[0].state = "replaced"
+	if entry := s.checkLastEntry(st.item, exchange.LoadContract); len(entry.By) != 2 {
+		s.violate(twoSign, "the contract's entry does not name two people", entry)
+	}
+	s.askNow(st)
+}

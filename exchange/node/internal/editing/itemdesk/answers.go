@@ -1,0 +1,130 @@
+package itemdesk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"hash/crc32"
+	"net/url"
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/source"
+)
+
+// questionNumber stays the same while the data changes.
+func questionNumber(q source.Proposal) int {
+	return int(crc32.ChecksumIEEE([]byte(q.Column+"\x00"+q.Value)) >> 1)
+}
+
+// Answer returns the revision that writes the answers to all of an item's open questions into its contract.
+func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.Values) (c offer.Change, err error) {
+	d := v.desk
+	base, err := v.baseOf(ctx, item)
+	if err != nil {
+		return c, err
+	}
+	entry, err := d.publishedEntry(ctx, item)
+	if err != nil {
+		return c, err
+	}
+	settings, err := d.settingsOf(item)
+	if err != nil {
+		return c, err
+	}
+	report, err := d.Sources.Reread(ctx, item)
+	if err != nil || len(report.Profile.Questions()) == 0 {
+		return c, cmp.Or(err, offer.Refuse("stale", ""))
+	}
+	if err := settings.answer(report.Profile, answers); err != nil {
+		return c, err
+	}
+	return v.prepare(ctx, base, entry, settings)
+}
+
+// answer also takes the other proposals for the columns in question. Once a column lists one value that counts, it must
+// list the ordinary ones too.
+func (s itemSettings) answer(profile *source.Profile, answers url.Values) error {
+	questions := profile.Questions()
+	for _, p := range profile.Proposals {
+		setting := p.Proposed
+		if p.Yes != "" {
+			field := fmt.Sprint("meaning-", questionNumber(p))
+			setting = map[string]source.Setting{"yes": p.Yes, "no": p.No}[answers.Get(field)]
+			if setting == "" {
+				return &offer.Refusal{Reason: "meaning", Field: field}
+			}
+		}
+		asked := slices.ContainsFunc(questions, func(q source.Proposal) bool { return q.Column == p.Column })
+		if !asked || setting == "" {
+			continue
+		}
+		if err := s.declare(profile, p, setting); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// declare lists a proposal's value under a setting of the contract, and under no other.
+func (s itemSettings) declare(profile *source.Profile, p source.Proposal, setting source.Setting) error {
+	options := s.options()
+	options.Contract = cmp.Or(options.Contract, &source.Contract{})
+	c := options.Contract
+	if p.Column == "" {
+		return moveTo(setting, p.Value, map[source.Setting]*[]source.Literal{source.SetSheets: &c.Sheets,
+			source.SetIgnoredSheets: &c.IgnoredSheets})
+	}
+	name := p.Column
+	for written := range c.Columns { // which may differ from the data in case, width or spacing
+		if _, exact := c.Columns[p.Column]; !exact && profile.Label(written) == profile.Label(p.Column) {
+			name = written
+		}
+	}
+	column := c.Columns[name]
+	var err error
+	if setting == source.SetReaderDecides {
+		column.ReaderDecides = true
+	} else {
+		err = moveTo(setting, p.Value, map[source.Setting]*[]source.Literal{source.SetInForce: &column.InForce,
+			source.SetNotInForce: &column.NotInForce, source.SetNoValue: &column.NoValue,
+			source.SetNoEnd: &column.NoEnd, source.SetRealValues: &column.RealValues,
+			source.SetUnconfirmed: &column.Unconfirmed})
+	}
+	if c.Columns == nil {
+		c.Columns = map[string]source.ColumnContract{}
+	}
+	c.Columns[name] = column
+	s.selectInLookup(p.Column)
+	return err
+}
+
+func moveTo(setting source.Setting, value string, lists map[source.Setting]*[]source.Literal) error {
+	if lists[setting] == nil {
+		return fmt.Errorf("the console cannot write the setting %s", setting)
+	}
+	for _, list := range lists {
+		*list = slices.DeleteFunc(*list, func(v source.Literal) bool { return string(v) == value })
+	}
+	*lists[setting] = append(*lists[setting], source.Literal(value))
+	return nil
+}
+
+// selectInLookup adds a column that only the scan selects to a lookup which package itemdraft has written. A lookup
+// needs each column that the contract names.
+func (s itemSettings) selectInLookup(column string) {
+	if s.Config.Database == nil {
+		return
+	}
+	q := s.Config.Database.Queries[s.Item]
+	for _, quote := range []string{`"`, "`"} {
+		name := strings.ReplaceAll(strings.TrimPrefix(column, "_"), quote, quote+quote)
+		selected := ", " + quote + name + quote + " AS " + quote + "_" + name + quote
+		if strings.Contains(q.Scan, selected) && !strings.Contains(q.SQL, selected) {
+			q.SQL = strings.Replace(q.SQL, " FROM (", selected+" FROM (", 1)
+		}
+	}
+	s.Config.Database.Queries[s.Item] = q
+}

@@ -1,0 +1,93 @@
+package itemdesk
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/source"
+)
+
+// answered returns a source's configuration after the answer "no" to a question about a status column.
+func answered(t *testing.T, config, column string) string {
+	t.Helper()
+	var before struct{ Register source.Config }
+	if err := yaml.Unmarshal([]byte(config), &before); err != nil {
+		t.Fatal(err)
+	}
+	text, err := itemSettings{Item: "a/b", Config: before.Register}.encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	next, err := decodeSettings(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	question := source.Proposal{Column: column, Value: "02", Yes: source.SetInForce, No: source.SetNotInForce}
+	profile := &source.Profile{Proposals: []source.Proposal{question,
+		{Column: column, Value: "01", Proposed: source.SetInForce},
+		{Column: "other", Value: "x", Proposed: source.SetInForce}}}
+	if next.answer(profile, nil) == nil {
+		t.Error("a question can be left open")
+	}
+	if err := next.answer(profile, url.Values{fmt.Sprint("meaning-", questionNumber(question)): {"no"}}); err != nil {
+		t.Fatal(err)
+	}
+	text, err = fileedit.Patch([]byte(config), []string{"register"}, before.Register, next.Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestAnswersChangeOnlyTheirColumn(t *testing.T) {
+	const mapping = `register:
+  within: 3s
+  tables:
+    dir: exports
+    items:
+      a/b: # from the bureau
+        about: person
+        file: b.csv
+        subject: 号码
+        fields: {sex: 性别}
+        codes: {sex: {01: 男}}
+`
+	const contract = "        contract:\n          strict: true\n          max_age_days: 1.5\n          columns:\n"
+	for _, old := range []string{"", "        contract: {}\n", contract + "            状态: {unconfirmed: [02]}\n"} {
+		got := answered(t, mapping+old, "状态")
+		for line := range strings.Lines(mapping) {
+			if !strings.Contains(got, line) {
+				t.Errorf("the line %q is lost:\n%s", line, got)
+			}
+		}
+		for _, want := range []string{`in_force: ["01"]`, `not_in_force: ["02"]`} {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s is missing:\n%s", want, got)
+			}
+		}
+		if strings.Contains(got, "unconfirmed") || strings.Contains(got, "other") ||
+			strings.Contains(got, contract) != strings.Contains(old, contract) {
+			t.Errorf("other terms have changed:\n%s", got)
+		}
+	}
+}
+
+func TestAnswerAddsItsColumnToADraftedLookup(t *testing.T) {
+	got := answered(t, `register:
+  database:
+    url_file: db.url
+    queries:
+      a/b:
+        about: person
+        sql: SELECT "id" AS subject_id FROM (SELECT * FROM t) AS q WHERE q."id" = $1
+        scan: SELECT "id" AS subject_id, "zt" AS "_zt", "bz" AS "_bz" FROM (SELECT * FROM t) AS q
+`, "_zt")
+	if want := `AS subject_id, \"zt\" AS \"_zt\" FROM (SELECT * FROM t) AS q WHERE`; !strings.Contains(got, want) {
+		t.Errorf("the lookup lacks the column:\n%s", got)
+	}
+}
