@@ -19,7 +19,8 @@ type Reading struct {
 	Identifiers []IdentifierReading `json:"identifiers,omitempty"`
 	// Key has the labels of the columns that tell one subject's rows apart. It is empty if each has one row.
 	Key     []string        `json:"key,omitempty"`
-	Match   bool            `json:"match,omitempty"` // the item is matched against rolls
+	Repeats int             `json:"repeats,omitempty"` // rows that have another row's subject and key
+	Match   bool            `json:"match,omitempty"`   // the item is matched against rolls
 	Columns []ColumnReading `json:"columns,omitempty"`
 }
 
@@ -54,7 +55,8 @@ type ValueReading struct {
 // read fills in the reading and the proposals, and notes the open questions that the contract overlooks.
 func (s *survey) read(p *profile.Profile, shown *Profile) {
 	m := s.item
-	r := &Reading{Rows: p.Rows, NotInForce: p.Rows - p.InForce, Undecided: s.undecided, Match: m.IsMatch()}
+	r := &Reading{Rows: p.Rows, NotInForce: p.Rows - p.InForce, Undecided: s.undecided, Repeats: p.Duplicates,
+		Match: m.IsMatch()}
 	shown.Reading = r
 	for _, i := range m.keyFields {
 		r.Key = append(r.Key, m.Fields[i].Title)

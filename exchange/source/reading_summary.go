@@ -73,10 +73,15 @@ func (id IdentifierReading) name() *exchange.Message {
 }
 
 func (r *Reading) key() *exchange.Message {
-	if len(r.Key) == 0 {
-		return exchange.Messagef("Each subject has one row. Anyone with several gets no answer.")
+	text := exchange.Messagef("Each subject has one row.")
+	if len(r.Key) > 0 {
+		text = exchange.Messagef("A subject may have several rows. They differ in %s.", strings.Join(r.Key, " + "))
 	}
-	return exchange.Messagef("A subject may have several rows. They differ in %s.", strings.Join(r.Key, " + "))
+	if r.Repeats == 0 {
+		return text
+	}
+	return exchange.Messagef("%v %v", text, exchange.Messagef(
+		"Some rows do not keep to this, and their subjects get no answer. (rows: %d)", r.Repeats))
 }
 
 func (r *Reading) rows() *exchange.Message {
@@ -95,8 +100,12 @@ func (c ColumnReading) effects() *exchange.Message {
 	if c.OpenRareRows > 0 {
 		values[SetUnconfirmed] = append(values[SetUnconfirmed], exchange.Messagef("rare values (%d)", c.OpenRareRows))
 	}
-	if len(values) == 1 && values[SetInForce] != nil && !c.MayEndRows {
-		return exchange.Messagef("Column %s only describes a row: %v.", c.Label, commaList(values[SetInForce]))
+	switch counting := values[SetInForce]; {
+	case len(values) > 1 || counting == nil:
+	case c.MayEndRows:
+		return exchange.Messagef("Column %s could be a status. All of its rows count: %v.", c.Label, commaList(counting))
+	default:
+		return exchange.Messagef("Column %s only describes a row: %v.", c.Label, commaList(counting))
 	}
 	text := exchange.Messagef("Column %s decides which rows count.", c.Label)
 	add := func(effect Setting, sentence func(list *exchange.Message) *exchange.Message) {

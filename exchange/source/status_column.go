@@ -72,7 +72,7 @@ func (c *statusColumn) judge(facts reading.Column) {
 				c.verdict.Values[value] = reading.InForce
 			}
 		}
-	case facts.Dates.All > 0 && c.verdict.Kind == reading.Describes:
+	case (facts.Dates.All > 0 || c.column.Role == profile.Date) && c.verdict.Kind == reading.Describes:
 		c.rows = nil // they are by month
 	}
 }

@@ -319,7 +319,7 @@ func (w workbench) mappingForm() {
 func (w workbench) declarationForm() {
 	w.mappingForm()
 	w.shareColumns("2")
-	w.b.click("#next")
+	w.confirmReading()
 }
 
 func (w workbench) uploadForm() {

@@ -41,7 +41,7 @@ func (w workbench) itemRefusals() {
 	}
 	w.uploadExport(csv(good))
 	w.shareColumns("2")
-	b.click("#next")
+	w.confirmReading()
 	b.wants("数据质量", "行数") // of a clean file too
 	declarations := eval[string](b, "location.pathname")
 	w.declareItem("在册人员")
@@ -134,7 +134,7 @@ func (w workbench) databaseItem() {
 	b.click("#next")
 	b.lacks(id, "812.5")
 	w.shareColumns("2")
-	b.click("#next")
+	w.confirmReading()
 	w.declareItem("低保名册")
 	item := w.publishItem(`relief public.低保 "名册`)
 	b.wants("未发现影响查询的问题")
@@ -143,7 +143,7 @@ func (w workbench) databaseItem() {
 	b.click("#connect")
 	b.click("#next")
 	w.editFile(urlFile, "reader@", "stranger@")
-	b.click("#check")
+	b.click("#next")
 	for range 3 {
 		b.wants("无法读取该数据库")
 		b.lacks(address, "stranger")

@@ -48,6 +48,13 @@ func (w workbench) shareColumns(numbers ...string) {
 	}
 }
 
+// confirmReading leaves the open mapping, and confirms the reading as it is proposed.
+func (w workbench) confirmReading() {
+	w.b.click("#next")
+	w.b.wants("节点怎样读这份数据")
+	w.b.click("#next")
+}
+
 // declareItem fills in the open declarations, for all purposes.
 func (w workbench) declareItem(title string) {
 	for id, value := range map[string]string{"title": title, "class": "社会救助", "grade": "general",
@@ -88,14 +95,17 @@ func (w workbench) items() {
 	b.wants("“登记日期”列的日期分不清日和月")
 	b.fill("#date-order", "dmy")
 	b.fill("#measure-4", "元")
-	b.click("#next")
-	b.wants("请回答这个问题", "“状态”列写有“已注销”的行计入吗", "工作表“去年”", "有效 (11)")
-	b.inspect("items-questions")
-	eval[bool](b, `[...document.querySelectorAll('[name^="meaning-"][value="no"]')].every(e => e.checked = true)`)
-	b.click("#check")
-	b.wants("第 10 行", "该当事人的这一项无法查询", "无需处理")
-	b.lacks(rows[1][0], "测试员", "一千多")
+	if b.has("main details.item-more[open]") {
+		w.t.Error("an optional section has opened")
+	}
 	b.inspectBoth("items-mapping")
+	b.click("#next")
+	b.wants("“状态”列写有“已注销”的行计入吗", "工作表“去年”", "计入：有效（11 行）", "其姓名在“姓名”列")
+	b.click("#next")
+	b.wants("请回答这个问题") // the one about the sheet has no proposal
+	eval[bool](b, `[...document.querySelectorAll('#questions [value="no"]')].every(e => e.checked = true)`)
+	b.lacks(rows[1][0], "测试员", "一千多")
+	b.inspectBoth("items-reading")
 	b.click("#next")
 	b.wants("第 10 行", "该当事人的这一项无法查询") // also for an officer who has skipped the check
 	b.inspectBoth("items-declare")

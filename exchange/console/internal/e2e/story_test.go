@@ -32,7 +32,7 @@ func shareFromNothing(w workbench) {
 	w.uploadExport(book)
 	w.shareColumns("2", "3", "4")
 	b.fill("#name-3", "amount")
-	b.click("#next")
+	w.confirmReading()
 	w.declareItem(title)
 	b.fill("#keywords", "困难户，")
 	w.publishItem(title, reliefItem, "amount", "困难户")

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
+	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/rule"
 )
@@ -26,17 +27,18 @@ func changeAddress(kind rule.Kind) string { return "/console/approvals/changes/"
 
 type changeView struct {
 	approval.Change
-	View    signing.View
-	Cards   []ruleCard
-	Replay  *approval.Replay // nil if it failed
-	Further bool             // the officer has asked for the longer replay
-	Flips   []approval.Flip  // the latest
-	Titles  view.Titles
-	Preview bool // of an edit that is not saved yet
-	Gaps    []finding
-	Breaks  *breakage // nil if it breaks nothing
-	People  []rosterRow
-	NewKey  bool // somebody on the roster gets a key that they did not have
+	View     signing.View
+	Cards    []ruleCard
+	Replay   *approval.Replay // nil if it failed
+	Further  bool             // the officer has asked for the longer replay
+	Flips    []approval.Flip  // the latest
+	Titles   view.Titles
+	Preview  bool // of an edit that is not saved yet
+	Gaps     []finding
+	Breaks   *breakage // nil if it breaks nothing
+	People   []rosterRow
+	NewItems []offer.Item // that get their first rule
+	NewKey   bool         // somebody on the roster gets a key that they did not have
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -54,6 +56,9 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	v.Cards, v.People, v.NewKey = compareRules(r, change), rosterRows(r, change), hasNewKey(change)
 	v.Gaps = wordFindings(r, change.Matters, change.Findings)
 	if v.Breaks, err = c.breakageOf(r, change); err != nil {
+		return v, err
+	}
+	if v.NewItems, err = c.firstRuled(r, change); err != nil {
 		return v, err
 	}
 	if v.Kind != rule.KindRoster && v.Kind != rule.KindMatters && c.Rules != nil {

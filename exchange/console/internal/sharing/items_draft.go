@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"mime/multipart"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -51,6 +52,17 @@ type itemDraftView struct {
 	ColumnOptions, PurposeOptions, Categories []web.Option
 }
 
+// Refused reports whether one of the form's fields with these beginnings was refused, so that its section opens.
+func (itemDraftView) Refused(form *web.Form, prefixes ...string) bool {
+	if form.Refused() == nil {
+		return false
+	}
+	_, field, _, _ := form.Refused().Refusal()
+	return slices.ContainsFunc(prefixes, func(prefix string) bool {
+		return field != "name-column" && strings.HasPrefix(field, prefix)
+	})
+}
+
 func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	if d.ID == "" && r.Form.Refuse(err) {
 		return c.ownItemsPage(r)
@@ -60,8 +72,13 @@ func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	for _, column := range d.Columns {
 		v.ColumnOptions = append(v.ColumnOptions, web.Option{Value: strconv.Itoa(column.Number), Label: column.Title})
 	}
-	if strings.HasSuffix(r.URL.Path, "/sign") && d.Replaces == "" && d.Reports != nil {
+	declaring := strings.HasSuffix(r.URL.Path, "/sign")
+	if declaring && d.Confirmed {
 		return r.Render("items_declare", v, err)
+	}
+	if d.Replaces == "" && d.Profile.Summary != nil && (declaring || r.URL.Query().Has("reading")) {
+		r.Form.Default(d.Answers)
+		return r.Render("items_reading", v, err)
 	}
 	if r.Posted() || !r.Form.Has("most") { // otherwise it has a mapping that the draft may not have yet
 		r.Form.Values = d.Answers
@@ -77,8 +94,10 @@ func (c *pages) itemDraftPage(r *web.Request) error {
 		return c.showItemDraft(r, d, err)
 	case r.Form.Has("discard"):
 		return r.Redirect("/console/items")
-	case r.Form.Has("next"):
+	case d.Confirmed:
 		return r.Redirect(r.URL.Path + "/sign")
+	case r.Form.Has("next"), r.Form.Has("reading"):
+		return r.Redirect(r.URL.Path + "?reading")
 	}
 	return r.Redirect(r.URL.Path)
 }
@@ -137,6 +156,9 @@ func itemChange(r *web.Request, c offer.Change) signing.Statement {
 			data, fields = append(data, "column", strings.TrimSpace(line+" "+c.Answers.Get("codes"+n))), fields[1:]
 		}
 	}
+	for _, f := range fields { // the subject's name, which is only compared
+		data = append(data, "column", f.Label()+" · "+fieldTerms(r, e, f))
+	}
 	for _, term := range report.Profile.Contract {
 		data = append(data, "contract", term.In(r.Lang))
 	}
@@ -171,6 +193,9 @@ func fieldTerms(r *web.Request, item *exchange.CatalogueItem, field exchange.Cat
 	}
 	if item.Rows != nil && item.Rows.Key == field.Name {
 		terms = append(terms, r.T("items.terms.key", item.Rows.Max))
+	}
+	if field.Name == item.NameField {
+		terms = append(terms, r.T("items.terms.name"))
 	}
 	if field.KeyPart {
 		terms = append(terms, r.T("items.terms.key-part"))

@@ -54,6 +54,7 @@ func (r Report) WithoutQuestions() Report {
 
 // A Profile is a source.Profile for officers.
 type Profile struct {
+	Summary   []lang.Text // of how the data is read
 	Columns   []ColumnProfile
 	Notes     []lang.Text
 	Contract  []lang.Text
@@ -69,9 +70,17 @@ type ColumnProfile struct {
 
 // A Question is answered with yes or no in the field meaning-Number.
 type Question struct {
-	Number   int
-	Text     lang.Text
-	Proposed string // yes, no or empty
+	Number int
+	Text   lang.Text
+	Answer string // to fill in; may be empty
+}
+
+// ColumnValues asks whether the rows with each value of a column count. The values of RareRows cannot be shown: they
+// are typed into the fields rare-counted-Number and rare-ended-Number.
+type ColumnValues struct {
+	Title            string
+	Questions        []Question
+	Number, RareRows int
 }
 
 // A Finding is an irregular row or cell.
@@ -149,6 +158,8 @@ type Draft struct {
 	// Of the last check, even if it has left a question open:
 	Profile   Profile
 	Questions []Question
+	Values    []ColumnValues // that raise no question
+	Confirmed bool           // the officer has seen the reading, and has answered its questions
 }
 
 // A Column is what a draft's data shows about a column.

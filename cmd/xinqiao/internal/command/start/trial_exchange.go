@@ -190,6 +190,10 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, name, id string, paramFlags []
 	views := slices.DeleteFunc(item.views, func(v exchange.View) bool {
 		return v.Mode == exchange.Compare || v.Predicate != "" && !v.IsTotal()
 	})
+	position := func(v exchange.View) int {
+		return slices.IndexFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Name == v.Field })
+	}
+	slices.SortStableFunc(views, func(a, b exchange.View) int { return position(a) - position(b) }) // as in the file
 	line, err := t.Ask(cmd.Context(), item.Item, views, params, subject)
 	if err != nil {
 		_, _ = cmd.OutOrStdout().Write(line) // the reasons for a denial

@@ -69,21 +69,44 @@ func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
 	w.form, w.Table, w.Purposes = form, name, r.Book.Words.Purposes
 	w.Columns, w.Answers = form.Guess()
 	w.Reports = nil
+	w.Confirmed = false
 	return nil
 }
 
-func (w *draft) check(ctx context.Context) error {
+// check reads the data with the answers of the mapping or of the reading, and keeps those of the other step.
+func (w *draft) check(ctx context.Context, answers url.Values) error {
+	ofReading := answers.Has("reading")
+	w.Answers = maps.Clone(w.Answers)
+	maps.DeleteFunc(w.Answers, func(name string, _ []string) bool { return itemdraft.IsReadingField(name) == ofReading })
+	for name, values := range answers {
+		if itemdraft.IsReadingField(name) == ofReading {
+			w.Answers[name] = values
+		}
+	}
 	report, err := w.form.Check(ctx, w.Answers)
-	w.Questions = nil
-	for _, q := range w.form.Questions {
-		w.Questions = append(w.Questions, offer.Question{Number: q.Number, Text: translate("", q.Text)})
+	w.Questions = translateQuestions(w.form.Questions)
+	w.Values = nil
+	for _, c := range w.form.Values {
+		w.Values = append(w.Values, offer.ColumnValues{Title: c.Title, Questions: translateQuestions(c.Questions),
+			Number: c.Number, RareRows: c.RareRows})
 	}
 	w.Profile = describeProfile(report.Profile)
-	w.Reports = nil
-	if err == nil {
-		w.Reports = []offer.Report{describe(report, w.Database == "")}
+	if err != nil {
+		return err
+	}
+	w.Reports = []offer.Report{describe(report, w.Database == "")}
+	if ofReading && answers.Has("next") {
+		err = w.form.Unanswered(answers)
+		w.Confirmed = err == nil
 	}
 	return err
+}
+
+func translateQuestions(questions []itemdraft.FormQuestion) (out []offer.Question) {
+	for _, q := range questions {
+		out = append(out, offer.Question{Number: q.Number, Text: translate("", q.Text), Answer: q.Answer})
+	}
+	return out
 }
 
 // checkFiles refuses a new entry that cannot be added.
@@ -129,7 +152,7 @@ func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url
 		if w.final != nil {
 			c = *w.final
 			return nil
-		} else if w.Reports == nil {
+		} else if !w.Confirmed {
 			return offer.Refuse("unchecked", "")
 		}
 		entry, files, err := w.form.Declare(declarations)

@@ -123,7 +123,8 @@ func (d *Desk) with(officer, id string, do func(*draft) error) error {
 	return offer.Refuse("gone", "")
 }
 
-// Draft returns a draft, also beside a refusal. Answers, if any, discard it, choose its table or change its mapping.
+// Draft returns a draft, also beside a refusal. Answers, if any, discard it, choose its table, change its mapping or
+// confirm its reading.
 func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values) (shown offer.Draft, err error) {
 	err = d.with(officer, id, func(w *draft) (err error) {
 		switch {
@@ -135,10 +136,11 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 		case answers.Has("table") || w.form == nil:
 			err = d.survey(ctx, w, answers.Get("table"))
 		default:
-			w.Answers, w.Reports = answers, nil
+			w.Reports = nil
+			w.Confirmed = false
 			err = d.checkFiles(ctx, exchange.CatalogueItem{}) // first, or an error could quote them
 			if err = cmp.Or(err, d.Sources.CheckLogin(ctx, w.Database)); err == nil {
-				err = w.check(ctx)
+				err = w.check(ctx, answers)
 			}
 		}
 		shown = w.Draft

@@ -67,7 +67,7 @@ func describe(r source.Report, export bool) offer.Report {
 	for _, q := range r.Profile.Questions() {
 		proposed := map[source.Setting]string{q.Yes: "yes", q.No: "no"}[q.Proposed]
 		out.Questions = append(out.Questions,
-			offer.Question{Number: questionNumber(q), Text: translate("", r.Profile.Question(q)), Proposed: proposed})
+			offer.Question{Number: questionNumber(q), Text: translate("", r.Profile.Question(q)), Answer: proposed})
 	}
 	return out
 }
@@ -118,6 +118,9 @@ func describeProfile(p *source.Profile) (out offer.Profile) {
 			texts = append(texts, translate("", m))
 		}
 		return texts
+	}
+	for _, line := range p.Reading.Summary() {
+		out.Summary = append(out.Summary, translate("", line.Text))
 	}
 	out.Notes = translateAll(p.Notes())
 	out.Doubts = translateAll(p.Doubts)

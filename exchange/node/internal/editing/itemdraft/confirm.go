@@ -100,9 +100,6 @@ func (d *draft) summaryNotes(report source.Report) (notes []string) {
 	if report.IncompleteKey != nil {
 		notes = append(notes, d.sayf(`The item will not certify "no record" yet: %v`, report.IncompleteKey))
 	}
-	if report.Duplicates > 0 {
-		notes = append(notes, d.sayf("Rows that repeat a subject and have no key of their own: %d", report.Duplicates))
-	}
 	return notes
 }
 

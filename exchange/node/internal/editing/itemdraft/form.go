@@ -29,6 +29,7 @@ type Form struct {
 	d draft
 	// Questions are those about the contract that the last Check has raised, answered or not.
 	Questions []FormQuestion
+	Values    []FormValues
 }
 
 // NewForm reads the request's data. scratch is a directory for personal data.
@@ -139,7 +140,7 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 			return source.Report{}, offer.Refuse(name, "")
 		}
 	}
-	return f.completeContract(ctx, answers)
+	return f.readAll(ctx, answers)
 }
 
 func (d *draft) mapColumn(i int, answers url.Values) error {
