@@ -50,12 +50,15 @@ func (m *matching) result(t *testing.T) {
 	check(t, node.Detector(m.Nodes[demo.Minzheng]).Watch(t.Context(), "security", pensioner(1).ID, "证人"))
 	roll := strings.Replace(rollOf(0, 10), pensionerName(2), "=另一人", 1) +
 		pensioner(damagedPensioner).ID + ",某人\n" + pensioner(0).ID + "," + pensionerName(0) + "\n" +
-		"9.80001E+17,舍入\n" + pensioner(10).ID + ",\n"
+		"9.80001E+17,舍入\n" + pensioner(10).ID + ",\n合计,120\n"
 	m.first = m.run(t, m.prepare(t, deathsMatch, roll), matches.Done)
 	counts := matches.Counts{Found: 4, Unsure: 2, Absent: 5, AsOf: m.first.Counts.AsOf}
 	bad := []matches.BadLine{{Line: 14, Cause: matches.RoundedID}, {Line: 15, Cause: matches.NoName}}
 	if *m.first.Counts != counts || m.first.Repeats != 1 || !slices.Equal(m.first.BadLines, bad) {
 		t.Errorf("got %+v with %+v", m.first, m.first.Counts)
+	}
+	if w := m.first.Warnings; m.first.NotChecked != 2 || len(w) != 1 || w[0].Key.Error() != w[0].Message {
+		t.Errorf("%d people are not checked, with the warnings %v", m.first.NotChecked, w)
 	}
 	found := func(n int) []string { return []string{pensioner(n).ID, pensionerName(n), "found", fmt.Sprint(n + 2)} }
 	want := [][]string{found(0), {pensioner(2).ID, "=另一人", "unsure", "4"}, found(4), found(6), found(8),

@@ -27,8 +27,8 @@ var (
 	cssRaised = regexp.MustCompile(`(?i)^vertical-align:super`)
 	cssWhite  = regexp.MustCompile(`(?i)^color:(?:white|transparent|#fff(?:fff)?$|rgba|rgb\(255,255,255)`)
 	// cssHarmless matches the declarations that leave text in its place and in its size.
-	cssHarmless = regexp.MustCompile(`(?i)^(?:$|color:|background|font-(?:family|weight|style)|text-(?:align|decoration)|` +
-		`white-space|mso-)`)
+	cssHarmless = regexp.MustCompile(`(?i)^(?:$|color:|background|font-(?:family|weight|style)|` +
+		`text-(?:align|decoration)|white-space|mso-)`)
 )
 
 // styleSheet has the effects of the classes (.name) and IDs (#name) that a page defines.

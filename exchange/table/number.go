@@ -120,7 +120,8 @@ func (f numberFormat) apply(value string, date1904 bool) string {
 	}
 	text := strconv.FormatFloat(math.Abs(n), 'f', -1, 64)
 	whole, fraction, _ := strings.Cut(text, ".")
-	if shown := text + strings.Repeat("0", max(0, f.places-len(fraction))); shown != text && yearMonth.MatchString(shown) {
+	shown := text + strings.Repeat("0", max(0, f.places-len(fraction)))
+	if shown != text && yearMonth.MatchString(shown) {
 		text = shown
 	}
 	text = strings.Repeat("0", max(0, f.digits-len(whole))) + text

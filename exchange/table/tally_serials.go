@@ -56,11 +56,11 @@ func (s *serials) result(rows int) (first, missing int) {
 	if s.numbers <= s.unread || !s.titled && (s.steps < minSteps || 10*s.steps < 8*rows) {
 		return 0, 0
 	}
+	if s.highest == rows { // some numbers were merely left blank or typed twice
+		return 0, 0
+	}
 	if s.lowest-s.unread > 1 {
 		first = s.lowest
 	}
-	if span := s.highest - s.lowest + 1; span != s.numbers { // otherwise a number was merely typed twice
-		missing = max(0, span-s.distinct-s.unread)
-	}
-	return first, missing
+	return first, max(0, s.highest-s.lowest+1-s.distinct-s.unread)
 }

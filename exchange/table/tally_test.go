@@ -40,6 +40,7 @@ func TestCompleteness(t *testing.T) {
 			twenty + "小计,20人,210,60\n" + more + "小计,10人,105,30\n合计,30人,315,90",
 			twenty + "本页合计,,210,\n" + more + "累计,,315,", twenty + "东区小计,,210,\n" + more + "合计,,315,",
 			header + "合计,,315,\n小计,,105,\n" + numberedRows(1, 10) + "小计,,210,\n" + numberedRows(11, 30),
+			twenty + ",$X,1,1\n22,$X,1,1",
 			twenty + numberedRows(1, 5), header + more + numberedRows(1, 20), twenty + "20,$X,1,1\n22,$X,1,1",
 			twenty + "21,$X,#N/A,3\n合计,,220.5,", twenty + "合计,20,电话：,5551234", twenty + "共1页",
 			"户号,身份证号,面积,间数\n" + numberedRows(201, 230), header + numberedRows(1, 1000) + "共1000条",

@@ -161,7 +161,7 @@ func position(stated string) int {
 	return n
 }
 
-// checkOneColumn refuses to guess if a row has a second number that may be the one to check, as in a roll in two blocks.
+// checkOneColumn refuses to guess if a row has a second number that may be the one to check, as in a second block.
 func (s *sheet) checkOneColumn(row table.Row, p exchange.Population) error {
 	if !s.detected || row.Err != nil {
 		return nil

@@ -134,6 +134,11 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	}
 	dropKeys(cmd, &result.Report)
 	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result, r.Confirm != nil) })
+	if result.Report.Held {
+		cli.Notef(cmd, "\nThe item is held: it will give no \"no record\", list, total or match, for the reason above.\n"+
+			"Correct the data and repeat this command with --replace. If the data is right, publish the item and run:\n"+
+			"  xinqiao source accept %s --rows %d --config %s\n", r.Item, result.Report.Rows, cli.Visible(r.ConfigPath))
+	}
 	if inTrial {
 		if result.Report.Quarantined > 0 {
 			cli.Notef(cmd, "\nIf the quarantined identifiers are synthetic, run xinqiao trial start --synthetic%s\n",
