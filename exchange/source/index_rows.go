@@ -33,7 +33,7 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 			continue
 		}
 		values := r.values
-		if x.item.IsMatch() && len(owners) > 1 {
+		if x.item.IsMatch() {
 			values = x.names.of(x, r, i)
 		}
 		if err := x.put(kind, listKey, r.line, id.Key, values...); err != nil {

@@ -39,41 +39,18 @@ func (n *matchNames) locate(x *index, header []column) {
 	}
 }
 
-// cell returns the names that belong to a subject column in the current row.
-func (n *matchNames) cell(x *index, r row, subjectColumn int) (string, bool) {
+// of returns the current row's name for a subject column, or nothing if no column has it.
+func (n *matchNames) of(x *index, r row, subjectColumn int) []string {
+	if subjectColumn == 0 {
+		return r.values
+	}
 	if n.columns == nil {
 		n.locate(x, r.header)
 	}
-	if subjectColumn == 0 {
-		return r.values[0], true
-	}
 	if at := n.columns[subjectColumn]; at >= 0 && at < len(r.cells) {
-		return r.cells[at], true
+		return r.cells[at : at+1]
 	}
-	return "", false
-}
-
-// of returns the values to store for the owner at a position of index.allOwners: their name, or nothing. Co-owners who
-// share a cell have their names in the same order.
-func (n *matchNames) of(x *index, r row, owner int) []string {
-	column := owner
-	if owner >= len(x.owners) {
-		column = x.coOwners[owner-len(x.owners)].column
-	}
-	cell, found := n.cell(x, r, column)
-	if !found {
-		return nil
-	}
-	sharing := slices.DeleteFunc(slices.Clone(x.coOwners), func(o coOwner) bool { return o.column != column })
-	if len(sharing) < 2 {
-		return []string{cell}
-	}
-	names := strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune("、,，;；/ \n", r) })
-	if len(names) != len(sharing) {
-		return nil
-	}
-	id := x.allOwners()[owner]
-	return []string{names[slices.IndexFunc(sharing, func(o coOwner) bool { return o.id.Key == id.Key })]}
+	return nil
 }
 
 // noteUnidentified remembers the current row's people who have a name and no number.
@@ -82,11 +59,11 @@ func (n *matchNames) noteUnidentified(x *index, r row) {
 		if identifies(id) {
 			continue
 		}
-		if name, _ := n.cell(x, r, i); !isNothing(name) {
-			if n.Unidentified == nil {
-				n.Unidentified = map[uint64]bool{}
-			}
-			n.Unidentified[nameHash(name)] = true
+		if n.Unidentified == nil {
+			n.Unidentified = map[uint64]bool{}
+		}
+		if name := n.of(x, r, i); name != nil && !isNothing(name[0]) {
+			n.Unidentified[nameHash(name[0])] = true
 		}
 	}
 }
