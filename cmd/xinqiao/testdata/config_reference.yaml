@@ -869,6 +869,10 @@ sections:
         default: *none
         en: Further columns, or a service's paths, whose identifiers a row is also about.
         zh: 同样标识当事人的其他列（服务为路径）。
+      - key: other_names
+        default: *none
+        en: For a match, the column with the names of each of `other_subjects`, if the titles do not show it.
+        zh: 用于数据比对：从列名看不出时，指明 `other_subjects` 各列对应的姓名列。
       - key: not_subjects
         default: *none
         en: Columns with identifiers that a row is not about, such as an agent's.
@@ -897,6 +901,10 @@ sections:
         default: *none
         en: What the data means; see [data contracts](../integrate/completeness.md#data-contracts).
         zh: 数据的含义，见[数据契约](../integrate/completeness.zh-CN.md#数据契约)。
+      - key: contract.strict
+        default: {en: "`false`", zh: "`false`"}
+        en: An open question withholds the rows concerned. `item add` and the console set it.
+        zh: 有待答问题的行不予答复。由 `item add` 和控制台写入。
       - key: contract.sheets
         default: *none
         en: Further sheets that are read, and must be present.
@@ -945,6 +953,10 @@ sections:
         default: *none
         en: Consecutive months, up to the latest, that must have rows.
         zh: 截至最新月份必须连续有数据的月数。
+      - key: contract.columns.*.reader_decides
+        default: {en: "`false`", zh: "`false`"}
+        en: A row with an unlisted value is given out only together with this column's field.
+        zh: 取值未列出的行，只随该列的数据项一起提供。
       - key: contract.columns.*.varies
         default: {en: "`false`", zh: "`false`"}
         en: Do not compare the column between loads.
