@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"html"
 	"io"
+	"mime/multipart"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -33,16 +34,23 @@ type officer struct {
 // A page is where the browser ended up after any redirects.
 type page struct{ path, text string }
 
-func (c *cluster) officer(dept, role string) *officer {
+// personalKeys opens the keyring of one of the demo's administrators or clerks.
+func (c *cluster) personalKeys(dept, person string) *keyring.Keyring {
 	c.t.Helper()
-	dir := filepath.Join(c.dir, dept, role)
+	dir := filepath.Join(c.dir, dept, person)
 	keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), []byte(readFile(c.t, filepath.Join(dir, "passphrase"))),
 		gm.Emmansun())
 	check(c.t, err)
 	c.t.Cleanup(func() { check(c.t, keys.Close()) })
-	o := &officer{cluster: c, base: c.url(dept), browser: c.httpClient(), keys: keys}
-	o.browser.Jar, err = cookiejar.New(nil)
+	return keys
+}
+
+func (c *cluster) officer(dept, role string) *officer {
+	c.t.Helper()
+	o := &officer{cluster: c, base: c.url(dept), browser: c.httpClient(), keys: c.personalKeys(dept, role)}
+	jar, err := cookiejar.New(nil)
 	check(c.t, err)
+	o.browser.Jar = jar
 	o.logIn()
 	return o
 }
@@ -82,6 +90,22 @@ func (o *officer) submit(path string, form url.Values) page {
 	return o.send(http.MethodPost, path, "application/x-www-form-urlencoded", []byte(form.Encode()))
 }
 
+// upload submits a form with a CSV file.
+func (o *officer) upload(path string, fields map[string]string, content string) page {
+	o.t.Helper()
+	var body bytes.Buffer
+	form := multipart.NewWriter(&body)
+	for name, value := range fields {
+		check(o.t, form.WriteField(name, value))
+	}
+	file, err := form.CreateFormFile("file", "upload.csv")
+	check(o.t, err)
+	_, err = io.WriteString(file, content)
+	check(o.t, err)
+	check(o.t, form.Close())
+	return o.send(http.MethodPost, path, form.FormDataContentType(), body.Bytes())
+}
+
 // requireText checks that a page contains every text.
 func (o *officer) requireText(p page, texts ...string) {
 	o.t.Helper()
@@ -110,7 +134,12 @@ func (o *officer) signAndFollow(path string, form url.Values) page {
 	if m := seenField.FindStringSubmatch(o.open(path).text); m != nil {
 		form.Set("seen", m[1])
 	}
-	waiting := o.submit(path, form)
+	return o.signWaiting(o.submit(path, form))
+}
+
+// signWaiting signs the request that a page waits for, and returns the page that follows.
+func (o *officer) signWaiting(waiting page) page {
+	o.t.Helper()
 	inbox := decode[struct {
 		ID      string
 		Payload struct {

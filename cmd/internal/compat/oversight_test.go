@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,13 +39,17 @@ type oversight struct {
 	review   string
 }
 
+// strangers returns adults who have no part in the demo's story.
+func strangers(t *testing.T) []exchange.Subject {
+	people, err := demo.People()
+	check(t, err)
+	mayBeMinor := func(s exchange.Subject) bool { return s.ID[6:10] > "2000" } // reads about minors need a supervisor
+	return slices.DeleteFunc(people.Subjects()[100:], mayBeMinor)
+}
+
 // snoopOnRelease leaves a snooping run in the data directories of the release.
 func snoopOnRelease(c *cluster, release, current tree) *oversight {
-	people, err := demo.People()
-	check(c.t, err)
-	mayBeMinor := func(s exchange.Subject) bool { return s.ID[6:10] > "2000" } // reads about minors need a supervisor
-	o := &oversight{cluster: c, release: release, current: current,
-		strangers: slices.DeleteFunc(people.Subjects()[100:], mayBeMinor)}
+	o := &oversight{cluster: c, release: release, current: current, strangers: strangers(c.t)}
 	o.history = o.take(snoopingRun)
 	o.snoop("OLD-1", o.history)
 	return o

@@ -45,9 +45,12 @@ func (r *records) offerTable() {
 	sh.write("recipients.csv.sm3", sh.run("xinqiao sm hash recipients.csv"))
 	sh.write("minzheng/catalogue.json", strings.Replace(own("catalogue.json"), "[", "["+example("item.json")+",", 1))
 	sh.write("minzheng/rules/flow-back.yaml", example("rule.yaml"))
-	sh.write("minzheng/node.yaml", own("node.yaml")+`
+	if !r.release.since("0.4.0") { // later demos have a source
+		sh.write("minzheng/node.yaml", own("node.yaml")+"\nsources:\n")
+	}
+	r.edit("minzheng/node.yaml", "\nsources:\n", `
 sources:
-  exports:
+  recipients:
     tables:
       dir: ..
       items:
@@ -56,24 +59,26 @@ sources:
           file: recipients.csv
           fields: {division: area, citizen_no: id, name: name, since: since}
 `)
-	for _, role := range []string{"owner", "security"} {
-		r.signAs(r.release, role, "policy sign")
-	}
+	r.signAsBoth(r.release, "minzheng", "policy sign")
 	sh.run("xinqiao item publish --config minzheng/node.yaml")
-	wait.For(r.t, "zhujian sees the item", func() error {
-		_, err := r.system(r.release, "zhujian").try("xinqiao call GET /api/v1/catalogue/assistance/recipients")
+	r.grant("minzheng", "zhujian", "assistance/recipients", "housing-eligibility", "division:value", "citizen_no:value")
+}
+
+// grant has the release take a share request for a published item through all its steps.
+func (r *records) grant(provider, requester, item, purpose string, views ...string) {
+	sh := r.shell(r.release)
+	wait.For(r.t, requester+" sees the item", func() error {
+		_, err := r.system(r.release, requester).try("xinqiao call GET /api/v1/catalogue/%s", item)
 		return err
 	})
-
-	sh.write("share.yaml", fmt.Sprintf(`{provider: minzheng, item: assistance/recipients,
-  views: ["division:value", "citizen_no:value"], purposes: [housing-eligibility], scenario: 数据回流,
-  basis: 政务数据共享条例 第二十四条, from: %q, to: %q}`,
+	sh.write("share.yaml", fmt.Sprintf(`{provider: %s, item: %s, views: ["%s"], purposes: [%s], scenario: 数据回流,
+  basis: 政务数据共享条例 第二十四条, from: %q, to: %q}`, provider, item, strings.Join(views, `", "`), purpose,
 		time.Now().Add(-time.Hour).Format(time.RFC3339), time.Now().AddDate(0, 1, 0).Format(time.RFC3339)))
 	id := decode[struct{ ID string }](r.t,
-		sh.run("xinqiao share request share.yaml --document 住建函1号 --config zhujian/node.yaml -o json")).ID
-	wait.Until(r.t, "minzheng sees the share request", func() bool {
-		return strings.Contains(sh.run("xinqiao share list --config minzheng/node.yaml -o json"), id)
+		sh.run("xinqiao share request share.yaml --document 申请函1号 --config %s/node.yaml -o json", requester)).ID
+	wait.Until(r.t, provider+" sees the share request", func() bool {
+		return strings.Contains(sh.run("xinqiao share list --config %s/node.yaml -o json", provider), id)
 	})
-	sh.run("xinqiao share agree %s --document 民函1号 --config minzheng/node.yaml", id)
-	sh.run("xinqiao share provide %s --config minzheng/node.yaml", id)
+	sh.run("xinqiao share agree %s --document 复函1号 --config %s/node.yaml", id, provider)
+	sh.run("xinqiao share provide %s --config %s/node.yaml", id, provider)
 }

@@ -13,11 +13,28 @@ import (
 	"xinqiao/exchange"
 )
 
-// signAs runs a signing command as one of minzheng's administrators.
-func (r *records) signAs(v tree, role, command string) {
+// signAs runs a signing command as one of dept's administrators.
+func (r *records) signAs(v tree, dept, role, command string) {
 	r.t.Helper()
-	r.shell(v).run(`xinqiao %s --config minzheng/node.yaml --keyring minzheng/%s/keys.xq
-		--passphrase-file minzheng/%[2]s/passphrase`, command, role)
+	r.shell(v).run(`xinqiao %s --config %s/node.yaml --keyring %[2]s/%[3]s/keys.xq
+		--passphrase-file %[2]s/%[3]s/passphrase`, command, dept, role)
+}
+
+// signAsBoth runs a signing command as dept's owner and as its security administrator.
+func (r *records) signAsBoth(v tree, dept, command string) {
+	r.t.Helper()
+	r.signAs(v, dept, "owner", command)
+	r.signAs(v, dept, "security", command)
+}
+
+// edit replaces the first occurrence of a text in a file.
+func (r *records) edit(name, from, to string) {
+	r.t.Helper()
+	text := readFile(r.t, filepath.Join(r.dir, name))
+	if !strings.Contains(text, from) {
+		r.t.Fatalf("%s lacks %q:\n%s", name, from, text)
+	}
+	r.shell(r.release).write(name, strings.Replace(text, from, to, 1))
 }
 
 // writeRecalls publishes a recall of the delivered table. Two more get one signature, in the console and in a file.
@@ -35,7 +52,7 @@ func (r *records) writeRecalls() {
 	signFirst("导出缺少两个区")
 	id := path.Base(signSecond().path)
 	signFirst("导出已经过期")
-	r.signAs(r.release, "owner",
+	r.signAs(r.release, "minzheng", "owner",
 		"recall sign recall.xq --reason 列名有误 --item "+item+" --from "+from.Format(time.DateOnly))
 	r.recordAPI("minzheng", "/recalls", "", id, "zhujian")
 	r.recordAPI("zhujian", "/recalls/"+id, "", "导出缺少两个区", "TABLE-1")
@@ -46,7 +63,7 @@ func (r *records) writeRecalls() {
 		sh.run("xinqiao recall confirm %s --config zhujian/node.yaml", id)
 		security.logIn()
 		security.requireText(signSecond(), "导出已经过期")
-		r.signAs(r.current, "security", "recall sign recall.xq")
+		r.signAs(r.current, "minzheng", "security", "recall sign recall.xq")
 		sh.run("xinqiao recall publish recall.xq --config minzheng/node.yaml")
 		list := sh.run("xinqiao recall list --config minzheng/node.yaml -o json")
 		if recalls := decode[[]exchange.Recall](r.t, field(r.t, list, "recalls")); len(recalls) != 3 {
@@ -68,12 +85,9 @@ func (o *officer) signChange(kind string) {
 
 // writeHalfSigned has the owner sign a rule on the command line, and a roster in the console.
 func (r *records) writeHalfSigned() {
-	edit := func(name, from, to string) {
-		r.shell(r.release).write(name, strings.Replace(readFile(r.t, filepath.Join(r.dir, name)), from, to, 1))
-	}
-	edit("minzheng/rules/flow-back.yaml", "2126-01-01", "2125-06-15")
-	r.signAs(r.release, "owner", "policy sign")
-	edit("minzheng/node.yaml", "operators:\n", "operators:\n- {id: op-0999, role: case_handler}\n")
+	r.edit("minzheng/rules/flow-back.yaml", "2126-01-01", "2125-06-15")
+	r.signAs(r.release, "minzheng", "owner", "policy sign")
+	r.edit("minzheng/node.yaml", "operators:\n", "operators:\n- {id: op-0999, role: case_handler}\n")
 	r.officer("minzheng", "owner").signChange("roster")
 
 	r.unfinished = append(r.unfinished, func() {

@@ -9,9 +9,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"path"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -24,6 +22,7 @@ import (
 type records struct {
 	snapshot
 	offline    []string // commands that read the files that the release has exported
+	probes     []func() // checks of what the nodes do because of the records
 	unfinished []func() // work that the release has begun and the current version must finish
 }
 
@@ -33,6 +32,15 @@ const housing = "--subject-file wife.txt --matter 000725001000 --purpose housing
 func writeRecords(c demoCluster) *records {
 	r := &records{snapshot: snapshot{demoCluster: c, citizen: &citizen{cluster: c.cluster}}}
 	c.shell(c.release).write("wife.txt", demo.Wife().ID)
+	if c.release.since("0.4.0") {
+		r.amendBaseline()
+		r.writeRegisters()
+		r.writeMatches()
+		r.writeCourtOrders()
+		r.writeBlocks()
+		r.writeSuccession()
+		r.writeSignedSystems()
+	}
 	r.writeDelivery()
 	r.writeDeposit()
 	r.writeDeadLetter(r.writeWatch)
@@ -57,8 +65,27 @@ func writeRecords(c demoCluster) *records {
 	search(`"operator": "op-0733"`)
 	search(`"outcome": "denied"`)
 	tables := search(`"item": "assistance/recipients"`)
-	r.expectTables(search(fmt.Sprintf(`"subject": %q`, demo.Wife().ID)), tables)
+	bySubject := search(fmt.Sprintf(`"subject": %q`, demo.Wife().ID))
+	if !c.release.since("0.4.0") {
+		r.expectTables(bySubject, tables)
+	}
 	return r
+}
+
+// probe runs a check against the release, and keeps it for requireSame. It must not change what a query returns.
+func (r *records) probe(run func()) {
+	run()
+	r.probes = append(r.probes, run)
+}
+
+// requireSame repeats every query and every probe.
+func (r *records) requireSame(after string) {
+	r.t.Helper()
+	r.snapshot.requireSame(after)
+	r.t.Logf("after %s: %d probes", after, len(r.probes))
+	for _, run := range r.probes {
+		run()
+	}
 }
 
 // expectTables corrects the last query, a search by subject. Up to 0.3.0 it missed the tables that name the subject,
@@ -116,8 +143,7 @@ func (r *records) writeDeadLetter(causeEvent func()) {
 	const config, system = "zhujian/node.yaml", "- name: counter\n"
 	sh := r.shell(r.release)
 	sh.run("xinqiao event secret zhujian/webhook.secret")
-	sh.write(config, strings.Replace(readFile(r.t, filepath.Join(r.dir, config)), system,
-		fmt.Sprintf("%s  webhook: {url: %q, secret_file: webhook.secret}\n", system, receiver.URL), 1))
+	r.edit(config, system, fmt.Sprintf("%s  webhook: {url: %q, secret_file: webhook.secret}\n", system, receiver.URL))
 	sh.run("xinqiao system reload --config %s", config)
 	causeEvent()
 	r.recordAPI("zhujian", "/events/dead-letters", "", `"counter"`, "422")

@@ -21,9 +21,15 @@ type shell struct {
 	env     []string
 }
 
+// literalSpace stands for a space within an argument.
+const literalSpace = "␣"
+
 // command splits line at spaces. Its first word names the program.
 func (s shell) command(line string) *exec.Cmd {
 	args := strings.Fields(line)
+	for i, arg := range args {
+		args[i] = strings.ReplaceAll(arg, literalSpace, " ")
+	}
 	cmd := exec.CommandContext(s.t.Context(), filepath.Join(s.version.bin(), args[0]), args[1:]...)
 	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), s.env...)
 	return cmd

@@ -62,6 +62,11 @@ func (s *snapshot) reworded(response string) string {
 	return response
 }
 
+// temporary reports whether a client should repeat the call that has failed.
+func temporary(err error) bool {
+	return exchange.Is(err, exchange.Unavailable) || exchange.Is(err, exchange.Undetermined)
+}
+
 // recordAPI records a query of dept's API: a POST if it has a body, and otherwise a GET.
 func (s *snapshot) recordAPI(dept, path, body string, want ...string) string {
 	s.t.Helper()
@@ -71,11 +76,17 @@ func (s *snapshot) recordAPI(dept, path, body string, want ...string) string {
 	}
 	return s.record(name, func() (string, error) {
 		response, _, err := s.client(dept).Send(s.t.Context(), method, "/api/v1"+path, "", []byte(body))
-		if kind := exchange.KindOf(err); err != nil && kind != exchange.Unavailable && kind != exchange.Undetermined {
+		if err != nil && !temporary(err) {
 			s.t.Fatalf("read %s: %v", name, err)
 		}
 		return string(response), err
 	}, want...)
+}
+
+// recordCommand records the JSON output of a command. The release's program runs it, also after the upgrade.
+func (s *snapshot) recordCommand(command string, want ...string) string {
+	s.t.Helper()
+	return s.record(command, func() (string, error) { return s.shell(s.release).try("%s -o json", command) }, want...)
 }
 
 // recordPortal records a query of the portal.
