@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // AnyValue stands in Verdict.Values for every filled cell of a column such as 停发原因.
@@ -131,7 +132,7 @@ func (c Column) judgeStatus(title string) Verdict {
 	if strings.HasPrefix(title, "是否") && forceOfYes(c.Title) == UnknownForce {
 		return c.judgeValues(UnknownKind)
 	}
-	if c.Values == nil || len(c.Values) > maxStatuses && !c.hasStatusWords() { // a free text
+	if c.isFreeText() {
 		return c.judgeDescription()
 	}
 	return c.judgeValues(Status)
@@ -199,6 +200,14 @@ func (c Column) judgeDescription() Verdict {
 }
 
 const maxStatuses = 12
+
+func (c Column) isFreeText() bool {
+	const longestStatus, fewRows = 10, 4
+	usual := c.commonest()
+	allDiffer := c.Rows > fewRows && c.Values[usual] == 1
+	return c.Values == nil ||
+		(len(c.Values) > maxStatuses || allDiffer || utf8.RuneCountInString(usual) > longestStatus) && !c.hasStatusWords()
+}
 
 func (c Column) hasStatusWords() bool {
 	known := 0

@@ -96,6 +96,7 @@ func TestJudge(t *testing.T) {
 		{"取得方式 购买*20 转让", reading.Describes, "", ""},
 		{"是否党员 否*20 是", reading.Describes, "", ""},
 		{"归属 城关镇*20 河东乡", reading.Describes, "", ""},
+		{"基本情况 甲 乙 丙 丁 戊", reading.Describes, "", ""},
 		{"C8 甲*7 乙*7 丙*7", reading.Describes, "", ""},
 		{"备注 *20 已核实 抵押已注销", reading.Describes, "", ""},
 	} {

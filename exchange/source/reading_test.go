@@ -1,12 +1,15 @@
 package source_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/xuri/excelize/v2"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
@@ -174,4 +177,25 @@ func TestMatchIsUnsureOfANameWithoutANumber(t *testing.T) {
 	h.export("号码,姓名,面积\n" + otherHomes(150, "") + ",甲·乙,1\n")
 	h.wantPresence(idA, "甲 • 乙", exchange.PresenceUnsure)
 	h.wantPresence(idA, "丙", exchange.PresenceAbsent)
+}
+
+// An earlier release read such cells, so its reference has their numbers.
+func TestUnreadableFormatSpoilsOnlyItsOwnField(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	formatted := func(format string) string {
+		return h.workbook(homesHeader+otherHomes(40, ""), func(f *excelize.File, sheet string) error {
+			style, err := f.NewStyle(&excelize.Style{CustomNumFmt: &format})
+			for line := 2; line <= 41; line++ {
+				err = errors.Join(err, f.SetCellInt(sheet, fmt.Sprint("C", line), int64(1000*line)))
+			}
+			return errors.Join(err, f.SetCellStyle(sheet, "C2", "C41", style))
+		})
+	}
+	h.openExport(formatted("#,##0"), "")
+	h.want(numbered(1), "area", "3000")
+	h.export(formatted("#,##0,"))
+	h.want(numbered(1), "area", string(exchange.DenyBadValue))
+	h.want(numbered(1), "cert", "F2")
 }

@@ -203,14 +203,23 @@ func (w *watchedColumn) judge(cell, day string) verdict {
 	case v.status == undeclared && !w.dated && !w.imposed:
 		v.cancelled = w.kind.Cancels(cell)
 	}
-	if w.kind == profile.Remark && w.kind.Cancels(cell) == "" {
-		v.ending, _ = reading.EndingIn(profile.AboutRow(cell))
+	if w.kind == profile.Remark {
+		v.ending = endingIn(cell)
 	}
 	const maxVerdicts, maxCell = 256, 64
 	if len(w.verdicts) < maxVerdicts && len(cell) <= maxCell {
 		w.verdicts[cell] = v
 	}
 	return v
+}
+
+// endingIn returns the words of a remark that may end its row, unless profile.Status.Cancels has found them.
+func endingIn(remark string) (words string) {
+	if words, _ = reading.EndingIn(remark); words == "" || profile.Remark.Cancels(remark) != "" {
+		return ""
+	}
+	words, _ = reading.EndingIn(profile.AboutRow(remark))
+	return words
 }
 
 // finish returns the load's profile, and adds to the report what can be shown of it.

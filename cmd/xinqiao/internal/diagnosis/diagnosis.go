@@ -92,8 +92,8 @@ var adviceByReason = map[node.Reason]Advice{
 		"在 sql 旁添加 scan 查询：xinqiao manual integrate/sources",
 		`the database is not scanned: an emptied table or an unusual identifier can give "no record"`,
 		"add a scan query beside sql: xinqiao manual integrate/sources"},
-	node.ReasonSourceContract: {"数据契约没有说明部分数据的含义", "请数据负责人在控制台“本部门数据”中回答；xinqiao source check 也会给出建议",
-		"no data contract says what some of the data means",
+	node.ReasonSourceContract: {"数据有待答问题", "请数据负责人在控制台“本部门数据”中回答；xinqiao source check 也会给出建议",
+		"there is an open question about the data",
 		"have the data's owner answer on the item's page in the console; xinqiao source check shows the proposal"},
 	node.ReasonUnsigned: {"规则文本或经办人名册与两名管理员签名的版本不一致，或尚未签名：不生效",
 		"由业务负责人和安全管理员先后运行 xinqiao policy sign（名册为 xinqiao roster sign），再运行 xinqiao policy publish（xinqiao " +

@@ -82,6 +82,9 @@ func (d *doctor) sources(ctx context.Context) {
 		}
 		if running {
 			d.notLoaded(own.Reports(), loaded)
+			if d.cfg.Sources[name].Tables != nil && readByOlderRelease(name, loaded) {
+				d.found = append(d.found, upgradeFindings(ctx, &own, loaded)...)
+			}
 		} else if err := own.Probe(ctx); errors.Is(err, source.ErrMapping) {
 			d.add("source "+name, FindingFail, ReasonSource, err.Error())
 		} else {

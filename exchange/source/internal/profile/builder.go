@@ -40,6 +40,7 @@ type Builder struct {
 type counter struct {
 	*Column
 	asOf      time.Time
+	unread    int // cells whose format hides their value
 	frequent  frequent
 	maxGroups int
 	personal  bool
@@ -113,6 +114,8 @@ func (c *counter) add(cell string, subject uint32) {
 	case cell == "":
 		c.Shape.Blank++
 	case c.Role == Subject || len(cell) > maxValueBytes:
+	case cell == normalize.UnknownFormat || cell == normalize.OtherUnit:
+		c.unread++
 	case c.minor && c.Shape.Rows > shownRows:
 		if subject%sampleRate == 0 {
 			c.addGroup(cell, subject, sampleRate)
@@ -214,6 +217,8 @@ func (b *Builder) Finish(layout Layout) *Profile {
 func (c *counter) finish() {
 	s := &c.Shape
 	rows := c.measuredRows()
+	// Those cells are errors of their own. They must not hold the item's other fields by seeming to have changed.
+	c.Varies = c.Varies || 20*c.unread > s.Rows
 	s.Magnitude /= float64(max(s.Numbers, 1))
 	s.Decades = map[int]int{}
 	for i, n := range c.decades {
