@@ -144,7 +144,7 @@ func (d *Database) Sample(ctx context.Context, query string, limit int) (columns
 	return d.SampleScan(ctx, Query{Scan: query}, limit)
 }
 
-// SampleScan is Sample for q.Scan, under q.RowSecurity.
+// SampleScan is Sample for q.Scan, or for the scan that is derived from q.SQL, under q.RowSecurity.
 func (d *Database) SampleScan(ctx context.Context, q Query, limit int) (columns []string, rows [][]string, err error) {
 	zone, err := loadZone(defaultZone)
 	if err != nil {
@@ -165,5 +165,5 @@ func (d *Database) SampleScan(ctx context.Context, q Query, limit int) (columns 
 	if err := tx.checkPolicies(ctx, server, q); err != nil {
 		return nil, nil, err
 	}
-	return tx.selectRows(ctx, q.Scan, limit)
+	return tx.selectRows(ctx, newQuery(q, &mapping{}, false).Scan, limit)
 }

@@ -113,7 +113,7 @@ func (w workbench) postgres(sql string) (address string, log func() string) {
 
 func (w workbench) databaseItem() {
 	b, cfg, id := w.b, w.Config(w.t, demo.Minzheng), strangers(w.t, 1)[0].ID
-	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额`)
+	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额, 2 AS 人数`)
 	urlFile := writeTemp(w.t, "db.url", []byte("postgres://reader@"+address+"/postgres?sslmode=disable"))
 	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
 	from, to := "\nsources:\n", "\nsources:\n  relief: {database: {url_file: "+urlFile+", queries: {}}}\n"
@@ -138,6 +138,10 @@ func (w workbench) databaseItem() {
 	w.declareItem("低保名册")
 	item := w.publishItem(`relief public.低保 "名册`)
 	b.wants("未发现影响查询的问题")
+	b.click("#revise")
+	w.shareColumns("3")
+	w.confirmReading()
+	w.signRevision("items-revision-database", "提供“人数”")
 
 	b.open("/console/items/new")
 	b.click("#connect")

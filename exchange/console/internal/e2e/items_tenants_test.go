@@ -37,9 +37,7 @@ func correctTenants(w workbench) {
 	b.open("/console/items/new")
 	w.uploadExport(december)
 	w.shareColumns("1", "3")
-	b.click("#next")
-	eval[bool](b, `[...document.querySelectorAll('[name^="meaning-"][value="no"]')].every(e => e.checked = true)`)
-	b.click("#next")
+	w.confirmReading()
 	w.declareItem(tenantsTitle)
 	item := w.publishItem()
 	page := "/console/items/view/" + string(item)
@@ -50,6 +48,7 @@ func correctTenants(w workbench) {
 	b.click("#sign")
 	w.s.sign(b, "12 名有变化")
 	w.answerQuestion(page)
+	w.reviseTenants()
 
 	w.submitExport(december)
 	shown := strings.Join(strings.Fields(b.shownText("main")), " ")
@@ -93,12 +92,51 @@ func (w workbench) answerQuestion(page string) {
 	b.click("#answer")
 	w.s.sign(b, "修改已发布的目录项", "已注销")
 	b.open(page)
-	b.require("#questions") // one signature has changed nothing
+	b.fill("#keywords", "公租房")
+	b.click("#rename")
+	w.s.sign(b)
+	b.wants("修改目录项：已过时") // the entry has changed since the first signature
+	b.click("#answer")
+	w.s.sign(b)
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.click(`#tasks a[href*="/uploads/"]`)
 	b.inspectBoth("tenants-answer")
 	b.click("#sign")
 	w.s.sign(b, "已注销")
+	b.wants("未发现影响查询的问题")
+}
+
+// reviseTenants lets the suspended tenants count, and shares the rent only for comparison.
+func (w workbench) reviseTenants() {
+	b := w.b
+	b.click("#revise")
+	b.require(`[name="shared-3"]:checked`)
+	b.wantsValue("#name-column", "1")
+	b.inspectBoth("tenants-revise-columns")
+	eval[bool](b, `document.querySelector('[name="modes-3"][value="value"]').checked = false`)
+	b.click("#next")
+	eval[bool](b, `[...document.querySelectorAll("#values fieldset")].find(e => e.textContent.includes("暂停")).
+		querySelector('[value="yes"]').checked = true`)
+	b.inspect("tenants-revise-reading")
+	b.click("#next")
+	b.wantsValue("#title", tenantsTitle)
+	b.inspect("tenants-revise-declare")
+	w.signRevision("tenants-revision", "“暂停”的行计入", "月租金（元）”：数字 · 比对结果、原值")
+	b.lacks("数字 · 比对结果、原值")
+}
+
+// signRevision has the owner sign the open declarations, and the security administrator agree.
+func (w workbench) signRevision(screenshot string, edits ...string) {
+	b := w.b
+	b.fill("#noStateSecret input", "")
+	b.click("#publish")
+	w.s.sign(b, edits...)
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.click(`#tasks a[href*="/uploads/"]`)
+	b.wants(edits...)
+	b.inspect(screenshot)
+	b.click("#sign")
+	w.s.sign(b, edits...)
 	b.wants("未发现影响查询的问题")
 }
 

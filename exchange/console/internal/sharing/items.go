@@ -102,6 +102,8 @@ func (c *pages) maintainItem(r *web.Request) error {
 		return err
 	case r.Form.Has("rename"):
 		return c.setKeywords(r, v.Item.Item)
+	case r.Form.Has("revise"):
+		return revisionPages{c}.begin(r, v.Item.Item)
 	case r.Form.Has("answer"):
 		return revisionPages{c}.answer(r, v.Item)
 	case r.Form.Has("accept"):

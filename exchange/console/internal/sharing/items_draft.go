@@ -74,6 +74,7 @@ func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	}
 	declaring := strings.HasSuffix(r.URL.Path, "/sign")
 	if declaring && d.Confirmed {
+		r.Form.Default(d.Declarations)
 		return r.Render("items_declare", v, err)
 	}
 	if d.Replaces == "" && d.Profile.Summary != nil && (declaring || r.URL.Query().Has("reading")) {
@@ -119,9 +120,13 @@ func (c *pages) signItem(r *web.Request) error {
 	}); err != nil {
 		return err
 	}
+	r.AllowSlow() // a revision's check reads all rows
 	change, err := c.Items.Prepare(r.Context(), r.Officer, r.PathValue("id"), r.Form.Values)
 	if err != nil {
 		return err
+	}
+	if change.Revision != nil {
+		return revisionPages{c}.sign(r, change)
 	}
 	r.SetTarget(uploadTarget(change.Entry.Item, change.Sum))
 	if change.Replaces != "" {
@@ -162,19 +167,26 @@ func itemChange(r *web.Request, c offer.Change) signing.Statement {
 	for _, term := range report.Profile.Contract {
 		data = append(data, "contract", term.In(r.Lang))
 	}
+	data = append(data, "findings", strconv.Itoa(report.Irregular),
+		"date-order", r.Options("items.date-order", c.Answers.Get("date-order"))[0].Label)
+	data = append(data, declarations(r, e)...)
+	return itemStatement("item-add", e, append(data, "secrets", r.T("items.noStateSecret.yes"))...)
+}
+
+// declarations returns pairs for itemStatement.
+func declarations(r *web.Request, e *exchange.CatalogueItem) []string {
 	assessment := func(a *exchange.Assessment) string {
 		if a == nil {
 			return ""
 		}
 		return a.Number + " · SM3 " + a.Hash
 	}
-	return itemStatement("item-add", e, append(data, "findings", strconv.Itoa(report.Irregular),
-		"date-order", r.Options("items.date-order", c.Answers.Get("date-order"))[0].Label,
-		"issued-codes", strings.Join(e.IssuedCodes, " "), "title-en", e.TitleEN, "class", e.Class,
+	purposes := cmp.Or(e.Conditions, &exchange.Conditions{}).Scope
+	return []string{"issued-codes", strings.Join(e.IssuedCodes, " "), "title-en", e.TitleEN, "class", e.Class,
 		"keywords", strings.Join(e.Keywords, r.T("comma")),
-		"updated", r.T("catalogue.updated."+e.Updated), "grade", r.T("items.grade."+e.Grade),
-		"purposes", strings.Join(e.Conditions.Scope, r.T("comma")), "privacy-assessment", assessment(e.Privacy),
-		"risk-assessment", assessment(e.Risk), "document", e.Approval, "secrets", r.T("items.noStateSecret.yes"))...)
+		"updated", r.T("catalogue.updated." + e.Updated), "grade", r.T("items.grade." + e.Grade),
+		"purposes", strings.Join(purposes, r.T("comma")), "privacy-assessment", assessment(e.Privacy),
+		"risk-assessment", assessment(e.Risk), "document", e.Approval}
 }
 
 // fieldTerms describes how an item offers a field.

@@ -2,6 +2,7 @@ package sharing
 
 import (
 	"context"
+	"io"
 	"net/url"
 	"slices"
 	"strconv"
@@ -19,6 +20,15 @@ type itemReviser interface {
 
 // revisionPages takes the first signature of a change to a published item. uploadPages takes the second.
 type revisionPages struct{ *pages }
+
+// begin opens the wizard of new items with a published one filled in.
+func (c revisionPages) begin(r *web.Request, item exchange.Item) error {
+	r.AllowSlow() // it reads all rows
+	id, err := c.Items.Begin(r.Context(), r.Officer, func(io.Writer) (offer.Origin, error) {
+		return offer.Origin{Revises: item}, nil
+	})
+	return r.Done(itemDraftAddress+id, err)
+}
 
 // answer signs the answers to an item's open questions.
 func (c revisionPages) answer(r *web.Request, item offer.Item) error {
@@ -74,6 +84,12 @@ func editsOf(r *web.Request, v *offer.Revision) (edits []edit) {
 	}
 	list("removed", before, after)
 	list("added", after, before)
+	for _, f := range v.After.Entry.Fields { // rules and grants name a field, whatever its column
+		was := v.Before.Columns[f.Name]
+		if now := v.After.Columns[f.Name]; was != "" && now != was {
+			edits = append(edits, edit{"added", r.T("revisions.moved", was, now)})
+		}
+	}
 	return edits
 }
 
@@ -94,12 +110,16 @@ func definitionLines(r *web.Request, d offer.Definition) (lines []string) {
 			terms += " · " + codes
 		}
 		lines = append(lines, r.T("revisions.field", f.Label(), terms))
-		if f.Name == d.Entry.NameField {
-			lines = append(lines, r.T("revisions.name", f.Label()))
+	}
+	settings := append(declarations(r, &d.Entry), "date-order", r.Options("items.date-order", d.DateOrder)[0].Label,
+		"title", d.Entry.Title)
+	for pair := range slices.Chunk(settings, 2) {
+		if pair[1] != "" {
+			lines = append(lines, r.T("revisions.setting", r.T("revisions.setting."+pair[0]), pair[1]))
 		}
 	}
-	if d.DateOrder != "" {
-		lines = append(lines, r.T("uploads.task", r.T("items.date-order"), r.T("items.date-order."+d.DateOrder)))
+	if d.Strict {
+		lines = append(lines, r.T("revisions.strict"))
 	}
 	for _, term := range d.Contract {
 		lines = append(lines, term.In(r.Lang))

@@ -141,6 +141,7 @@ type Origin struct {
 	AsOf           time.Time     // of the file's data
 	Code           exchange.Item // of a new item; empty to have one made up
 	Replaces       exchange.Item // whose export the file is; empty for a new item
+	Revises        exchange.Item // whose columns or contract the draft changes; then the data is that item's
 }
 
 // A Draft is a new item or export before it is signed.
@@ -152,6 +153,9 @@ type Draft struct {
 	Table    string
 	Columns  []Column
 	Purposes []policy.Term
+	// Of the item that is revised:
+	Title        lang.Text
+	Declarations url.Values
 	// Answers has the mapping form's values. Those about a column end in a hyphen and its number.
 	Answers url.Values
 	Reports []Report // empty until the answers have passed the check
@@ -169,6 +173,8 @@ type Column struct {
 	Identifiers bool
 	Numeric     bool
 	Codes       string // the codes in it, if it looks coded
+	Coded       bool   // the item that is revised gives meanings to its codes
+	Published   bool   // that item reads a field from it, whose name stays
 }
 
 // A Change is a complete draft. Apply carries it out, unless the node's files have changed meanwhile.

@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"maps"
 	"net/url"
 	"strings"
 
@@ -42,6 +43,7 @@ func (s *simulation) withdrawItem(st step) {
 // withStatus adds a column to a register, in which only one person's rows are cancelled.
 func withStatus(register string, cancelled person) string {
 	lines := strings.Split(strings.TrimSpace(register), "\n")
+	lines[0] = "名册" // a stated unit would enter the entry with a revision, and the model's entries are fixed
 	lines[1] += ",状态"
 	for i := 2; i < len(lines); i++ {
 		if strings.HasPrefix(lines[i], cancelled.id) {
@@ -86,5 +88,29 @@ func (s *simulation) answerQuestion(st step) {
 	if entry := s.checkLastEntry(st.item, exchange.LoadContract); len(entry.By) != 2 {
 		s.violate(twoSign, "the contract's entry does not name two people", entry)
 	}
+	s.askNow(st)
+	s.reverseAnswer(st, n, question)
+}
+
+// reverseAnswer changes the contract in the wizard, so that the cancelled row counts again once both have signed.
+func (s *simulation) reverseAnswer(st step, n int, question string) {
+	first := s.officer(st.item.holder, string(approver(n))).logIn()
+	shown := first.post("/console/items/view/"+st.item.name, url.Values{"revise": {""}}).ok()
+	draft := shown.path
+	for _, typed := range []url.Values{{"next": {""}}, {"next": {""}, question: {"yes"}}} {
+		form := shown.form()
+		maps.Copy(form, typed)
+		shown = first.post(draft, form).ok()
+	}
+	declarations := shown.form()
+	declarations.Set("noStateSecret", "yes")
+	waiting, done := first.collect(first.post(draft+"/sign", declarations))
+	if !done {
+		check(waiting)
+	}
+	s.askNow(st)
+	s.submitAs(st.item.holder, approver(n+1), waiting.path, url.Values{"step": {"sign"}})
+	cancelled := s.valuesOf(st.record(), "replaced")
+	cancelled[len(cancelled)-1].state = "valid"
 	s.askNow(st)
 }

@@ -8,12 +8,18 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
+// Encode returns a value as YAML in which every string is quoted.
+func Encode(value any) ([]byte, error) { return yaml.MarshalWithOptions(value, yaml.JSON()) }
+
+// Decode reads YAML into a value.
+func Decode(text []byte, into any) error { return yaml.Unmarshal(text, into) }
+
 // Patch changes the value at a path from before to after. Both are encoded as YAML, and only the keys in which they
 // differ are edited, so that the others keep their comments and layout.
 func Patch(text []byte, path []string, before, after any) ([]byte, error) {
 	var trees [2]any
 	for i, value := range []any{before, after} {
-		encoded, err := yaml.MarshalWithOptions(value, yaml.JSON())
+		encoded, err := Encode(value)
 		if err != nil {
 			return nil, err
 		}

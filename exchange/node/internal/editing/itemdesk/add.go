@@ -34,26 +34,33 @@ func (d *Desk) listTables(ctx context.Context, w *draft) (err error) {
 	return err
 }
 
-// survey reads a sheet or table, and guesses its mapping.
-func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
-	if w.Tables != nil && !slices.Contains(w.Tables, name) {
-		return offer.Invalid("table")
-	} else if err := d.Sources.CheckLogin(ctx, w.Database); err != nil {
-		return err
+// newRequest returns what drafting needs beside the data, once the draft's database has accepted the node's login.
+func (d *Desk) newRequest(ctx context.Context, w *draft) (r itemdraft.Request, err error) {
+	if err := d.Sources.CheckLogin(ctx, w.Database); err != nil {
+		return r, err
 	}
 	self := d.Party.Self
 	standing, err := d.Publisher.RuleStanding(ctx)
 	if err != nil {
-		return err
+		return r, err
 	}
-	r := itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
-		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard}
+	r = itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
+		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard,
+		Features: standing.Features}
+	r.Config.Sources = d.Sources.Configs()
 	err = errors.Join(d.checkFiles(ctx, exchange.CatalogueItem{}), r.Book.LoadBaseline(self, standing))
+	return r, err
+}
+
+// survey reads a sheet or table, and guesses its mapping.
+func (d *Desk) survey(ctx context.Context, w *draft, name string) error {
+	if w.Tables != nil && !slices.Contains(w.Tables, name) {
+		return offer.Invalid("table")
+	}
+	r, err := d.newRequest(ctx, w)
 	if err != nil {
 		return err
 	}
-	r.Features = standing.Features
-	r.Config.Sources = d.Sources.Configs()
 	if db := r.Config.Sources[w.Database].Database; db != nil {
 		r.Query, r.URLFile = w.queries[name], db.URLFile
 	} else {
@@ -146,7 +153,7 @@ func (d *Desk) checkCode(ctx context.Context, code exchange.Item) error {
 	return err
 }
 
-// Prepare returns what signing a draft does. A new item needs its declarations.
+// Prepare returns what signing a draft does. A new or revised item needs its declarations.
 func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url.Values) (c offer.Change, err error) {
 	err = d.with(officer, id, func(w *draft) error {
 		if w.final != nil {
@@ -154,6 +161,10 @@ func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url
 			return nil
 		} else if !w.Confirmed {
 			return offer.Refuse("unchecked", "")
+		}
+		if w.Revises != "" {
+			c, err = d.revisions.prepareDraft(ctx, w, declarations)
+			return err
 		}
 		entry, files, err := w.form.Declare(declarations)
 		if _, refused := errors.AsType[*offer.Refusal](err); refused {

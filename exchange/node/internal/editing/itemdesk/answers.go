@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"hash/crc32"
 	"net/url"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/source"
 )
 
-// questionNumber stays the same while the data changes.
-func questionNumber(q source.Proposal) int {
-	return int(crc32.ChecksumIEEE([]byte(q.Column+"\x00"+q.Value)) >> 1)
-}
+func questionNumber(q source.Proposal) int { return itemdraft.QuestionNumber(q.Column, q.Value) }
 
 // Answer returns the revision that writes the answers to all of an item's open questions into its contract.
 func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.Values) (c offer.Change, err error) {
@@ -26,11 +23,7 @@ func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.V
 	if err != nil {
 		return c, err
 	}
-	entry, err := d.publishedEntry(ctx, item)
-	if err != nil {
-		return c, err
-	}
-	settings, err := d.settingsOf(item)
+	entry, settings, err := v.inForce(ctx, item)
 	if err != nil {
 		return c, err
 	}

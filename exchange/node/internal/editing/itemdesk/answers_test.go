@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
-
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
 )
@@ -16,7 +14,7 @@ import (
 func answered(t *testing.T, config, column string) string {
 	t.Helper()
 	var before struct{ Register source.Config }
-	if err := yaml.Unmarshal([]byte(config), &before); err != nil {
+	if err := fileedit.Decode([]byte(config), &before); err != nil {
 		t.Fatal(err)
 	}
 	text, err := itemSettings{Item: "a/b", Config: before.Register}.encode()

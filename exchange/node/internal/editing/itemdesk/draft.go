@@ -42,6 +42,8 @@ type draft struct {
 	path    string            // of the upload
 	queries map[string]string // by table
 	form    *itemdraft.Form
+	base    string        // of a revision; see revisions.baseOf
+	checks  int           // of a revision, so far
 	final   *offer.Change // set once it can no longer be edited
 }
 
@@ -67,6 +69,9 @@ func (d *Desk) Begin(ctx context.Context, officer string, receive func(upload io
 	}
 	if err := d.checkCode(ctx, w.Code); err != nil {
 		return "", err
+	}
+	if w.Revises != "" {
+		return id, d.explain(w, d.revisions.begin(ctx, w))
 	}
 	if w.Database != "" {
 		return id, d.explain(w, d.listTables(ctx, w))
@@ -102,7 +107,7 @@ func (d *Desk) explain(w *draft, err error) error {
 		return err
 	}
 	if w.Database != "" {
-		d.Host.Log.Warn("failed to read a database for a new item", "source", w.Database, "err", err)
+		d.Host.Log.Warn("failed to read a database for a draft", "source", w.Database, "err", err)
 		return offer.Refuse("database", "")
 	} else if exchange.Is(err, exchange.Unavailable) {
 		return err
@@ -133,12 +138,15 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 		case len(answers) == 0:
 		case w.final != nil:
 			err = offer.Refuse("unpublished", "")
-		case answers.Has("table") || w.form == nil:
+		case answers.Has("table") && w.Revises == "" || w.form == nil:
 			err = d.survey(ctx, w, answers.Get("table"))
 		default:
 			w.Reports = nil
 			w.Confirmed = false
 			err = d.checkFiles(ctx, exchange.CatalogueItem{}) // first, or an error could quote them
+			if err == nil && w.Revises != "" {
+				err = d.revisions.recordCheck(ctx, w)
+			}
 			if err = cmp.Or(err, d.Sources.CheckLogin(ctx, w.Database)); err == nil {
 				err = w.check(ctx, answers)
 			}

@@ -35,16 +35,18 @@ func (v revisions) baseOf(ctx context.Context, item exchange.Item) (string, erro
 	return fmt.Sprintf("revision %x %x", v.desk.Sources.Contract(item), sum), err
 }
 
+// inForce returns an item's published entry, and a copy of its settings in use.
+func (v revisions) inForce(ctx context.Context, item exchange.Item) (exchange.CatalogueItem, itemSettings, error) {
+	entry, entryErr := v.desk.publishedEntry(ctx, item)
+	settings, err := v.desk.settingsOf(item)
+	return entry, settings, cmp.Or(entryErr, err)
+}
+
 // prepare checks an item's next entry and settings, and returns what the first signature does. base is the result of
 // baseOf before they were drafted.
 func (v revisions) prepare(ctx context.Context, base string, entry exchange.CatalogueItem, next itemSettings) (
 	c offer.Change, err error) {
-	d := v.desk
-	oldEntry, err := d.publishedEntry(ctx, entry.Item)
-	if err != nil {
-		return c, err
-	}
-	old, err := d.settingsOf(entry.Item)
+	oldEntry, old, err := v.inForce(ctx, entry.Item)
 	if err != nil {
 		return c, err
 	}
@@ -59,8 +61,7 @@ func (v revisions) prepare(ctx context.Context, base string, entry exchange.Cata
 	c.ID = strings.ToLower(rand.Text()[:8])
 	c.Entry = entry
 	c.Reports = []offer.Report{describe(report, next.Config.Tables != nil)}
-	c.Revision = &offer.Revision{Before: old.define(oldEntry, report.Profile),
-		After: next.define(entry, report.Profile)}
+	c.Revision = &offer.Revision{Before: old.define(oldEntry), After: next.define(entry)}
 	if reflect.DeepEqual(c.Revision.Before, c.Revision.After) {
 		return c, offer.Refuse("unchanged", "")
 	}
@@ -107,11 +108,7 @@ func (v revisions) check(ctx context.Context, base string, entry exchange.Catalo
 func (v revisions) files(ctx context.Context, entry exchange.CatalogueItem, next itemSettings) (
 	[]fileedit.File, error) {
 	d := v.desk
-	oldEntry, err := d.publishedEntry(ctx, entry.Item)
-	if err != nil {
-		return nil, err
-	}
-	old, err := d.settingsOf(entry.Item)
+	oldEntry, old, err := v.inForce(ctx, entry.Item)
 	if err != nil {
 		return nil, err
 	}

@@ -2,15 +2,11 @@ package itemdesk
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-
-	"github.com/goccy/go-yaml"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/source"
 )
 
@@ -43,10 +39,10 @@ func (d *Desk) settingsOf(item exchange.Item) (itemSettings, error) {
 	return itemSettings{}, offer.Refuse("changed", "")
 }
 
-func (s itemSettings) encode() ([]byte, error) { return yaml.MarshalWithOptions(s, yaml.JSON()) }
+func (s itemSettings) encode() ([]byte, error) { return fileedit.Encode(s) }
 
 func decodeSettings(text []byte) (s itemSettings, err error) {
-	err = yaml.Unmarshal(text, &s)
+	err = fileedit.Decode(text, &s)
 	return s, err
 }
 
@@ -64,31 +60,44 @@ func (s itemSettings) options() *source.Options {
 	return q.Options
 }
 
-// define describes the settings for officers. profile, which may be nil, has the labels of the columns.
-func (s itemSettings) define(entry exchange.CatalogueItem, profile *source.Profile) offer.Definition {
-	profile = cmp.Or(profile, &source.Profile{})
+// columns returns the data's columns by the names that the settings have for them, where those differ.
+func (s itemSettings) columns() map[string]string {
+	if s.Config.Database == nil {
+		return nil
+	}
+	_, columns := itemdraft.ParseDrafted(s.Config.Database.Queries[s.Item])
+	return columns
+}
+
+// define describes the settings for officers, with the columns' own titles.
+func (s itemSettings) define(entry exchange.CatalogueItem) offer.Definition {
+	columns := s.columns()
+	titles := func(names ...string) (list []string) {
+		for _, name := range names {
+			list = append(list, cmp.Or(columns[name], name))
+		}
+		return list
+	}
 	o := s.options()
-	d := offer.Definition{Entry: entry, DateOrder: string(o.DateOrder), Codes: map[exchange.Field]string{}}
+	d := offer.Definition{Entry: entry, DateOrder: string(o.DateOrder), Others: titles(o.NotSubjects...),
+		Columns: map[exchange.Field]string{}, Codes: map[exchange.Field]string{},
+		Strict: o.Contract != nil && o.Contract.Strict}
+	subject := "subject_id"
+	for _, f := range entry.Fields {
+		d.Codes[f.Name] = itemdraft.DescribeCodes(o.Codes[f.Name])
+		d.Columns[f.Name] = columns[string(f.Name)]
+	}
 	if s.Config.Tables != nil {
 		t := s.Config.Tables.Items[s.Item]
-		d.Subjects = []string{t.Subject}
+		subject = t.Subject
 		d.Columns = t.Fields
 	}
-	for _, name := range o.OtherSubjects {
-		d.Subjects = append(d.Subjects, profile.Label(name))
-	}
-	for _, name := range o.NotSubjects {
-		d.Others = append(d.Others, profile.Label(name))
-	}
-	for field, codes := range o.Codes {
-		var pairs []string
-		for _, code := range slices.Sorted(maps.Keys(codes)) {
-			pairs = append(pairs, fmt.Sprint(code, "=", codes[code]))
-		}
-		d.Codes[field] = strings.Join(pairs, ",")
-	}
+	d.Subjects = append(titles(subject), titles(o.OtherSubjects...)...)
 	for _, term := range o.Contract.Terms() {
-		d.Contract = append(d.Contract, translate("", profile.Describe(term)))
+		for _, value := range term.Values { // so that a revision shows only the values that it moves
+			one := source.Term{Column: titles(term.Column)[0], Setting: term.Setting, Values: []string{value}}
+			d.Contract = append(d.Contract, translate("", new(source.Profile).Describe(one)))
+		}
 	}
 	return d
 }

@@ -48,6 +48,8 @@ type Request struct {
 	Translate func(error) string
 	// Progress receives a line before each slow step.
 	Progress io.Writer
+
+	written *source.Query // in place of Query; see writtenQuery
 }
 
 // Result describes what Add has written.
@@ -70,10 +72,11 @@ type Result struct {
 type draft struct {
 	Request
 	interview
-	scratch string                 // not the system's temporary directory: it will hold personal data
-	old     exchange.CatalogueItem // that is replaced
-	origin  origin
-	columns []*column
+	scratch   string                 // not the system's temporary directory: it will hold personal data
+	old       exchange.CatalogueItem // that is replaced
+	published *published             // that a Form revises; nil otherwise
+	origin    origin
+	columns   []*column
 	subjectColumns
 	nameColumns
 	spellsNames bool // a field without a usual name gets one in pinyin

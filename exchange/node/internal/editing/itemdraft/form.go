@@ -49,7 +49,7 @@ func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
 }
 
 // Guess returns the columns, and the answers that the data suggests. It leaves open whom a doubtful column is about.
-// It shares no column: the officer chooses each.
+// It shares no column: the officer chooses each. For a published item, the answers are its present definition.
 func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 	d, answers := f.d, url.Values{}
 	for i, c := range d.columns {
@@ -98,39 +98,34 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		answers["key-parts"] = parts[1:]
 		answers.Set("most", most)
 	}
+	if d.published != nil {
+		answers = d.published.fillIn(&d, columns, answers)
+	}
 	return columns, answers
 }
 
 // Check reads all data with a mapping.
 func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, error) {
 	d := &f.d
-	d.subjectColumns, d.fields, d.rows, d.params = subjectColumns{}, nil, nil, nil
-	if d.dateOrder = answers.Get("date-order"); checkChoices([]string{"", "dmy", "mdy"}, d.dateOrder) != nil {
-		return source.Report{}, offer.Invalid("date-order")
+	mapColumns := d.mapColumns
+	if d.published != nil {
+		mapColumns = func(answers url.Values) error { return d.published.mapColumns(d, answers) }
 	}
-	for i := range d.columns {
-		if err := d.mapColumn(i, answers); err != nil {
-			return source.Report{}, err
-		}
-	}
-	if d.subject == nil {
-		return source.Report{}, offer.Refuse("no-subject", "")
-	} else if len(d.fields) == 0 {
-		return source.Report{}, offer.Refuse("fields", "")
-	} else if err := d.mapRows(answers); err != nil {
-		return source.Report{}, err
-	}
-	if err := d.mapName(answers); err != nil {
+	if err := mapColumns(answers); err != nil {
 		return source.Report{}, err
 	}
 	if err := d.mapContract(answers); err != nil {
 		return source.Report{}, err
 	}
 	d.startEntry()
+	d.entry.IssuedCodes = nil
 	if codes := strings.TrimSpace(answers.Get("issuedCodes")); codes != "" {
 		d.entry.IssuedCodes = splitList(strings.ToUpper(codes))
 	}
 	d.addFields()
+	if d.published != nil {
+		d.entry = d.published.keepEntry(d)
+	}
 	for _, e := range catalogue.Check(d.entry) { // the declarations are still missing
 		var i int
 		if n, _ := fmt.Sscanf(e.Pointer, "/fields/%d", &i); n == 1 {
@@ -141,6 +136,27 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 		}
 	}
 	return f.readAll(ctx, answers)
+}
+
+// mapColumns takes the subjects, the fields, the key and the name column.
+func (d *draft) mapColumns(answers url.Values) error {
+	d.subjectColumns, d.fields, d.rows, d.params = subjectColumns{}, nil, nil, nil
+	if d.dateOrder = answers.Get("date-order"); checkChoices([]string{"", "dmy", "mdy"}, d.dateOrder) != nil {
+		return offer.Invalid("date-order")
+	}
+	for i := range d.columns {
+		if err := d.mapColumn(i, answers); err != nil {
+			return err
+		}
+	}
+	if d.subject == nil {
+		return offer.Refuse("no-subject", "")
+	} else if len(d.fields) == 0 {
+		return offer.Refuse("fields", "")
+	} else if err := d.mapRows(answers); err != nil {
+		return err
+	}
+	return d.mapName(answers)
 }
 
 func (d *draft) mapColumn(i int, answers url.Values) error {
@@ -247,7 +263,17 @@ func (d *draft) mapRows(answers url.Values) error {
 // Declare completes the entry that Check has accepted last, and returns the files to write. The answers are named as
 // the entry's JSON fields.
 func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.File, error) {
-	d, text := f.d, func(name string) string { return strings.TrimSpace(answers.Get(name)) }
+	d := f.d
+	d.declare(answers)
+	if err := refuseEntry(d.entry); err != nil {
+		return d.entry, nil, err
+	}
+	files, err := d.files()
+	return d.entry, files, err
+}
+
+func (d *draft) declare(answers url.Values) {
+	text := func(name string) string { return strings.TrimSpace(answers.Get(name)) }
 	assessment := func(kind string) *exchange.Assessment {
 		if a := (exchange.Assessment{Number: text(kind + "Assessment"), Hash: text(kind + "Sum")}); a.Number != "" {
 			return &a
@@ -260,12 +286,16 @@ func (f *Form) Declare(answers url.Values) (exchange.CatalogueItem, []fileedit.F
 	e.Privacy, e.Risk, e.Conditions = assessment("privacy"), assessment("risk"), d.conditions(answers["conditions"])
 	e.Keywords = SplitKeywords(text("keywords"))
 	e.NoStateSecret, e.NoWorkSecret = answers.Has("noStateSecret"), answers.Has("noStateSecret")
-	if problems := catalogue.Check(*e); len(problems) > 0 {
-		pointer := strings.Replace(problems[0].Pointer, "Assessment/sm3", "Report", 1)
-		return *e, nil, offer.Invalid(strings.Split(pointer, "/")[1])
+}
+
+// refuseEntry names the first declaration that the catalogue does not accept.
+func refuseEntry(e exchange.CatalogueItem) error {
+	problems := catalogue.Check(e)
+	if len(problems) == 0 {
+		return nil
 	}
-	files, err := d.files()
-	return *e, files, err
+	pointer := strings.Replace(problems[0].Pointer, "Assessment/sm3", "Report", 1)
+	return offer.Invalid(strings.Split(pointer, "/")[1])
 }
 
 // SplitKeywords reads the search words that an officer has typed.

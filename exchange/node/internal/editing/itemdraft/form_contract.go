@@ -12,6 +12,12 @@ import (
 // mapContract takes the terms that the officer has typed.
 func (d *draft) mapContract(answers url.Values) error {
 	d.contract = nil
+	if p := d.published; p != nil {
+		if err := p.refuseProbe(d, answers); err != nil {
+			return err
+		}
+		d.contract = p.keptTerms(d)
+	}
 	for _, setting := range []source.Setting{source.SetNotInForce, source.SetNoValue, source.SetNoEnd,
 		source.SetGroups} {
 		name := flagOf(setting)

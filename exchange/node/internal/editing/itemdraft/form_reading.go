@@ -28,7 +28,8 @@ type FormValues struct {
 	Number, RareRows int
 }
 
-func questionNumber(column, value string) int {
+// QuestionNumber identifies the question about a value in a form. It stays the same while the data changes.
+func QuestionNumber(column, value string) int {
 	return int(crc32.ChecksumIEEE([]byte(column+"\x00"+value)) >> 1)
 }
 
@@ -44,7 +45,7 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	f.Questions = nil
 	f.Values = nil
 	answer := func(p source.Proposal, text *exchange.Message) source.Setting {
-		q := FormQuestion{Number: questionNumber(p.Column, p.Value), Text: text}
+		q := FormQuestion{Number: QuestionNumber(p.Column, p.Value), Text: text}
 		settings := map[string]source.Setting{"yes": p.Yes, "no": p.No}
 		q.Answer = map[source.Setting]string{p.Yes: "yes", p.No: "no"}[p.Proposed]
 		if given := answers.Get(meaningField(q.Number)); settings[given] != "" {
@@ -77,9 +78,9 @@ func (f *Form) asks(number int) bool {
 
 // correctValues offers the values of a column that raise no question, and takes the officer's changes.
 func (f *Form) correctValues(c source.ColumnReading, answers url.Values) error {
-	offered := FormValues{Title: c.Label, Number: questionNumber(c.Name, ""), RareRows: c.OpenRareRows}
+	offered := FormValues{Title: c.Label, Number: QuestionNumber(c.Name, ""), RareRows: c.OpenRareRows}
 	for _, v := range c.Values {
-		q := FormQuestion{Number: questionNumber(c.Name, v.Value), Text: v.Text()}
+		q := FormQuestion{Number: QuestionNumber(c.Name, v.Value), Text: v.Text()}
 		if f.asks(q.Number) {
 			continue
 		}

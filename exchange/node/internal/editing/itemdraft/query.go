@@ -64,7 +64,7 @@ func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 	}
 	q.syntax = syntaxOf(string(exchange.Typed(url)))
 	scan := source.Query{Scan: q.sql, RowSecurity: q.rowSecurity}
-	names, rows, err := (&source.Database{URLFile: q.urlFile}).SampleScan(ctx, scan, sampleRows)
+	names, rows, err := (&source.Database{URLFile: q.urlFile}).SampleScan(ctx, *cmp.Or(r.written, &scan), sampleRows)
 	if err != nil {
 		return nil, nil, fmt.Errorf("run --query (one SELECT of all rows, without parameters): %w", err)
 	}
@@ -73,6 +73,9 @@ func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 		for i, c := range columns {
 			c.observe(row[i], r.Config.Population)
 		}
+	}
+	if r.written != nil {
+		return writtenQuery{q}, columns, nil
 	}
 	return q, columns, nil
 }

@@ -81,7 +81,12 @@ func (d *draft) checkSource(ctx context.Context) (source.Report, error) {
 	if err != nil {
 		return source.Report{}, err
 	}
-	return d.origin.check(ctx, d, cfg.Sources[d.origin.location().source])
+	drafted := cfg.Sources[d.origin.location().source]
+	if p := d.published; p != nil {
+		p.next = p.keepSettings(d, drafted)
+		drafted = p.keepSettings(d, drafted) // another copy, because check changes it
+	}
+	return d.origin.check(ctx, d, drafted)
 }
 
 // scan reads all rows of a source that has only the drafted item.
