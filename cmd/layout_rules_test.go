@@ -44,7 +44,7 @@ func house() houseRules {
 				"exchange/node/internal/editing/inherit",
 				"exchange/internal/core/strictyaml", "exchange/node/internal/standby",
 				"cmd/xinqiao", "exchange/internal/scenario/...",
-				"exchange/node/internal/sources",
+				"exchange/node/internal/sources", "exchange/node/internal/editing/itemdesk",
 				"exchange/node/internal/editing/policydraft"},
 			"golang.org/x/mod":       {"exchange/node/internal/standby"},
 			"github.com/google/uuid": {"ledger"},
@@ -65,7 +65,7 @@ func house() houseRules {
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",
-				"exchange/matches",                                  // its test
+				"exchange/matches", "exchange/internal/supply/roll", // their tests
 				"exchange/source", "exchange/console/internal/e2e"}, // the others in tests only
 			"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
 			"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},
