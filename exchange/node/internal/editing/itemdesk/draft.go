@@ -108,6 +108,9 @@ func (d *Desk) explain(w *draft, err error) error {
 	}
 	if w.Database != "" {
 		d.Host.Log.Warn("failed to read a database for a draft", "source", w.Database, "err", err)
+		if w.Revises != "" {
+			return offer.Refuse("query", "")
+		}
 		return offer.Refuse("database", "")
 	} else if exchange.Is(err, exchange.Unavailable) {
 		return err
