@@ -11,7 +11,9 @@ import (
 var (
 	// lastDayTitle matches the dates that are a row's last day. On other end dates, the row has already ended.
 	lastDayTitle = regexp.MustCompile(`[至止]$|截[止至]|到期|期满|届满|有效期|期限|结束|until|through|expir|valid|end|yxq|jzrq`)
-	monthForm    = regexp.MustCompile(`^((?:19|20)\d\d)(?:(0[1-9]|1[0-2])|[-/年](0?[1-9]|1[0-2])月?份?|\.(0[1-9]|1[0-2]))$`)
+	period       = regexp.MustCompile(`^(?:自?\d{4}[\d\s\-/.年月日]{2,}?起?\s*(?:[至到~～—–－-]+)|至)\s*` +
+		`((?:19|2\d|99)\d\d(?:[-/.年]\d|\d\d)[\d\-/.年月日]*|长期.*|永久.*)止?$`)
+	monthForm = regexp.MustCompile(`^((?:19|20)\d\d)(?:(0[1-9]|1[0-2])|[-/年](0?[1-9]|1[0-2])月?份?|\.(0[1-9]|1[0-2]))$`)
 )
 
 // A Deadline reads the cells of a column whose dates end their rows.
@@ -28,9 +30,7 @@ func NewDeadline(title string, format normalize.Format) Deadline {
 // Force says whether a row still counts on a day, given as 2006-01-02. The cell may be empty, a date, a month or a
 // period such as 2020-01-01至2025-12-31. Anything else is unknown.
 func (d Deadline) Force(cell, day string) Force {
-	if at := strings.LastIndexAny(cell, "至~～"); at >= 0 {
-		cell = strings.TrimLeft(cell[at:], "至~～ ")
-	}
+	cell = endOfPeriod(cell)
 	end, err := d.format.Date(cell)
 	if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); err != nil && m != nil {
 		month := "0" + strings.Join(m[2:], "")
@@ -43,6 +43,17 @@ func (d Deadline) Force(cell, day string) Force {
 		return InForce
 	}
 	return Ended
+}
+
+// endOfPeriod returns the second part of a period such as 2021.7.1-2026.6.30 or 2021-07-01至长期, or else the cell.
+func endOfPeriod(cell string) string {
+	if len(cell) <= len(time.DateOnly) || len(cell) > 64 || cell[0] != '1' && cell[0] != '2' && cell[0] < 0x80 {
+		return cell
+	}
+	if m := period.FindStringSubmatch(cell); m != nil {
+		return m[1]
+	}
+	return cell
 }
 
 // yearAndMonth returns YYYYMM for a cell that begins like a date from 1971 to 2089, and otherwise 0. It is fast enough
@@ -78,6 +89,9 @@ type Dates struct {
 // Add counts a trimmed cell. asOf is the time of the data.
 func (d *Dates) Add(cell string, asOf time.Time) {
 	month := yearAndMonth(cell)
+	if month != 0 && !strings.Contains(cell, ":") { // a time of day is no period, and the pattern is slow
+		month = yearAndMonth(endOfPeriod(cell))
+	}
 	if month == 0 {
 		return
 	}

@@ -28,7 +28,7 @@ const (
 	englishEndingWords = `^(?:cancell?ed|deleted|void(?:ed)?|revoked|expired|inactive|invalid|historic(?:al)?|` +
 		`terminated|suspended|stopped|closed|ended|disabled|left|resigned|retired|deceased|dead|withdrawn|rejected)$`
 	currentWords = `在[保册用职岗编校读籍租住营业世享发役库]|健在|生存|现[势状行役]|当前|有效|正常|存续|开业|启用|生效|享受|保障|` +
-		`发放|领取|参保|缴[费存纳]|承租|入住|登[记簿]|通过|合格|符合|批准|同意|新增|延续|续[保租]|恢复|试用期?`
+		`发放|领取|参保|缴[费存纳]|承租|入住|登[记簿]|通过|合格|符合|批准|同意|新增|延续|续[保租]|恢复|复学|转入|试用期?|(?:违法|事故)未处理|逾期未检验`
 )
 
 // These match folded text.

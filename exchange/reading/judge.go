@@ -82,6 +82,8 @@ var (
 	dateTitle   = regexp.MustCompile(`日期?|时间|年月|月份|期限?$|[至止]$|date|time|until|through|expiry|(?:ed)(?:at|on)$|rq$|sj$|yxq`)
 	endingTitle = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|有效期|截[止至]|[至止]$|期限|` +
 		`cancel|delet|revok|expir|terminat|suspend|stop|leav|left|death|exit|until|validto|^end|^(?:zx|zz|tf|jz)(?:rq|sj)|yxq`)
+	// otherDeadline matches the end of something that a row outlives, such as a vehicle's inspection.
+	otherDeadline = regexp.MustCompile(`检验|年[检审]|审验|[强业]险|保险(?:终止|到期|有效)|认证|复[审查]|身份证|土地使用|报废期|还款`)
 	// harmlessDate matches the dates that begin a row or describe it, and those of a mortgage and the like.
 	harmlessDate = regexp.MustCompile(`出生|[登发领办换补]证|登记|签[发订]|颁发|申[请报]|受理|审[核批]|批准|办理|[开起]始|起$|生效|` +
 		`入[职学住伍党]|参[加保]|纳入|享受起|成立|注册|购[买置]|取得|建[成档]|竣工|更新|修改|变更|创建|录入|导出|同步|填[报表]|发放|` +
@@ -159,7 +161,8 @@ func (c Column) judgeValues(kind Kind) Verdict {
 func (c Column) judgeDates(title string) Verdict {
 	switch {
 	case c.nearlyAll(c.Dates.Passed): // the register is a history, or is about that event
-	case endingTitle.MatchString(title) && !otherStatusTitle.MatchString(title) && !isStart(title):
+	case otherStatusTitle.MatchString(title), otherDeadline.MatchString(title):
+	case endingTitle.MatchString(title) && !isStart(title):
 		return Verdict{Kind: EndDate, Dated: true}
 	case !harmlessDate.MatchString(title) && c.Dates.All > 0 && 2*c.Dates.All < c.Rows:
 		return Verdict{Kind: UnknownKind, Dated: true}

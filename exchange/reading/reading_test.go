@@ -120,7 +120,9 @@ func TestJudgeDates(t *testing.T) {
 		"有效期至 2024-01-01*20 2019-01-01": reading.EndDate, "挂起日期 *20 2020/3/1": reading.UnknownKind,
 		"C9 *20 20200301": reading.UnknownKind, "死亡日期 2020-03-01*20 *1": reading.Describes,
 		"缴费截止年月 201912*20": reading.Describes, "登记日期 *20 2020-03-01": reading.Describes,
-		"抵押注销日期 *20 2020-03-01": reading.Describes, "有效期起 *20 2020-03-01": reading.Describes,
+		"注册有效期 2019.7.1-2024.6.30*20 2014.7.1-2019.6.30": reading.EndDate,
+		"检验有效期止 2024-01-01*20 2019-01-01":                reading.Describes,
+		"抵押注销日期 *20 2020-03-01":                          reading.Describes, "有效期起 *20 2020-03-01": reading.Describes,
 	} {
 		if v := reading.Judge(column(text)); v.Kind != want || v.Dated == (want == reading.Describes) {
 			t.Errorf("%s: %+v", text, v)
@@ -135,6 +137,8 @@ func TestDeadline(t *testing.T) {
 		"": {in, in}, "-": {in, in}, "长期": {in, in}, "1900-01-01": {in, in}, "2020/6/16": {in, in},
 		"2020-06-15": {ended, in}, "2020年6月": {ended, in}, "202007": {in, in}, "20200614": {ended, ended},
 		"2010-01-01至2019-12-31": {ended, ended}, "2010-01-01 ~ 长期": {in, in}, "已停": {unknown, unknown},
+		"2010.7.1-2020.6.14": {ended, ended}, "2010-07-01-2030-06-30": {in, in}, "20100701—20191231": {ended, ended},
+		"自2010年7月1日起至2020年5月31日止": {ended, ended}, "2010.07-2020.05": {ended, ended}, "2020-06-14 10:00": {ended, ended},
 		"03/04/2020": {unknown, unknown}, "2020.1": {unknown, unknown},
 	} {
 		for i, title := range []string{"停发日期", "有效期至"} {
@@ -163,8 +167,9 @@ func FuzzTitlesAndCells(f *testing.F) {
 
 func TestEndingIn(t *testing.T) {
 	t.Parallel()
-	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "已搬", "已于2020年3月搬走": "已于",
-		"不再享受": "不再享", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": ""} {
+	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "已搬", "关系已转出": "已转出",
+		"已于2020年3月搬走": "已于",
+		"不再享受":        "不再享", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": ""} {
 		if got, force := reading.EndingIn(remark); got != want || (force == reading.InForce) != (want == "") {
 			t.Errorf("%s: %q, %d", remark, got, force)
 		}

@@ -9,7 +9,7 @@ var (
 	// completed matches the start of anything that has happened, as 已搬 in 已搬至外县.
 	completed         = regexp.MustCompile(`(?:已于.{4,12}?[月日]|已经?|不再)\p{Han}`)
 	harmlessCompleted = regexp.MustCompile(`[核审复确登换补更变修缴交发领办婚抵质查解认签通完备录入纳恢续年公参脱开激实联验评鉴]$`)
-	endingPhrase      = regexp.MustCompile(`未?(?:` + endingWords + `)`)
+	endingPhrase      = regexp.MustCompile(`未?(?:` + endingWords + `)|已(?:` + statusEndingWords + `)`)
 )
 
 // EndingIn returns the words of a free remark that may end its row, or "". The force is unknown for words that only

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/profile"
 )
 
 // A Setting is a YAML key of a Contract or a ColumnContract.
@@ -91,6 +92,12 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 	values := "“" + strings.Join(t.Values, "”, “") + "”"
 	if slices.Equal(t.Values, []string{passed}) {
 		return describeDeadline(column, t.Setting)
+	}
+	if t.Setting == SetInForce && slices.Equal(t.Values, []string{""}) {
+		return exchange.Messagef("A row counts if column %s is blank.", column)
+	}
+	if t.Setting == SetNotInForce && slices.Equal(t.Values, []string{profile.Any}) {
+		return exchange.Messagef("A row does not count if column %s is filled in.", column)
 	}
 	switch t.Setting {
 	case SetReaderDecides:

@@ -88,11 +88,20 @@ func (r *Reading) rows() *exchange.Message {
 	if r.NotInForce+r.Undecided == 0 {
 		return exchange.Messagef("The data has %d rows, and all of them count.", r.Rows)
 	}
-	return exchange.Messagef("The data has %d rows: %d count, %d do not count, and %d are undecided.", r.Rows,
+	return exchange.Messagef("The data has %d rows: %d count, %d do not count, and %d are undecided. "+
+		`Anyone who has only rows that do not count gets "no record".`, r.Rows,
 		r.Rows-r.NotInForce-r.Undecided, r.NotInForce, r.Undecided)
 }
 
 func (c ColumnReading) effects() *exchange.Message {
+	if len(c.Values) == 1 && c.Values[0].Value == passed && c.OpenRareRows == 0 {
+		switch v := c.Values[0]; {
+		case v.Effect == SetInForce:
+			return describeDeadline(c.Label, SetInForce)
+		case v.Rows == 0 && v.Effect != SetNotInForce:
+			return exchange.Messagef("Column %s has dates that may end a row. None of them has passed.", c.Label)
+		}
+	}
 	values := map[Setting][]*exchange.Message{}
 	for _, v := range c.Values {
 		values[v.Effect] = append(values[v.Effect], v.Text())

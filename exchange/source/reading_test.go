@@ -36,7 +36,9 @@ func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 	for _, c := range [][3]string{
 		{"保障状态", "已退出", "在保"}, {"发放情况", "2", "1"}, {"是否享受", "否", "是"}, {"c4", "B", "A"},
 		{"变动类型", "退出", "新增"}, {"停发日期", h.day(-40), ""}, {"挂起日期", h.day(-40), ""},
-		{"有效期至", h.day(-40), h.day(400)}, {"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "已搬至外县", "已核实"},
+		{"有效期至", h.day(-40), h.day(400)},
+		{"注册有效期", h.day(-900) + "-" + h.day(-40), h.day(-900) + "-" + h.day(400)},
+		{"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "已搬至外县", "已核实"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		for _, earlier := range []string{"", "contract: {}"} {
@@ -120,6 +122,9 @@ func TestEndDateIsComparedWithTheTimeOfTheData(t *testing.T) {
 	}
 	h.export(withColumn("有效期至", "待续签", "长期"))
 	h.wantTotal(idA, noHome, incomplete)
+	if !strings.Contains(h.openQuestions(), "too rare") {
+		t.Errorf("a cell that is no date raises %s", h.openQuestions())
+	}
 }
 
 func TestSharedStatusIsLeftToItsReader(t *testing.T) {

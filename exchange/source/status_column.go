@@ -17,11 +17,12 @@ const maxShownValues = 12
 // A statusColumn compares what one load shows of a column with what the contract says about it.
 type statusColumn struct {
 	rowFilter
-	item    *mapping
-	column  *profile.Column
-	watched bool // the contract lists its values, or profile.Status.Cancels is applied to them
-	verdict reading.Verdict
-	rows    map[string]int // by value, with the patterns such as passed
+	item        *mapping
+	column      *profile.Column
+	watched     bool // the contract lists its values, or profile.Status.Cancels is applied to them
+	verdict     reading.Verdict
+	rows        map[string]int // by value, with the patterns such as passed
+	unreadDates int
 }
 
 func (s *survey) statusColumn(p *profile.Profile, at int) statusColumn {
@@ -37,11 +38,20 @@ func (s *survey) statusColumn(p *profile.Profile, at int) statusColumn {
 	case c.kind == profile.DeletedOn && watched && !c.dated:
 		c.verdict.Kind = reading.Status
 		c.rows = map[string]int{"": facts.Rows - facts.Dates.All} // which covers its stand-ins
+		if lists(c.terms.NotInForce, profile.Any) {
+			c.rows[profile.Any] = facts.Dates.All
+		}
 		c.verdict.Values = map[string]reading.Force{"": reading.InForce}
 	case c.kind == profile.Remark:
 		c.judgeRemarks(s.remarks[at])
 	default:
 		c.judge(facts)
+	}
+	for _, w := range s.watched {
+		if w.at == at && w.dated && c.verdict.Dated { // these counts are exact, and cover every spelling of a date
+			c.rows[passed] = w.deadlines[reading.Ended]
+			c.unreadDates = w.deadlines[reading.UnknownForce]
+		}
 	}
 	return c
 }
@@ -212,6 +222,9 @@ func (c statusColumn) overlooked() (rowFilter, bool) {
 
 // hiddenRows counts the rows whose values are open, and too rare to be named.
 func (c statusColumn) hiddenRows() (rows int) {
+	if !c.isFact() && !lists(c.terms.InForce, passed) {
+		rows = c.unreadDates
+	}
 	for value, n := range c.rows {
 		if c.isOpen(value) && !c.isShown(value) && !c.isCancelled(value) {
 			rows += n

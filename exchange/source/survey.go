@@ -40,16 +40,18 @@ type survey struct {
 // watchedColumn is a filter of the contract, or a column that the contract may have overlooked.
 type watchedColumn struct {
 	rowFilter
-	at       int
-	declared bool
-	imposed  bool
-	verdicts map[string]verdict // by cell, because the patterns are too slow for every row
+	at        int
+	declared  bool
+	imposed   bool
+	deadlines [reading.Ended + 1]int // of a dated filter: the rows by what their date says
+	verdicts  map[string]verdict     // by cell, because the patterns are too slow for every row
 }
 
 type verdict struct {
 	status    rowStatus
 	cancelled string // see profile.Status.Cancels
 	ending    string // see reading.EndingIn
+	deadline  reading.Force
 }
 
 func (s *survey) begin(header []column) error {
@@ -150,6 +152,9 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 		if v.cancelled != "" {
 			s.builder.Cancelled(w.at, v.cancelled)
 		}
+		if w.dated {
+			w.deadlines[v.deadline]++
+		}
 		if v.ending != "" {
 			s.noteRemark(w.at, v.ending)
 		}
@@ -197,7 +202,14 @@ func (w *watchedColumn) judge(cell, day string) verdict {
 	}
 	cell = strings.Clone(cell)
 	v.status = w.statusOf(cell, day)
-	switch _, listed := w.listed(cell); {
+	_, listed := w.listed(cell)
+	if w.dated {
+		v.deadline = reading.InForce // a cell that the contract names raises no question
+	}
+	if w.dated && !listed {
+		v.deadline = w.deadline.Force(cell, day)
+	}
+	switch {
 	case w.leavesToReader(v.status), w.imposed && !listed && !w.dated && !lists(w.terms.Unconfirmed, profile.Any):
 		v.status = inForce
 	case v.status == undeclared && !w.dated && !w.imposed:

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -64,6 +65,9 @@ func SourceQuestions(l *cli.Locale, w io.Writer, p *source.Profile) {
 	}
 	for _, doubt := range p.Doubts {
 		fmt.Fprintf(w, "    %s\n", say(doubt))
+		if yes, no := identifierFlags(p.Reading, doubt); yes != "" {
+			fmt.Fprintf(w, l.Text("      yes: %s\n      no:  %s\n"), yes, no)
+		}
 	}
 	fmt.Fprintln(w, l.Text("  Answer in the console, or repeat xinqiao item add with --replace and the flags: "+
 		"see xinqiao manual integrate/completeness"))
@@ -75,10 +79,29 @@ func answerFlag(l *cli.Locale, p *source.Profile, q source.Proposal, setting sou
 	if q.Column != "" {
 		value = p.Label(q.Column) + ":" + value
 	}
-	flag := "--" + strings.ReplaceAll(string(setting), "_", "-") + " '" +
-		strings.ReplaceAll(cli.Visible(value), "'", `'\''`) + "'"
+	flag := quotedFlag(strings.ReplaceAll(string(setting), "_", "-"), value)
 	if setting == q.Proposed {
 		return flag + l.Text(" (proposed)")
 	}
 	return flag
+}
+
+// identifierFlags returns the flags that answer a doubt about an undeclared column of identifiers, or "".
+func identifierFlags(r *source.Reading, doubt *exchange.Message) (yes, no string) {
+	var subjects []string
+	for _, id := range cmp.Or(r, &source.Reading{}).Identifiers {
+		if id.Subject {
+			subjects = append(subjects, id.Label)
+		} else if !id.Other && len(doubt.Args) == 1 && doubt.Args[0] == id.Label {
+			no = id.Label
+		}
+	}
+	if no == "" {
+		return "", ""
+	}
+	return quotedFlag("subject", strings.Join(append(subjects, no), ",")), quotedFlag("not-subject", no)
+}
+
+func quotedFlag(name, value string) string {
+	return "--" + name + " '" + strings.ReplaceAll(cli.Visible(value), "'", `'\''`) + "'"
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
 )
 
@@ -71,10 +72,11 @@ func (d *draft) askConfirmation(report source.Report) (line source.SummaryLine, 
 	text = append(text, d.summaryNotes(report)...)
 	text = append(text, "")
 	question := d.sayf("Press Enter if this is right. Type a line's number to change it, or q to stop.")
-	for prompt := strings.Join(append(text, question), "\n"); d.aborted == nil; prompt = question {
+	again := d.sayf("That is not a line's number, from 1 to %d.", len(lines)) + " " + question
+	for prompt := strings.Join(append(text, question), "\n"); d.aborted == nil; prompt = again {
 		var answer string
 		answer, d.aborted = d.Confirm(prompt)
-		answer = strings.ToLower(strings.TrimSpace(answer))
+		answer = strings.ToLower(normalize.Fold(answer))
 		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(lines) {
 			return lines[n-1], false
 		}

@@ -215,3 +215,16 @@ func TestFormProposesTheReading(t *testing.T) {
 		t.Errorf("%+v, %v", report, report.Profile.OpenQuestions())
 	}
 }
+
+func TestDatabaseDraftCountsNobodyByName(t *testing.T) {
+	d := &draft{Request: Request{Query: "SELECT * FROM payments"}, columns: newColumns([]string{"姓名", "状态"})}
+	for range 4 { // as in a list, where names repeat
+		d.columns[0].observe("测一", exchange.Synthetic)
+		d.columns[1].observe("正常", exchange.Synthetic)
+	}
+	for column, refused := range map[string]bool{"1": true, "01": true, "2": false} {
+		if err := d.refuseProbe(url.Values{"not-in-force-column": {column}}); (err != nil) != refused {
+			t.Errorf("column %s: %v", column, err)
+		}
+	}
+}

@@ -99,7 +99,8 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath), deferred: map[[2]string]bool{},
 		interview: interview{answers: map[string][]string{}, prompt: r.Prompt, translate: r.Translate}}
 	maps.Copy(d.answers, r.Answers)
-	d.spellsNames = r.Confirm != nil && !strings.Contains(fmt.Sprint(r.Answers), "column_")
+	d.spellsNames = (r.Confirm != nil || r.AcceptProposals && d.given("field")) &&
+		!strings.Contains(fmt.Sprint(r.Answers), "column_")
 	if err := d.findOld(); err != nil {
 		return Result{}, err
 	}

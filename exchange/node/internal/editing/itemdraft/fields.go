@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
 )
 
 // field is a column that goes into the catalogue.
@@ -38,6 +39,11 @@ func (d *draft) describe(columns []*column) string {
 // column finds a column by its title or its position from 1.
 func (d *draft) column(name string) (*column, error) {
 	titled := func(c *column) bool { return name != "" && strings.EqualFold(c.title(), name) }
+	if !slices.ContainsFunc(d.columns, titled) { // brackets may be of another width
+		titled = func(c *column) bool {
+			return name != "" && strings.EqualFold(normalize.Fold(c.title()), normalize.Fold(name))
+		}
+	}
 	n, err := strconv.Atoi(name)
 	if err == nil && n >= 1 && n <= len(d.columns) && !slices.ContainsFunc(d.columns, titled) {
 		name = d.columns[n-1].title()

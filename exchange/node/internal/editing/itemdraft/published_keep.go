@@ -138,22 +138,6 @@ func (p *published) keptTerms(d *draft) (kept contract) {
 	return kept
 }
 
-// refuseProbe refuses newly typed values of a column in which most rows have their own, such as names or addresses. The
-// check would count their rows, and so tell whether one person is listed before anybody has signed.
-func (p *published) refuseProbe(d *draft, answers url.Values) error {
-	for _, name := range []string{flagOf(source.SetNotInForce), flagOf(source.SetGroups)} {
-		i := slices.IndexFunc(d.columns, func(c *column) bool { return d.number(c) == answers.Get(name+"-column") })
-		if i < 0 || p.unchanged(answers, name) && p.unchanged(answers, name+"-column") {
-			continue
-		}
-		cells := d.columns[i].fingerprints
-		if distinct := len(slices.Compact(slices.Sorted(slices.Values(cells)))); 2*distinct > len(cells) {
-			return &offer.Refusal{Reason: "personal", Field: name + "-column"}
-		}
-	}
-	return nil
-}
-
 // keepEntry returns the published entry with what the mapping decides of the drafted one.
 func (p *published) keepEntry(d *draft) exchange.CatalogueItem {
 	e := p.entry

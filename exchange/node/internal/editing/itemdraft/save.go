@@ -47,7 +47,7 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 		result.ProposedRows = d.proposeRows(d.countRepeats())
 	}
 	files, editErr := d.files()
-	err = cmp.Or(err, d.aborted, editErr)
+	err = cmp.Or(d.aborted, err, editErr)
 	id, path := d.ruleName()
 	ruleFile := fileedit.File{Path: path}
 	if err == nil && d.Replace {
