@@ -11,7 +11,6 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/source"
 )
 
