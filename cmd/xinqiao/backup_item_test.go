@@ -90,7 +90,10 @@ func (h *handmade) shareWorkbook() {
 		--grade general --sensitive none --privacy-assessment PIA-1 --privacy-report charter.yaml --approval 民函1号
 		--secrets none --file`), workbook)...)
 	for _, role := range []string{"owner", "security"} {
-		h.run("policy", "sign", "--config", holderConfig, "--keyring", "minzheng-"+role+".xq")
+		shown := h.run("policy", "sign", "--config", holderConfig, "--keyring", "minzheng-"+role+".xq")
+		if strings.Count(shown, "identifies whom a row is about") != 1 {
+			h.t.Errorf("the %s is not shown how the new item, and only that, is read:\n%s", role, shown)
+		}
 	}
 	h.run("item", "publish", "--config", holderConfig)
 	writeFile(h.t, filepath.Join(h.dir, "wanted.yaml"), `{provider: minzheng, item: civil/marriages,

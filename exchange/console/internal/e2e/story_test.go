@@ -45,7 +45,7 @@ func shareFromNothing(w workbench) {
 	w.find("帮扶金")
 	b.wants(title)
 	w.find("救助标准")
-	b.wants(title, "未授权")
+	b.wants(title, "未授权", "姓名会与“姓名”核对")
 	b.click("#apply")
 	b.fill(`[name=view][value="amount:value"]`, "")
 	b.fill(`#purpose [value="`+string(demo.StoryPurpose)+`"]`, "")
@@ -70,7 +70,7 @@ func shareFromNothing(w workbench) {
 	b.wants("尚缺规则")
 	b.click(task)
 	b.click("#rule")
-	w.acceptRule(demo.Minzheng, title, "住建")
+	w.acceptRule(demo.Minzheng, title, "住建", "“身份证号”列是当事人本人的号码", "数据共 2 行") // both see the reading
 	b.open(request)
 	b.lacks(`id="rule"`, "规则未全部允许")
 	w.Sync(w.t, w.Running()...)
@@ -96,6 +96,11 @@ func shareFromNothing(w workbench) {
 	b.wants("ZJ-STORY-1")
 	w.citizenSees(citizen, "/accesses", title, "住建")
 	w.citizenSees(citizen, "/cases", "租房补贴", "已享受同类补贴")
+
+	w.openCaseAs("story-1", "story-2", subsidyMatter, "ZJ-STORY-2", "张三", demo.Elder())
+	b.wants("姓名不符", "材料未齐")
+	b.lacks(demo.ElderName, "800.5")
+	w.closeCase()
 }
 
 // matterFromGrant has housing publish the story's matter, before the holder has a rule for it.
