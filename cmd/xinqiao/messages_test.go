@@ -37,9 +37,9 @@ var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "
 
 // keyArgument gives the position of the key for each function that takes one.
 var keyArgument = map[string]int{"errors.New": 0, "Errorf": 0, "exchange.Errorf": 0, "exchange.Messagef": 0, "line": 0,
-	"l.Text": 0, "d.sayf": 0, "v.sayf": 0, "Sprintf": 1, "Notef": 1, "Outf": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2,
+	"l.Text": 0, "Sprintf": 1, "Notef": 1, "Outf": 1, "Usagef": 1, "Hint": 1, "Hintf": 1, "countArgs": 1, "Printf": 2,
 	"Showf": 2, "On": 2,
-	"Header": 2, "NextHeader": 2}
+	"Header": 2, "NextHeader": 2, "d.sayf": 0, "v.sayf": 0}
 
 // TestMessagesAreTranslated reads the commands' source, because no test runs every branch that prints something.
 func TestMessagesAreTranslated(t *testing.T) {
@@ -185,12 +185,17 @@ func (m messageSet) scan(dir string) {
 			call, ok := n.(*ast.CallExpr)
 			// Benchmark reports are in English, like logs.
 			if ok && !strings.HasPrefix(filepath.Base(name), "bench") &&
-				(command || slices.Contains([]string{"exchange.Errorf", "d.sayf", "v.sayf"}, types.ExprString(call.Fun)) ||
-					strings.Contains(name, "source/reading") && types.ExprString(call.Fun) == "exchange.Messagef") {
+				(command || isKeyed(name, types.ExprString(call.Fun))) {
 				m.checkCall(call, named, positions.Position(n.Pos()).String())
 			}
 		}
 	}
+}
+
+// isKeyed reports whether a function gives its text a key, outside the commands' own packages.
+func isKeyed(file, function string) bool {
+	return slices.Contains([]string{"exchange.Errorf", "d.sayf", "v.sayf"}, function) ||
+		function == "exchange.Messagef" && strings.Contains(file, "source/reading")
 }
 
 func (m messageSet) checkCall(call *ast.CallExpr, named namedStrings, where string) {

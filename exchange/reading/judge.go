@@ -76,12 +76,14 @@ var (
 		`[地住]址|坐落|位置|范围|[人员者主]|[号码]|年[度份月限]?|月份?|季度|[批胎]次|周?期|标准|[额数量率价费金龄]|人口|面积|` +
 		`收入|工资|补[贴助]|比例|角色|身份|电话|手机|币种|原因|诊断|备注|说明|附记|` +
 		`sex|gender|ethnicity|nationality|type|category|kind|class|level|grade|name|district|city|county|town|region|` +
-		`area|office|unit|dept|department|bank|role|year|month|period|amount|count|size|no|id|code|colou?r|brand|model|` +
-		`address|phone|currency|remarks?|notes?|memo|comments?|^xb|^mz|^bz|lx|lb|mc|dm|xzqh)$`)
+		`area|office|unit|dept|department|bank|role|year|month|period|amount|count|size|no|id|code|` +
+		`colou?r|brand|model|address|phone|currency|remarks?|notes?|memo|comments?|^xb|^mz|^bz|lx|lb|mc|dm|xzqh)$`)
 
-	dateTitle   = regexp.MustCompile(`日期?|时间|年月|月份|期限?$|[至止]$|date|time|until|through|expiry|(?:ed)(?:at|on)$|rq$|sj$|yxq`)
+	dateTitle = regexp.MustCompile(`日期?|时间|年月|月份|期限?$|[至止]$|` +
+		`date|time|until|through|expiry|ed(?:at|on)$|rq$|sj$|yxq`)
 	endingTitle = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|有效期|截[止至]|[至止]$|期限|` +
-		`cancel|delet|revok|expir|terminat|suspend|stop|leav|left|death|exit|until|validto|^end|^(?:zx|zz|tf|jz)(?:rq|sj)|yxq`)
+		`cancel|delet|revok|expir|terminat|suspend|stop|leav|left|death|exit|until|validto|^end|` +
+		`^(?:zx|zz|tf|jz)(?:rq|sj)|yxq`)
 	// otherDeadline matches the end of something that a row outlives, such as a vehicle's inspection.
 	otherDeadline = regexp.MustCompile(`检验|年[检审]|审验|[强业]险|保险(?:终止|到期|有效)|认证|复[审查]|身份证|土地使用|报废期|还款`)
 	// harmlessDate matches the dates that begin a row or describe it, and those of a mortgage and the like.
@@ -208,8 +210,8 @@ func (c Column) isFreeText() bool {
 	const longestStatus, fewRows = 10, 4
 	usual := c.commonest()
 	allDiffer := c.Rows > fewRows && c.Values[usual] == 1
-	return c.Values == nil ||
-		(len(c.Values) > maxStatuses || allDiffer || utf8.RuneCountInString(usual) > longestStatus) && !c.hasStatusWords()
+	wordy := len(c.Values) > maxStatuses || allDiffer || utf8.RuneCountInString(usual) > longestStatus
+	return c.Values == nil || wordy && !c.hasStatusWords()
 }
 
 func (c Column) hasStatusWords() bool {

@@ -20,8 +20,9 @@ const (
 var (
 	identifierWord = regexp.MustCompile(`的?(?:(?:公民|居民|有效)?(?:身份(?:证[件明]?)?|证件)(?:[号代编]码?号?)?|` +
 		`社会保障卡?号码?|社保卡?号码?|(?:统一)?(?:社会)?信用代码证?号?|(?:组织)?机构代码证?号?|纳税人识别号|税号|号码)|` +
-		`(?:(?:gm|jm)?sfz?j?(?:mh|h|hm|mhm)|sfz|zjhm?|zjbh|shbzhm?|tyshxydm|shxydm|xydm|zzjgdm|nsrsbh|aac002|aac147|uscc?|` +
-		`(?:unified)?(?:social)?creditcode|(?:national|citizen|identity|identification)?(?:id|identity|identifier)(?:card)?` +
+		`(?:(?:gm|jm)?sfz?j?(?:mh|h|hm|mhm)|sfz|zjhm?|zjbh|shbzhm?|tyshxydm|shxydm|xydm|zzjgdm|` +
+		`nsrsbh|aac002|aac147|uscc?|(?:unified)?(?:social)?creditcode|` +
+		`(?:national|citizen|identity|identification)?(?:id|identity|identifier)(?:card)?` +
 		`(?:no|num|number|code)?|(?:cert|certificate|card|citizen|document)(?:no|num|number)|number|^subject)$`)
 	nameWord  = regexp.MustCompile(`的?(?:姓名|名字)|(?:xm|aac003|(?:full|real)?name)$`)
 	titleNote = regexp.MustCompile(`1[58]位|必填|文本格式|文本|或者?|[和及]|^(?:data|result|record|row)`)
@@ -30,6 +31,7 @@ var (
 		`父|母|子女|法人|负责人|责任人|[登审录操填核][记核批入作报查][人员]|帮扶|照[料护]|护理|赡养|医[生师]|民警|干部|网格员|` +
 		`继承|受益|房东|出租[人方]|^[原前曾]|guardian|agent|parent|father|mother|relative|contact|proxy|clerk|operator|` +
 		`representative|^(?:jhr|dlr|jbr|lxr|fr|fddbr)$`)
+	agentRole  = regexp.MustCompile(`监护|家长|家属|代[理领办缴]|[经承]办|受托|联系人|guardian|agent|proxy`)
 	jointRole  = regexp.MustCompile(`^(?:[男女夫妻]方|丈夫|妻子|.{0,4}共[有同](?:权利?|申请|承租)?人\d?|husband|wife|coowner)$`)
 	spouseRole = regexp.MustCompile(`配偶|spouse|^po$`)
 	ownRole    = regexp.MustCompile(`(?:本人|个人|人员|对象|[居公村]民|职工|员工|[学考]生|学员|教师|[患死逝亡]者|[车业]主|老年?人|` +
@@ -62,6 +64,10 @@ func Whose(titles []string, column int) Party {
 	}
 	return UnknownParty
 }
+
+// IsAgent reports whether a title names somebody who acts for the subject. A row is never about them, whereas it may be
+// about another Other, as a birth is about the mother.
+func IsAgent(title string) bool { return agentRole.MatchString(fold(title)) }
 
 // whosePlain judges a title that names no role. It may belong to the name before it, as in 家属姓名, 身份证号.
 func whosePlain(titles []string, column int) Party {

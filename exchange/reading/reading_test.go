@@ -47,7 +47,8 @@ func TestWhoseNumberAndName(t *testing.T) {
 			if got := reading.Whose(titles, identifier); got != want {
 				t.Errorf("%s: party %d, want %d", text, got, want)
 			}
-			if name, found := reading.NameColumn(titles, identifier); found != (wantName >= 0) || found && name != wantName {
+			name, found := reading.NameColumn(titles, identifier)
+			if found != (wantName >= 0) || found && name != wantName {
 				t.Errorf("%s: name column %d, %t; want %d", text, name, found, wantName)
 			}
 		}

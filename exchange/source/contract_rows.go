@@ -155,7 +155,7 @@ func (f rowFilter) leavesToReader(status rowStatus) bool {
 	return f.terms.ReaderDecides && status == undeclared
 }
 
-// checkStatusShown refuses a row that may have ended, unless the response has the field from which its reader sees that.
+// checkStatusShown refuses a row that may have ended, unless the response shows its reader the status.
 func (m *mapping) checkStatusShown(r record, views []exchange.View, asOf time.Time) error {
 	for _, f := range m.contract.filters {
 		if !f.terms.ReaderDecides {

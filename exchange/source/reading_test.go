@@ -134,7 +134,8 @@ func TestSharedStatusIsLeftToItsReader(t *testing.T) {
 	h.item.Fields[0] = exchange.CatalogueField{Name: "cert", Title: "保障状态", Type: "text"}
 	register := homesHeader + idA + ",已退出,50\n" + numbered(0) + ",在保,60\n" + numbered(1) + ",在保,70\n"
 	h.openExport(register, strictContract)
-	if got := fmt.Sprint(h.Reports()[0].Profile.Proposals); got != "[{证号 在保 2 in_force  } {证号 true 0 reader_decides  }]" {
+	got := fmt.Sprint(h.Reports()[0].Profile.Proposals)
+	if got != "[{证号 在保 2 in_force  } {证号 true 0 reader_decides  }]" {
 		t.Error(got)
 	}
 	h.openExport(register, "contract: {strict: true, columns: {证号: {in_force: [在保], reader_decides: true}}}")

@@ -244,8 +244,8 @@ func (c statusColumn) describe() (out ColumnReading, ok bool) {
 	few := c.column.Coded() && len(c.rows) <= maxShownValues
 	for value, n := range c.rows {
 		out.MayEndRows = out.MayEndRows || c.isOpen(value)
-		if c.isShown(value) && (few || c.listsValues() || c.verdict.Dated || c.verdict.Values[value] != reading.InForce &&
-			len(c.verdict.Values) > 0) {
+		suspect := len(c.verdict.Values) > 0 && c.verdict.Values[value] != reading.InForce
+		if c.isShown(value) && (few || suspect || c.listsValues() || c.verdict.Dated) {
 			rows[value] = n
 		}
 	}

@@ -33,7 +33,8 @@ func TestUpgradeEffect(t *testing.T) {
 	for want, reports := range map[string][2]source.Report{
 		`after the upgrade it gives no "no record": short`: {{}, held},
 		"<nil>": {held, held},
-		"after the upgrade, 2 more cells are not given out; xinqiao source check lists them": {{BadCells: 1}, {BadCells: 3}},
+		"after the upgrade, 2 more cells are not given out; xinqiao source check lists them": {
+			{BadCells: 1}, {BadCells: 3}},
 	} {
 		if got := fmt.Sprint(upgradeEffect(reports[0], reports[1])); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -27,7 +27,8 @@ func upgradeFindings(ctx context.Context, own *source.Department, loaded []sourc
 		}
 		if change := upgradeEffect(loaded[at], next); change != nil {
 			found = append(found, Finding{Check: "source " + next.Source, State: FindingWarn, Reason: ReasonSourceData,
-				Value: fmt.Sprintf("%s: %v", next.Item, change), ValueKey: exchange.Messagef("%s: %v", next.Item, change)})
+				Value:    fmt.Sprintf("%s: %v", next.Item, change),
+				ValueKey: exchange.Messagef("%s: %v", next.Item, change)})
 		}
 		loaded[at].Profile = next.Profile // which has the open questions
 	}

@@ -44,7 +44,7 @@ type Layout struct {
 	Unterminated, Truncated bool
 	AtRowLimit              bool // a sheet ends where a spreadsheet program must
 	Completeness            table.Completeness
-	UnreadSheets            []string `json:",omitempty"` // they have identifiers, but another header than OtherSheets have
+	UnreadSheets            []string `json:",omitempty"` // with identifiers, under another header
 }
 
 // lastRow describes the row that an interrupted transfer would have cut.

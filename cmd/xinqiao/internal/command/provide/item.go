@@ -135,7 +135,8 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	dropKeys(cmd, &result.Report)
 	err = cli.Show(cmd, result, func(w io.Writer) { printDraftedItem(cmd, w, result, r.Confirm != nil) })
 	if result.Report.Held {
-		cli.Notef(cmd, "\nThe item is held: it will give no \"no record\", list, total or match, for the reason above.\n"+
+		cli.Notef(cmd, "\nThe item is held: it will give no \"no record\", list, total or match, "+
+			"for the reason above.\n"+
 			"Correct the data and repeat this command with --replace. If the data is right, publish the item and run:\n"+
 			"  xinqiao source accept %s --rows %d --config %s\n", r.Item, result.Report.Rows, cli.Visible(r.ConfigPath))
 	}

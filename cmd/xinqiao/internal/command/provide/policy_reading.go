@@ -17,7 +17,8 @@ import (
 )
 
 // showReadings shows a signer how the data is read of each item that gets its first rule.
-func showReadings(cmd *cobra.Command, to io.Writer, cfg node.Config, next governance.Signing, book governance.RuleBook) {
+func showReadings(cmd *cobra.Command, to io.Writer, cfg node.Config, next governance.Signing,
+	book governance.RuleBook) {
 	if next.Kind != rule.KindRules {
 		return
 	}

@@ -113,7 +113,7 @@ func TestStoppingWritesNothing(t *testing.T) {
 }
 
 func TestScriptLeavesQuestionsOpenUnlessItAccepts(t *testing.T) {
-	for accept, want := range map[bool]string{false: "3 questions, 7 undecided, 0 left out",
+	for accept, want := range map[bool]string{false: "2 questions, 7 undecided, 0 left out",
 		true: "0 questions, 1 undecided, 6 left out"} {
 		r := trialRequest(t, tenants(), "field rent=3")
 		r.AcceptProposals = accept

@@ -72,7 +72,8 @@ func usableName(name exchange.Field) bool {
 
 // englishTitleOf returns a field's English title. Pinyin is none, so such a field keeps its Chinese title.
 func englishTitleOf(f *field) string {
-	if f.Name == spell(f.column.title()) && strings.ContainsFunc(f.Title, func(r rune) bool { return r > unicode.MaxASCII }) {
+	chinese := strings.ContainsFunc(f.Title, func(r rune) bool { return r > unicode.MaxASCII })
+	if chinese && f.Name == spell(f.column.title()) {
 		return f.Title
 	}
 	return englishTitle(string(f.Name))

@@ -104,7 +104,8 @@ func (d *draft) askFields() {
 			given[f] = cmp.Or(given[f], "keep")
 		}
 		if f.column.coded() || given[f] != "" {
-			help := d.sayf("what the codes mean, as 1=男,2=女; or keep, to share them unchanged; or number, for a quantity")
+			help := d.sayf("what the codes mean, as 1=男,2=女; or keep, to share them unchanged; " +
+				"or number, for a quantity")
 			if codes := f.unmapped(); codes != "" {
 				help += "\n      " + d.sayf("codes in the data: %s", codes)
 			}

@@ -194,7 +194,8 @@ func (d *draft) allowTotal(predicate string) error {
 	total, ok := exchange.View{Field: f.Name, Mode: exchange.Predicate, Predicate: predicate}.Total()
 	switch {
 	case !ok || total.Sum && f.Type != "number":
-		return exchange.Errorf("%q is not a total such as count(FIELD)<=0, or sum(FIELD)>=1200.50 of a number", predicate)
+		return exchange.Errorf("%q is not a total such as count(FIELD)<=0, or sum(FIELD)>=1200.50 of a number",
+			predicate)
 	case d.rows == nil:
 		return exchange.Errorf("a total needs a list: give --rows")
 	}

@@ -112,7 +112,8 @@ func (d *draft) askRole(c *column) {
 		d.promptRole(c)
 	case party == reading.Joint && c.identifies() && (d.proposing() || d.inTrial()):
 		d.otherSubjects = append(d.otherSubjects, c)
-	case d.proposing() && (party == reading.Other || c.isMostlyIn(d.subject)): // as the heads of households are
+	case party == reading.Other && reading.IsAgent(c.title()),
+		d.proposing() && (party == reading.Other || c.isMostlyIn(d.subject)): // as the heads of households are
 		d.notSubjects = append(d.notSubjects, c)
 	}
 }
