@@ -29,7 +29,7 @@ var (
 
 	otherRole = regexp.MustCompile(`家属|亲属|家长|监护|代[理领办表缴]|[委受]托|[经承]办|联系人|担保|保证人|[见公]证|证明人|` +
 		`父|母|子女|法人|负责人|责任人|[登审录操填核][记核批入作报查][人员]|帮扶|照[料护]|护理|赡养|医[生师]|民警|干部|网格员|` +
-		`继承|受益|房东|出租[人方]|^[原前曾]|guardian|agent|parent|father|mother|relative|contact|proxy|clerk|operator|` +
+		`工作人员|[办受]理人|核查人|继承|受益|房东|出租[人方]|^[原前曾]|guardian|agent|parent|father|mother|relative|contact|proxy|clerk|operator|` +
 		`representative|^(?:jhr|dlr|jbr|lxr|fr|fddbr)$`)
 	agentRole  = regexp.MustCompile(`监护|家长|家属|代[理领办缴]|[经承]办|受托|联系人|guardian|agent|proxy`)
 	jointRole  = regexp.MustCompile(`^(?:[男女夫妻]方|丈夫|妻子|.{0,4}共[有同](?:权利?|申请|承租)?人\d?|husband|wife|coowner)$`)

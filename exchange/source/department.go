@@ -24,6 +24,22 @@ type Config struct {
 	Tables   *Tables       `yaml:"tables,omitempty"`
 }
 
+// Only returns the configuration of an export's or a database's item without the source's other items. It reports false
+// if the source has no such item.
+func (c Config) Only(item exchange.Item) (Config, bool) {
+	switch {
+	case c.Tables != nil && c.Tables.Items[item].About != "":
+		c.Tables = new(*c.Tables)
+		c.Tables.Items = map[exchange.Item]Table{item: c.Tables.Items[item]}
+	case c.Database != nil && c.Database.Queries[item].About != "":
+		c.Database = new(*c.Database)
+		c.Database.Queries = map[exchange.Item]Query{item: c.Database.Queries[item]}
+	default:
+		return Config{}, false
+	}
+	return c, true
+}
+
 // kind is a kind of source as it is configured.
 type kind interface {
 	// about returns the items that it has, and whose identifiers each takes.

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
-	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/rule"
 )
@@ -37,8 +36,8 @@ type changeView struct {
 	Gaps     []finding
 	Breaks   *breakage // nil if it breaks nothing
 	People   []rosterRow
-	NewItems []offer.Item // that get their first rule
-	NewKey   bool         // somebody on the roster gets a key that they did not have
+	NewItems []itemReading // that get their first rule
+	NewKey   bool          // somebody on the roster gets a key that they did not have
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -58,7 +57,7 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	if v.Breaks, err = c.breakageOf(r, change); err != nil {
 		return v, err
 	}
-	if v.NewItems, err = c.firstRuled(r, change); err != nil {
+	if v.NewItems, err = c.firstReadings(r, change); err != nil {
 		return v, err
 	}
 	if v.Kind != rule.KindRoster && v.Kind != rule.KindMatters && c.Rules != nil {

@@ -57,23 +57,9 @@ func firstRuled(next governance.Signing, book governance.RuleBook) (items []exch
 // sourcesOf returns the export or the database of an item, without the other items.
 func sourcesOf(all map[string]source.Config, item exchange.Item) map[string]source.Config {
 	for name, c := range all {
-		switch {
-		case c.Tables != nil && c.Tables.Items[item].About != "":
-			tables := *c.Tables
-			tables.Items = onlyItem(tables.Items, item)
-			c.Tables = &tables
-		case c.Database != nil && c.Database.Queries[item].About != "":
-			database := *c.Database
-			database.Queries = onlyItem(database.Queries, item)
-			c.Database = &database
-		default:
-			continue
+		if only, has := c.Only(item); has {
+			return map[string]source.Config{name: only}
 		}
-		return map[string]source.Config{name: c}
 	}
 	return nil
-}
-
-func onlyItem[V any](all map[exchange.Item]V, item exchange.Item) map[exchange.Item]V {
-	return map[exchange.Item]V{item: all[item]}
 }

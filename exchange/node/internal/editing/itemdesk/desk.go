@@ -44,6 +44,7 @@ type Desk struct {
 	revisions
 	withdrawals
 	uploadAudit
+	unpublished
 	statements records.Table[signing.Signed]
 	halfSigned records.Table[map[exchange.Item]halfSigned]
 	uploads    records.Table[[]byte] // see waitingUploads
@@ -57,6 +58,7 @@ func New(c Config) (*Desk, error) {
 	d.revisions = revisions{d}
 	d.withdrawals = withdrawals{d}
 	d.uploadAudit = uploadAudit{d}
+	d.unpublished = unpublished{d}
 	d.statements = records.NewTable[signing.Signed](c.Records, "statement", records.Indefinite, records.Kept)
 	d.halfSigned = records.NewTable[map[exchange.Item]halfSigned](c.Records, "statement", records.Indefinite,
 		records.Kept)

@@ -20,17 +20,11 @@ type itemSettings struct {
 // settingsOf returns a copy of an item's settings in use.
 func (d *Desk) settingsOf(item exchange.Item) (itemSettings, error) {
 	for name, c := range d.Sources.Configs() {
-		switch {
-		case c.Tables != nil && c.Tables.Items[item].About != "":
-			c.Tables = new(*c.Tables)
-			c.Tables.Items = map[exchange.Item]source.Table{item: c.Tables.Items[item]}
-		case c.Database != nil && c.Database.Queries[item].About != "":
-			c.Database = new(*c.Database)
-			c.Database.Queries = map[exchange.Item]source.Query{item: c.Database.Queries[item]}
-		default:
+		only, has := c.Only(item)
+		if !has {
 			continue
 		}
-		text, err := itemSettings{item, name, c}.encode()
+		text, err := itemSettings{item, name, only}.encode()
 		if err != nil {
 			return itemSettings{}, err
 		}

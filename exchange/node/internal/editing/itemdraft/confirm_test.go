@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -225,6 +226,17 @@ func TestDatabaseDraftCountsNobodyByName(t *testing.T) {
 	for column, refused := range map[string]bool{"1": true, "01": true, "2": false} {
 		if err := d.refuseProbe(url.Values{"not-in-force-column": {column}}); (err != nil) != refused {
 			t.Errorf("column %s: %v", column, err)
+		}
+	}
+}
+
+func TestNameColumnOfAnUnknownRoleNeedsManyNames(t *testing.T) {
+	people := peopleTable("种植户姓名,身份证号,面积", strings.Fields(strings.Repeat("1.5 ", 8))...)
+	official := regexp.MustCompile(`测.`).ReplaceAllString(strings.Replace(people, "种植户", "村主任", 1), "王主任")
+	for register, want := range map[string]exchange.Field{people: "column_1", official: ""} {
+		result, err := trialRequest(t, register).Add(t.Context())
+		if err != nil || result.Entry.NameField != want {
+			t.Errorf("%q, %v:\n%s", result.Entry.NameField, err, register)
 		}
 	}
 }

@@ -36,16 +36,25 @@ func (d *draft) ownName() *column {
 		return d.names[0]
 	}
 	if d.subject.kind() == exchange.Person {
-		if at, found := reading.NameColumn(d.titles(), slices.Index(d.columns, d.subject)); found {
-			return d.columns[at]
+		at, found := reading.NameColumn(d.titles(), slices.Index(d.columns, d.subject))
+		if !found || d.namesFewPeople(d.columns[at]) {
+			return nil
 		}
-		return nil
+		return d.columns[at]
 	}
 	companies := slices.DeleteFunc(slices.Clone(d.columns), func(c *column) bool { return !d.hasNames(c) })
 	if len(companies) != 1 {
 		return nil
 	}
 	return companies[0]
+}
+
+// namesFewPeople reports whether a column is proposed only for its place before the identifier, and repeats a few names
+// as a column of officials does.
+func (d *draft) namesFewPeople(c *column) bool {
+	const subjectsPerName = 4
+	_, knownTitle := reading.NameColumn([]string{d.subject.title(), c.title()}, 0)
+	return !knownTitle && len(c.values) <= maxCodes && subjectsPerName*len(c.values) <= d.countRepeats().subjects
 }
 
 func (d *draft) hasNames(c *column) bool {
