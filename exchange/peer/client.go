@@ -98,7 +98,8 @@ func (c *Client) dial(ctx context.Context, _, hostport string) (net.Conn, error)
 	if err != nil {
 		return nil, err
 	}
-	return &metered{Conn: conn, release: context.AfterFunc(tenure, func() { _ = conn.Close() })}, nil
+	release := context.AfterFunc(tenure, func() { _ = conn.Close() })
+	return &metered{Conn: conn, release: release, opened: time.Now()}, nil
 }
 
 // Ask carries a signed request to the holder's node and its signed answer back.

@@ -3,7 +3,12 @@ package peer
 import (
 	"net"
 	"sync"
+	"time"
 )
+
+// firstUseWithin is how long a new connection may wait for its first request. The server closes it after ten seconds,
+// and a request that crossed that would have an unknown result.
+const firstUseWithin = 5 * time.Second
 
 // metered is a connection that knows whether anything of the request that holds
 // it can have reached the other node. net/http knows this too, but tells only by
@@ -15,6 +20,7 @@ type metered struct {
 	mu     sync.Mutex
 	wrote  bool // mu protects these; something was written, or is being written, since begin
 	sealed bool
+	opened time.Time // zero once a request has had it
 }
 
 // Close closes the connection.
@@ -28,6 +34,10 @@ func (m *metered) begin() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.wrote = false
+	if !m.opened.IsZero() && time.Since(m.opened) > firstUseWithin {
+		m.sealed = true // the request takes another connection
+	}
+	m.opened = time.Time{}
 }
 
 // Write writes to the connection. What fails without a byte was not sent: on a

@@ -200,6 +200,31 @@ func TestIdleConnectionsEnd(t *testing.T) {
 	})
 }
 
+// A call that gives up leaves its connection in the pool. The server soon closes one that has carried no request.
+func TestUnusedConnectionIsLeftBeforeTheServerClosesIt(t *testing.T) {
+	t.Parallel()
+	for unused, dials := range map[time.Duration]int32{2 * time.Second: 1, 9 * time.Second: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			p, c, stop := overPipes(t, &backend{propose: func(context.Context, []byte) error { return nil }}, 0)
+			defer stop()
+			ctx, giveUp := context.WithCancel(t.Context())
+			open := c.cfg.Dial
+			c.cfg.Dial = func(ctx context.Context, addr string, dept exchange.Dept) (net.Conn, error) {
+				giveUp()
+				time.Sleep(time.Millisecond)
+				return open(ctx, addr, dept)
+			}
+			if err := c.Forward(ctx, "minzheng", []byte("frame")); !errors.Is(err, ledger.ErrNotProposed) {
+				t.Fatal(err)
+			}
+			time.Sleep(unused)
+			if err := c.Forward(t.Context(), "minzheng", []byte("frame")); err != nil || p.dials.Load() != dials {
+				t.Errorf("after %s: %d connections, %v", unused, p.dials.Load(), err)
+			}
+		})
+	}
+}
+
 // dying is a connection whose later writes fail after some bytes of them.
 type dying struct {
 	net.Conn
