@@ -78,7 +78,7 @@ func TestTrial(t *testing.T) {
 	sh.expect("!xinqiao trial ask a/b 1", "there is no trial")
 	sh.expect("!mkdir used; touch used/file; xinqiao trial start --dir used", "not empty")
 	sh.expect(shellBlocks(manualPage(t, "trial")),
-		"marital_status 婚姻状况 20 name 姓名 测一 registered_on 登记日期 2015-10-01", "PROVEN: 1 entry is in a ledger", "Stopped")
+		"name 姓名 测一 marital_status 婚姻状况 20 registered_on 登记日期 2015-10-01", "PROVEN: 1 entry is in a ledger", "Stopped")
 	sh.expect("!xinqiao trial share civil/marriage", "not running")
 
 	sh.expect("xinqiao trial start; xinqiao trial start")
