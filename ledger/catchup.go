@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -33,6 +34,9 @@ type Carried struct {
 	Leaves [][]byte `cbor:"2,keyasint"`
 }
 
+// flushForStretchWithin bounds the wait for a disk that hangs. The caller then asks another node.
+const flushForStretchWithin = 2 * time.Second
+
 // Stretch returns leaves from a place on where a frame begins, as many frames as it
 // takes to reach so many bytes, with the proof for a tree of size leaves. ErrNotFound
 // means that this node does not have so many on disk.
@@ -41,7 +45,12 @@ func (l *Ledger) Stretch(from, size uint64, bytes int) (s Stretch, err error) {
 	flushed, verified := l.stats.Flushed, l.verified
 	l.mu.RUnlock()
 	if flushed < size && size <= verified {
-		l.flushNow.raise() // for the caller's next attempt
+		// A quiet node puts its flushes off, and a repair asks each member only once.
+		ctx, cancel := context.WithTimeout(context.Background(), flushForStretchWithin)
+		defer cancel()
+		if l.awaitStored(ctx, size) == nil {
+			flushed = size
+		}
 	}
 	if size > flushed || from >= size {
 		return s, fmt.Errorf("leaves %d to %d, of %d here: %w", from, size, flushed, ErrNotFound)

@@ -1,21 +1,17 @@
 package ledger
 
-import (
-	"errors"
-	"testing"
-	"testing/synctest"
-)
+import "testing"
 
-func TestStretchRequestsAFlush(t *testing.T) {
+func TestStretchWaitsForAFlush(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
 		w.order("new", FeatureRounds.Enable())
 		n := w.leader()
-		for _, want := range []error{ErrNotFound, nil} {
-			if _, err := n.Stretch(n.Size()-1, n.Size(), 1); !errors.Is(err, want) {
-				t.Errorf("got %v, want %v", err, want)
-			}
-			synctest.Wait()
+		if n.Stats().Flushed == n.Size() {
+			t.Fatal("the last entry is on disk already")
+		}
+		if _, err := n.Stretch(n.Size()-1, n.Size(), 1); err != nil {
+			t.Error(err)
 		}
 	})
 }
