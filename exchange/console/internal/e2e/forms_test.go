@@ -5,6 +5,7 @@ package e2e
 import (
 	"crypto/rand"
 	"fmt"
+	"hash/crc32"
 	"net/http"
 	"net/url"
 	"os"
@@ -44,7 +45,8 @@ type typed map[string]string
 func mistakes() []mistake {
 	const owner, security, auditor = exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin
 	const marriages = string(demo.MarriageRecord)
-	number := "号" + demo.Wife().ID // free text must not contain one
+	number := "号" + demo.Wife().ID                                        // free text must not contain one
+	statusColumn := fmt.Sprint(crc32.ChecksumIEEE([]byte("状态\x00")) >> 1) // its number in the form
 	reversed := typed{"from": "2026-02-02", "to": "2026-02-01"}
 	return []mistake{
 		{"counter_new", workbench.newCaseForm, "#plan", "applicant-1-number",
@@ -65,6 +67,8 @@ func mistakes() []mistake {
 		{"items_new", at(demo.Minzheng, owner, "/console/items/new"), "#upload", "file",
 			typed{"code-1": "civil/forms"}},
 		{"items_draft", workbench.mappingForm, "#next", "name-2", typed{"role-1": "subject", "name-2": "?"}},
+		{"items_reading", workbench.readingForm, "#next", "rare-counted-" + statusColumn,
+			typed{"rare-counted-" + statusColumn: "李四代住"}},
 		{"items_declare", workbench.declarationForm, "#publish", "title", typed{"title": ""}},
 		{"approvals_upload", workbench.uploadForm, "#return", "reason", typed{"reason": number}},
 		{"items_view", at(demo.Minzheng, owner, "/console/items/view/"+marriages), "#recall", "from",
@@ -314,6 +318,16 @@ func (w workbench) returnForm() {
 func (w workbench) mappingForm() {
 	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
 	w.uploadExport(writeTemp(w.t, "a.csv", []byte("身份证号,Status\n"+demo.Elder().ID+",在册\n")))
+}
+
+func (w workbench) readingForm() {
+	people := strangers(w.t, 3)
+	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
+	w.uploadExport(writeTemp(w.t, "a.csv", fmt.Appendf(nil, "身份证号,金额,状态\n%s,5,在册\n%s,6,在册\n%s,7,张三代住\n",
+		people[0].ID, people[1].ID, people[2].ID)))
+	w.shareColumns("2")
+	w.b.click("#next")
+	w.b.lacks("张三代住")
 }
 
 func (w workbench) declarationForm() {

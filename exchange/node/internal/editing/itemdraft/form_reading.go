@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -62,12 +63,10 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	}
 	before := fmt.Sprint(f.d.contract)
 	for _, c := range report.Profile.Reading.Columns {
-		if err := f.correctValues(c, answers); err != nil {
-			return report, err
-		}
+		err = cmp.Or(err, f.correctValues(c, answers)) // the page keeps all columns beside a refusal
 	}
-	if fmt.Sprint(f.d.contract) == before {
-		return report, nil
+	if err != nil || fmt.Sprint(f.d.contract) == before {
+		return report, err
 	}
 	return f.d.completeContract(ctx, answer)
 }
@@ -92,9 +91,11 @@ func (f *Form) correctValues(c source.ColumnReading, answers url.Values) error {
 		offered.Questions = append(offered.Questions, q)
 	}
 	f.Values = append(f.Values, offered)
-	for name, setting := range map[string]source.Setting{"rare-counted": source.SetInForce,
-		"rare-ended": source.SetNotInForce} {
-		field := fmt.Sprint(name, "-", offered.Number)
+	for _, list := range []struct {
+		name    string
+		setting source.Setting
+	}{{"rare-counted", source.SetInForce}, {"rare-ended", source.SetNotInForce}} {
+		field := fmt.Sprint(list.name, "-", offered.Number)
 		typed := strings.TrimSpace(answers.Get(field))
 		if typed == "" {
 			continue
@@ -104,7 +105,7 @@ func (f *Form) correctValues(c source.ColumnReading, answers url.Values) error {
 			return &offer.Refusal{Reason: "no-such-value", Field: field}
 		}
 		for _, value := range values {
-			f.d.contract.declare(c.Name, setting, value)
+			f.d.contract.declare(c.Name, list.setting, value)
 		}
 	}
 	return nil
