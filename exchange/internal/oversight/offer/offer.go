@@ -86,15 +86,10 @@ type ColumnValues struct {
 // A Finding is an irregular row or cell.
 type Finding struct {
 	Line          int
-	MoreLines     []uint64 // with the same finding
+	Lines         string // all with the same finding, as in "2-13, 40"; empty in an upload that 0.4.0 has stored
 	Kind, Column  string
 	Cause, Remedy lang.Text
 	Control       string // if set, it names the console's text that takes the place of Remedy
-}
-
-// Lines returns the finding's lines, as in "2-13, 40".
-func (f Finding) Lines() string {
-	return signing.Ranges(append([]uint64{uint64(f.Line)}, f.MoreLines...))
 }
 
 // A Recall has one of its two signatures.

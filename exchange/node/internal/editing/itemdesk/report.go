@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
+	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/source"
 )
@@ -75,6 +76,7 @@ func describe(r source.Report, export bool) offer.Report {
 // describeFindings takes the first findings of each kind, and merges those that differ only in their line.
 func describeFindings(findings []source.Finding) (out []offer.Finding) {
 	shown := map[source.FindingKind]int{}
+	lines := map[int][]uint64{} // by position in out
 	for _, f := range findings {
 		shown[f.Kind]++
 		if shown[f.Kind] > findingsShown {
@@ -86,10 +88,11 @@ func describeFindings(findings []source.Finding) (out []offer.Finding) {
 			return other.Kind == next.Kind && other.Column == next.Column && other.Cause == next.Cause
 		})
 		if i < 0 {
+			i = len(out)
 			out = append(out, next)
-		} else {
-			out[i].MoreLines = append(out[i].MoreLines, uint64(f.Line))
 		}
+		lines[i] = append(lines[i], uint64(f.Line))
+		out[i].Lines = signing.Ranges(lines[i])
 	}
 	return out
 }
