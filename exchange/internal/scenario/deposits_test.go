@@ -252,8 +252,11 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
 	d := must(keeper.Deposit(ctx, "fourth-lease", depositsLease(t, keeper, demo.Wife(), depositsScan)))(t)
 	restore := backUp(t, c, demo.Renshe)
+	access := depositsReuse(t, housing).Receipt.Index
 	must(keeper.WithdrawDeposit(ctx, d.ID))(t)
+	recoverDetails := holdRecovery(t, c)
 	restore()
+	checkSearchAwaitsRecovery(t, keeper, access, recoverDetails)
 	if n := depositsVaultFiles(t, c, demo.Renshe); n != emptyVault+1 { // the mark of a restored vault
 		t.Errorf("the vault has %d files, want %d", n, emptyVault+1)
 	}

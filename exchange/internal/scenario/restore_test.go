@@ -2,10 +2,16 @@ package scenario_test
 
 import (
 	"bytes"
+	"context"
 	"os"
+	"slices"
+	"sync"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 )
@@ -28,5 +34,37 @@ func backUp(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func
 		c.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
 		c.Start(t, dept)
 		c.Ready(t)
+	}
+}
+
+// holdRecovery keeps a restored node from asking others for its access details, until the result is called.
+func holdRecovery(t *testing.T, c *nodetest.Cluster) (release func()) {
+	released := make(chan struct{})
+	hold := func(_ exchange.Dept, point string) {
+		if point == "recovery-before-scan" {
+			<-released
+		}
+	}
+	c.OnCrashPoint.Store(&hold)
+	release = sync.OnceFunc(func() { close(released) })
+	t.Cleanup(release)
+	return release
+}
+
+// checkSearchAwaitsRecovery searches a restored node for an access to the wife's data that its backup lacks.
+func checkSearchAwaitsRecovery(t *testing.T, restored *client.Client, access uint64, release func()) {
+	byPerson := exchange.LedgerQuery{Subject: demo.Wife().ID}
+	impatient, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if rows, _, err := restored.Once().Search(impatient, byPerson); err == nil {
+		t.Errorf("before the recovery, a search by person gives %d rows as if they were all", len(rows))
+	}
+	if _, _, err := restored.Search(t.Context(), exchange.LedgerQuery{Kind: "access"}); err != nil {
+		t.Errorf("a search that needs no details: %v", err)
+	}
+	release()
+	rows, _, err := restored.Search(t.Context(), byPerson)
+	if !slices.ContainsFunc(rows, func(r exchange.LedgerRow) bool { return r.Index == access }) {
+		t.Errorf("entry %d is not among the %d rows: %v", access, len(rows), err)
 	}
 }

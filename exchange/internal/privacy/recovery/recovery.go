@@ -137,6 +137,7 @@ func (r *run) attempt(ctx context.Context) error {
 		return err
 	}
 	if r.missing == nil {
+		r.party.Crash("recovery-before-scan")
 		if r.missing, err = r.scan(ctx, first); err != nil {
 			return err
 		}

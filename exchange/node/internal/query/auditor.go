@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/privacy/notice"
-	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger/index"
 	"xinqiao/policy"
 )
@@ -100,13 +99,15 @@ func (a Auditor) Export(ctx context.Context, officer string, q exchange.LedgerQu
 	return rows, nil
 }
 
-// prepare checks that the index can answer q in full. Details count only once erasures are known.
+// prepare checks that the index can answer q in full.
 func (a Auditor) prepare(ctx context.Context, q *exchange.LedgerQuery, details bool) (index.Finder, error) {
 	if err := a.reader.query.whole("node.Audit"); err != nil {
 		return index.Finder{}, err
 	}
-	if (details || q.ByDetail()) && !a.reader.query.cluster.Current() {
-		return index.Finder{}, cluster.NotCurrent("node.Audit")
+	if details || q.ByDetail() {
+		if err := a.reader.query.checkDetails(ctx, "node.Audit"); err != nil {
+			return index.Finder{}, err
+		}
 	}
 	return a.reader.finder(ctx, q)
 }

@@ -101,6 +101,22 @@ func (l *Ledger) whole(op string) error {
 		Hint: "retry shortly"}
 }
 
+// checkDetails refuses a read of access details while they are unreliable. A node that is behind may have some that
+// have been erased, and a restored node lacks the newer ones until it has asked the other parties for them.
+func (l *Ledger) checkDetails(ctx context.Context, op string) error {
+	switch err := l.broker.Recovery().Await(ctx, ""); {
+	case exchange.Is(err, exchange.Unavailable):
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
+			Msg:  "this node was restored, and is still fetching the details of newer accesses from other departments",
+			Hint: "retry shortly"}
+	case err != nil:
+		return err
+	case !l.cluster.Current():
+		return cluster.NotCurrent(op)
+	}
+	return nil
+}
+
 // awaitWhole waits until the index has all entries.
 func (l *Ledger) awaitWhole(ctx context.Context, op string) error {
 	for {

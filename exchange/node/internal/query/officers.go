@@ -36,8 +36,10 @@ func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 	if err := a.query.whole("node.Search"); err != nil {
 		return nil, "", err
 	}
-	if byDetail && !a.query.cluster.Current() {
-		return nil, "", cluster.NotCurrent("node.Search")
+	if byDetail {
+		if err := a.query.checkDetails(ctx, "node.Search"); err != nil {
+			return nil, "", err
+		}
 	}
 	finder, err := a.finder(ctx, &q)
 	if err != nil {
@@ -93,8 +95,10 @@ func (a Reader) Count(ctx context.Context, q exchange.LedgerQuery) (exchange.Led
 	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
-	if q.ByDetail() && !a.query.cluster.Current() {
-		return exchange.LedgerCounts{}, cluster.NotCurrent("node.Count")
+	if q.ByDetail() {
+		if err := a.query.checkDetails(ctx, "node.Count"); err != nil {
+			return exchange.LedgerCounts{}, err
+		}
 	}
 	finder, err := a.finder(ctx, &q)
 	if err != nil {
