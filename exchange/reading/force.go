@@ -20,22 +20,23 @@ const (
 
 // Words that end a row wherever they stand, and those that do so only in a column about the row's status.
 const (
-	endingWords = `注销|作废|删除|撤销|吊销|失效|无效|废止|终止|取消|退出|清退|退保|退租|停[发保用缴止]|暂停|禁用|死亡|去世|已故|` +
-		`迁出|离职|辞职|辞退|开除|调离|销户|核销`
+	deathWords  = `死亡|[去过逝离]世|[已病亡身]故|已亡|病逝`
+	endingWords = `注销|作废|删除|撤销|吊销|失效|无效|废止|终止|取消|退出|清退|退保|退租|停[发保用缴止]|暂停|禁用|` +
+		`迁出|离职|辞职|辞退|开除|调离|销户|核销|` + deathWords
 	statusEndingWords = `中止|中断|断缴|缓发|停|冻结|封存|锁定|过期|到期|期满|届满|结束|解除|解聘|核减|减员|减少|退[休学回役费]|` +
-		`离[休岗校任开世]|休学|毕业|肄业|[转调搬移]出|转移|转让|售出|出售|过户|报废|灭失|拆除|腾退|收回|撤回|关闭|歇业|失踪|` +
+		`离[休岗校任开]|休学|毕业|肄业|[转调搬移]出|转移|转让|售出|出售|过户|报废|灭失|拆除|腾退|收回|撤回|关闭|歇业|失踪|` +
 		`冲正|红冲|驳回|拒绝|历史|非现势`
 	englishEndingWords = `^(?:cancell?ed|deleted|void(?:ed)?|revoked|expired|inactive|invalid|historic(?:al)?|` +
 		`terminated|suspended|stopped|closed|ended|disabled|left|resigned|retired|deceased|dead|withdrawn|rejected)$`
 	currentWords = `在[保册用职岗编校读籍租住营业世享发役库]|健在|生存|现[势状行役]|当前|有效|正常|存续|开业|启用|生效|享受|保障|` +
-		`发放|领取|参保|缴[费存纳]|承租|入住|登[记簿]|通过|合格|符合|批准|同意|新增|延续|续[保租]|恢复|复学|转入|试用期?|(?:违法|事故)未处理|逾期未检验`
+		`供养|发放|领取|参保|缴[费存纳]|承租|入住|登[记簿]|通过|合格|符合|批准|同意|新增|延续|续[保租]|恢复|复学|转入|试用期?|(?:违法|事故)未处理|逾期未检验`
 )
 
 // These match folded text.
 var (
 	endingWord       = regexp.MustCompile(endingWords + `|` + englishEndingWords)
 	statusEndingWord = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|` + englishEndingWords)
-	currentWord      = regexp.MustCompile(`^(?:已|正在?|继续|审[核批]|复核)?(?:` + currentWords + `)+(?:中|条件|人员)?$|` +
+	currentWord      = regexp.MustCompile(`^(?:已|正在?|[仍还尚]在?|继续|审[核批]|复核)?(?:` + currentWords + `)+(?:中|条件|人员)?$|` +
 		`^(?:active|valid|current|normal|ok|enabled|inforce|approved|serving|alive)$`)
 	negation = regexp.MustCompile(`^(?:审[核批]|复核)?(?:不再?|未|非|无)`)
 	yesWord  = regexp.MustCompile(`^(?:1|y|yes|t|true|是|有)$`)

@@ -82,6 +82,7 @@ func TestJudge(t *testing.T) {
 		{"人员状态 死亡*20", reading.Status, "", "死亡"},
 		{"账号状态 已禁用*12 正常*8", reading.Status, "已禁用", ""},
 		{"是否在职 是*3 否*9", reading.Status, "否", ""},
+		{"是否仍在供养 是*9 否", reading.Status, "否", ""},
 		{"是否停发 *9 否 是", reading.Status, "是", ""},
 		{"is_deleted 0*9 1", reading.Status, "1", ""},
 		{"有效 Y*9 N", reading.Status, "N", ""},
@@ -162,17 +163,47 @@ func FuzzTitlesAndCells(f *testing.F) {
 		c := reading.Column{Title: title}
 		c.Add(cell, time.Time{})
 		reading.Judge(c)
+		reading.EndingIn(cell)
+		reading.EndingNote(cell)
+		reading.ForceOfHeading(cell)
 		reading.NewDeadline(title, normalize.Format{}).Force(cell, "2020-06-15")
 	})
 }
 
 func TestEndingIn(t *testing.T) {
 	t.Parallel()
-	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "已搬", "关系已转出": "已转出",
-		"已于2020年3月搬走": "已于",
-		"不再享受":        "不再享", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": ""} {
+	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "搬至", "关系已转出": "已转出",
+		"已于2020年3月离县": "已于", "不再享受": "不再享受", "已入狱": "入狱", "已走": "已走", "户口迁往外省": "迁往", "10月已火化": "火化",
+		"人已不在": "已不在", "病故": "病故", "家属报告死亡": "死亡", "随子女迁出": "迁出", "配偶去世后停发": "停发",
+		"配偶去世，本人迁出": "迁出", "配偶代领，去世": "去世", "配偶去世，独居": "", "2019年其子张三因病去世": "", "父母双亡": "",
+		"儿子已迁往外地": "", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": "", "本人不在家": ""} {
 		if got, force := reading.EndingIn(remark); got != want || (force == reading.InForce) != (want == "") {
 			t.Errorf("%s: %q, %d", remark, got, force)
+		}
+	}
+}
+
+func TestEndingNote(t *testing.T) {
+	t.Parallel()
+	for cell, want := range map[string]string{"张三（已故）": "已故", "张三(2020年3月去世)": "去世", "A1（已注销）": "已注销",
+		"疾病（自然死亡）": "", "吊销（未注销）": "", "张三（户主）": "", "死亡)": "", "已故": ""} {
+		if got := reading.EndingNote(cell); got != want {
+			t.Errorf("%s: %q", cell, got)
+		}
+	}
+}
+
+func TestForceOfHeading(t *testing.T) {
+	t.Parallel()
+	for want, headings := range map[reading.Force]string{
+		reading.Ended:        "本年度减员 二、死亡人员（8人） 以下为已停发对象 2020年3月退出户 离任人员名单",
+		reading.InForce:      "一、在册人员 本月新增",
+		reading.UnknownForce: "城关镇 张三（已故） 退役军人 注：停发人员不在本表 清河县死亡人员登记表 人员",
+	} {
+		for text := range strings.FieldsSeq(headings) {
+			if got := reading.ForceOfHeading(text); got != want {
+				t.Errorf("%s: %d, want %d", text, got, want)
+			}
 		}
 	}
 }

@@ -117,8 +117,17 @@ func listsWordOf(values []Literal, cell string) bool {
 	return slices.ContainsFunc(values, func(v Literal) bool {
 		word := strings.Trim(string(v), profile.Any)
 		return word != "" && string(v) == profile.Any+word+profile.Any && strings.Contains(cell, word) &&
-			strings.Contains(profile.AboutRow(cell), word)
+			isAboutRow(word, cell)
 	})
+}
+
+// isAboutRow reports whether a cell says a word of its own row: 配偶去世 says 配偶去世, and does not say 去世.
+func isAboutRow(word, cell string) bool {
+	cell = profile.AboutRow(cell)
+	if reading.WithoutKin(word) == word {
+		cell = reading.WithoutKin(cell)
+	}
+	return strings.Contains(cell, word)
 }
 
 func (c *contract) names(column string) bool {

@@ -148,7 +148,7 @@ func (c *exportComparison) addRow(index *index, statuses *profile.Builder, numbe
 		}
 	}
 	if subjects == nil {
-		index.survey.noteHeading(r.cells)
+		index.survey.noteHeading(r)
 		return nil
 	}
 	status, _, err := index.survey.add(r, subjects[0])

@@ -138,7 +138,7 @@ func (x *index) add(r row) error {
 		x.progress(x.item.Item, x.report.Rows)
 	}
 	if x.lastLine = r.line; r.malformed {
-		x.survey.noteHeading(r.cells)
+		x.survey.noteHeading(r)
 		return x.addMalformed(r)
 	}
 	if err := x.readOwners(r); err != nil {

@@ -35,6 +35,10 @@ func (k entryKind) finding(line int, column string) Finding {
 		return newFinding(Doubtful, line, column, "the subject is on this sheet, which is not declared",
 			"list the sheet under sheets or ignored_sheets in the contract")
 	case unknownStatus:
+		if column == "" {
+			return newFinding(Doubtful, line, column, "the row is below a heading which says that it has ended",
+				"delete the row, or the heading")
+		}
 		return newFinding(Doubtful, line, column, undeclaredCause,
 			"list the value under in_force or not_in_force in the contract")
 	case struck:

@@ -22,6 +22,8 @@ type Reading struct {
 	Repeats int             `json:"repeats,omitempty"` // rows that have another row's subject and key
 	Match   bool            `json:"match,omitempty"`   // the item is matched against rolls
 	Columns []ColumnReading `json:"columns,omitempty"`
+	// Heading is the open question about a heading such as 本年度减员, if the table has one.
+	Heading *exchange.Message `json:"heading,omitempty"`
 }
 
 // An IdentifierReading says whose identifiers a column holds. With neither Subject nor Other, nobody has said.
@@ -43,6 +45,10 @@ type ColumnReading struct {
 	Values     []ValueReading `json:"values,omitempty"`
 	// OpenRareRows counts the rows whose values are too rare to be shown, and are not known to count.
 	OpenRareRows int `json:"openRareRows,omitempty"`
+	// ReadersRareRows counts those with such values that are given out, but only together with this column.
+	ReadersRareRows int `json:"readersRareRows,omitempty"`
+	// OtherRemarks counts the rows whose free remark has no word that is known to end a row. They count.
+	OtherRemarks int `json:"otherRemarks,omitempty"`
 }
 
 // A ValueReading is a value, or one of the patterns of a ColumnContract.
@@ -63,6 +69,10 @@ func (s *survey) read(p *profile.Profile, shown *Profile) {
 	}
 	r.Identifiers = s.readIdentifiers(p)
 	shown.Doubts = append(shown.Doubts, m.doubtsAbout(r.Identifiers, p)...)
+	r.Heading = s.headings.doubt()
+	if r.Heading != nil {
+		shown.Doubts = append(shown.Doubts, r.Heading)
+	}
 	for at := range p.Columns {
 		if p.Columns[at].Role == profile.Subject {
 			continue

@@ -43,11 +43,15 @@ func (r *Reading) Summary() (lines []SummaryLine) {
 	for _, mayEndRows := range []bool{true, false} {
 		for _, c := range r.Columns {
 			if c.MayEndRows == mayEndRows {
-				lines = append(lines, SummaryLine{TopicValues, c.Name, c.effects()})
+				lines = append(lines, SummaryLine{TopicValues, c.Name, c.summary()})
 			}
 		}
 	}
-	return append(lines, SummaryLine{Topic: TopicRows, Text: r.rows()})
+	rows := r.rows()
+	if r.Heading != nil {
+		rows = exchange.Messagef("%v %v", rows, r.Heading)
+	}
+	return append(lines, SummaryLine{Topic: TopicRows, Text: rows})
 }
 
 func (id IdentifierReading) whose() *exchange.Message {
@@ -93,6 +97,18 @@ func (r *Reading) rows() *exchange.Message {
 		r.Rows-r.NotInForce-r.Undecided, r.NotInForce, r.Undecided)
 }
 
+func (c ColumnReading) summary() *exchange.Message {
+	if c.OtherRemarks == 0 {
+		return c.effects()
+	}
+	remarks := exchange.Messagef("The node does not understand some remarks in column %s, and those rows count. "+
+		"Read them in the data: one may say that its row has ended. (rows: %d)", c.Label, c.OtherRemarks)
+	if len(c.Values) == 0 && c.OpenRareRows == 0 {
+		return remarks
+	}
+	return exchange.Messagef("%v %v", c.effects(), remarks)
+}
+
 func (c ColumnReading) effects() *exchange.Message {
 	if len(c.Values) == 1 && c.Values[0].Value == passed && c.OpenRareRows == 0 {
 		switch v := c.Values[0]; {
@@ -106,8 +122,10 @@ func (c ColumnReading) effects() *exchange.Message {
 	for _, v := range c.Values {
 		values[v.Effect] = append(values[v.Effect], v.Text())
 	}
-	if c.OpenRareRows > 0 {
-		values[SetUnconfirmed] = append(values[SetUnconfirmed], exchange.Messagef("rare values (%d)", c.OpenRareRows))
+	for effect, rows := range map[Setting]int{SetUnconfirmed: c.OpenRareRows, SetReaderDecides: c.ReadersRareRows} {
+		if rows > 0 {
+			values[effect] = append(values[effect], exchange.Messagef("rare values (%d)", rows))
+		}
 	}
 	switch counting := values[SetInForce]; {
 	case len(values) > 1 || counting == nil:
@@ -127,7 +145,7 @@ func (c ColumnReading) effects() *exchange.Message {
 		return exchange.Messagef("Do not count: %v.", list)
 	})
 	add(SetReaderDecides, func(list *exchange.Message) *exchange.Message {
-		return exchange.Messagef("Given out only together with this column: %v.", list)
+		return exchange.Messagef("Count, but only in a response that shows this column to its reader: %v.", list)
 	})
 	add(SetUnconfirmed, func(list *exchange.Message) *exchange.Message {
 		return exchange.Messagef("Undecided, so they get no answer: %v.", list)

@@ -39,6 +39,7 @@ func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 		{"有效期至", h.day(-40), h.day(400)},
 		{"注册有效期", h.day(-900) + "-" + h.day(-40), h.day(-900) + "-" + h.day(400)},
 		{"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "已搬至外县", "已核实"},
+		{"备注", "户口迁往外省", ""}, {"姓名", "张三（已故）", "李四"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		for _, earlier := range []string{"", "contract: {}"} {
@@ -81,7 +82,7 @@ func TestDescribingColumnsRaiseNothing(t *testing.T) {
 	for _, c := range [][3]string{
 		{"抵押状态", "已注销", "未抵押"}, {"婚姻状况", "丧偶", "已婚"}, {"性别", "女", "男"}, {"所属", "河东乡", "城关镇"},
 		{"保障状态", "正常", "在保"}, {"登记日期", h.day(-40), ""}, {"死亡日期", h.day(-50), h.day(-40)},
-		{"停发日期", h.day(400), ""}, {"备注", "抵押已注销", "已核实"},
+		{"停发日期", h.day(400), ""}, {"备注", "抵押已注销", "已核实"}, {"备注", "配偶去世，独居", ""},
 	} {
 		h.openExport(withColumn(c[0], c[1], c[2]), strictContract)
 		h.wantTotal(idA, noHome, "false")
@@ -145,6 +146,65 @@ func TestSharedStatusIsLeftToItsReader(t *testing.T) {
 	h.want(numbered(0), "area", "60")
 	if !h.Reports()[0].Reliable() || h.openQuestions() != "[]" {
 		t.Errorf("%+v", h.Reports()[0])
+	}
+}
+
+func TestSharedColumnCannotHideAnEnd(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	h.twin = nil // a match has no reader
+	share := func(title, cell, contract string) {
+		h.item.Fields[0] = exchange.CatalogueField{Name: "cert", Title: title, Type: "text"}
+		h.openExport(homesHeader+idA+","+cell+",50\n"+numbered(0)+",,60\n"+numbered(1)+",,70\n", contract)
+	}
+	for _, c := range [][2]string{{"备注", "去年死亡"}, {"备注", "已注销"}, {"姓名", "张三（已故）"}} {
+		share(c[0], c[1], "contract: {}")
+		h.want(idA, "area", "50")
+		share(c[0], c[1], strictContract)
+		h.want(idA, "area", incomplete)
+		h.want(numbered(0), "area", "60")
+		if len(h.Reports()[0].Profile.Questions()) != 1 {
+			t.Errorf("%q: %s", c, h.openQuestions())
+		}
+	}
+	share("交回钥匙时间", h.day(-40), strictContract)
+	if got := fmt.Sprint(h.Reports()[0].Profile.Proposals); !strings.Contains(got, "reader_decides") {
+		t.Errorf("an unknown date has the proposals %s", got)
+	}
+	share("保障状态", "张三代住", `contract: {strict: true, columns: {证号: {in_force: [""], reader_decides: true}}}`)
+	if got := h.summary(); !strings.Contains(got, "to its reader: rare values (1)") {
+		t.Error(got)
+	}
+}
+
+func TestRelativesDeathEndsNoRow(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for pattern, want := range map[string]string{"*去世*": "false", "*配偶去世*": "true"} {
+		h.openExport(withColumn("备注", "配偶去世，独居", ""), `contract: {columns: {备注: {not_in_force: ["`+pattern+`"]}}}`)
+		h.wantTotal(idA, noHome, want)
+		if told := strings.Contains(h.summary(), "does not understand some remarks"); told != (want == "false") {
+			t.Errorf("%s: %s", pattern, h.summary())
+		}
+	}
+}
+
+func TestRowsBelowAHeadingThatEndsThem(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, heading := range []string{"本年度减员", "本年度减员,,"} {
+		register := homesHeader + otherHomes(250, "") + heading + "\n" + idA + ",A1,5\n" +
+			numbered(301) + ",C1,5\n本年新增,,\n" + numbered(300) + ",B1,5\n"
+		for contract, want := range map[string]string{"contract: {}": "false", strictContract: incomplete} {
+			h.openExport(register, contract)
+			h.wantTotal(idA, noHome, want)
+			h.wantTotal(numbered(300), noHome, "false")
+			got := h.openQuestions()
+			if !strings.Contains(got, "heading on line 252") || !strings.Contains(got, "rows: 2") {
+				t.Errorf("%s, %s: %s", heading, contract, got)
+			}
+		}
 	}
 }
 

@@ -23,6 +23,7 @@ type statusColumn struct {
 	verdict     reading.Verdict
 	rows        map[string]int // by value, with the patterns such as passed
 	unreadDates int
+	remarks     remarkTally
 }
 
 func (s *survey) statusColumn(p *profile.Profile, at int) statusColumn {
@@ -43,9 +44,15 @@ func (s *survey) statusColumn(p *profile.Profile, at int) statusColumn {
 		}
 		c.verdict.Values = map[string]reading.Force{"": reading.InForce}
 	case c.kind == profile.Remark:
+		if c.terms.InForce == nil {
+			c.rows = nil
+		}
 		c.judgeRemarks(s.remarks[at])
 	default:
 		c.judge(facts)
+		if c.verdict.Kind == reading.Describes && len(c.verdict.Values) == 0 && s.remarks[at].phrases != nil {
+			c.judgeRemarks(s.remarks[at])
+		}
 	}
 	for _, w := range s.watched {
 		if w.at == at && w.dated && c.verdict.Dated { // these counts are exact, and cover every spelling of a date
@@ -87,21 +94,20 @@ func (c *statusColumn) judge(facts reading.Column) {
 	}
 }
 
-func (c *statusColumn) judgeRemarks(phrases map[string]int) {
-	if c.terms.InForce == nil {
+func (c *statusColumn) judgeRemarks(remarks remarkTally) {
+	c.remarks = remarks
+	c.verdict.Values = map[string]reading.Force{}
+	if c.rows == nil {
 		c.rows = map[string]int{}
 	}
-	c.verdict.Values = map[string]reading.Force{}
-	for words, rows := range phrases {
+	for words, rows := range remarks.phrases {
 		pattern := profile.Any + words + profile.Any
 		_, force := reading.EndingIn(words)
 		if force != reading.Ended || 4*rows > c.column.Shape.Rows { // so many may be what the register is about
 			force = reading.UnknownForce
 		}
-		if c.rows != nil {
-			c.rows[pattern] = rows
-			c.verdict.Values[pattern] = force
-		}
+		c.rows[pattern] = rows
+		c.verdict.Values[pattern] = force
 	}
 }
 
@@ -111,13 +117,13 @@ func (c statusColumn) listsValues() bool {
 }
 
 // isFact reports whether the column is one of the facts that the item shares, so that its reader can judge it. A total
-// would hide it from the reader.
+// would hide it from the reader, and a remark is no such fact.
 func (c statusColumn) isFact() bool {
 	offersTotals := slices.ContainsFunc(c.item.Fields, func(f exchange.CatalogueField) bool {
 		return c.item.Rows != nil && len(f.Predicates) > 0
 	})
 	_, shared := c.item.fieldIn(c.column.Name)
-	return c.terms.ReaderDecides || shared && !c.watched && !offersTotals
+	return c.terms.ReaderDecides || shared && !c.watched && !offersTotals && c.remarks.phrases == nil
 }
 
 // isOpen reports whether only the owner can say if the rows with a value count.
@@ -192,8 +198,7 @@ func (c statusColumn) propose() (all []Proposal) {
 
 // leavesToReader reports whether to propose reader_decides.
 func (c statusColumn) leavesToReader() bool {
-	isStatus := c.verdict.Kind == reading.Status || c.verdict.Kind == reading.EndDate
-	return isStatus && !c.terms.ReaderDecides && c.item.Table == nil && !c.item.IsMatch()
+	return c.verdict.Kind != reading.Describes && !c.terms.ReaderDecides && c.item.Table == nil && !c.item.IsMatch()
 }
 
 // proposedFor returns the answer to fill in, or "" if the data gives no hint.
@@ -236,6 +241,9 @@ func (c statusColumn) hiddenRows() (rows int) {
 // describe returns the column's part of the summary. ok is false if it has none.
 func (c statusColumn) describe() (out ColumnReading, ok bool) {
 	out = ColumnReading{Name: c.column.Name, Label: c.column.Label(), OpenRareRows: c.hiddenRows()}
+	if len(c.terms.InForce) == 0 {
+		out.OtherRemarks = c.remarks.others
+	}
 	rows := maps.Clone(c.column.Cancelled)
 	for _, value := range slices.Concat(c.terms.NotInForce, c.terms.Unconfirmed) {
 		rows[string(value)] += 0
@@ -247,13 +255,15 @@ func (c statusColumn) describe() (out ColumnReading, ok bool) {
 		suspect := len(c.verdict.Values) > 0 && c.verdict.Values[value] != reading.InForce
 		if c.isShown(value) && (few || suspect || c.listsValues() || c.verdict.Dated) {
 			rows[value] = n
+		} else if c.terms.ReaderDecides && c.effectOn(value) == SetReaderDecides {
+			out.ReadersRareRows += n
 		}
 	}
 	for _, value := range slices.Sorted(maps.Keys(rows)) {
 		out.Values = append(out.Values, ValueReading{value, rows[value], c.effectOn(value)})
 	}
 	slices.SortStableFunc(out.Values, func(a, b ValueReading) int { return b.Rows - a.Rows })
-	return out, len(out.Values) > 0 || out.OpenRareRows > 0
+	return out, len(out.Values)+out.OpenRareRows+out.ReadersRareRows+out.OtherRemarks > 0
 }
 
 // effectOn returns what becomes of the rows with a value now.

@@ -23,12 +23,13 @@ type survey struct {
 	section bool // a heading has announced cancelled rows
 	counted int  // the rows that are not left out
 
-	asOf      time.Time              // the time of the data
-	day       string                 // its date
-	imposed   []rowFilter            // doubt further rows; see overlooked
-	undecided int                    // rows
-	mentions  map[string]bool        // the undeclared columns that have identifiers
-	remarks   map[int]map[string]int // by column, the rows by result of reading.EndingIn
+	asOf      time.Time       // the time of the data
+	day       string          // its date
+	imposed   []rowFilter     // doubt further rows; see overlooked
+	undecided int             // rows
+	mentions  map[string]bool // the undeclared columns that have identifiers
+	remarks   []remarkTally   // by column
+	headings  headings
 
 	// Results of finish:
 	dated bool // the day of the data matters
@@ -47,10 +48,12 @@ type watchedColumn struct {
 	verdicts  map[string]verdict     // by cell, because the patterns are too slow for every row
 }
 
+// These limit what is remembered about a column's cells.
+const maxRemembered, maxRememberedCell = 256, 64
+
 type verdict struct {
 	status    rowStatus
 	cancelled string // see profile.Status.Cancels
-	ending    string // see reading.EndingIn
 	deadline  reading.Force
 }
 
@@ -58,10 +61,12 @@ func (s *survey) begin(header []column) error {
 	columns := make([]profile.Column, len(header))
 	for i, c := range header {
 		columns[i] = profile.Column{Name: strings.Clone(c.name), Spec: s.item.specOf(c)}
-		if w, ok := s.item.watch(c); ok {
+		w, watched := s.item.watch(c)
+		if watched {
 			w.at = i
 			s.watched = append(s.watched, w)
 		}
+		s.remarks = append(s.remarks, remarkTally{rowFilter: w.rowFilter, watched: watched})
 		for _, f := range s.imposed {
 			if f.column == c.name {
 				s.watched = append(s.watched,
@@ -70,7 +75,6 @@ func (s *survey) begin(header []column) error {
 		}
 	}
 	s.day = s.item.dayOf(s.asOf)
-	s.remarks = map[int]map[string]int{}
 	s.builder = profile.NewBuilder(columns, s.asOf)
 	s.cells = make([]string, len(header))
 	for name := range s.item.contract.Columns {
@@ -135,12 +139,15 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 	}
 	for i := range s.cells {
 		s.cells[i] = normalize.Text(r.cells[i])
+		s.remarks[i].add(s.cells[i])
 	}
 	s.builder.Add(subject, s.cells)
 	if subject == "" {
-		s.noteHeading(s.cells)
+		s.noteHeading(row{line: r.line, cells: s.cells})
 	}
-	if s.section && s.item.contract.declared && s.item.contract.filters == nil {
+	belowHeading := s.headings.ended && subject != ""
+	if s.section && s.item.contract.declared && s.item.contract.filters == nil ||
+		belowHeading && s.item.contract.Strict {
 		status = undeclared
 	}
 	for i := range s.watched {
@@ -155,9 +162,6 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 		if w.dated {
 			w.deadlines[v.deadline]++
 		}
-		if v.ending != "" {
-			s.noteRemark(w.at, v.ending)
-		}
 		if v.status > status && s.item.contract.declared {
 			status = v.status
 			column = w.column
@@ -166,20 +170,13 @@ func (s *survey) add(r row, subject string) (status rowStatus, column string, er
 	if status < notInForce {
 		s.counted++
 	}
-	if status == undeclared {
+	if status < notInForce && belowHeading {
+		s.headings.rows++
+	}
+	if status == undeclared || status == inForce && r.struck {
 		s.undecided++
 	}
 	return status, column, nil
-}
-
-func (s *survey) noteRemark(at int, words string) {
-	const maxPhrases = 64
-	if s.remarks[at] == nil {
-		s.remarks[at] = map[string]int{}
-	}
-	if phrases := s.remarks[at]; len(phrases) < maxPhrases || phrases[words] > 0 {
-		phrases[words]++
-	}
 }
 
 // noteMention takes an undeclared column in which an identifier was found.
@@ -191,8 +188,9 @@ func (s *survey) noteMention(column string) {
 }
 
 // noteHeading takes a row without a subject.
-func (s *survey) noteHeading(cells []string) {
-	s.section = s.section || profile.AnnouncesCancelled(cells)
+func (s *survey) noteHeading(r row) {
+	s.section = s.section || profile.AnnouncesCancelled(r.cells)
+	s.headings.add(r)
 }
 
 func (w *watchedColumn) judge(cell, day string) verdict {
@@ -215,23 +213,10 @@ func (w *watchedColumn) judge(cell, day string) verdict {
 	case v.status == undeclared && !w.dated && !w.imposed:
 		v.cancelled = w.kind.Cancels(cell)
 	}
-	if w.kind == profile.Remark {
-		v.ending = endingIn(cell)
-	}
-	const maxVerdicts, maxCell = 256, 64
-	if len(w.verdicts) < maxVerdicts && len(cell) <= maxCell {
+	if len(w.verdicts) < maxRemembered && len(cell) <= maxRememberedCell {
 		w.verdicts[cell] = v
 	}
 	return v
-}
-
-// endingIn returns the words of a remark that may end its row, unless profile.Status.Cancels has found them.
-func endingIn(remark string) (words string) {
-	if words, _ = reading.EndingIn(remark); words == "" || profile.Remark.Cancels(remark) != "" {
-		return ""
-	}
-	words, _ = reading.EndingIn(profile.AboutRow(remark))
-	return words
 }
 
 // finish returns the load's profile, and adds to the report what can be shown of it.

@@ -12,21 +12,25 @@ import (
 	"xinqiao/exchange/demo"
 )
 
-const tenantsTitle = "公租房承租人名册"
+const tenantsTitle, rareStatus = "公租房承租人名册", "亲属代住"
 
-// tenants writes a register of 302 tenants, of whom the first few are cancelled.
+// tenants writes a register of 302 tenants, of whom the first few are cancelled. Another then has rareStatus.
 func (w workbench) tenants(cancelled int) string {
 	statuses := slices.Concat(slices.Repeat([]string{"已注销"}, cancelled), slices.Repeat([]string{"在保"}, 255-cancelled),
 		slices.Repeat([]string{"已退出"}, 30), slices.Repeat([]string{"暂停"}, 12), slices.Repeat([]string{"已清退"}, 5))
-	rows := [][]string{{"承租人姓名", "身份证号码", "月租金（元）", "保障状态"}}
+	rows := [][]string{{"承租人姓名", "身份证号码", "月租金（元）", "保障状态", "备注"}}
 	for i, status := range statuses {
 		digits := fmt.Sprintf("99010219800101%03d", i+1)
 		id := digits + "X" // a synthetic number has a wrong check character
 		if exchange.CitizenCheck(digits) == 'X' {
 			id = digits + "1"
 		}
-		rows = append(rows, []string{fmt.Sprintf("王%c", '一'+rune(i)), id, fmt.Sprint(300 + i), status})
+		rows = append(rows, []string{fmt.Sprintf("王%c", '一'+rune(i)), id, fmt.Sprint(300 + i), status, ""})
 	}
+	if cancelled > 0 {
+		rows[200][3] = rareStatus
+	}
+	rows[100][4] = "配偶去世，独居"
 	return w.workbook(rows, "名册")
 }
 
@@ -46,13 +50,13 @@ func correctTenants(w workbench) {
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
 	b.click(`#tasks a[href*="/uploads/"]`)
 	b.click("#sign")
-	w.s.sign(b, "12 名有变化")
+	w.s.sign(b, "13 名有变化")
 	w.answerQuestion(page)
 	w.reviseTenants()
 
 	w.submitExport(december)
 	shown := strings.Join(strings.Fields(b.shownText("main")), " ")
-	for _, want := range []string{"新增的当事人 0", "移除的当事人 0", "有变化的当事人 12", "保障状态：已注销 12 0", "保障状态：在保 243 255"} {
+	for _, want := range []string{"新增的当事人 0", "移除的当事人 0", "有变化的当事人 13", "保障状态：已注销 12 0", "保障状态：在保 242 255"} {
 		if !strings.Contains(shown, want) {
 			w.t.Errorf("the comparison lacks %q:\n%s", want, shown)
 		}
@@ -103,7 +107,9 @@ func (w workbench) answerQuestion(page string) {
 	b.inspectBoth("tenants-answer")
 	b.click("#sign")
 	w.s.sign(b, "已注销")
-	b.wants("未发现影响查询的问题")
+	b.open("/console/")
+	b.wants("有 1 个问题等待回答") // about rareStatus
+	b.click(task)
 }
 
 // reviseTenants lets the suspended tenants count, and shares the rent only for comparison.
@@ -117,6 +123,9 @@ func (w workbench) reviseTenants() {
 	b.click("#next")
 	eval[bool](b, `[...document.querySelectorAll("#values fieldset")].find(e => e.textContent.includes("暂停")).
 		querySelector('[value="yes"]').checked = true`)
+	b.wants("“备注”列有 1 行的内容节点无法理解", "照抄整个单元格")
+	b.lacks("独居", rareStatus)
+	b.fill(`[name^="rare-counted-"]`, rareStatus)
 	b.inspect("tenants-revise-reading")
 	b.click("#next")
 	b.wantsValue("#title", tenantsTitle)

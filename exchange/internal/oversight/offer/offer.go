@@ -81,6 +81,7 @@ type ColumnValues struct {
 	Title            string
 	Questions        []Question
 	Number, RareRows int
+	Typed            bool // further rows count whose values cannot be shown; only rare-ended-Number is offered
 }
 
 // A Finding is an irregular row or cell.

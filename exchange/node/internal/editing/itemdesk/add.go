@@ -95,7 +95,7 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 	w.Values = nil
 	for _, c := range w.form.Values {
 		w.Values = append(w.Values, offer.ColumnValues{Title: c.Title, Questions: translateQuestions(c.Questions),
-			Number: c.Number, RareRows: c.RareRows})
+			Number: c.Number, RareRows: c.RareRows, Typed: c.Typed})
 	}
 	w.Profile = describeProfile(report.Profile)
 	if err != nil {

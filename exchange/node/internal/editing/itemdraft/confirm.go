@@ -189,9 +189,12 @@ func (d *draft) valuesIn(c source.ColumnReading, answer string) (values []string
 	if answer == "none" || answer == "无" {
 		return nil, nil
 	}
+	data := d.columnNamed(c.Name)
+	if c.OtherRemarks > 0 && data != nil && !strings.HasPrefix(answer, "#") && data.mayHave(answer) {
+		return []string{answer}, nil // a remark may have commas
+	}
 	for _, value := range splitList(strings.ReplaceAll(answer, "、", ",")) {
 		n, _ := strconv.Atoi(strings.TrimPrefix(value, "#"))
-		data := d.columnNamed(c.Name)
 		switch shown := slices.ContainsFunc(c.Values, func(v source.ValueReading) bool { return v.Value == value }); {
 		case strings.HasPrefix(value, "#") && n >= 1 && n <= len(c.Values):
 			value = c.Values[n-1].Value

@@ -104,6 +104,17 @@ func TestOwnerCorrectsTheSummary(t *testing.T) {
 	}
 }
 
+func TestOwnerEndsARowByItsRemark(t *testing.T) {
+	r := trialRequest(t, peopleTable("姓名,身份证号,金额,备注", "1,", "2,", "3,换卡", "4,跟儿子走了，不回来"), "field 金额")
+	shown := terminal(t, &r, "4", "跟儿子走了，不回来", "")
+	result, err := r.Add(t.Context())
+	check(t, err)
+	wantAll(t, (*shown)[0], "4 The node does not understand some remarks in column 备注", "(rows: 2)")
+	if result.Report.NotInForce != 1 {
+		t.Errorf("%+v\n%s", result.Report, *shown)
+	}
+}
+
 func TestStoppingWritesNothing(t *testing.T) {
 	r := trialRequest(t, tenants())
 	terminal(t, &r, "q")

@@ -27,6 +27,8 @@ type FormValues struct {
 	Questions []FormQuestion
 	// The values of RareRows cannot be shown. They are typed into rare-counted-Number and rare-ended-Number.
 	Number, RareRows int
+	// Typed is true if further rows count whose values cannot be shown. Those can be typed into rare-ended-Number.
+	Typed bool
 }
 
 // QuestionNumber identifies the question about a value in a form. It stays the same while the data changes.
@@ -77,7 +79,8 @@ func (f *Form) asks(number int) bool {
 
 // correctValues offers the values of a column that raise no question, and takes the officer's changes.
 func (f *Form) correctValues(c source.ColumnReading, answers url.Values) error {
-	offered := FormValues{Title: c.Label, Number: QuestionNumber(c.Name, ""), RareRows: c.OpenRareRows}
+	offered := FormValues{Title: c.Label, Number: QuestionNumber(c.Name, ""), RareRows: c.OpenRareRows,
+		Typed: c.OpenRareRows == 0 && c.ReadersRareRows+c.OtherRemarks > 0}
 	for _, v := range c.Values {
 		q := FormQuestion{Number: QuestionNumber(c.Name, v.Value), Text: v.Text()}
 		if f.asks(q.Number) {
@@ -100,7 +103,7 @@ func (f *Form) correctValues(c source.ColumnReading, answers url.Values) error {
 		if typed == "" {
 			continue
 		}
-		values, err := f.d.valuesIn(source.ColumnReading{Name: c.Name}, typed)
+		values, err := f.d.valuesIn(source.ColumnReading{Name: c.Name, OtherRemarks: c.OtherRemarks}, typed)
 		if err != nil {
 			return &offer.Refusal{Reason: "no-such-value", Field: field}
 		}
