@@ -90,6 +90,8 @@ var (
 	harmlessDate = regexp.MustCompile(`出生|[登发领办换补]证|登记|签[发订]|颁发|申[请报]|受理|审[核批]|批准|办理|[开起]始|起$|生效|` +
 		`入[职学住伍党]|参[加保]|纳入|享受起|成立|注册|购[买置]|取得|建[成档]|竣工|更新|修改|变更|创建|录入|导出|同步|填[报表]|发放|` +
 		`缴[费存纳]|[复年][核审检]|认[证定]|评定|鉴定|婚|抵押|质押|查封|脱贫|birth|born|regist|issue|start|from|creat|updat|modif`)
+	// deathBenefit matches a category that is named after a death, which may be somebody else's.
+	deathBenefit = regexp.MustCompile(`(?:` + deathWords + `).*(?:抚恤|保险|赔偿|补[助贴偿]|待遇|救助)`)
 	// plainValue matches amounts, and the names of places and organisations.
 	plainValue = regexp.MustCompile(`^\d{3,}|^\d+\.\d|..(?:[省市县区镇乡村组局所院校行厅处委会站场园苑]|街道|公司|中心|[中小大]学)$`)
 )
@@ -192,11 +194,15 @@ func (c Column) judgeDescription() Verdict {
 	v := Verdict{Kind: Describes, Values: map[string]Force{}}
 	ended := 0
 	for value, rows := range c.Values {
-		if word := fold(value); endingWord.MatchString(word) && forceOfWord(word) == Ended &&
-			!otherStatusTitle.MatchString(word) {
-			v.Values[value] = Ended
-			ended += rows
+		word := fold(WithoutKin(value))
+		if !endingWord.MatchString(word) || forceOfWord(word) != Ended || otherStatusTitle.MatchString(word) {
+			continue
 		}
+		v.Values[value] = Ended
+		if deathBenefit.MatchString(word) || IsAmbiguous(value) {
+			v.Values[value] = UnknownForce
+		}
+		ended += rows
 	}
 	if title := headword(c.Title); c.nearlyAll(ended) || strings.HasSuffix(title, "原因") {
 		v.Values = nil

@@ -91,6 +91,7 @@ func TestJudge(t *testing.T) {
 		{"动态管理 甲*20 乙 *2", reading.UnknownKind, "", "乙"},
 		{"是否挂起 否*20 是", reading.UnknownKind, "", "是"},
 		{"变动类型 新增*9 调标*9 退出", reading.Describes, "退出", ""},
+		{"对象类别 残疾军人*20 病故军人遗属 父母死亡 死亡抚恤", reading.Describes, "", "死亡抚恤"},
 		{"注销类别 死亡*20 迁出", reading.Describes, "", ""},
 		{"婚姻状况 已婚*20 离婚 丧偶", reading.Describes, "", ""},
 		{"抵押状态 未抵押*20 已抵押 已注销", reading.Describes, "", ""},
@@ -174,11 +175,22 @@ func TestEndingIn(t *testing.T) {
 	t.Parallel()
 	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "搬至", "关系已转出": "已转出",
 		"已于2020年3月离县": "已于", "不再享受": "不再享受", "已入狱": "入狱", "已走": "已走", "户口迁往外省": "迁往", "10月已火化": "火化",
-		"人已不在": "已不在", "病故": "病故", "家属报告死亡": "死亡", "随子女迁出": "迁出", "配偶去世后停发": "停发",
-		"配偶去世，本人迁出": "迁出", "配偶代领，去世": "去世", "配偶去世，独居": "", "2019年其子张三因病去世": "", "父母双亡": "",
-		"儿子已迁往外地": "", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": "", "本人不在家": ""} {
+		"人已不在": "已不在", "病故": "病故", "随子女迁出": "迁出", "配偶去世后停发": "停发",
+		"配偶去世，本人迁出": "迁出", "配偶代领，去世": "去世", "配偶去世，独居": "", "2019年其子因病去世": "", "父母双亡": "",
+		"儿子已迁往外地": "", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": "", "本人不在家": "",
+		"病故军人遗属": "", "配偶已于2019年3月去世": "", "子宫癌去世": "去世"} {
 		if got, force := reading.EndingIn(remark); got != want || (force == reading.InForce) != (want == "") {
 			t.Errorf("%s: %q, %d", remark, got, force)
+		}
+	}
+}
+
+func TestIsAmbiguous(t *testing.T) {
+	t.Parallel()
+	for remark, want := range map[string]bool{"家属来电已去世": true, "配偶张三去世": true, "配偶去世": false,
+		"配偶代领，本人去世": false, "家属代领": false} {
+		if reading.IsAmbiguous(remark) != want {
+			t.Errorf("%s: want %t", remark, want)
 		}
 	}
 }

@@ -36,11 +36,12 @@ type rowFilter struct {
 	kind     profile.Status
 	dated    bool // the terms name passed
 	deadline reading.Deadline
+	strict   bool
 }
 
 func (m *mapping) newFilter(column string, terms ColumnContract, kind profile.Status) rowFilter {
 	field, _ := m.fieldIn(column)
-	return rowFilter{column: column, terms: terms, kind: kind,
+	return rowFilter{column: column, terms: terms, kind: kind, strict: m.contract.Strict,
 		dated:    lists(slices.Concat(terms.InForce, terms.NotInForce, terms.Unconfirmed), passed),
 		deadline: reading.NewDeadline(cmp.Or(field.Title, column), m.format)}
 }
@@ -76,7 +77,8 @@ func (f rowFilter) statusOfTerm(cell string) rowStatus {
 	case f.kind == profile.DeletedOn && lists(f.terms.InForce, "") && !profile.Filled(cell):
 		return inForce
 	case lists(f.terms.InForce, profile.Any) && len(f.terms.NotInForce) == 0,
-		(lists(f.terms.InForce, profile.Any) || len(f.terms.InForce) == 0) && f.kind.Cancels(cell) == "":
+		(lists(f.terms.InForce, profile.Any) || len(f.terms.InForce) == 0) && f.kind.Cancels(cell) == "" &&
+			!f.needsWholeValue(cell):
 		return inForce
 	}
 	return undeclared
@@ -84,7 +86,11 @@ func (f rowFilter) statusOfTerm(cell string) rowStatus {
 
 // listed returns the status of a cell that the terms name, whole or by a word in it.
 func (f rowFilter) listed(cell string) (rowStatus, bool) {
-	for _, matches := range []func([]Literal, string) bool{lists, listsWordOf} {
+	matchers := []func([]Literal, string) bool{lists, listsWordOf}
+	if f.needsWholeValue(cell) {
+		matchers = matchers[:1]
+	}
+	for _, matches := range matchers {
 		switch {
 		case matches(f.terms.InForce, cell), matches(f.terms.RealValues, cell):
 			return inForce, true
@@ -95,6 +101,11 @@ func (f rowFilter) listed(cell string) (rowStatus, bool) {
 		}
 	}
 	return undeclared, false
+}
+
+// needsWholeValue reports whether no word can settle a remark, so that the owner must name all of it.
+func (f rowFilter) needsWholeValue(cell string) bool {
+	return f.strict && f.kind == profile.Remark && reading.IsAmbiguous(cell)
 }
 
 func (f rowFilter) excluded() rowStatus {

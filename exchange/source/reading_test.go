@@ -190,6 +190,22 @@ func TestRelativesDeathEndsNoRow(t *testing.T) {
 	}
 }
 
+func TestOwnerSettlesAnAmbiguousRemark(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for terms, want := range map[string]string{`{}`: incomplete, `{not_in_force: ["*去世*"]}`: incomplete,
+		`{not_in_force: [配偶张三去世]}`: "true", `{not_in_force: ["*去世*"], real_values: [配偶张三去世]}`: "false"} {
+		h.openExport(withColumn("备注", "配偶张三去世", ""), "contract: {strict: true, columns: {备注: "+terms+"}}")
+		h.wantTotal(idA, noHome, want)
+		shown := h.openQuestions()
+		if strings.Contains(shown, "too rare") != (want == incomplete) || strings.Contains(shown, "张三") {
+			t.Errorf("%s: %s", terms, shown)
+		}
+	}
+	h.openExport(withColumn("备注", "家属来电已去世", ""), `contract: {columns: {备注: {not_in_force: ["*去世*"]}}}`)
+	h.wantTotal(idA, noHome, "true") // an earlier item keeps its answer
+}
+
 func TestRowsBelowAHeadingThatEndsThem(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)

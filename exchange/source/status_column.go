@@ -50,7 +50,7 @@ func (s *survey) statusColumn(p *profile.Profile, at int) statusColumn {
 		c.judgeRemarks(s.remarks[at])
 	default:
 		c.judge(facts)
-		if c.verdict.Kind == reading.Describes && len(c.verdict.Values) == 0 && s.remarks[at].phrases != nil {
+		if c.verdict.Kind == reading.Describes && len(c.verdict.Values) == 0 && s.remarks[at].suspects != nil {
 			c.judgeRemarks(s.remarks[at])
 		}
 	}
@@ -100,14 +100,14 @@ func (c *statusColumn) judgeRemarks(remarks remarkTally) {
 	if c.rows == nil {
 		c.rows = map[string]int{}
 	}
-	for words, rows := range remarks.phrases {
-		pattern := profile.Any + words + profile.Any
-		_, force := reading.EndingIn(words)
-		if force != reading.Ended || 4*rows > c.column.Shape.Rows { // so many may be what the register is about
+	for suspect, rows := range remarks.suspects {
+		_, force := reading.EndingIn(suspect)
+		common := 4*rows > c.column.Shape.Rows // so many may be what the register is about
+		if force != reading.Ended || common || reading.IsAmbiguous(suspect) {
 			force = reading.UnknownForce
 		}
-		c.rows[pattern] = rows
-		c.verdict.Values[pattern] = force
+		c.rows[suspect] = rows
+		c.verdict.Values[suspect] = force
 	}
 }
 
@@ -123,7 +123,7 @@ func (c statusColumn) isFact() bool {
 		return c.item.Rows != nil && len(f.Predicates) > 0
 	})
 	_, shared := c.item.fieldIn(c.column.Name)
-	return c.terms.ReaderDecides || shared && !c.watched && !offersTotals && c.remarks.phrases == nil
+	return c.terms.ReaderDecides || shared && !c.watched && !offersTotals && c.remarks.suspects == nil
 }
 
 // isOpen reports whether only the owner can say if the rows with a value count.

@@ -13,15 +13,16 @@ import (
 // A remarkTally counts what a column says in words about its rows: in free remarks, or in a note behind a name.
 type remarkTally struct {
 	rowFilter
-	watched bool           // profile.Status.Cancels is applied to the column
-	phrases map[string]int // the rows by the words that may end them
-	others  int            // the rows with any other remark that the contract does not name
-	known   map[string]remark
+	watched  bool           // profile.Status.Cancels is applied to the column
+	suspects map[string]int // the rows by remark.suspect
+	others   int            // the rows with any other remark that the contract does not name
+	known    map[string]remark
 }
 
 type remark struct {
-	phrase string
-	other  bool
+	// suspect is what may end the row, as the contract would list it: a pattern such as *去世*, or an ambiguous remark.
+	suspect string
+	other   bool
 }
 
 // add takes a trimmed cell.
@@ -30,20 +31,20 @@ func (t *remarkTally) add(cell string) {
 	if t.kind == profile.Remark && cell != "" {
 		r = t.readRemark(cell)
 	} else if t.kind == profile.NoStatus {
-		r.phrase = reading.EndingNote(cell)
+		r.suspect = wordPattern(reading.EndingNote(cell))
 	}
 	if r.other {
 		t.others++
 	}
-	if r.phrase == "" || t.watched && t.kind.Cancels(cell) != "" { // the profile counts those
+	if r.suspect == "" || t.watched && t.kind.Cancels(cell) != "" { // the profile counts those
 		return
 	}
-	if t.phrases == nil {
-		t.phrases = map[string]int{}
+	if t.suspects == nil {
+		t.suspects = map[string]int{}
 	}
-	const maxPhrases = 64
-	if len(t.phrases) < maxPhrases || t.phrases[r.phrase] > 0 {
-		t.phrases[strings.Clone(r.phrase)]++
+	const maxSuspects = 256
+	if len(t.suspects) < maxSuspects || t.suspects[r.suspect] > 0 {
+		t.suspects[r.suspect]++
 	}
 }
 
@@ -54,12 +55,9 @@ func (t *remarkTally) readRemark(cell string) remark {
 		return r
 	}
 	cell = strings.Clone(cell)
-	r.phrase = strings.Trim(t.kind.Cancels(cell), profile.Any)
-	if words, _ := reading.EndingIn(cell); r.phrase == "" && words != "" {
-		r.phrase, _ = reading.EndingIn(profile.AboutRow(cell))
-	}
+	r.suspect = suspectIn(cell)
 	_, listed := t.listed(cell)
-	r.other = r.phrase == "" && !listed && profile.Filled(cell)
+	r.other = r.suspect == "" && !listed && profile.Filled(cell)
 	if t.known == nil {
 		t.known = map[string]remark{}
 	}
@@ -67,6 +65,28 @@ func (t *remarkTally) readRemark(cell string) remark {
 		t.known[cell] = r
 	}
 	return r
+}
+
+func suspectIn(remark string) string {
+	if reading.IsAmbiguous(remark) {
+		return remark
+	}
+	if cancelled := profile.Remark.Cancels(remark); cancelled != "" {
+		return wordPattern(strings.Trim(cancelled, profile.Any))
+	}
+	words, _ := reading.EndingIn(remark)
+	if words != "" { // AboutRow is too slow for every remark
+		words, _ = reading.EndingIn(profile.AboutRow(remark))
+	}
+	return wordPattern(words)
+}
+
+// wordPattern returns the contract's pattern for the texts that contain some words, or "" for no words.
+func wordPattern(words string) string {
+	if words == "" {
+		return ""
+	}
+	return profile.Any + words + profile.Any
 }
 
 // headings follows the headings among the rows of an export, such as 本年度减员.

@@ -190,7 +190,8 @@ func (d *draft) valuesIn(c source.ColumnReading, answer string) (values []string
 		return nil, nil
 	}
 	data := d.columnNamed(c.Name)
-	if c.OtherRemarks > 0 && data != nil && !strings.HasPrefix(answer, "#") && data.mayHave(answer) {
+	mayBeRemark := c.OtherRemarks > 0 && !strings.HasPrefix(answer, "#")
+	if data != nil && answer != "" && (data.values[answer] || mayBeRemark && data.mayHave(answer)) {
 		return []string{answer}, nil // a remark may have commas
 	}
 	for _, value := range splitList(strings.ReplaceAll(answer, "、", ",")) {
