@@ -34,7 +34,7 @@ func trials(people *Population) []trial {
 		{"no-record", "没有登记记录", "there is no record", Unmarried(), "no_record", ReadsPerConsent, false, asIs},
 		{"no-consent", "没有授权", "no consent is registered", Husband(), string(exchange.DenyNoAuthority), 0, false, asIs},
 		{"withdrawn", "授权已撤回", "the consent was withdrawn", Husband(), string(exchange.DenyWithdrawn), ReadsPerConsent, true, asIs},
-		{"field", "规则不开放的数据项", "the rule does not permit the field", Widow(), string(exchange.DenyField), ReadsPerConsent, false,
+		{"field", "规则不开放的字段", "the rule does not permit the field", Widow(), string(exchange.DenyField), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.Views[0].Field = "registry" }},
 		{"identity", "姓名与登记不符，需核实身份", "the name does not match the record", Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.SubjectName = HusbandName }},

@@ -20,10 +20,14 @@ func displayWords(lang string) words {
 	w := wordsOf(lang)
 	if lang != "en" {
 		w.head, w.decision, w.judged, w.unjudged = "检查点", "判定复核", "已重新判定，结果一致", "未重新判定"
+		w.of = "提供部门"
+		w.subject = "当事人"
+		w.views = "字段"
+		w.list.basis = "授权依据"
 		w.chains, w.whole, w.missing = "同一当事人的查询", "截至最后一条均已列入", "至少遗漏以下条目:"
 		maps.Copy(w.terms, map[string]string{"fact": "状态变更", "denials": "超出配额的拒绝（汇总）",
 			"gap-stale": "该条目未生效", "gap-undisclosed": "本文件未披露详情", "gap-no-facts": "本文件未包含判定依据",
-			"gap-unread": "数源部门在适用规则前已拒收该请求", "gap-withheld": "规则允许，但数源部门报告无可用材料"})
+			"gap-unread": "提供部门在适用规则前已拒收该请求", "gap-withheld": "规则允许，但提供部门报告无可用材料"})
 		return w
 	}
 	w.head, w.asked, w.of, w.subject, w.unit, w.span = "checkpoint", "requester", "holder", "subject", "unit", "period"

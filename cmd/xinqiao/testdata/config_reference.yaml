@@ -227,11 +227,11 @@ sections:
       - key: flags.subjects_per_minute
         default: {en: "`12`", zh: "`12`"}
         en: "`bulk-reads`: different subjects in one minute."
-        zh: "`bulk-reads`：一分钟内的不同信息主体数。"
+        zh: "`bulk-reads`：一分钟内的不同当事人数。"
       - key: flags.subjects_per_ten_minutes
         default: {en: "`30`", zh: "`30`"}
         en: "`bulk-reads`: different subjects in ten minutes."
-        zh: "`bulk-reads`：十分钟内的不同信息主体数。"
+        zh: "`bulk-reads`：十分钟内的不同当事人数。"
       - key: flags.cases_per_five_minutes
         default: {en: "`10`", zh: "`10`"}
         en: "`bulk-reads`: different cases in five minutes, without those based on an online consent."
@@ -239,7 +239,7 @@ sections:
       - key: flags.subjects_per_hour
         default: {en: "`120`", zh: "`120`"}
         en: "`bulk-reads`: different subjects in one hour, for an operator with fewer than five earlier active days."
-        zh: "`bulk-reads`：一小时内的不同信息主体数，适用于此前有访问的天数不足五天的经办人。"
+        zh: "`bulk-reads`：一小时内的不同当事人数，适用于此前有访问的天数不足五天的经办人。"
       - key: flags.usual_factor
         default: {en: "`4`", zh: "`4`"}
         en: "`bulk-reads`: for other operators, multiple of their usual hourly peak; at least half of \
@@ -248,19 +248,19 @@ sections:
       - key: flags.subjects_per_case
         default: {en: "`9`", zh: "`9`"}
         en: "`case-subjects`: different subjects in one case within 30 days."
-        zh: "`case-subjects`：30 天内一个办件中的不同信息主体数。"
+        zh: "`case-subjects`：30 天内一个办件中的不同当事人数。"
       - key: flags.no_record_subjects
         default: {en: "`6`", zh: "`6`"}
         en: "`no-record`: subjects without a record within four hours."
-        zh: "`no-record`：四小时内没有记录的信息主体数。"
+        zh: "`no-record`：四小时内没有记录的当事人数。"
       - key: flags.no_record_percent
         default: {en: "`60`", zh: "`60`"}
         en: "`no-record`: their least share of the operator's latest subjects."
-        zh: "`no-record`：它们在该经办人最近查询的信息主体中至少所占的百分比。"
+        zh: "`no-record`：它们在该经办人最近查询的当事人中至少所占的百分比。"
       - key: flags.denials
         default: {en: "`2`", zh: "`2`"}
         en: "`new-basis`: denials for one subject and item within a day."
-        zh: "`new-basis`：一天内对同一信息主体和目录项的拒绝次数。"
+        zh: "`new-basis`：一天内对同一当事人和目录项的拒绝次数。"
       - key: flags.cases_per_subject
         default: {en: "`4`", zh: "`4`"}
         en: "`repeat-subject`: cases about one person within 14 days."
@@ -783,7 +783,7 @@ sections:
       - key: items.*.record
         default: {en: whole response, zh: 整个响应}
         en: Path to the record, or to a list of the subject's rows.
-        zh: 指向记录（或信息主体各行的列表）的路径。
+        zh: 指向记录（或当事人各行的列表）的路径。
       - key: items.*.subject
         default: {en: required unless omitted, zh: 响应含号码时必填}
         en: Path to the identifier, within the record.
@@ -956,7 +956,7 @@ sections:
       - key: contract.columns.*.reader_decides
         default: {en: "`false`", zh: "`false`"}
         en: A row with an unlisted value is given out only together with this column's field.
-        zh: 取值未列出的行，只随该列的数据项一起提供。
+        zh: 取值未列出的行，只随该列的字段一起提供。
       - key: contract.columns.*.varies
         default: {en: "`false`", zh: "`false`"}
         en: Do not compare the column between loads.

@@ -138,7 +138,7 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonNearLimit: {"已用到上限的 80%", "删除不再使用的内容，或拆分过大的文件：xinqiao manual reference/limits",
 		"80 % of a limit is used",
 		"remove what is no longer used, or split a large file; see xinqiao manual reference/limits"},
-	node.ReasonOutdated: {"已签署的文件比账本上的版本旧，或签署人已离任；如为名册，此后新增或变更的经办人无法查询",
+	node.ReasonOutdated: {"已签署的文件比台账上的版本旧，或签署人已离任；如为名册，此后新增或变更的经办人无法查询",
 		"放回最新的文件，或重做此后的修改，再签署并发布：xinqiao manual operate/backup",
 		"the signed file is older than the ledger's, or a signer has left; of a roster, " +
 			"operators added or changed since cannot work",

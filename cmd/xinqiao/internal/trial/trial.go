@@ -129,7 +129,7 @@ func (t Trial) create(ctx context.Context) error {
 		name, nameEN, uscc string
 	}{
 		{Holder, "提供部门", "Holder", "11990100MB1A000221"},
-		{Requester, "使用部门", "Requester", "11990100MB1A000330"},
+		{Requester, "需求部门", "Requester", "11990100MB1A000330"},
 		{Witness, "见证部门", "Witness", "11990100MB1A000110"},
 	} {
 		id, addr := string(d.dept), ports.Addrs[3*i:]

@@ -41,7 +41,7 @@ func TestFlags(t *testing.T) {
 	for _, subject := range people[:12] {
 		w.lookUp(clerk, subject, "ZJ-SNOOP")
 	}
-	b.await("/console/", "查询了 12 个不同的信息主体")
+	b.await("/console/", "查询了 12 个不同的当事人")
 	b.open("/console/flags")
 	b.wants("待处理 1", "批量查询", string(clerk))
 	b.inspectBoth("flags")
@@ -108,7 +108,7 @@ func watchList(w world, b *tab, subject exchange.Subject) {
 	b.inspectBoth("watchlist")
 
 	w.lookUp(clerk, subject, "ZJ-WATCHED")
-	b.await("/console/flags", "查询了关注名单上的信息主体")
+	b.await("/console/flags", "查询了关注名单上的当事人")
 	b.wants("待处理 1") // the same operator went on, so the incident grew
 	b.open("/console/watchlist")
 	b.confirm("#watched button")
@@ -126,7 +126,7 @@ func revealInBulk(w world, b *tab) {
 		b.fill("#reason", "核对投诉")
 		b.click("#reveal")
 	}
-	b.await("/console/flags?rule=bulk-reveals", "10 次查看信息主体的完整号码")
+	b.await("/console/flags?rule=bulk-reveals", "10 次查看当事人的完整号码")
 	b.click("#flags a")
 	b.wants("该预警涉及您本人", "核对投诉")
 	b.lacks(`id="mute"`, `id="open-review"`)

@@ -370,7 +370,7 @@ func (w workbench) muteForm() {
 	watched := strangers(w.t, 71)[70]
 	w.fetch(b, http.MethodPost, "/console/watchlist", url.Values{"subject": {watched.ID}, "note": {"曾受到骚扰"}})
 	w.lookUp(clerk, watched, "ZJ-FORMS-3")
-	b.await("/console/flags?department=zhujian&operator="+string(clerk), "关注名单上的信息主体")
+	b.await("/console/flags?department=zhujian&operator="+string(clerk), "关注名单上的当事人")
 	b.click("#flags a")
 }
 

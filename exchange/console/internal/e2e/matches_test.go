@@ -172,7 +172,7 @@ func (w workbench) uploadRoll(rows [][]string) string {
 	w.asClerk(demo.Zhujian, matchClerk)
 	b.click(`.menu a[href="/console/matches"]`)
 	b.click(`a[href="` + matchForm + `"]`)
-	b.wants("将得知名册上全部的号码和姓名")
+	b.wants("将得知名单上全部的号码和姓名")
 	b.inspectBoth("match-new")
 	mistake{"match_new", func(workbench) {}, "#upload", "notAfter", typed{"notAfter": "2999-01-01"}}.refuse(w)
 
@@ -204,7 +204,7 @@ func (w workbench) superviseMatch(address string) {
 	w.asClerk(demo.Zhujian, chiefClerk)
 	w.b.click(`main a[href="` + address + `"]`)
 	w.b.click("#sign")
-	w.s.sign(w.b, "用名册进行数据比对")
+	w.s.sign(w.b, "用名单进行数据比对")
 }
 
 // wantsSheet downloads a workbook and finds texts in it, with | between the cells.
@@ -268,10 +268,10 @@ func (w workbench) auditMatch(address string) {
 	b := w.b
 	w.Sync(w.t, w.Running()...)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/adminlog")
-	b.wants("上传比对名册", "用名册进行数据比对", "下载比对报表", path.Base(address)+" hits")
+	b.wants("上传比对名单", "用名单进行数据比对", "下载比对报表", path.Base(address)+" hits")
 	b.await("/console/flags?rule=children", "共 4 行，其中 1 行")
 	b.open("/console/ledger?case=ZJ-MATCH")
-	b.wants("4 人的名册", "比对准入", "比对结果")
+	b.wants("4 人的名单", "比对准入", "比对结果")
 	b.inspectBoth("match-rows")
 	b.click(".rows .when a")
 	b.wants("沿用准入时的签名")
@@ -280,7 +280,7 @@ func (w workbench) auditMatch(address string) {
 	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/ledger")
 	b.fill("#q", demo.Husband().ID)
 	b.click("#search")
-	b.wants("名册已获准比对", "该主体在册或无法排除")
+	b.wants("名单已获准比对", "该主体在册或无法排除")
 	b.inspectBoth("match-person")
 
 	b.open(w.Portal + "/login")
@@ -329,7 +329,7 @@ func (w workbench) cancelMatch(file string) {
 
 func (w workbench) exceedRule(file string) {
 	b := w.b
-	b.await(w.startMatch("ZJ-DENIED", file, "本次比对将被拒绝"), "名册人数超过规则允许的上限")
+	b.await(w.startMatch("ZJ-DENIED", file, "本次比对将被拒绝"), "名单人数超过规则允许的上限")
 	b.inspectBoth("match-denied")
 	w.asClerk(demo.Zhujian, matchClerk)
 	b.open("/console/matches")

@@ -74,7 +74,7 @@ func editOwnRule(w workbench) {
 	b.fill(`#logins [value=key]`, "")
 	b.fill(`#representatives [value=ethnicity]`, "")
 	b.click("#preview")
-	b.wants("只能勾选上面已允许的数据项")
+	b.wants("只能勾选上面已允许的字段")
 	b.inspect("rule-own")
 	b.press(`#representatives [value=ethnicity]`)
 	b.press(`#representatives [value=sex]`)
@@ -182,7 +182,7 @@ func draftMatchRule(w workbench) {
 
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/catalogue/minzheng/" + string(item.Item))
-	b.wants("人员名册", "只答复名册上的人是否在册")
+	b.wants("比对名单", "只答复名单上的人是否在册")
 	b.open("/console/rules/new?item=" + string(item.Item))
 	b.wants("看不到任何数据值")
 	b.lacks(`id="per_case"`)
@@ -193,7 +193,7 @@ func draftMatchRule(w workbench) {
 	b.fill("#statute", "社会保险经办条例 第二十六条")
 	b.fill("#matches", "4")
 	b.click("#preview")
-	b.wants("每份名册最多 1000000 人，三十天内最多 4 次")
+	b.wants("每份名单最多 1000000 人，三十天内最多 4 次")
 }
 
 // breakAndRepair has a holder drop a purpose that another department is granted, and permit it again.

@@ -22,7 +22,7 @@ func newMatchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "match",
 		Short: "Check a roll of people against another department's register",
-		Long: `Learn which people on a roll (名册) are in another department's register (数据比对): prepare, sign,
+		Long: `Learn which people on a roll (名单) are in another department's register (数据比对): prepare, sign,
 run, then confirm. The holder's node sees the roll, and everybody on it finds the check on their
 access list. See xinqiao manual integrate/matches.`,
 	}
