@@ -86,6 +86,8 @@ func TestTrial(t *testing.T) {
 	sh.expect("xinqiao trial ask civil/marriage 990102199001010022", "no_record")
 	sh.expect("!xinqiao trial ask civil/marriag 990102199001010022", "items are: civil/marriage")
 
+	sh.showCalls()
+	sh.askUnderDuty()
 	sh.holdAndRecall()
 	sh.ownMatter()
 	sh.matchRolls()
@@ -102,6 +104,7 @@ func TestTrial(t *testing.T) {
 		"column_2 补贴 金额 1450.5 column_3 类别 低保")
 	sh.expect(add + "my/firms --file firms.csv --issued-code " + issued + "; xinqiao trial share my/firms")
 	sh.expect("xinqiao trial ask my/firms "+company, "name 企业名称 甲公司")
+	sh.expect("xinqiao trial ask my/firms "+company+" --show-calls | sh", `"value":"甲公司"`)
 	sh.expect("!xinqiao trial ask my/firms 91990203M0009TT71Y", "wrong check character")
 	sh.expect("xinqiao trial ask my/firms "+issued, "name 企业名称 Хан")
 	sh.expect("xqverify xinqiao-trial/evidence.zip --trust xinqiao-trial/trust.json")

@@ -2,7 +2,6 @@ package trial
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -10,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 )
 
@@ -60,64 +58,24 @@ func (t Trial) Provide(ctx context.Context, active, requester exchange.Dept, wan
 	return t.Sync(ctx, requester)
 }
 
-func viewSpec(v exchange.View) string {
-	return strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", v.Field, v.Mode, v.Predicate), ":")
-}
-
-// Ask registers the subject's consent for a new case, and requests the views as the requester. It returns the output of
-// xinqiao ask, also if the request was denied.
-func (t Trial) Ask(ctx context.Context, item exchange.Item, views []exchange.View, params exchange.Params,
-	s exchange.Subject) ([]byte, error) {
-	client, err := t.ClientFlags()
-	if err != nil {
-		return nil, err
-	}
-	number := "TRIAL-" + rand.Text()[:8]
-	register := []string{"consent", "register", "--provider", string(Holder), "--subject-file", "-",
-		"--matter", matter, "--purpose", Purpose, "--case", number, "--officer", "op-1", "--officer", "op-2",
-		"--evidence", t.Placeholder(), "--get", "id"}
-	if s.Kind == exchange.Organisation {
-		if err := t.writeRepresentative(t.Path("form.json")); err != nil {
-			return nil, err
-		}
-		register = append(register, "--organisation", "--form", t.Path("form.json"))
-	}
-	for _, v := range views {
-		register = append(register, "--view", string(item)+":"+viewSpec(v))
-	}
-	ask := []string{"ask", "-"}
-	for name, value := range params {
-		register = append(register, "--param", string(item)+":"+name+"="+value)
-		ask = append(ask, "--param", name+"="+value)
-	}
-	consent, err := t.Run(ctx, s.ID, slices.Concat(register, client)...)
-	if err != nil {
-		return nil, err
-	}
-	request, err := json.Marshal(map[string]any{"holder": Holder, "item": item, "fields": views,
-		"subject": map[string]any{"kind": s.Kind, "id": s.ID}, "purpose": Purpose, "matter": matter, "case": number,
-		"operator": "op-1", "authority": strings.TrimSpace(string(consent))})
-	if err != nil {
-		return nil, err
-	}
-	return t.Run(ctx, string(request), slices.Concat(ask, client)...)
-}
-
-// writeRepresentative writes the form that names who consents for an organisation: a person of a district that does not
-// exist.
-func (t Trial) writeRepresentative(path string) error {
-	population, err := t.Population()
+// PermitDuties gives the requester's API token the scope duty, which init leaves out.
+func (t Trial) PermitDuties(ctx context.Context) error {
+	const scopes = "\n  scopes: [exchange, consent, catalogue, ledger"
+	config := t.Config(Requester)
+	text, err := os.ReadFile(config)
 	if err != nil {
 		return err
 	}
-	const digits = "99010219800101001"
-	id := digits + string(exchange.CitizenCheck(digits))
-	if population == exchange.Synthetic {
-		id = digits + string(exchange.CitizenCheck(digits[:16]+"2"))
+	edited := strings.Replace(string(text), scopes+"]", scopes+", duty]", 1)
+	if err := os.WriteFile(config, []byte(edited), 0o600); err != nil {
+		return err
 	}
-	papers := gm.Emmansun().Sum([]byte(placeholder))
-	const form = `{"representative": {"subject": {"kind": "person", "id": %q}, "evidence": ["%x"]}}`
-	return os.WriteFile(path, fmt.Appendf(nil, form, id, papers[:]), 0o600)
+	_, err = t.Run(ctx, "", "system", "reload", "--config", config)
+	return err
+}
+
+func viewSpec(v exchange.View) string {
+	return strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", v.Field, v.Mode, v.Predicate), ":")
 }
 
 // Export writes the evidence for the output of Ask, and returns its path.
@@ -138,6 +96,9 @@ func (t Trial) Export(ctx context.Context, answer []byte) (string, error) {
 // ClientFlags returns the flags with which a command calls the requester's API.
 func (t Trial) ClientFlags() ([]string, error) {
 	url, err := t.URL(Requester)
-	return []string{"--node", url, "--ca", t.Path("ca", "web-ca.pem"),
-		"--token-file", t.Path(string(Requester), "trial.token")}, err
+	return []string{"--node", url, "--ca", t.webCA(), "--token-file", t.tokenFile()}, err
 }
+
+func (t Trial) webCA() string { return t.Path("ca", "web-ca.pem") }
+
+func (t Trial) tokenFile() string { return t.Path(string(Requester), "trial.token") }

@@ -2,7 +2,6 @@ package trial
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/x509"
 	"errors"
 	"os"
@@ -43,10 +42,9 @@ func (t Trial) DraftMatch(ctx context.Context, item exchange.Item) error {
 
 // MatchForm returns the form of a match in a new case. citation is an act and its article, as a rule cites them.
 func MatchForm(item exchange.Item, citation string, layout matches.Layout) matches.Form {
-	act, article, _ := strings.Cut(citation, " ")
 	return matches.Form{Holder: Holder, Item: item, Purpose: Purpose, Matter: matter,
-		Case: exchange.Case("TRIAL-" + rand.Text()[:8]), Operator: matchOfficers[0].ID, Supervisor: matchOfficers[1].ID,
-		Statutes: []exchange.Statute{{Act: act, Article: article, Duty: "试用"}},
+		Case: newCase(), Operator: matchOfficers[0].ID, Supervisor: matchOfficers[1].ID,
+		Statutes: statutes(citation),
 		NotAfter: time.Now().AddDate(0, 0, 30).Truncate(time.Second), Layout: layout}
 }
 
@@ -69,8 +67,8 @@ func (t Trial) SignMatch(m matches.Match) (signatures []exchange.Signature, err 
 // Client returns a client of the requester's API.
 func (t Trial) Client() (*client.Client, error) {
 	url, urlErr := t.URL(Requester)
-	token, tokenErr := os.ReadFile(t.Path(string(Requester), "trial.token"))
-	ca, caErr := os.ReadFile(t.Path("ca", "web-ca.pem"))
+	token, tokenErr := os.ReadFile(t.tokenFile())
+	ca, caErr := os.ReadFile(t.webCA())
 	pool := x509.NewCertPool()
 	pool.AppendCertsFromPEM(ca)
 	return client.New(url, pool, strings.TrimSpace(string(token))), errors.Join(urlErr, tokenErr, caErr)
