@@ -135,9 +135,9 @@ type Unsearched struct {
 type LedgerQuery struct {
 	Dept              Dept // as holder, requester or author; with Operator, the operator's department
 	Requester, Holder Dept
-	Party             Dept // as either of the two
-	Outcome           Outcome
-	Kind              string // entry kind's name
+	Party             Dept    // as either of the two
+	Outcome           Outcome `json:",omitzero"`
+	Kind              string  // entry kind's name
 	From, To          time.Time
 	Item              Item
 	Purpose           Purpose

@@ -107,7 +107,7 @@ func (h *handmade) exportsRanges(t *testing.T) {
 		t.Errorf("%+v, %v", r.Range, err)
 	}
 	h.refused(cli.ExitFailed, "ledger", "export", "--config", "gongan/node.yaml", "--first", "1000000", "--out", "none.zip")
-	for _, args := range [][]string{{"--config", "gongan/node.yaml", "--first", "3", "--last", "2"}, {"--entry", "1", "--last", "2"}, {"--config", "gongan/node.yaml", "--entry", "1"}} {
+	for _, args := range [][]string{{"--config", "gongan/node.yaml", "--first", "3", "--last", "2"}, {"--entry", "1", "--last", "2"}, {"--config", "gongan/node.yaml", "--entry", "1", "--details"}} {
 		h.refused(cli.ExitUsage, append([]string{"ledger", "export", "--out", "none.zip"}, args...)...)
 	}
 	if _, err := os.Stat(filepath.Join(h.dir, "none.zip")); !errors.Is(err, fs.ErrNotExist) {

@@ -19,6 +19,19 @@ type storedAnswer struct {
 	Key    []byte        `cbor:"5,keyasint,omitempty"` // names the idempotency record that led to it
 }
 
+// EntryOfExchange returns the ledger index of an exchange that this department has requested, whatever its outcome.
+func EntryOfExchange(b *Broker, id string) (index uint64, ok bool, err error) {
+	key, err := ledger.ParseID(id)
+	if err != nil {
+		return 0, false, err
+	}
+	stored, ok, err := b.tables.answers.Get(key[:])
+	if err != nil || !ok {
+		return 0, false, err
+	}
+	return b.cfg.Ledger.Lookup(stored.Author, stored.Entry)
+}
+
 // answerRecord is exchange.Answer in its stored form.
 type answerRecord struct {
 	Outcome  exchange.Outcome     `cbor:"1,keyasint"`

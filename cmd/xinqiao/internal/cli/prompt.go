@@ -11,12 +11,18 @@ import (
 	"golang.org/x/term"
 )
 
+// IsTerminal reports whether a command's input or output is a terminal.
+func IsTerminal(stream any) bool {
+	file, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
+}
+
 // TerminalPrompt returns a function that asks for one line, or nil unless standard input and output are both
 // terminals. The function must not be called again after an error.
 func TerminalPrompt(cmd *cobra.Command) func(question string) (string, error) {
-	in, ok := cmd.InOrStdin().(*os.File)
-	out, isFile := cmd.OutOrStdout().(*os.File)
-	if !ok || !isFile || !term.IsTerminal(int(in.Fd())) || !term.IsTerminal(int(out.Fd())) {
+	in := cmd.InOrStdin()
+	out := cmd.OutOrStdout()
+	if !IsTerminal(in) || !IsTerminal(out) {
 		return nil
 	}
 	lines := bufio.NewScanner(in)

@@ -18,17 +18,22 @@ import (
 	law "xinqiao/policy/profile"
 )
 
-// LedgerTable prints entries under a header.
+// LedgerTable prints entries under a header. A terminal gets three more columns; programs rely on the others.
 func LedgerTable(cmd *cobra.Command, rows []exchange.LedgerRow) {
 	t := cli.NewColumnWriter(cmd.OutOrStdout())
-	cli.Header(cmd, t,
-		"INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED")
-	LedgerRows(t, rows)
+	const titles = "INDEX\tTIME\tKIND\tRESULT\tBY\tHOLDER\tREQUESTER\tCLASS/ITEM\tOUTCOME\tOPERATOR\tSUPERVISOR\tCOSIGNED"
+	wide := cli.IsTerminal(cmd.OutOrStdout())
+	if wide {
+		cli.Header(cmd, t, titles+"\tPURPOSE\tCASE\tDENIAL")
+	} else {
+		cli.Header(cmd, t, titles)
+	}
+	LedgerRows(t, rows, wide)
 	t.Flush()
 }
 
-// LedgerRows prints one row for each entry.
-func LedgerRows(t io.Writer, rows []exchange.LedgerRow) {
+// LedgerRows prints one row for each entry. A wide row ends with the purpose, the case and the codes of a denial.
+func LedgerRows(t io.Writer, rows []exchange.LedgerRow, wide bool) {
 	for _, r := range rows {
 		what, outcome, who := r.Class, "", string(r.Operator)
 		if v := r.Viewing; v != nil {
@@ -43,9 +48,14 @@ func LedgerRows(t io.Writer, rows []exchange.LedgerRow) {
 		if r.DeferredUntil.After(time.Now()) {
 			outcome += " (deferred)"
 		}
-		cli.Row(t, r.Index, cli.LocalTimestamp(r.Time), r.Kind, r.Result, r.Author, cli.Dash(r.Holder),
-			cli.Dash(cli.Visible(strings.TrimSpace(string(r.Requester)+" "+string(r.Unit)))), cli.Dash(what),
-			cli.Dash(outcome), cli.Dash(cli.Visible(who)), cli.Dash(cli.Visible(r.Supervisor)), r.Cosigned)
+		cells := []any{r.Index, cli.LocalTimestamp(r.Time), r.Kind, r.Result, r.Author, cli.Dash(r.Holder),
+			cli.Dash(cli.Visible(strings.TrimSpace(string(r.Requester) + " " + string(r.Unit)))), cli.Dash(what),
+			cli.Dash(outcome), cli.Dash(cli.Visible(who)), cli.Dash(cli.Visible(r.Supervisor)), r.Cosigned}
+		if wide {
+			cells = append(cells, cli.Dash(cli.Visible(string(r.Purpose))), cli.Dash(cli.Visible(string(r.Case))),
+				cli.Dash(cli.Visible(cli.CommaList(policy.Codes(r.Reasons)))))
+		}
+		cli.Row(t, cells...)
 	}
 }
 

@@ -32,6 +32,12 @@ func NewLedger(b Base) Part {
 					admin.Exported, error) {
 					return b.Query.Export(ctx, by, r.Range, r.Details, w)
 				})
+			local := b.Query.Local()
+			admin.SearchLedger().Handle(f.Admin, byName(local.Page))
+			admin.LocateEntry().Handle(f.Admin, anyCaller(local.Locate))
+			admin.ShowEntry().Handle(f.Admin, byName(local.Row))
+			admin.ProveEntry().Handle(f.Admin, anyCaller(local.Proof))
+			admin.ExportEntries().Handle(f.Admin, local.WriteEvidence)
 			admin.Disclose().Handle(f.Admin, b.Query.Disclose)
 			admin.Prune().Handle(f.Admin,
 				func(ctx context.Context, _ admin.Principal, _ admin.None, _ io.Writer) ([]admin.Pruned, error) {

@@ -126,11 +126,16 @@ func (l *Ledger) find(ctx context.Context, name string) (uint64, error) {
 			found = append(found, index)
 		}
 	}
-	if len(found) != 1 {
+	if len(found) == 0 {
+		return 0, errUnknownID
+	}
+	if len(found) > 1 {
 		return 0, fmt.Errorf("%d entries have the ID %s: use an index instead", len(found), id)
 	}
 	return found[0], nil
 }
+
+var errUnknownID = errors.New("no entry has this ID: use an index instead")
 
 // leaf returns an entry as the ledger has it here.
 func (l *Ledger) leaf(index uint64) (leaf ledger.Leaf, e ledger.Entry, err error) {

@@ -36,7 +36,7 @@ type searchFlags struct {
 
 func newLedgerSearch() *cobra.Command {
 	s := &searchFlags{}
-	cmd := &cobra.Command{
+	cmd := cli.New(&cobra.Command{
 		Use:   "search",
 		Short: "Search ledger entries, newest first",
 		Long: `Search ledger entries, newest first. The item, purpose, case, operator, unit, authority, reason
@@ -46,15 +46,20 @@ identifier is read from a file to keep it out of process lists and shell history
 Searches by person, case, operator or legal basis are audited. List this department's audited
 reads with --kind view, optionally with --subject-file or --case.
 
+On the node's machine, --config replaces the API settings. Every search is then audited, in the
+name of the operating system user.
+
 --operator matches requests, approvals and reads by roster ID, administrator login, system name or
 operating system user. Names are not unique across departments; add --department to select one.`,
-		Example: "  xinqiao ledger search --outcome denied --from 2026-11-23T00:00:00+08:00\n  xinqiao ledger search --operator op-0417",
+		Example: `  xinqiao ledger search --config node.yaml --subject-file person.txt
+  xinqiao ledger search --outcome denied --from 2026-11-23 --to 2026-11-29
+  xinqiao ledger search --operator op-0417`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := s.query(cmd)
 			if err != nil {
 				return cli.UsageError(cmd, err)
 			}
-			c, err := cli.Client(cmd)
+			c, err := openLedger(cmd)
 			if err != nil {
 				return err
 			}
@@ -79,10 +84,13 @@ operating system user. Names are not unique across departments; add --department
 						"in an archive that the node could not read when it started (xinqiao manual operate/archive)\n",
 					u.Entries, u.Before.Local().Format(time.RFC3339))
 			}
+			if q.Subject != "" && (q.Kind == "" || q.Kind == "access") {
+				cli.Notef(cmd, "Only this department's accesses were searched: those that it requested or answered.\n")
+			}
 			cli.NoteCursor(cmd, found.Next)
 			return nil
 		},
-	}
+	}, localFlag)
 	s.add(cmd.Flags())
 	cmd.Flags().StringVar(&s.cursor, "cursor", "", "cursor from the previous page")
 	cmd.Flags().IntVar(&s.limit, "limit", 50, "maximum number of entries, up to 200")
@@ -95,8 +103,8 @@ func (s *searchFlags) add(flags *pflag.FlagSet) {
 		"filter by author, holder or requester; with --operator, the operator's department")
 	flags.StringVar(&s.outcome, "outcome", "", "filter by outcome: allowed, no_record or denied")
 	flags.StringVar(&s.kind, "kind", "", "filter by kind: access, ack, view, authority, authority-withdrawn, …")
-	flags.StringVar(&s.from, "from", "", "start time (inclusive), RFC 3339")
-	flags.StringVar(&s.to, "to", "", "end time (exclusive), RFC 3339")
+	flags.StringVar(&s.from, "from", "", "first day (2026-11-23, Beijing time), or start time in RFC 3339")
+	flags.StringVar(&s.to, "to", "", "last day (included), or end time (excluded) in RFC 3339")
 	flags.StringVar(&s.item, "item", "", "filter by item, CLASS/NAME")
 	flags.StringVar(&s.purpose, "purpose", "", "filter by purpose")
 	flags.StringVar(&s.authority, "authority", "", "filter by consent, duty or emergency ID")
@@ -116,38 +124,59 @@ func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 			return q, err
 		}
 	}
-	for text, at := range map[string]*time.Time{s.from: &q.From, s.to: &q.To} {
-		if text == "" {
-			continue
-		}
-		if *at, err = time.Parse(time.RFC3339, text); err != nil {
-			return q, cli.Errorf("invalid time %q: use the format 2026-11-23T00:00:00+08:00", text)
-		}
+	if q.From, _, err = parsePeriod(s.from); err != nil {
+		return q, err
 	}
-	if s.subjectFile != "" {
-		q.Subject, err = fileio.ReadSubject(cmd, s.subjectFile)
+	if _, q.To, err = parsePeriod(s.to); err != nil || s.subjectFile == "" {
+		return q, err
+	}
+	q.Subject, err = fileio.ReadSubject(cmd, s.subjectFile)
+	if err == nil && q.Subject == "" { // the search would return everybody's entries
+		err = cli.Errorf("%s is empty: write the subject's identifier into it", s.subjectFile)
 	}
 	return q, err
 }
 
+// parsePeriod reads a moment or a whole day. As in the console, a day is one of Beijing time, so that a search has the
+// same result on every machine.
+func parsePeriod(text string) (start, end time.Time, err error) {
+	if text == "" {
+		return start, end, nil
+	}
+	if day, err := time.ParseInLocation(time.DateOnly, text, exchange.Zone()); err == nil {
+		return day, day.AddDate(0, 0, 1), nil
+	}
+	if start, err = time.Parse(time.RFC3339, text); err != nil {
+		err = cli.Errorf("invalid time %q: use the format 2026-11-23 or 2026-11-23T00:00:00+08:00", text)
+	}
+	return start, start, err
+}
+
 func newLedgerShow() *cobra.Command {
-	return &cobra.Command{
-		Use:   "show INDEX",
+	return cli.New(&cobra.Command{
+		Use:   "show INDEX|ID",
 		Short: "Show an entry with its decision and proof",
+		Long: `Show an entry with its decision and proof. Give its index, or the ID of an exchange: the "id" of an
+allowed or denied response. Only the requester's node knows that ID.`,
 		Example: `  xinqiao ledger show 42
-  xinqiao ledger show 42 --lang en`,
+  xinqiao ledger show 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 --config node.yaml`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			at, err := strconv.ParseUint(args[0], 10, 64)
-			if err != nil {
-				return cli.Usagef(cmd, "INDEX %q is not a ledger index", args[0])
+			at, notIndex := strconv.ParseUint(args[0], 10, 64)
+			if notIndex != nil && !exchange.ValidID(args[0]) {
+				return cli.Usagef(cmd, "%q is neither a ledger index nor an ID of 32 hexadecimal digits", args[0])
 			}
-			c, err := cli.Client(cmd)
+			c, err := openLedger(cmd)
 			if err != nil {
 				return err
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), cli.ResponseTimeout)
 			defer cancel()
+			if notIndex != nil {
+				if at, err = c.locate(ctx, args[0]); err != nil {
+					return err
+				}
+			}
 			row, err := c.Row(ctx, at)
 			if err != nil {
 				return err
@@ -162,7 +191,7 @@ func newLedgerShow() *cobra.Command {
 			render.LedgerEntry(cmd, cmd.OutOrStdout(), row, proof)
 			return nil
 		},
-	}
+	}, localFlag)
 }
 
 // tailEvery is the pause before a node without news is asked again.

@@ -13,9 +13,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/askbatch"
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
-	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/client"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -34,33 +32,34 @@ accesses at the same holder in the same month are included without details, so x
 an omission before the last one. The limit is 100 entries; narrow the selection with --from and
 --to.
 
-A range is streamed from the local node (--config) and can contain millions of entries. --details
-adds the details of accesses to which this department is a party.`,
+On the node's machine, --config replaces the API settings. With --config and no selection, the
+command exports a range, which can contain millions of entries. --details adds the details of
+accesses to which this department is a party.`,
 		Example: `  xinqiao ledger export --entry 42 --entry 43 --out evidence.zip
   xinqiao ledger export --of answers.ndjson --out evidence.zip
-  xinqiao ledger export --subject-file who --out accesses.zip
+  xinqiao ledger export --config node.yaml --subject-file person.txt --out accesses.zip
   xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			err := whole.write(cmd, out)
-			if err == nil && whole.config == "" {
-				err = x.write(cmd, out)
+			write := whole.write
+			if slices.ContainsFunc([]string{"entry", "of", "subject-file"}, cmd.Flags().Changed) {
+				write = x.write
 			}
-			if err != nil {
+			if err := write(cmd, out); err != nil {
 				return err
 			}
 			cli.Notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out, out)
 			return nil
 		},
-	}, whole.add)
+	}, localFlag, whole.add)
 	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
 	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
 	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "",
 		"export all accesses to the person identified in this file (- for standard input)")
-	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this time, RFC 3339")
-	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: end time (exclusive)")
+	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this date or RFC 3339 time")
+	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: last day (included), or end time (excluded)")
 	cli.RequiredString(cmd, &out, "out", "output file")
 	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
-	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "config")
+	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file")
 	return cmd
 }
 
@@ -72,7 +71,13 @@ type chosenExport struct {
 }
 
 func (x *chosenExport) write(cmd *cobra.Command, out string) error {
-	c, err := cli.Client(cmd)
+	for _, name := range []string{"first", "last", "details"} {
+		if cmd.Flags().Changed(name) {
+			return cli.Usagef(cmd, "--%s is for a range: use it with --config, "+
+				"and without --entry, --of and --subject-file", name)
+		}
+	}
+	c, err := openLedger(cmd)
 	if err != nil {
 		return err
 	}
@@ -100,18 +105,19 @@ func (x *chosenExport) write(cmd *cobra.Command, out string) error {
 
 // accessesAbout lists the accesses about a person that the node finds, and those before them in the same
 // month: what others had, and what was erased, is linked on the ledger although no search finds it here.
-func accessesAbout(ctx context.Context, cmd *cobra.Command, c *client.Client, s *searchFlags) (list []uint64, err error) {
+func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *searchFlags) (list []uint64, err error) {
 	s.kind, s.limit = "access", 200
 	q, err := s.query(cmd)
 	if err != nil {
 		return nil, cli.UsageError(cmd, err)
 	}
 	for more := true; more; more = q.Page.Cursor != "" {
-		var rows []exchange.LedgerRow
-		if rows, q.Page.Cursor, err = c.Search(ctx, q); err != nil {
+		found, err := c.Find(ctx, q)
+		if err != nil {
 			return nil, err
 		}
-		for _, row := range rows {
+		q.Page.Cursor = found.Next
+		for _, row := range found.Rows {
 			list = append(list, row.Index)
 		}
 	}
@@ -136,13 +142,11 @@ func accessesAbout(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 
 // rangeExport is how `xinqiao ledger export` is told of a range.
 type rangeExport struct {
-	config      string
 	first, last uint64
 	details     bool
 }
 
 func (x *rangeExport) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&x.config, "config", "", "export a range from the running node with this configuration file")
 	cmd.Flags().Uint64Var(&x.first, "first", 0, "first index of the range")
 	cmd.Flags().Uint64Var(&x.last, "last", math.MaxUint64, "last index of the range (default: the latest entry)")
 	cmd.Flags().Lookup("last").DefValue = "0" // hides the sentinel default from the help
@@ -150,18 +154,10 @@ func (x *rangeExport) add(cmd *cobra.Command) {
 }
 
 func (x *rangeExport) write(cmd *cobra.Command, out string) error {
-	if x.config == "" {
-		for _, name := range []string{"first", "last", "details"} {
-			if cmd.Flags().Changed(name) {
-				return cli.Usagef(cmd, "--%s requires --config", name)
-			}
-		}
-		return nil
-	}
 	if x.last < x.first {
 		return cli.Usagef(cmd, "--last is before --first")
 	}
-	cfg, err := cli.LoadNode(x.config)
+	cfg, err := cli.LoadConfig(cmd)
 	if err != nil {
 		return err
 	}
