@@ -42,6 +42,25 @@ func TestCitedManualSectionsExist(t *testing.T) {
 	}
 }
 
+// The glossary gives each concept one Chinese term. Only signed texts and file formats, which are in Go source and in
+// the law's profile, keep other words; the glossary names those.
+func TestOneChineseTermForEachConcept(t *testing.T) {
+	t.Parallel()
+	preferred := map[string]string{"合法性基础": "授权依据", "授权记录": "授权依据", "使用部门": "需求部门", "账本": "台账",
+		"数据主体": "当事人", "信息主体": "当事人", "比对名册": "比对名单"}
+	checked := regexp.MustCompile(`zh-CN\.(md|json)$|^exchange/api/(problems\.json|ERRORS\.md)$`)
+	for name, text := range repository(t) {
+		if !checked.MatchString(name) || name == "deploy/docs/concepts.zh-CN.md" {
+			continue
+		}
+		for other, term := range preferred {
+			if strings.Contains(string(text), other) {
+				t.Errorf("%s says %s, want %s", name, other, term)
+			}
+		}
+	}
+}
+
 func TestDocsChecksFindMistakes(t *testing.T) {
 	t.Parallel()
 	const headings = "# The `key` file (密钥)\n## Limits\n## Limits\n```sh\n# comment\n```\n"

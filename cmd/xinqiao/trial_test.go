@@ -70,16 +70,18 @@ func (sh terminal) expect(script string, want ...string) string {
 	return out
 }
 
-// TestTrial follows the manual's page, then resumes the trial with files of other kinds.
+// TestTrial follows the manual's page and the guides that build on it, then resumes the trial with files of other kinds.
 func TestTrial(t *testing.T) {
 	t.Parallel()
 	nodetest.CountStart(t)
 	sh := newTerminal(t)
 	sh.expect("!xinqiao trial ask a/b 1", "there is no trial")
 	sh.expect("!mkdir used; touch used/file; xinqiao trial start --dir used", "not empty")
-	sh.expect(shellBlocks(manualPage(t, "trial")),
-		"name 姓名 测一 marital_status 婚姻状况 20 registered_on 登记日期 2015-10-01", "PROVEN: 1 entry is in a ledger", "Stopped")
+	firstSections, _, _ := strings.Cut(manualPage(t, "trial"), "## Match a roll")
+	steps := guideSteps(firstSections)
+	sh.follow(steps)
 	sh.expect("!xinqiao trial share civil/marriage", "not running")
+	sh.followGuides(steps[0])
 
 	sh.expect("xinqiao trial start; xinqiao trial start")
 	sh.expect("echo 99010219900101001x | xinqiao trial ask civil/marriage -", "2017-05-20")
