@@ -91,10 +91,10 @@ func startTrial(cmd *cobra.Command, t *trial.Trial, synthetic, standby bool) err
 	if err != nil {
 		return cli.Hint(err, "fix this and repeat the command, or stop the other nodes: xinqiao trial stop")
 	}
-	return printTrial(cmd, t)
+	return printTrial(cmd, t, created)
 }
 
-func printTrial(cmd *cobra.Command, t *trial.Trial) error {
+func printTrial(cmd *cobra.Command, t *trial.Trial, created bool) error {
 	type member struct {
 		Department exchange.Dept `json:"department"`
 		Config     string        `json:"config"`
@@ -118,9 +118,11 @@ func printTrial(cmd *cobra.Command, t *trial.Trial) error {
 			cli.Row(w, m.Department, cli.Visible(m.Config), m.URL)
 		}
 	})
-	cli.Notef(cmd, "The nodes run until xinqiao trial stop%s. Next, add a CSV or .xlsx file:\n"+
-		"  xinqiao item add my/item --config %s --file FILE\n", render.TrialDirFlag(t),
-		cli.Visible(t.Config(trial.Holder)))
+	cli.Notef(cmd, "The nodes run until xinqiao trial stop%s.\n", render.TrialDirFlag(t))
+	if created {
+		cli.Notef(cmd, "Next, add a CSV or .xlsx file:\n  xinqiao item add my/item --config %s --file FILE\n",
+			cli.Visible(t.Config(trial.Holder)))
+	}
 	if err != nil || !t.HasStandby() {
 		return err
 	}
