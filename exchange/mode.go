@@ -67,6 +67,27 @@ func (v View) Valid() bool {
 	return v.Field.Valid() && v.Mode > Never && v.Mode <= Value && (v.Mode == Predicate) == (v.Predicate != "")
 }
 
+// Check explains why the view is not Valid, or returns nil. pointer is the view's place in a request.
+func (v View) Check(pointer string) *Error {
+	bad := func(field, cause string) *Error {
+		at := pointer + "/" + field
+		return &Error{Kind: Invalid, Code: CodeField, Pointer: at, Msg: at + " " + cause}
+	}
+	switch {
+	case v.Field == "":
+		return bad("field", "is required: send the name of one of the item's fields")
+	case !v.Field.Valid():
+		return bad("field", "is not a field name: send the name that the catalogue shows")
+	case v.Mode == Never || v.Mode > Value:
+		return bad("mode", "is required: send value, mask, predicate, compare or exists")
+	case v.Mode == Predicate && v.Predicate == "":
+		return bad("predicate", "is required in the mode predicate: send one that the catalogue lists for the field")
+	case v.Mode != Predicate && v.Predicate != "":
+		return bad("predicate", "is allowed only in the mode predicate")
+	}
+	return nil
+}
+
 // Covers reports whether a permission for v permits w: the same field, and the
 // same mode (with the same predicate), or Value. Modes between are not
 // comparable in what they prove, so one never stands in for another.

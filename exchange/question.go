@@ -87,14 +87,18 @@ func (q Question) Check(p Population) *Error {
 	}
 	seen, compared := map[View]bool{}, 0
 	for i, v := range q.Views {
-		if !v.Valid() || seen[v] {
-			return bad(fmt.Sprintf("/fields/%d", i), "field is malformed, discloses nothing or is named twice")
+		at := fmt.Sprintf("/fields/%d", i)
+		if err := v.Check(at); err != nil {
+			return bad(err.Pointer, err.Msg)
+		}
+		if seen[v] {
+			return bad(at, at+" repeats an earlier field in the same mode: remove it")
 		}
 		seen[v] = true
 		if v.Mode == Compare {
 			compared++
 			if n := len(q.Expect[v.Field]); n == 0 || n > MaxExpect {
-				return bad(fmt.Sprintf("/fields/%d/expect", i), fmt.Sprintf("a field to compare needs the expected value, of at most %d bytes", MaxExpect))
+				return bad(at+"/expect", fmt.Sprintf("a field to compare needs the expected value, of at most %d bytes", MaxExpect))
 			}
 		}
 	}

@@ -79,4 +79,41 @@ sources:
 	if _, err := check(""); err == nil || !strings.Contains(err.Error(), "a trial needs") {
 		t.Errorf("without a subject: %v", err)
 	}
+
+	t.Run("a search by name", func(t *testing.T) { checkSearchByName(t, config, string(original), srv.URL) })
+}
+
+// checkSearchByName: without wrong_name, source check and doctor warn, and source check still succeeds.
+func checkSearchByName(t *testing.T, config, original, url string) {
+	var fields []string
+	for _, f := range demo.Catalogue(demo.Minzheng)[0].Fields {
+		fields = append(fields, fmt.Sprintf("%s: /%[1]s", f.Name))
+	}
+	original += `
+sources:
+  registry:
+    service:
+      url: ` + url + `
+      plain_http: true
+      none: {/r/code: "1"}
+      items:
+        civil/marriage-record:
+          about: person
+          path: /search
+          form: {id: "{subject}", name: "{subject.name}"}
+          record: /r/row
+          subject: /@id
+          fields: {` + strings.Join(fields, ", ") + `}
+          `
+	for setting, warns := range map[string]bool{"": true, `wrong_name: {/r/code: "2"}`: false} {
+		writeFile(t, config, original+setting)
+		out, _, err := runHere(t, "", "source", "check", "--config", config)
+		if err != nil || strings.Contains(out, "warning: absence cannot be certified") != warns {
+			t.Errorf("with %q: %v: %s", setting, err, out)
+		}
+		out, _, _ = runHere(t, "", "doctor", "--config", config, "--lang", "en") // it fails because no node runs
+		if strings.Contains(out, "warn  source registry absence cannot be certified") != warns {
+			t.Errorf("with %q: doctor: %s", setting, out)
+		}
+	}
 }

@@ -242,9 +242,9 @@ func TestBadBodies(t *testing.T) {
 		"array for string":  {with(`"minzheng"`, `[]`), 400, exchange.CodeField, "/holder"},
 		"string for array":  {with(`[{"field":"spouse_name","mode":"value"},`, `"all",[`), 400, exchange.CodeField, "/fields"},
 		"unknown mode":      {with(`"mode":"value"`, `"mode":"everything"`), 400, exchange.CodeField, "/fields/0/mode"},
-		"never":             {with(`"mode":"value"`, `"mode":"never"`), 400, exchange.CodeField, "/fields/0"},
-		"missing mode":      {with(`,"mode":"value"`, ``), 400, exchange.CodeField, "/fields/0"},
-		"no predicate":      {with(`,"predicate":"age>=18"`, ``), 400, exchange.CodeField, "/fields/1"},
+		"never":             {with(`"mode":"value"`, `"mode":"never"`), 400, exchange.CodeField, "/fields/0/mode"},
+		"missing mode":      {with(`,"mode":"value"`, ``), 400, exchange.CodeField, "/fields/0/mode"},
+		"no predicate":      {with(`,"predicate":"age>=18"`, ``), 400, exchange.CodeField, "/fields/1/predicate"},
 		"twice the field":   {with(`{"field":"birth_date","mode":"predicate","predicate":"age>=18"}`, `{"field":"spouse_name","mode":"value"}`), 400, exchange.CodeField, "/fields/1"},
 		"no fields":         {with(`{"field":"spouse_name","mode":"value"},{"field":"birth_date","mode":"predicate","predicate":"age>=18"}`, ``), 400, exchange.CodeNoViews, "/fields"},
 		"too many fields":   {with(`{"field":"spouse_name","mode":"value"}`, manyFields(65)), 400, exchange.CodeField, "/fields"},
@@ -434,7 +434,7 @@ func TestConsent(t *testing.T) {
 		"backwards":   {`"notAfter":"2026-12-31T00:00:00Z"`, `"notBefore":"2027-01-01T00:00:00Z","notAfter":"2026-12-31T00:00:00Z"`, "/notAfter"},
 		"channel":     {`"window"`, `"phone"`, "/channel"},
 		"no views":    {`{"item":"civil/marriage-record","field":"spouse_name","mode":"value"}`, ``, "/views"},
-		"bad view":    {`"mode":"value"`, `"mode":"never"`, "/views/0"},
+		"bad view":    {`"mode":"value"`, `"mode":"never"`, "/views/0/mode"},
 		"no purpose":  {`"purposes":["housing-eligibility"]`, `"purposes":[]`, "/purposes"},
 		"bad hash":    {leaf, strings.ToUpper(leaf), "/notice/hash"},
 		"evidence":    {`"officers"`, `"evidence":["x"],"officers"`, "/evidence/0"},
@@ -485,7 +485,7 @@ func TestDuty(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ old, new, pointer string }{
 		"no law":          {`{"act":"an act","article":"Art. 7","duty":"to verify"}`, ``, "/statutes"},
-		"no article":      {`"Art. 7"`, `""`, "/statutes/0"},
+		"no article":      {`"Art. 7"`, `""`, "/statutes/0/article"},
 		"about no person": {subject, "1", "/subject/id"},
 	} {
 		w := r.call(t, "POST", "/api/v1/duties", strings.Replace(duty, c.old, c.new, 1))

@@ -97,15 +97,15 @@ func bad(pointer, format string, args ...any) error {
 func (c *Covered) check(p populationOf) error {
 	switch {
 	case !c.Provider.Valid():
-		return bad("/provider", "provider is not the name of a department")
+		return bad("/provider", "provider must be the name of the department that holds the records")
 	case !c.Matter.Valid():
-		return bad("/matter", "matter is not a matter code of 6 to 31 digits")
+		return bad("/matter", "matter must be the code of a service matter, of 6 to 31 digits")
 	case !c.Case.Valid():
-		return bad("/case", "case is not a case number")
+		return bad("/case", "case must be this department's number for the case")
 	case c.NotAfter.IsZero():
-		return bad("/notAfter", "notAfter is missing")
+		return bad("/notAfter", "notAfter is required: send the expiry as %s", timeFormat)
 	case c.MaxReads == 0:
-		return bad("/maxReads", "maxReads is not at least 1")
+		return bad("/maxReads", "maxReads is required: send the number of permitted reads, at least 1")
 	}
 	if err := purposes(c.Purposes); err != nil {
 		return err
@@ -122,7 +122,7 @@ func (c *Covered) check(p populationOf) error {
 
 func purposes(list []exchange.Purpose) error {
 	if len(list) == 0 || len(list) > maxPurposes {
-		return bad("/purposes", "purposes does not name 1 to %d purposes", maxPurposes)
+		return bad("/purposes", "purposes must list 1 to %d purpose codes", maxPurposes)
 	}
 	if i := slices.IndexFunc(list, func(p exchange.Purpose) bool { return !p.Valid() }); i >= 0 {
 		return bad(fmt.Sprintf("/purposes/%d", i), "not a purpose code")
@@ -160,11 +160,13 @@ func (c *Consent) checkForm(p populationOf) error {
 	case !c.NotBefore.IsZero() && !c.NotAfter.IsZero() && !c.NotBefore.Before(c.NotAfter):
 		return bad("/notAfter", "notAfter is not after notBefore")
 	case c.Channel != "window" && c.Channel != "authenticated" && c.Channel != "subject_key":
-		return bad("/channel", `channel is neither "window" nor "authenticated" nor "subject_key"`)
+		return bad("/channel", `channel must be "window", "authenticated" or "subject_key"`)
 	case len(c.Evidence) > maxEvidence:
 		return bad("/evidence", "evidence has more than %d hashes", maxEvidence)
 	case len(c.Officers) > maxOfficers:
 		return bad("/officers", "officers has more than %d names", maxOfficers)
+	case c.Notice == Notice{}:
+		return bad("/notice", "notice is required: send the notice that POST /api/v1/authorities/notice returned")
 	case !exchange.ValidTemplate(c.Notice.Template):
 		return bad("/notice/template", "template is not a name of 1 to 64 letters, digits and ._-")
 	case !exchange.ValidHash(c.Notice.Hash):
@@ -225,11 +227,16 @@ func unhashed(s string) bool { return !exchange.ValidHash(s) }
 
 func (d *Duty) check(p populationOf) error {
 	if len(d.Statutes) == 0 || len(d.Statutes) > maxStatutes {
-		return bad("/statutes", "statutes does not cite 1 to %d articles", maxStatutes)
+		return bad("/statutes", "statutes must cite 1 to %d articles, each with act, article and duty", maxStatutes)
 	}
 	for i, s := range d.Statutes {
-		if s.Act == "" || s.Article == "" || s.Duty == "" {
-			return bad(fmt.Sprintf("/statutes/%d", i), "act, article or duty is missing")
+		switch at := fmt.Sprintf("/statutes/%d", i); {
+		case s.Act == "":
+			return bad(at+"/act", "%s/act is required: send the title of the law, as the holder's rule cites it", at)
+		case s.Article == "":
+			return bad(at+"/article", "%s/article is required: send the article, as the holder's rule cites it", at)
+		case s.Duty == "":
+			return bad(at+"/duty", "%s/duty is required: say which duty of this department needs the data", at)
 		}
 	}
 	return d.Covered.check(p)

@@ -227,6 +227,8 @@ type Config struct {
 	Unavailable func() *exchange.Error
 	// Remark, when not nil, returns text in a language to append to the detail of problems with a code.
 	Remark func(code exchange.Code, language string) string
+	// AcceptedBases, if set, names the legal bases that a holder's rules accept from this department for an item.
+	AcceptedBases func(ctx context.Context, holder exchange.Dept, item exchange.Item) []string
 	// Observe, when not nil, is called once per request with the route's
 	// pattern, never with a path.
 	Observe func(route string, status int, seconds float64)

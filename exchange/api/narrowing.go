@@ -47,11 +47,15 @@ func (n *Narrowing) check() error {
 
 func views(list []ConsentView) error {
 	if len(list) == 0 || len(list) > exchange.MaxViews {
-		return bad("/views", "views does not name 1 to %d views", exchange.MaxViews)
+		return bad("/views", "views must list 1 to %d fields, each with item, field and mode", exchange.MaxViews)
 	}
 	for i, v := range list {
-		if !v.Item.Valid() || !exchange.View(v.Field).Valid() {
-			return bad(fmt.Sprintf("/views/%d", i), "the view is malformed or discloses nothing")
+		at := fmt.Sprintf("/views/%d", i)
+		if !v.Item.Valid() {
+			return bad(at+"/item", `%s/item must name an item, in the form "class/name"`, at)
+		}
+		if err := exchange.View(v.Field).Check(at); err != nil {
+			return err
 		}
 	}
 	return nil

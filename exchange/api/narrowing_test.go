@@ -30,7 +30,7 @@ func TestNarrowing(t *testing.T) {
 		`{"purposes":[]}`:                 "/purposes",
 		`{"purposes":["a "]}`:             "/purposes/0",
 		`{"views":[]}`:                    "/views",
-		`{"views":[{"item":"civil/marriage-record","field":"spouse_name","mode":"never"}]}`: "/views/0",
+		`{"views":[{"item":"civil/marriage-record","field":"spouse_name","mode":"never"}]}`: "/views/0/mode",
 	} {
 		if w := r.call(t, "POST", path, body); w.Code != 400 || problemOf(t, w).Pointer != pointer {
 			t.Errorf("%s: %d %s", body, w.Code, w.Body)

@@ -128,7 +128,25 @@ func (s *server) denial(w http.ResponseWriter, r *http.Request, a exchange.Answe
 	}
 	p := s.document(r, e)
 	p.ID, p.Outcome, p.Holder, p.Item, p.Receipt = a.ID, a.Outcome.String(), a.Holder, a.Item, toReceipt(a.Receipt)
+	s.nameBases(r, &p)
 	s.write(w, r, p)
+}
+
+// nameBases adds the legal bases that the holder accepts to the remedy for a basis that it does not accept.
+func (s *server) nameBases(r *http.Request, p *Problem) {
+	i := slices.IndexFunc(p.Reasons, func(r Reason) bool { return r.Code == exchange.DenyBasis })
+	if i < 0 || s.cfg.AcceptedBases == nil {
+		return
+	}
+	bases := s.cfg.AcceptedBases(r.Context(), p.Holder, p.Item)
+	if len(bases) == 0 {
+		return
+	}
+	p.Reasons[i].Remedy += lang.Text{ZH: "规则接受：" + strings.Join(bases, "、") + "。",
+		EN: " The rule accepts: " + strings.Join(bases, ", ") + "."}.In(language(r))
+	if i == 0 {
+		p.Hint = p.Reasons[i].Remedy
+	}
 }
 
 // causeFirst moves a missing authority record ahead of the missing case. Registering a record opens its case, so the

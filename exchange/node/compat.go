@@ -155,6 +155,7 @@ const (
 	ReasonSecretOpen      = maintain.ReasonSecretOpen
 	ReasonSlowDisk        = maintain.ReasonSlowDisk
 	ReasonSource          = maintain.ReasonSource
+	ReasonSourceByName    = maintain.ReasonSourceByName
 	ReasonSourceData      = maintain.ReasonSourceData
 	ReasonSourceSilent    = maintain.ReasonSourceSilent
 	ReasonSourceStale     = maintain.ReasonSourceStale

@@ -76,7 +76,7 @@ func (e *endpoint) collect(in inputs, send func(inputs) (response, error)) ([]re
 			return nil, p.asOf, err
 		case done && len(p.rows) > 0:
 			return p.rows, p.asOf, nil
-		case done && e.request.uses["subject.name"] && len(e.wrongName) == 0:
+		case done && e.confusesWrongName():
 			return nil, p.asOf, nameDenial(exchange.DenyIncomplete,
 				`"no record" could be due to a wrong name: set wrong_name if the service tells the two apart`)
 		case done:

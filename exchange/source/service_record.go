@@ -48,6 +48,24 @@ func (e *endpoint) checkFields() error {
 	return nil
 }
 
+// WrongNameWarning is the Report.Warning of an item that sends the subject's name and has no wrong_name.
+const WrongNameWarning = `absence cannot be certified: the request sends {subject.name}, so "no record" could be ` +
+	"due to a wrong name; set wrong_name under the item"
+
+// confusesWrongName reports whether the service's "no record" may only mean that the name was wrong.
+func (e *endpoint) confusesWrongName() bool {
+	return e.request.uses["subject.name"] && len(e.wrongName) == 0
+}
+
+func (e *endpoint) warning() string {
+	if e.confusesWrongName() {
+		return WrongNameWarning
+	}
+	return ""
+}
+
+func (w *web) report(item exchange.Item) Report { return Report{Warning: w.items[item].warning()} }
+
 // rowsOf returns the records of a response, which may be none.
 func (e *endpoint) rowsOf(r response) (rows []responseRow, err error) {
 	list, _, err := r.body.Get(e.Record)

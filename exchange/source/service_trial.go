@@ -53,6 +53,8 @@ type Trial struct {
 	// Conditions are evaluated on the last response.
 	Conditions []TrialCondition `json:"conditions"`
 	Rows       [][]TrialField   `json:"rows"`
+	// Warning is that of the item's Report.
+	Warning string `json:"warning,omitempty"`
 	// Profile covers only these rows.
 	Profile *Profile `json:"profile,omitempty"`
 }
@@ -125,6 +127,7 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	}
 	t := trial{e: e,
 		Trial: Trial{Item: r.Item, Masked: !r.ShowValues, Conditions: []TrialCondition{}, Rows: [][]TrialField{}}}
+	t.Warning = e.warning()
 	in, _ := newInputs(lookup.WithParams(lookup.WithName(ctx, r.Name), r.Params), e, subject.Key(), w.clock())
 	var last response
 	rows, asOf, err := e.collect(in, func(in inputs) (res response, err error) {

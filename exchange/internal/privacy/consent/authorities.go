@@ -211,6 +211,22 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 	return m.prepareRecord(id, record)
 }
 
+// unacceptableConsent explains why a form makes no record, and points to the part that it lacks.
+func unacceptableConsent(f exchange.ConsentForm, cause error) error {
+	e := &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Msg: cause.Error(),
+		Hint: "see the API description for the fields of a consent on each channel", Err: cause}
+	switch {
+	case f.Signature == nil && len(f.Evidence) == 0:
+		e.Pointer = "/evidence"
+		e.Msg = "evidence is required: send a list with the SM3 hash of the signed form or of the login record, " +
+			"in hexadecimal"
+	case f.Channel == "window" && len(f.Officers) != 2:
+		e.Pointer = "/officers"
+		e.Msg = "officers must name two different officers on the roster, who witnessed the consent"
+	}
+	return e
+}
+
 // RegisterDeceased records that a near relative wants the records of somebody who has died. It
 // opens nothing before the holder has found that so: whoever is called dead is asked nothing and
 // told nothing.
@@ -291,8 +307,7 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 	}
 	record, err := authority.FromConsent(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
-		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Register", Msg: err.Error(),
-			Hint: "see the API description for the fields of a consent on each channel", Err: err}
+		return registered{}, unacceptableConsent(f, err)
 	}
 	if f.Signature != nil {
 		if err := m.checkOwn(ctx, record); err != nil {

@@ -91,6 +91,7 @@ const (
 	ReasonSourceData      Reason = "source-data"
 	ReasonSourceStale     Reason = "source-stale"
 	ReasonSourceUnscanned Reason = "source-unscanned"
+	ReasonSourceByName    Reason = "source-by-name"
 	ReasonSourceContract  Reason = "source-contract"
 	ReasonAddress         Reason = "address"
 	ReasonWebhookSilent   Reason = "webhook-silent"
@@ -112,7 +113,7 @@ func Reasons() []Reason {
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
-		ReasonSourceContract,
+		ReasonSourceContract, ReasonSourceByName,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,

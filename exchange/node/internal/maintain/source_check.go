@@ -134,6 +134,8 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 		return FindingFail, ReasonSourceSilent, r.Error
 	case r.Incomplete != "":
 		return FindingFail, ReasonSourceData, r.Incomplete
+	case r.Warning == source.WrongNameWarning:
+		return FindingWarn, ReasonSourceByName, r.Summary()
 	case r.Warning != "" && !r.Scanned:
 		return FindingWarn, ReasonSourceUnscanned, r.Summary()
 	case r.Warning != "":

@@ -27,6 +27,14 @@ func TestEachOpenQuestionIsAWarning(t *testing.T) {
 	}
 }
 
+func TestSearchByNameIsAWarning(t *testing.T) {
+	t.Parallel()
+	found := sourceFindings(source.Report{Source: "s", Item: "a/b", Warning: source.WrongNameWarning})
+	if len(found) != 1 || found[0].State != FindingWarn || found[0].Reason != ReasonSourceByName {
+		t.Errorf("%+v", found)
+	}
+}
+
 func TestUpgradeEffect(t *testing.T) {
 	t.Parallel()
 	held := source.Report{Incomplete: "short", IncompleteKey: exchange.Messagef("short")}

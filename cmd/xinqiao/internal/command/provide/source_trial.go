@@ -100,6 +100,9 @@ func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
 	if t.Error != "" {
 		fmt.Fprintf(w, l.Text("  %s: %s\n"), l.Text("error"), cli.Visible(l.Text(t.Error)))
 	}
+	if t.Warning != "" {
+		fmt.Fprintf(w, l.Text("  %s: %s\n"), l.Text("warning"), l.Text(t.Warning))
+	}
 	if len(t.Conditions) > 0 {
 		cli.NextHeader(cmd, w, "CONDITION\tPATH\tEXPECTED\tRECEIVED")
 	}

@@ -151,5 +151,5 @@ func (s *service) check(ctx context.Context, d *draft, c source.Config) (source.
 	if err == nil && trial.Profile == nil {
 		err = errors.New(cmp.Or(trial.Error, `the service's none reads this response as "no record"`))
 	}
-	return source.Report{Source: s.name, Item: d.Item, Profile: trial.Profile}, err
+	return source.Report{Source: s.name, Item: d.Item, Profile: trial.Profile, Warning: trial.Warning}, err
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"xinqiao/exchange/source"
 )
 
 const testService = `sources:
@@ -61,6 +63,20 @@ func TestAddFromResponse(t *testing.T) {
 		if got := fmt.Sprint(err, snapshot(t, r)["node.yaml"]); !strings.Contains(got, c.want) ||
 			strings.Contains(got, id) {
 			t.Errorf("%s %s: want %s, got %s", c.response, c.answers, c.want, got)
+		}
+	}
+}
+
+func TestSearchByNameIsAWarning(t *testing.T) {
+	const response = `{"data":[{"id":"99010219900101001X","name":"测一","date":"2017-05-20"}]}`
+	for body, want := range map[string]string{
+		`{"id":"{subject}"}`:                      "",
+		`{"id":"{subject}","n":"{subject.name}"}`: source.WrongNameWarning,
+	} {
+		r := serviceRequest(t, response, "field=date,name path=/m body="+body)
+		result, err := r.Add(t.Context())
+		if err != nil || result.Report.Warning != want || !result.Report.Reliable() {
+			t.Errorf("%s: %v: %+v", body, err, result.Report)
 		}
 	}
 }
