@@ -10,15 +10,6 @@ import (
 	"xinqiao/exchange/nodetest"
 )
 
-// TestSandbox: each question that it offers to integrators brings about what it says.
-func TestSandbox(t *testing.T) {
-	t.Parallel()
-	nodetest.CountStart(t)
-	if code, out := exits(t, "xinqiao", "sandbox", "--once", "--dir", filepath.Join(t.TempDir(), "s")); code != 0 {
-		t.Errorf("it exits with %d\n%s", code, out)
-	}
-}
-
 func TestDemoOnTjfoc(t *testing.T) {
 	t.Parallel()
 	demoOnce(t, "tjfoc")

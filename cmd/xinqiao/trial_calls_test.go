@@ -37,6 +37,8 @@ func (sh terminal) askUnderDuty() {
 		`--basis statutory_duty --statute "People's\$(false)Act 第七条"; xinqiao trial share my/duty`)
 	sh.expect("xinqiao trial ask my/duty"+intact, "allowed, ledger entry", "低保")
 	sh.expect("xinqiao trial ask my/duty --show-calls"+intact+"| sh", `"basis":"statutory_duty"`, `"value":"低保"`)
+	sh.expect("!xinqiao trial ask my/duty --show-calls"+intact+"| sed s/第七条/第八条/ | sh", "XQ-DENY-BASIS",
+		"The rule accepts: statutory_duty (People's$(false)Act 第七条).")
 
 	const ask, status = "xinqiao trial ask my/duty" + damaged, "|| echo exit $?"
 	text := sh.expect(ask+status, "denied, ledger entry", "XQ-DENY-DATA-QUARANTINED",

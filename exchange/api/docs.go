@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	_ "embed"
-	"encoding/json"
 	"fmt"
 	"html/template"
 	"net/http"
@@ -12,6 +11,8 @@ import (
 	"sync"
 
 	"github.com/goccy/go-yaml"
+
+	"xinqiao/exchange/lang"
 )
 
 //go:embed docs.html
@@ -25,9 +26,9 @@ var errorCodes string
 
 // Docs returns the handler of /docs and /docs.css: openapi.yaml and ERRORS.md as a page to
 // read. It needs no network, no script and no credentials; the contract is public. The page is
-// made for the first who reads it: most processes serve none.
+// made for the first who reads it: most processes serve none. ?lang= or Accept-Language selects the language.
 func Docs() http.Handler {
-	page := sync.OnceValues(docs)
+	pages := sync.OnceValues(docs)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
@@ -38,39 +39,63 @@ func Docs() http.Handler {
 			w.Write([]byte(docsStyle))
 			return
 		}
-		text, err := page()
+		byLanguage, err := pages()
 		if err != nil { // a mistake in what is built in, which TestDocs finds
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
 		h.Set("Content-Type", "text/html; charset=utf-8")
-		w.Write(text)
+		h.Set("Vary", "Accept-Language")
+		l := language(r)
+		if chosen := r.URL.Query().Get("lang"); chosen != "" {
+			l = lang.Of(chosen)
+		}
+		w.Write(withCurrentExpiry(byLanguage[l]))
 	})
 }
 
-// docs makes the page of the contract that is built in.
-func docs() ([]byte, error) {
+// docs makes the page of the contract that is built in, in each language.
+func docs() (map[lang.Language][]byte, error) {
 	var c contract
-	if err := yaml.Unmarshal([]byte(openAPI), &c); err != nil {
-		return nil, fmt.Errorf("read openapi.yaml for its page: %w", err)
+	var order struct{ Paths yaml.MapSlice }
+	for _, v := range []any{&c, &order} {
+		if err := yaml.UnmarshalWithOptions([]byte(openAPI), v, yaml.UseOrderedMap()); err != nil {
+			return nil, fmt.Errorf("read openapi.yaml for its page: %w", err)
+		}
 	}
-	t, err := template.New("docs").Funcs(template.FuncMap{"prose": prose, "name": lastOf, "sample": sample}).Parse(docsPage)
-	if err != nil {
-		return nil, err
+	sections := c.sections(order.Paths)
+	pages := map[lang.Language][]byte{}
+	for _, l := range []lang.Language{lang.ZH, lang.EN} {
+		either := func(zh, en string) string { return lang.Text{ZH: zh, EN: en}.In(l) }
+		half := func(separator, both string) string {
+			zh, en, _ := strings.Cut(both, separator)
+			return either(zh, en)
+		}
+		t, err := template.New("docs").Funcs(template.FuncMap{"prose": prose, "name": lastOf, "sample": sample,
+			"json": exampleJSON, "either": either, "half": half}).Parse(docsPage)
+		if err != nil {
+			return nil, err
+		}
+		var page bytes.Buffer
+		err = t.Execute(&page, struct {
+			contract
+			Sections []section
+			Worked   []operation
+			Codes    []errorCode
+		}{c, sections, c.worked(sections), errorTable()})
+		if err != nil {
+			return nil, err
+		}
+		pages[l] = page.Bytes()
 	}
-	var page bytes.Buffer
-	err = t.Execute(&page, struct {
-		contract
-		Sections []section
-		Codes    []errorCode
-	}{c, c.sections(), errorTable()})
-	return page.Bytes(), err
+	return pages, nil
 }
 
 // contract is what the page shows of openapi.yaml.
 type contract struct {
 	Info       struct{ Title, Version, Description string }
 	Tags       []struct{ Name, Description string }
+	Examples   []struct{ Operation, URL string } `yaml:"x-examples"`
 	Paths      map[string]map[string]operation
 	Components struct {
 		Security   map[string]struct{ Description string } `yaml:"securitySchemes"`
@@ -82,11 +107,13 @@ type contract struct {
 
 type operation struct {
 	Method, Path string `yaml:"-"`
+	ExampleURL   string `yaml:"-"`
 
 	ID          string `yaml:"operationId"`
 	Tags        []string
 	Summary     string
 	Description string
+	Chinese     string `yaml:"x-description-zh"`
 	Parameters  []parameter
 	Body        struct{ Content content } `yaml:"requestBody"`
 	Responses   map[string]response
@@ -184,65 +211,49 @@ func (p *properties) UnmarshalYAML(raw []byte) error {
 	return nil
 }
 
-// section is the operations with one tag, in the order of the routes.
+// section is the operations with one tag, in the order of the file.
 type section struct {
 	Name, Title string
 	Operations  []operation
 }
 
-func (c contract) sections() []section {
+func (c contract) sections(paths yaml.MapSlice) []section {
+	tagged := map[string][]operation{}
+	for _, path := range paths {
+		methods, _ := path.Value.(yaml.MapSlice)
+		for _, method := range methods {
+			op := c.operation(fmt.Sprint(method.Key), fmt.Sprint(path.Key))
+			tagged[op.Tags[0]] = append(tagged[op.Tags[0]], op)
+		}
+	}
 	var list []section
 	for _, tag := range c.Tags {
-		s := section{Name: tag.Name, Title: tag.Description}
-		for _, rt := range routes() {
-			op := c.Paths[rt.path][strings.ToLower(rt.method)]
-			if len(op.Tags) == 0 || op.Tags[0] != tag.Name {
-				continue
-			}
-			op.Method, op.Path = rt.method, rt.path
-			for i, p := range op.Parameters {
-				if p.Ref != "" {
-					op.Parameters[i] = c.Components.Parameters[lastOf(p.Ref)]
-				}
-			}
-			for status, r := range op.Responses {
-				if r.Ref != "" {
-					op.Responses[status] = c.Components.Responses[lastOf(r.Ref)]
-				}
-			}
-			s.Operations = append(s.Operations, op)
-		}
-		list = append(list, s)
+		list = append(list, section{tag.Name, tag.Description, tagged[tag.Name]})
 	}
 	return list
 }
 
-// sample is the call with curl. TOKEN, NODE and what stands in braces are the reader's to fill in.
-func sample(op operation) (string, error) {
-	var b strings.Builder
-	b.WriteString("curl --cacert web-ca.pem -H 'Authorization: Bearer TOKEN'")
-	for _, p := range op.Parameters {
-		if p.In == "header" && p.Required {
-			fmt.Fprintf(&b, " \\\n  -H '%s: %s-0001'", p.Name, op.ID)
+// operation returns an operation with its references resolved.
+func (c contract) operation(method, path string) operation {
+	op := c.Paths[path][method]
+	op.Method = strings.ToUpper(method)
+	op.Path = path
+	for i, p := range op.Parameters {
+		if p.Ref != "" {
+			op.Parameters[i] = c.Components.Parameters[lastOf(p.Ref)]
 		}
 	}
-	if op.Body.Content != nil {
-		body := "@" + op.ID + ".json"
-		for _, m := range op.Body.Content {
-			if m.Example != nil {
-				raw, err := json.Marshal(m.Example)
-				if err != nil {
-					return "", err
-				}
-				body = string(raw)
-			}
+	for status, r := range op.Responses {
+		if r.Ref != "" {
+			op.Responses[status] = c.Components.Responses[lastOf(r.Ref)]
 		}
-		fmt.Fprintf(&b, " \\\n  -H 'Content-Type: application/json' -d '%s'", body)
-	} else if op.Method != http.MethodGet {
-		fmt.Fprintf(&b, " -X %s", op.Method)
 	}
-	b.WriteString(" \\\n  https://NODE" + op.Path)
-	return b.String(), nil
+	for _, e := range c.Examples {
+		if e.Operation == op.ID {
+			op.ExampleURL = e.URL
+		}
+	}
+	return op
 }
 
 // lastOf is the name in a reference.

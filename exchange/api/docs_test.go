@@ -1,11 +1,14 @@
 package api_test
 
 import (
+	"html"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/exchange/api"
 )
@@ -31,7 +34,8 @@ func TestDocs(t *testing.T) {
 		ids[m[1]] = true
 	}
 	for _, m := range regexp.MustCompile(`(?:href|src)="([^"]*)"`).FindAllStringSubmatch(page, -1) {
-		if inside, is := strings.CutPrefix(m[1], "#"); is && !ids[inside] || !is && m[1] != "/docs.css" && m[1] != "/api/v1/openapi.yaml" {
+		known := slices.Contains([]string{"/docs.css", "/api/v1/openapi.yaml", "?lang=en"}, m[1])
+		if inside, is := strings.CutPrefix(m[1], "#"); is && !ids[inside] || !is && !known {
 			t.Errorf("a link leads to %s", m[1])
 		}
 	}
@@ -63,5 +67,73 @@ func TestDocs(t *testing.T) {
 	}
 	if csp := w.Header().Get("Content-Security-Policy"); !strings.Contains(csp, "default-src 'none'") || strings.Contains(csp, "unsafe") {
 		t.Errorf("the policy is %q", csp)
+	}
+}
+
+func TestEveryOperationIsDescribedInBothLanguages(t *testing.T) {
+	t.Parallel()
+	doc, err := contract()
+	if err != nil {
+		t.Fatal(err)
+	}
+	han, code := regexp.MustCompile(`\p{Han}`), regexp.MustCompile("`[^`]+`")
+	for _, item := range doc.Paths.Map() {
+		for _, op := range item.Operations() {
+			zh, en, _ := strings.Cut(op.Summary, " / ")
+			if !han.MatchString(zh) || en == "" || han.MatchString(en) {
+				t.Errorf("%s: the summary %q is not Chinese / English", op.OperationID, op.Summary)
+			}
+			chinese, _ := op.Extensions["x-description-zh"].(string)
+			if !han.MatchString(chinese) || op.Description == "" {
+				t.Errorf("%s needs description and x-description-zh", op.OperationID)
+			}
+			for _, name := range code.FindAllString(op.Description, -1) {
+				if !strings.Contains(chinese, name) && name != "`act article`" {
+					t.Errorf("%s: the Chinese description does not mention %s", op.OperationID, name)
+				}
+			}
+		}
+	}
+}
+
+func TestDocsTeach(t *testing.T) {
+	t.Parallel()
+	handler := api.Docs()
+	read := func(target, language string) string {
+		r := httptest.NewRequest(http.MethodGet, target, nil)
+		r.Header.Set("Accept-Language", language)
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, r)
+		return html.UnescapeString(w.Body.String())
+	}
+	const chinese, english = "生成一份保存 24 小时的草稿，返回每位当事人的同意书", "Stores a draft for 24 hours"
+	for _, c := range []struct{ target, language, want, not string }{
+		{"/docs", "", chinese, english},
+		{"/docs", "en-GB,en;q=0.9", english, chinese},
+		{"/docs?lang=zh-CN", "en", chinese, english},
+		{"/docs?lang=en", "zh-CN", english, chinese},
+	} {
+		if page := read(c.target, c.language); !strings.Contains(page, c.want) || strings.Contains(page, c.not) {
+			t.Errorf("%s in %q: want %q, and not %q", c.target, c.language, c.want, c.not)
+		}
+	}
+	page := read("/docs", "en")
+	rest := page
+	for _, want := range []string{`id="catalogue"`, `id="toShow"`, `id="register"`, `"channel": "window"`, `id="ask"`,
+		`"authority": "`, `"value": "已婚"`, `id="planCase"`, `id="submitCase"`, `id="closeCase"`,
+		`id="Question"`, "The id of the request's legal basis"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("%s is missing or out of order", want)
+		}
+	}
+	if n := strings.Count(page, `class="response"`); n != 20 {
+		t.Errorf("%d example responses, want 20", n)
+	}
+	for _, m := range regexp.MustCompile(`"notAfter": "(.*?)"`).FindAllStringSubmatch(page, -1) {
+		expiry, err := time.Parse(time.RFC3339, m[1])
+		if left := time.Until(expiry); err != nil || left < 24*time.Hour || left > 30*24*time.Hour {
+			t.Errorf("a reader cannot send the expiry %s", m[1])
+		}
 	}
 }

@@ -15,6 +15,8 @@ info:
     - 部门设有备用主机时，非主用主机返回 503 `XQ-NODE-STANDBY`。请用同一个键向另一台主机重发，签名请求须重新签名。
     - 单位（不设节点的乡镇街道或窗口）的系统只能以本单位经办人的名义查询，也只能查看本单位的记录。
 
+    ---
+
     A department's system calls its own node to request certified data from another department, the holder. Every
     exchange, allowed or denied, is recorded on the ledger before any data is released.
 
@@ -38,30 +40,895 @@ security:
   - signature: []
   - certificate: []
 tags:
+  - {name: catalogue, description: '目录 / Data catalogue'}
+  - {name: authorities, description: '授权依据 / Consents and other legal bases'}
   - {name: exchanges, description: '查询 / Data requests to other departments'}
   - {name: cases, description: '办件 / Applications and their materials'}
-  - {name: authorities, description: '授权记录 / Consents and other legal bases'}
-  - {name: catalogue, description: '目录 / Data catalogue'}
-  - {name: ledger, description: '台账 / Access ledger'}
-  - {name: oversight, description: '预警与核查 / Misuse flags and review cases'}
-  - {name: notices, description: '告知 / Notices to data subjects'}
   - {name: events, description: '事件 / Node events'}
+  - {name: notices, description: '告知 / Notices to data subjects'}
+  - {name: ledger, description: '台账 / Access ledger'}
+  - {name: disposals, description: '数据处置 / Data disposal'}
+  - {name: corrections, description: '校核纠错 / Data corrections'}
   - {name: watches, description: '变更订阅 / Change subscriptions'}
   - {name: matches, description: '数据比对 / Matches of a roll against a register'}
-  - {name: corrections, description: '校核纠错 / Data corrections'}
-  - {name: disposals, description: '数据处置 / Data disposal'}
   - {name: licences, description: '电子证照 / Electronic licences'}
+  - {name: oversight, description: '预警与核查 / Misuse flags and review cases'}
   - {name: contract, description: '接口契约 / API contract'}
+# The operations with examples, in an order in which they can be sent to xinqiao sandbox. A later example uses the ids
+# in the responses of earlier ones. Long lists and texts in the responses are shortened.
+x-examples:
+  - {operation: catalogue, url: '/api/v1/catalogue?q=marriage&limit=1'}
+  - {operation: catalogueItem, url: '/api/v1/catalogue/civil/marriage-record'}
+  - {operation: schema, url: '/api/v1/schemas/minzheng/civil/marriage-record'}
+  - {operation: toShow, url: '/api/v1/authorities/notice'}
+  - {operation: register, url: '/api/v1/authorities'}
+  - {operation: ask, url: '/api/v1/exchanges'}
+  - {operation: answered, url: '/api/v1/exchanges/01a2d2d079387c5282a05f54501d2a4f'}
+  - {operation: receipt, url: '/api/v1/exchanges/01a2d2d079387c5282a05f54501d2a4f/receipt'}
+  - {operation: authority, url: '/api/v1/authorities/01a2d2d0792577d693935ea69e6a1b4a'}
+  - {operation: withdraw, url: '/api/v1/authorities/01a2d2d0792577d693935ea69e6a1b4a/withdrawal'}
+  - {operation: registerDuty, url: '/api/v1/duties'}
+  - {operation: matters, url: '/api/v1/matters?limit=1'}
+  - {operation: matter, url: '/api/v1/matters/000725001000'}
+  - {operation: planCase, url: '/api/v1/cases/plan'}
+  - {operation: submitCase, url: '/api/v1/cases'}
+  - {operation: showCase, url: '/api/v1/cases/01a2d2d079db761cacc22b06b1cda49b'}
+  - {operation: closeCase, url: '/api/v1/cases/01a2d2d079db761cacc22b06b1cda49b/closing'}
+  - {operation: events, url: '/api/v1/events?limit=1'}
+  - {operation: entries, url: '/api/v1/ledger/entries?case=ZJ-2027-0101&outcome=allowed'}
+  - {operation: proof, url: '/api/v1/ledger/entries/172/proof'}
 paths:
+  /api/v1/catalogue:
+    get:
+      tags: [catalogue]
+      operationId: catalogue
+      summary: 目录检索 / Search the catalogue
+      description: >-
+        Scope `catalogue`. Lists the items that departments offer, and the modes in which each field can be requested.
+      x-description-zh: "需要权限 `catalogue`。列出各部门提供的目录项，以及各字段允许的提供方式。"
+      parameters:
+        - name: q
+          in: query
+          description: >-
+            Words that must all occur in the names of the item, its holder or its fields, or in its keywords.
+            Everyday words such as 社保 also find the official terms.
+          schema: {type: string}
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: A page of items.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CataloguePage'}
+              example:
+                items:
+                  - item: civil/marriage-history
+                    holder: minzheng
+                    title: 婚姻登记历史
+                    titleEn: 'Marriage history'
+                    version: 1
+                    fields:
+                      - name: registered_on
+                        title: 登记日期
+                        titleEn: 'Date of registration'
+                        type: date
+                        sensitive: false
+                        modes: [exists, compare, mask, value]
+                      - name: event
+                        title: 登记事项
+                        titleEn: Event
+                        type: code
+                        sensitive: false
+                        modes: [exists, compare, mask, value]
+                    sharing: conditional
+                    provider: '11990100MB1A000221'
+                    sourceDepartment: minzheng
+                    about: [person]
+                    format: database
+                    updated: realtime
+                    methods: [interface]
+                    class: '人口基础信息 / 婚姻登记'
+                    grade: general
+                    conditions:
+                      scope: [依法办理需要核实婚姻状况的政务服务事项]
+                      purposes: [housing-eligibility, social-subsidy, birth-registration]
+                    privacyAssessment:
+                      document: PIA-2026-civil/marriage-history
+                      sm3: 'ae21489824d6942004ce960398670084e2f80c4ecf5eb41f112d8f6fc6b20350'
+                    noStateSecret: true
+                    noWorkSecret: true
+                    approval: '民函〔2026〕3号'
+                    rows: {key: registered_on, max: 20}
+                    materialType: marriage-certificate
+                next: bWluemhlbmcgY2l2aWwvbWFycmlhZ2UtaGlzdG9yeQ.i-jS0llx3-gGf8KSlFIagg
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/catalogue/{class}/{name}:
+    get:
+      tags: [catalogue]
+      operationId: catalogueItem
+      summary: 查看目录项 / Get an item from each of its holders
+      description: >-
+        Scope `catalogue`. Returns one entry for each department that holds the item.
+      x-description-zh: "需要权限 `catalogue`。同一目录项有多个提供部门时，每个部门各返回一条。"
+      parameters:
+        - {name: class, in: path, required: true, schema: {type: string}}
+        - {name: name, in: path, required: true, schema: {type: string}}
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Catalogue'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/schemas/{holder}/{class}/{name}:
+    get:
+      tags: [catalogue]
+      operationId: schema
+      summary: 目录项的数据结构 / Get the JSON Schema of an item
+      description: >-
+        Scope `catalogue`. The schema (JSON Schema 2020-12) is generated from the catalogue entry and shares its
+        version. A record is an object with a string for each field, or null for a missing value. The holder's node
+        validates issued licences and source system responses against the same schema.
+      x-description-zh:
+        "需要权限 `catalogue`。数据结构（JSON Schema 2020-12）由目录项生成，版本与目录项一致。一条记录是一个对象，每\
+        个字段为字符串，没有值时为 null。提供部门的节点也用它校验签发的证照和业务系统的响应。"
+      parameters:
+        - {name: holder, in: path, required: true, schema: {type: string}}
+        - {name: class, in: path, required: true, schema: {type: string}}
+        - {name: name, in: path, required: true, schema: {type: string}}
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: The schema.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+          content:
+            application/json:
+              schema: {type: object, required: [$schema, $id, properties]}
+              example:
+                $id: 'urn:xinqiao:minzheng:civil/marriage-record:1'
+                $schema: 'https://json-schema.org/draft/2020-12/schema'
+                additionalProperties: false
+                description: 'Marriage registration record'
+                properties:
+                  marital_status:
+                    description: 'Marital status'
+                    minLength: 1
+                    title: 婚姻状况
+                    type: [string, 'null']
+                  spouse_name: {description: 'Spouse''s name', minLength: 1, title: 配偶姓名, type: [string, 'null']}
+                required: [record_no, marital_status]
+                title: 婚姻登记信息
+                type: object
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matters:
+    get:
+      tags: [catalogue]
+      operationId: matters
+      summary: 事项列表 / List current matter definitions
+      description: Scope `catalogue`. Sorted by code. Includes all needs and exceptions.
+      x-description-zh: "需要权限 `catalogue`。按事项编码排序，包含每个事项的全部所需材料和例外情形。"
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: A page of definitions.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/MatterPage'}
+              example:
+                matters:
+                  - matter: '000714009000'
+                    version: 1
+                    lead: renshe
+                    title: {zh: 退休一件事, en: Retirement}
+                    purpose: retirement
+                    parties: [{role: applicant, title: {zh: 申请人, en: Applicant}, min: 1, max: 1}]
+                    needs:
+                      - id: household
+                        title: {zh: 户籍信息, en: 'Household registration'}
+                        parties: [applicant]
+                        type: household-register
+                        origin: exchange
+                        step: eligibility
+                        holders: [gongan]
+                        item: population/household-record
+                        views: [{field: name, mode: value}]
+                        basis: consent
+                        mustExist: true
+                    form:
+                      - id: name
+                        title: {zh: 姓名, en: Name}
+                        party: applicant
+                        required: true
+                        need: household
+                        from: name
+                    steps:
+                      - id: eligibility
+                        title: {zh: 退休资格确认, en: Eligibility}
+                        department: renshe
+                        purpose: retirement
+                        workingDays: 5
+                next: MDAwNzE0MDA5MDAwIHJlbnNoZQ.jZOqtCtrt5KxTw47_V7fEw
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/matters/{code}:
+    get:
+      tags: [catalogue]
+      operationId: matter
+      summary: 查看事项定义 / Get a matter definition
+      description: Scope `catalogue`. The node has verified the signatures of the lead's two administrators.
+      x-description-zh: "需要权限 `catalogue`。节点已验证牵头部门两名管理员的签名。"
+      parameters:
+        - {name: code, in: path, required: true, schema: {type: string}}
+        - name: version
+          in: query
+          description: An earlier version, such as the one that a case uses. Archived versions are unavailable.
+          schema: {type: integer, minimum: 1}
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: The definition in force.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/MatterDefinition'}
+              example:
+                matter: '000725001000'
+                version: 1
+                lead: zhujian
+                title: {zh: 申请公共租赁住房, en: 'Application for public rental housing'}
+                purpose: housing-eligibility
+                parties:
+                  - {role: applicant, title: {zh: 申请人, en: Applicant}, min: 1, max: 1}
+                  - {role: spouse, title: {zh: 配偶, en: Spouse}, min: 0, max: 1}
+                needs:
+                  - id: household
+                    title: {zh: 户籍信息, en: 'Household registration'}
+                    parties: [applicant, spouse, child]
+                    type: household-register
+                    origin: exchange
+                    holders: [gongan]
+                    item: population/household-record
+                    views: [{field: name, mode: value}]
+                    basis: consent
+                    mustExist: true
+                form:
+                  - id: name
+                    title: {zh: 姓名, en: Name}
+                    party: applicant
+                    required: true
+                    need: household
+                    from: name
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/notice:
+    post:
+      tags: [authorities]
+      operationId: toShow
+      summary: 征得同意前的告知书 / Get the notice to show before consent
+      description: >-
+        Scope `consent`. Send the scope of the intended consent, show the returned `text` to the person, and register
+        the consent with the returned `notice`. The node rejects a consent that cites an unknown notice.
+        `Accept-Language` selects the language. This call registers nothing.
+      x-description-zh:
+        "需要权限 `consent`。发送拟取得同意的范围，向当事人出示返回的 `text`，再带上返回的 `notice` 登记同意。同意引\
+        用了未知的告知书时，节点不予登记。告知书的语言由 `Accept-Language` 选择。本接口不登记任何内容。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ToShow'}
+            example:
+              provider: minzheng
+              subject: {kind: person, id: '990102199403120023'}
+              matter: '000725001000'
+              case: ZJ-2027-0101
+              purposes: [housing-eligibility]
+              views:
+                - {item: civil/marriage-record, field: marital_status, mode: value}
+                - {item: civil/marriage-record, field: spouse_name, mode: value}
+              notAfter: '2027-01-15T00:00:00Z'
+              maxReads: 1
+      responses:
+        '200':
+          description: The notice text and its reference.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Shown'}
+              example:
+                notice:
+                  template: consent
+                  version: 1
+                  hash: '9fa34c077b2b64e55abd91a7932011d2365d5f9ec0550cb4932b771ad1a8d0c8'
+                  lang: zh-CN
+                text: "个人信息查询告知书\n\n住建办理“住房保障资格核定”（办件编号：ZJ-2027-0101），需要向民政查询您的下列信息：\n- 婚姻登记信息: 婚姻状况、配偶姓名\n…"
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities:
+    post:
+      tags: [authorities]
+      operationId: register
+      summary: 登记同意 / Register a consent
+      description: >-
+        Scope `consent`, plus `portal` for the channel `authenticated`. Returns once the consent is recorded on the
+        ledger. Send the returned `id` as the request's `authority`.
+      x-description-zh:
+        "需要权限 `consent`；渠道为 `authenticated` 时，还需要 `portal`。同意记入台账后才返回。查询时，把返回的 `id` \
+        填入 `authority`。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Consent'}
+            example:
+              provider: minzheng
+              subject: {kind: person, id: '990102199403120023'}
+              matter: '000725001000'
+              case: ZJ-2027-0101
+              purposes: [housing-eligibility]
+              views:
+                - {item: civil/marriage-record, field: marital_status, mode: value}
+                - {item: civil/marriage-record, field: spouse_name, mode: value}
+              notAfter: '2027-01-15T00:00:00Z'
+              maxReads: 1
+              notice:
+                template: consent
+                version: 1
+                hash: '9fa34c077b2b64e55abd91a7932011d2365d5f9ec0550cb4932b771ad1a8d0c8'
+                lang: zh-CN
+              channel: window
+              officers: [op-0417, op-0502]
+              evidence: ['a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5']
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+              example:
+                id: '01a2d2d0792577d693935ea69e6a1b4a'
+                state: active
+                basis: consent
+                provider: minzheng
+                grantee: zhujian
+                notBefore: '2027-01-01T19:53:27Z'
+                notAfter: '2027-01-15T00:00:00Z'
+                maxReads: 1
+                reads: 0
+                receipt:
+                  origin: demo.xinqiao.example/ledger
+                  entry: '01a2d2d079257d259aa320748e690158'
+                  author: zhujian
+                  index: 171
+                  leafHash: 'f81a9e5af4280c2425056e61bf0769f8b54373457aa3332b70463069db131cef'
+                  time: '2027-01-01T19:53:27.592Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/duties:
+    post:
+      tags: [authorities]
+      operationId: registerDuty
+      summary: 登记法定职责 / Register a statutory duty
+      description: >-
+        Scope `duty`. Registers a statutory duty as the legal basis for a case (PIPL Arts. 13(1)(3) and 34). The person
+        is notified but is not asked for consent. The holder's rule must accept the basis `statutory_duty` and list one
+        of the cited articles as `act article`; otherwise requests are denied with `XQ-DENY-BASIS`. Send the record's id
+        as the request's `authority`.
+      x-description-zh:
+        "需要权限 `duty`。把法定职责登记为一个办件的授权依据（《个人信息保护法》第十三条第一款第三项、第三十四条）。\
+        当事人会收到告知，但无需同意。提供部门的规则必须接受 `statutory_duty`，并以“法律名称 条款”的形式列有所引用的\
+        某一条款，否则查询以 `XQ-DENY-BASIS` 拒绝。查询时，把返回的 `id` 填入 `authority`。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Duty'}
+            example:
+              provider: minzheng
+              subject: {kind: person, id: '990102199403120023'}
+              matter: '000725001000'
+              case: ZJ-2027-0102
+              purposes: [housing-eligibility]
+              views:
+                - {item: civil/marriage-record, field: marital_status, mode: value}
+                - {item: civil/marriage-record, field: spouse_name, mode: value}
+              notAfter: '2027-01-15T00:00:00Z'
+              maxReads: 1
+              statutes: [{act: 公共租赁住房管理办法, article: 第七条, duty: 审核申请人的婚姻状况}]
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+              example:
+                id: '01a2d2d079a27b28a8e4ed23508e75fd'
+                state: active
+                basis: statutory_duty
+                provider: minzheng
+                grantee: zhujian
+                notBefore: '2027-01-01T19:53:27Z'
+                notAfter: '2027-01-15T00:00:00Z'
+                maxReads: 1
+                reads: 0
+                receipt:
+                  origin: demo.xinqiao.example/ledger
+                  entry: '01a2d2d079a27e918bb3b9608e65ee1d'
+                  author: zhujian
+                  index: 176
+                  leafHash: '9dc797864fee6adbad07993b3015974e503991663cf1e51112b7b8ac59c96cda'
+                  time: '2027-01-01T19:53:27.717Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/{id}:
+    get:
+      tags: [authorities]
+      operationId: authority
+      summary: 查看授权依据的状态 / Get the status of a legal basis
+      description: >-
+        Scope `consent`. Returns the state, the expiry and the number of reads used.
+      x-description-zh: "需要权限 `consent`。返回一条授权依据的状态、有效期和已用的查询次数。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The legal basis record.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+              example:
+                id: '01a2d2d0792577d693935ea69e6a1b4a'
+                state: exhausted
+                basis: consent
+                provider: minzheng
+                grantee: zhujian
+                notBefore: '2027-01-01T19:53:27Z'
+                notAfter: '2027-01-15T00:00:00Z'
+                maxReads: 1
+                reads: 1
+                receipt:
+                  origin: demo.xinqiao.example/ledger
+                  entry: '01a2d2d079257d259aa320748e690158'
+                  author: zhujian
+                  index: 171
+                  leafHash: 'f81a9e5af4280c2425056e61bf0769f8b54373457aa3332b70463069db131cef'
+                  time: '2027-01-01T19:53:27.592Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/{id}/receipt:
+    get:
+      tags: [authorities]
+      operationId: printedReceipt
+      summary: 可打印的授权回执 / Get a printable consent receipt
+      description: >-
+        Scope `consent`. The receipt is for a person who gives or withdraws consent at a service counter. It states the
+        recipient, data, purpose, expiry and withdrawal procedure in Chinese and English, with a verifiable ledger
+        receipt. It names no person. Call the node that registered the consent.
+      x-description-zh:
+        "需要权限 `consent`。回执交给在窗口作出或撤回同意的当事人，用中英文写明接收方、数据、用途、有效期和撤回方式，\
+        并附有可验证的台账回执。回执不含任何人的姓名。请调用登记该同意的节点。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The notice text and its reference.
+          content:
+            text/plain:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/search:
+    post:
+      tags: [authorities]
+      operationId: given
+      summary: 查找当事人的同意 / Find a person's consents
+      description: >-
+        Scope `consent`, plus `portal` for the channel `authenticated`. Lists the consents that this department, or the
+        system's unit, has registered for a person and that can still be withdrawn, newest first. Use `authority.id` to
+        withdraw one. The search is audited before results are returned, with the officer or the evidence of the
+        person's login. The call is read-only, and uses POST to keep identifiers out of URLs.
+      x-description-zh:
+        "需要权限 `consent`；渠道为 `authenticated` 时，还需要 `portal`。列出本部门（或本系统所属单位）为某人登记、且\
+        仍可撤回的同意，最新的在前。撤回时使用其中的 `authority.id`。返回结果之前，本次查找连同经办人或当事人的登录\
+        凭据记入审计。接口只读，使用 POST 是为了避免证件号码出现在 URL 中。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GivenSearch'}
+      responses:
+        '200':
+          description: The consents.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/GivenList'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/{id}/withdrawal:
+    post:
+      tags: [authorities]
+      operationId: withdraw
+      summary: 撤回授权依据 / Withdraw a legal basis
+      description: >-
+        Scope `consent`. Once the call returns, no node releases data under this record. At a service counter, `officer`
+        names the witness and is recorded; omitting it returns 400 with the pointer `/officer`. No officer is needed for
+        a self-service system (scope `portal`), or to end a duty or an emergency. The call is idempotent and needs no
+        idempotency key.
+      x-description-zh:
+        "需要权限 `consent`。接口返回后，任何节点都不再凭这条授权依据提供数据。在窗口撤回时，须在 `officer` 中填写见\
+        证人，节点会予以记录；不填则返回 400，`pointer` 为 `/officer`。自助系统（权限 `portal`）撤回，以及终止法定职\
+        责或应急访问，都不需要见证人。接口是幂等的，不需要幂等键。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Withdrawal'}
+            example: {reason: subject-request, officer: op-0417}
+      responses:
+        '200':
+          description: The legal basis record.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+              example:
+                id: '01a2d2d0792577d693935ea69e6a1b4a'
+                state: withdrawn
+                basis: consent
+                provider: minzheng
+                grantee: zhujian
+                notBefore: '2027-01-01T19:53:27Z'
+                notAfter: '2027-01-15T00:00:00Z'
+                maxReads: 1
+                reads: 1
+                receipt:
+                  origin: demo.xinqiao.example/ledger
+                  entry: '01a2d2d079887264bff42e0be84afc51'
+                  author: zhujian
+                  index: 174
+                  leafHash: '161ddcfd1c86260660b0aeb171cf07771a6093c1526ca6e8ab892d6bc7890d9a'
+                  time: '2027-01-01T19:53:27.69Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/{id}/narrowing:
+    post:
+      tags: [authorities]
+      operationId: narrow
+      summary: 缩小同意的范围 / Narrow a consent
+      description: >-
+        Scope `consent`. Reduces the scope of a consent without asking the person again. The id, the used reads and any
+        omitted fields stay unchanged. Once the call returns, no node releases data outside the new scope. Widening
+        returns 400, because it needs a new consent. A consent can be narrowed up to 8 times. `officer` works as in a
+        withdrawal. The call is idempotent and needs no idempotency key.
+      x-description-zh:
+        "需要权限 `consent`。缩小同意的范围，无需再次征求当事人同意。编号、已用的查询次数和请求中省略的字段保持不变。\
+        接口返回后，任何节点都不再提供新范围之外的数据。扩大范围须重新取得同意，因此返回 400。一条同意最多可缩小 8 \
+        次。`officer` 的用法与撤回相同。接口是幂等的，不需要幂等键。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Narrowing'}
+      responses:
+        '200': {$ref: '#/components/responses/AuthorityResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/authorities/statement:
+    post:
+      tags: [authorities]
+      operationId: statement
+      summary: 获取待当事人签名的内容 / Get the statements for a subject to sign
+      description: >-
+        Scope `consent`. For a consent that a person or organisation signs with their own SM2 key (mobile shield,
+        hardware token or organisation certificate). Send the registration body with the channel `subject_key` and no
+        `signature`. The subject signs the returned `consent` bytes, and can later sign `withdrawal` to withdraw. Use
+        SM2 with SM3 and the default id, as `openssl pkeyutl -sign -rawin -digest sm3` does. Within a day, register the
+        same body with `notBefore` and `signature`. This call changes nothing and needs no idempotency key.
+      x-description-zh:
+        "需要权限 `consent`。用于个人或组织以自己的 SM2 密钥（手机盾、硬件密钥或单位证书）签署的同意。请发送登记同意\
+        的请求体，渠道填 `subject_key`，不带 `signature`。当事人对返回的 `consent` 字节签名；日后撤回时，对 \
+        `withdrawal` 签名。签名使用 SM2、SM3 和默认标识，与 `openssl pkeyutl -sign -rawin -digest sm3` 相同。请在一\
+        天之内，给同一请求体加上 `notBefore` 和 `signature` 后登记。本接口不改变任何数据，不需要幂等键。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Consent'}
+      responses:
+        '200':
+          description: The bytes to sign.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ToSign'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/refusals/search:
+    post:
+      tags: [authorities]
+      operationId: refused
+      summary: 可否征求同意 / Check for a recent refusal
+      description: >-
+        Scope `consent`. Call it before asking a person for consent. Each disclosure of a refusal, here or through
+        `XQ-REQ-REFUSED`, is audited. The call is read-only, and uses POST to keep identifiers out of URLs.
+      x-description-zh:
+        "需要权限 `consent`。请在征求同意之前调用。无论通过本接口还是 `XQ-REQ-REFUSED` 得知某人曾经拒绝，都记入审计。\
+        接口只读，使用 POST 是为了避免证件号码出现在 URL 中。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Refusal'}
+      responses:
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/refusals:
+    post:
+      tags: [authorities]
+      operationId: refuse
+      summary: 登记当事人拒绝同意 / Record a refusal to consent
+      description: >-
+        Scope `consent`. For 30 days the department cannot register this person's consent for these purposes and this
+        provider (`XQ-REQ-REFUSED`). This prevents repeated solicitation (Network Data Security Regulation Art. 22).
+        Repeating the call restarts the period; no idempotency key is needed. The call is audited first, because a false
+        refusal could keep the person from a service.
+      x-description-zh:
+        "需要权限 `consent`。此后 30 天内，本部门不能就这些用途和该提供部门登记此人的同意（`XQ-REQ-REFUSED`），以免反\
+        复征求同意（《网络数据安全管理条例》第二十二条）。重复调用会重新起算期限，不需要幂等键。虚假的拒绝记录可能使\
+        当事人办不了事，因此调用先记入审计。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Refusal'}
+      responses:
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/refusals/end:
+    post:
+      tags: [authorities]
+      operationId: reconsider
+      summary: 应当事人要求解除拒绝记录 / Lift a refusal at the person's request
+      description: >-
+        Scope `consent`. Ends a refusal, including one that someone else entered in the person's name, so that a consent
+        can be registered. Use it only on the person's own initiative. `officer` is the witness and must be on the
+        roster. The call is audited first.
+      x-description-zh:
+        "需要权限 `consent`。解除拒绝记录（包括他人冒名登记的），之后即可登记同意。只能在当事人主动提出时使用。\
+        `officer` 是见证人，必须在名册中。调用先记入审计。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Reconsidered'}
+      responses:
+        '200': {$ref: '#/components/responses/SilenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/emergencies:
+    post:
+      tags: [authorities]
+      operationId: declare
+      summary: 登记应急访问 / Declare an emergency
+      description: >-
+        Scope `emergency`. Use it when protecting life, health or property cannot wait for consent or notice (PIPL Art.
+        13(1)(4)). Two people on the roster declare the emergency, for one subject and at most four hours. It gives
+        access to the fields that the holder's rule permits under the basis `emergency`. Every department sees the
+        declaration immediately, and another department must review it within three working days of its end. An overdue
+        review or a finding of unjustified use suspends the department's emergency access (`XQ-DENY-EMERGENCY`). Send
+        the record's id as the request's `authority`.
+      x-description-zh:
+        "需要权限 `emergency`。用于为保护生命健康或财产安全，来不及取得同意或告知的情形（《个人信息保护法》第十三条第\
+        一款第四项）。须由名册中的两人共同登记，只针对一名当事人，最长四小时。可查询的字段，以提供部门的规则对 \
+        `emergency` 开放的为限。各部门立即可以看到这次登记；应急访问结束后三个工作日内，须由另一部门复核。逾期未复核\
+        或被认定为不当使用的，暂停本部门的应急访问（`XQ-DENY-EMERGENCY`）。查询时，把返回的 `id` 填入 `authority`。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Emergency'}
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/deceased:
+    post:
+      tags: [authorities]
+      operationId: registerDeceased
+      summary: 登记死者近亲属的查阅申请 / Register a close relative's access to a deceased person's data
+      description: >-
+        Scope `consent`. A close relative may access a deceased person's records for their own lawful interest, unless
+        the deceased arranged otherwise (PIPL Art. 49). The relative's signed application states that no such
+        arrangement exists. The record covers one case for at most 30 days. Requests are denied with
+        `XQ-DENY-UNCONFIRMED` until the holder confirms it. Notices go to the relative. Send the record's id as the
+        request's `authority`.
+      x-description-zh:
+        "需要权限 `consent`。近亲属为了自身的合法利益，可以查阅死者的记录，死者生前另有安排的除外（《个人信息保护法》\
+        第四十九条）。近亲属须在签字的申请中声明没有这类安排。一条记录只用于一个办件，有效期最长 30 天。提供部门确认\
+        之前，查询以 `XQ-DENY-UNCONFIRMED` 拒绝。告知发给该近亲属。查询时，把返回的 `id` 填入 `authority`。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Deceased'}
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/court-orders/statement:
+    post:
+      tags: [authorities]
+      operationId: courtOrderToSign
+      summary: 司法文书的待签内容 / Get what officers sign for a court order
+      description: >-
+        Scope `duty`; not for units. Stores nothing, and ignores `signatures`.
+      x-description-zh: "需要权限 `duty`，单位的系统不能调用。不保存任何数据，并忽略 `signatures`。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CourtOrder'}
+      responses:
+        '200':
+          description: The bytes to sign.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OfficersStatement'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/court-orders:
+    post:
+      tags: [authorities]
+      operationId: registerCourtOrder
+      summary: 登记司法文书 / Register a court order
+      description: >-
+        Scope `duty`; not for units. A member that the baseline lists under `courts` registers an order that two
+        officers have signed. The holder's rule must accept the basis `legal_claim`. Send the record's id as the
+        request's `authority`. Registering the same order again returns the first record in its present state.
+      x-description-zh:
+        "需要权限 `duty`，单位的系统不能调用。基线的 `courts` 所列的成员，可以登记经两名工作人员签名的司法文书。提供\
+        部门的规则必须接受 `legal_claim`。查询时，把返回的 `id` 填入 `authority`。重复登记同一文书，返回首次登记的记\
+        录及其当前状态。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CourtOrder'}
+      responses:
+        '201':
+          description: The legal basis record.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Authority'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks:
+    post:
+      tags: [authorities]
+      operationId: addBlock
+      summary: 禁止代办 / Block a relationship
+      description: >-
+        Scope `block`; only at the holder of an item that the baseline lists under `relationships`. From the response
+        on, no department lets the actor act for the subject, whatever evidence they bring.
+      x-description-zh:
+        "需要权限 `block`，仅限基线的 `relationships` 所列目录项的提供部门。接口返回后，无论代办人出示什么证明，各部\
+        门都不再允许其代当事人办事。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BlockForm'}
+      responses:
+        '200':
+          description: The block.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Block'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    get:
+      tags: [authorities]
+      operationId: blocks
+      summary: 禁止代办记录 / List blocks
+      description: >-
+        Scope `block`. This department's blocks and those of its withdrawn predecessors, lifted ones too. Each
+        register's are listed oldest first. The read is audited.
+      x-description-zh:
+        "需要权限 `block`。列出本部门及已退出的前身部门的禁止代办记录，包括已解除的。同一登记簿的记录按时间从早到晚排\
+        列。本次查阅记入审计。"
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of blocks.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/BlockList'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks/{id}/statement:
+    post:
+      tags: [authorities]
+      operationId: liftingToSign
+      summary: 解除禁止的待签内容 / Get what officers sign to lift a block
+      description: >-
+        Scope `block`. Stores nothing, and ignores `signatures`.
+      x-description-zh: "需要权限 `block`。不保存任何数据，并忽略 `signatures`。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Lifting'}
+      responses:
+        '200':
+          description: The bytes to sign.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/OfficersStatement'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/blocks/{id}/lifting:
+    post:
+      tags: [authorities]
+      operationId: liftBlock
+      summary: 解除禁止代办 / Lift a block
+      description: >-
+        Scope `block`. Needs two serving officers' signatures. Other blocks of the same people stay in force. Repeating
+        the request changes nothing.
+      x-description-zh:
+        "需要权限 `block`，并须有两名在岗工作人员的签名。涉及相同人员的其他禁止代办记录继续有效。重复调用不产生变化。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Lifting'}
+      responses:
+        '200':
+          description: The lifted block.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Block'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges:
     post:
       tags: [exchanges]
       operationId: ask
       summary: 向其他部门查询 / Request data from another department
       description: >-
-        Scope `exchange`. With `Prefer: respond-async`, the call returns 202 if the holder is unavailable or the person
-        must first confirm the consent (`XQ-DENY-UNCONFIRMED`). The node then retries for seven days, across restarts.
-        Fetch the result from the URL in `Location`.
+        Scope `exchange`. First register a consent or a statutory duty, and send its `id` as `authority`. With `Prefer:
+        respond-async`, the call returns 202 if the holder is unavailable or the person must first confirm the consent
+        (`XQ-DENY-UNCONFIRMED`). The node then retries for seven days, across restarts. Fetch the result from the URL in
+        `Location`.
+      x-description-zh:
+        "需要权限 `exchange`。先登记同意或法定职责，再把返回的 `id` 填入 `authority`。带上 `Prefer: respond-async` \
+        时，如果提供部门暂不可用，或者当事人须先确认同意（`XQ-DENY-UNCONFIRMED`），接口返回 202。此后节点自动重试七\
+        天，重启不影响重试。结果从 `Location` 给出的地址获取。"
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - {name: Prefer, in: header, schema: {type: string}, example: respond-async}
@@ -73,12 +940,13 @@ paths:
             example:
               holder: minzheng
               item: civil/marriage-record
-              subject: {kind: person, id: '110101199003070012'}
+              subject: {kind: person, id: '990102199403120023'}
               fields: [{field: marital_status, mode: value}, {field: spouse_name, mode: value}]
               purpose: housing-eligibility
               matter: '000725001000'
-              case: ZJ-2026-0001
-              operator: zj-0417
+              case: ZJ-2027-0101
+              operator: op-0417
+              authority: '01a2d2d0792577d693935ea69e6a1b4a'
       responses:
         '200': {$ref: '#/components/responses/Ended'}
         '202': {$ref: '#/components/responses/Undetermined'}
@@ -92,6 +960,9 @@ paths:
       description: >-
         Scope `exchange`; only the requesting system. Returns the same responses as the POST. A response cannot be
         fetched again after its legal basis is withdrawn, or after its retention period (422, `XQ-LEDGER-RELEASE-LATE`).
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。响应与发起查询时相同。授权依据撤回后，不能再获取结果；超过保存期限\
+        后也不能（422，`XQ-LEDGER-RELEASE-LATE`）。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -106,6 +977,9 @@ paths:
       description: >-
         Scope `exchange`; only the requesting system. Stops the retries of a request sent with `Prefer: respond-async`.
         A completed exchange is unaffected; GET returns its result.
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。对带 `Prefer: respond-async` 发出的查询，停止重试。已完成的查询不受\
+        影响，仍可用 GET 获取结果。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       responses:
@@ -120,6 +994,29 @@ paths:
                 properties:
                   id: {$ref: '#/components/schemas/ID'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/exchanges/{id}/receipt:
+    get:
+      tags: [exchanges]
+      operationId: receipt
+      summary: 台账回执 / Get the receipt of an exchange
+      description: Scope `exchange`. Denials have receipts too.
+      x-description-zh: "需要权限 `exchange`。被拒绝的查询也有回执。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The receipt for the exchange's ledger entry.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Receipt'}
+              example:
+                origin: demo.xinqiao.example/ledger
+                entry: '01a2d2d0793d7781a38f5306948c9fca'
+                author: minzheng
+                index: 172
+                leafHash: '1f3aa691a8013fc423b55d55dd4b76efca648d3011b9704f8463fcd4efa87e13'
+                time: '2027-01-01T19:53:27.615Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/exchanges/{id}/files/{field}:
     get:
       tags: [exchanges]
@@ -131,6 +1028,12 @@ paths:
         the recipient and purpose; verify it with `xinqiao copy check`. The archive is streamed from the holder and is
         available for an hour after the response. If the legal basis is withdrawn during the download, the stream ends
         short of `Content-Length`. `Range: bytes=N-` resumes at byte N; other ranges are ignored.
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。`file` 类型的字段用 SM3 杂凑值、大小和媒体类型标识一个 PDF、OFD、\
+        PNG 或 JPEG 文件。本接口返回一个 ZIP 包，内含该文件和提供部门签名的加注（写明接收方和用途），可用 \
+        `xinqiao copy check` 验证。ZIP 包从提供部门流式传输，在得到查询结果后一小时内可以下载。如果下载过程中授权依\
+        据被撤回，传输会中止，收到的长度小于 `Content-Length`。`Range: bytes=N-` 表示从第 N 字节续传，其他形式的范围\
+        会被忽略。"
       parameters:
         - $ref: '#/components/parameters/PathID'
         - name: field
@@ -154,6 +1057,10 @@ paths:
         copy is generated for each call, so `Range` is ignored. Returns 415 (`XQ-REQ-DOCUMENT`) if the document has a
         different type, is damaged or encrypted, or exceeds 32 MiB or 500 pages. The `file` operation still returns such
         documents.
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。在 `file` 接口的 ZIP 包之外，另附一份由本节点签名的 PDF 或 OFD 副\
+        本，每页标有接收方、用途、有效期和二维码。副本每次调用时重新生成，因此不支持 `Range`。文件是其他类型、已损坏\
+        或加密，或者超过 32 MiB 或 500 页时，返回 415（`XQ-REQ-DOCUMENT`）；这类文件仍可通过 `file` 接口下载。"
       parameters:
         - $ref: '#/components/parameters/PathID'
         - name: field
@@ -164,21 +1071,6 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Copy'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/exchanges/{id}/receipt:
-    get:
-      tags: [exchanges]
-      operationId: receipt
-      summary: 台账回执 / Get the receipt of an exchange
-      description: Scope `exchange`. Denials have receipts too.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The receipt for the exchange's ledger entry.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Receipt'}
-        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases/plan:
     post:
       tags: [cases]
@@ -188,13 +1080,85 @@ paths:
         Scopes `consent` and `exchange`, plus `duty` if a material is requested under a statutory duty. Stores a draft
         for 24 hours, and returns a consent sheet for each person and the list of materials to bring. No data is
         requested yet.
+      x-description-zh:
+        "需要权限 `consent` 和 `exchange`；有材料依法定职责查询的，还需要 `duty`。生成一份保存 24 小时的草稿，返回每\
+        位当事人的同意书和需要自带的材料清单。此时还不会查询数据。"
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/CasePlan'}
+            example:
+              matter: '000725001000'
+              case: ZJ-2027-0103
+              parties:
+                - {role: applicant, name: 陈𬱖, subject: {kind: person, id: '990102199403120023'}}
+                - {role: spouse, name: 李浩然, subject: {kind: person, id: '990102199208250017'}}
+              materials: [{party: applicant, need: homes}, {party: spouse, need: homes}]
       responses:
-        '201': {$ref: '#/components/responses/CaseResult'}
+        '201':
+          description: The case.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CaseReport'}
+              example:
+                id: '01a2d2d079db761cacc22b06b1cda49b'
+                state: draft
+                matter: '000725001000'
+                version: 1
+                title: 申请公共租赁住房
+                case: ZJ-2027-0103
+                lead: zhujian
+                created: '2027-01-01T19:53:27Z'
+                ready: false
+                expires: '2027-01-02T19:53:27Z'
+                spared: 2
+                parties:
+                  - party: applicant
+                    role: applicant
+                    name: 陈𬱖
+                    subject: {kind: person, id: '990102199403120023'}
+                    sheet:
+                      root: 'c3fb68e28a783c709059d3fd8133ac642d36c81f769e24fdf39cf2568009540c'
+                      text: "个人信息查询同意书\n\n事项：申请公共租赁住房\n办件编号：ZJ-2027-0103\n…"
+                      lines: [{number: 1, kind: main, provider: gongan, recipient: zhujian, state: unticked}]
+                      ledger: demo.xinqiao.example/ledger
+                  - party: spouse
+                    role: spouse
+                    name: 李浩然
+                    subject: {kind: person, id: '990102199208250017'}
+                    sheet:
+                      root: 'd7f40ba892643255d2a7cb2cb0bbc31422f81d7647b4c8b4ec2611be0944e3c9'
+                      text: "个人信息查询同意书\n\n事项：申请公共租赁住房\n办件编号：ZJ-2027-0103\n…"
+                      lines: [{number: 1, kind: main, provider: gongan, recipient: zhujian, state: unticked}]
+                      ledger: demo.xinqiao.example/ledger
+                bring: [{party: applicant, need: lease, title: 现住房租赁合同, required: false, department: zhujian}]
+                form: [{party: applicant, field: name, value: '', title: 姓名, required: true}]
+                needs:
+                  - party: applicant
+                    need: household
+                    title: 户籍信息
+                    origin: exchange
+                    required: true
+                    status: waiting
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/cases/{id}/sheets/{party}:
+    get:
+      tags: [cases]
+      operationId: printSheet
+      summary: 打印同意书 / Get a printable consent sheet
+      description: >-
+        Scope `consent`. Returns one party's consent sheet as an A4 page.
+      x-description-zh: "需要权限 `consent`。返回一位当事人的同意书，是可直接打印的 A4 页面。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - {name: party, in: path, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: An A4 page without scripts.
+          content:
+            text/html:
+              schema: {type: string}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases:
     post:
@@ -205,13 +1169,83 @@ paths:
         Scopes `consent` and `exchange`. Registers a consent for each ticked line and requests all materials at once. An
         outage or denial at one holder affects only that holder's materials. The plan id makes the call idempotent. A
         4xx error leaves the draft unchanged.
+      x-description-zh:
+        "需要权限 `consent` 和 `exchange`。为同意书上勾选的每一项登记同意，并一次查询全部材料。某个提供部门故障或拒\
+        绝，只影响该部门的材料。接口按草稿编号保证幂等。返回 4xx 时，草稿保持不变。"
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/CaseApplication'}
+            example:
+              plan: '01a2d2d079db761cacc22b06b1cda49b'
+              operator: op-0417
+              sheets:
+                - party: applicant
+                  root: 'c3fb68e28a783c709059d3fd8133ac642d36c81f769e24fdf39cf2568009540c'
+                  agreed: [1, 2, 3, 4, 5]
+                  channel: window
+                  officers: [op-0417, op-0502]
+                  evidence: ['a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5']
+                - party: spouse
+                  root: 'd7f40ba892643255d2a7cb2cb0bbc31422f81d7647b4c8b4ec2611be0944e3c9'
+                  agreed: [1, 2, 3, 4, 5]
+                  channel: window
+                  officers: [op-0417, op-0502]
+                  evidence: ['a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5']
       responses:
-        '201': {$ref: '#/components/responses/CaseResult'}
+        '201':
+          description: The case.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CaseReport'}
+              example:
+                id: '01a2d2d079db761cacc22b06b1cda49b'
+                state: open
+                matter: '000725001000'
+                version: 1
+                title: 申请公共租赁住房
+                case: ZJ-2027-0103
+                lead: zhujian
+                created: '2027-01-01T19:53:27Z'
+                ready: true
+                expires: '2027-01-31T16:00:00Z'
+                spared: 10
+                parties:
+                  - party: applicant
+                    role: applicant
+                    name: 陈𬱖
+                    subject: {kind: person, id: '990102199403120023'}
+                    nameCheck: {state: matched, holder: gongan}
+                bring: [{party: applicant, need: lease, title: 现住房租赁合同, required: false, department: zhujian}]
+                form: [{party: applicant, field: name, value: 陈𬱖, title: 姓名, required: true, origin: exchange}]
+                needs:
+                  - party: applicant
+                    need: household
+                    title: 户籍信息
+                    origin: exchange
+                    required: true
+                    holder: gongan
+                    item: population/household-record
+                    status: fetched
+                    answer:
+                      id: '01a2d2d079ff7f3ea7b641d21309a136'
+                      outcome: allowed
+                      holder: gongan
+                      item: population/household-record
+                      asOf: '2027-01-01T19:53:27.82Z'
+                      issuedAt: '2027-01-01T19:53:16Z'
+                      fields:
+                        - {field: name, mode: value, value: 陈𬱖}
+                        - {field: birth_date, mode: predicate, predicate: 'age>=18', holds: true}
+                      retain: P30D
+                      receipt:
+                        origin: demo.xinqiao.example/ledger
+                        entry: '01a2d2d07a0d7e7e9dc8c3ca2f3e9989'
+                        author: gongan
+                        index: 181
+                        leafHash: '37e4ec8434d8b6d5737e87f71542670fc648820736929d46597bf4eac379fa78'
+                        time: '2027-01-01T19:53:27.826Z'
         default: {$ref: '#/components/responses/ProblemResult'}
     get:
       tags: [cases]
@@ -219,6 +1253,7 @@ paths:
       summary: 在办办件 / List open cases
       description: >-
         Scope `exchange`. The system's open cases and the referrals that no system has accepted, oldest first.
+      x-description-zh: "需要权限 `exchange`。列出本系统的在办办件，以及尚无系统受理的转办件，按时间从早到晚排列。"
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -229,6 +1264,70 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/CasePage'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/cases/{id}:
+    get:
+      tags: [cases]
+      operationId: showCase
+      summary: 查看办件 / Get a case
+      description: >-
+        Scope `exchange`. Materials are checked against the ledger each time, so this needs a quorum.
+      x-description-zh: "需要权限 `exchange`。每次调用都会对照台账核验材料，因此要求多数节点在线。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The case.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CaseReport'}
+              example:
+                id: '01a2d2d079db761cacc22b06b1cda49b'
+                state: open
+                matter: '000725001000'
+                version: 1
+                title: 申请公共租赁住房
+                case: ZJ-2027-0103
+                lead: zhujian
+                created: '2027-01-01T19:53:27Z'
+                ready: true
+                expires: '2027-01-31T16:00:00Z'
+                spared: 10
+                parties:
+                  - party: applicant
+                    role: applicant
+                    name: 陈𬱖
+                    subject: {kind: person, id: '990102199403120023'}
+                    nameCheck: {state: matched, holder: gongan}
+                bring: [{party: applicant, need: lease, title: 现住房租赁合同, required: false, department: zhujian}]
+                form: [{party: applicant, field: name, value: 陈𬱖, title: 姓名, required: true, origin: exchange}]
+                needs:
+                  - party: applicant
+                    need: household
+                    title: 户籍信息
+                    origin: exchange
+                    required: true
+                    holder: gongan
+                    item: population/household-record
+                    status: fetched
+                    answer:
+                      id: '01a2d2d079ff7f3ea7b641d21309a136'
+                      outcome: allowed
+                      holder: gongan
+                      item: population/household-record
+                      asOf: '2027-01-01T19:53:27.82Z'
+                      issuedAt: '2027-01-01T19:53:16Z'
+                      fields:
+                        - {field: name, mode: value, value: 陈𬱖}
+                        - {field: birth_date, mode: predicate, predicate: 'age>=18', holds: true}
+                      retain: P30D
+                      receipt:
+                        origin: demo.xinqiao.example/ledger
+                        entry: '01a2d2d07a0d7e7e9dc8c3ca2f3e9989'
+                        author: gongan
+                        index: 181
+                        leafHash: '37e4ec8434d8b6d5737e87f71542670fc648820736929d46597bf4eac379fa78'
+                        time: '2027-01-01T19:53:27.826Z'
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases/search:
     post:
       tags: [cases]
@@ -237,6 +1336,9 @@ paths:
       description: >-
         Scope `consent`, plus `portal` for another system's case. Call the lead department's node. Returns the same 404
         whether the case does not exist or the subject is not a party to it.
+      x-description-zh:
+        "需要权限 `consent`；查询其他系统的办件，还需要 `portal`。请调用牵头部门的节点。办件不存在和此人不是该办件的\
+        当事人，返回的 404 完全相同。"
       requestBody:
         required: true
         content:
@@ -249,35 +1351,6 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/CaseProgress'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/cases/{id}:
-    get:
-      tags: [cases]
-      operationId: showCase
-      summary: 查看办件 / Get a case
-      description: >-
-        Scope `exchange`. Materials are checked against the ledger each time, so this needs a quorum.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200': {$ref: '#/components/responses/CaseResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/cases/{id}/sheets/{party}:
-    get:
-      tags: [cases]
-      operationId: printSheet
-      summary: 打印同意书 / Get a printable consent sheet
-      description: >-
-        Scope `consent`.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-        - {name: party, in: path, required: true, schema: {type: string}}
-      responses:
-        '200':
-          description: An A4 page without scripts.
-          content:
-            text/html:
-              schema: {type: string}
-        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases/{id}/updates:
     post:
       tags: [cases]
@@ -286,6 +1359,9 @@ paths:
       description: >-
         Scope `exchange`. Records materials and form values, retries failed needs, and hands the case to a colleague
         if its officers have left. It is idempotent.
+      x-description-zh:
+        "需要权限 `exchange`。可以登记材料和表单内容、重新查询失败的材料，也可以在原经办人离岗后把办件交给同事。接口\
+        是幂等的。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -304,6 +1380,9 @@ paths:
       description: >-
         Scopes `consent` and `exchange`. Call the lead department's node. A 200 means that the withdrawal is in effect
         on every node. After a 503 the node keeps trying; repeat the call until it returns 200.
+      x-description-zh:
+        "需要权限 `consent` 和 `exchange`。请调用牵头部门的节点。返回 200 表示撤回已在所有节点生效。返回 503 后节点会\
+        继续尝试，请重复调用，直到返回 200。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -322,6 +1401,9 @@ paths:
       description: >-
         Scope `exchange`. Accepting a step requests its materials, and makes a referral this system's case. A step
         cannot be approved while a material is `invalid`. It is idempotent.
+      x-description-zh:
+        "需要权限 `exchange`。受理一个环节时，节点查询该环节的材料，转办件随之成为本系统的办件。有材料处于 `invalid` \
+        状态时，该环节不能审批通过。接口是幂等的。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -341,6 +1423,9 @@ paths:
         Scope `exchange`. Withdraws the case's legal bases and deletes the entered values. Its responses can no longer
         be read. When the lead department closes a case, the other departments' parts close too. Closing a draft deletes
         it.
+      x-description-zh:
+        "需要权限 `exchange`。撤回该办件的全部授权依据，删除已录入的内容，此后不能再读取其查询结果。牵头部门办结后，\
+        其他部门的环节一并办结。对草稿调用本接口，会删除草稿。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -348,723 +1433,163 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/CaseClosing'}
-      responses:
-        '200': {$ref: '#/components/responses/CaseResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities:
-    post:
-      tags: [authorities]
-      operationId: register
-      summary: 登记同意 / Register a consent
-      description: >-
-        Scope `consent`, plus `portal` for the channel `authenticated`. Returns once the consent is recorded on the
-        ledger.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Consent'}
-      responses:
-        '201':
-          description: The legal basis record.
-          headers:
-            Location: {$ref: '#/components/headers/Location'}
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/statement:
-    post:
-      tags: [authorities]
-      operationId: statement
-      summary: 获取待当事人签名的内容 / Get the statements for a subject to sign
-      description: >-
-        Scope `consent`. For a consent that a person or organisation signs with their own SM2 key (mobile shield,
-        hardware token or organisation certificate). Send the registration body with the channel `subject_key` and no
-        `signature`. The subject signs the returned `consent` bytes, and can later sign `withdrawal` to withdraw. Use
-        SM2 with SM3 and the default id, as `openssl pkeyutl -sign -rawin -digest sm3` does. Within a day, register the
-        same body with `notBefore` and `signature`. This call changes nothing and needs no idempotency key.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Consent'}
-      responses:
-        '200':
-          description: The bytes to sign.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/ToSign'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/duties:
-    post:
-      tags: [authorities]
-      operationId: registerDuty
-      summary: 登记法定职责 / Register a statutory duty
-      description: >-
-        Scope `duty`. Registers a statutory duty as the legal basis for a case (PIPL Arts. 13(1)(3) and 34). The person
-        is notified but is not asked for consent. The holder's rule must accept the basis `statutory_duty` and list one
-        of the cited articles as `act article`; otherwise requests are denied with `XQ-DENY-BASIS`. Send the record's id
-        as the request's `authority`.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Duty'}
-      responses:
-        '201':
-          description: The legal basis record.
-          headers:
-            Location: {$ref: '#/components/headers/Location'}
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/court-orders:
-    post:
-      tags: [authorities]
-      operationId: registerCourtOrder
-      summary: 登记司法文书 / Register a court order
-      description: >-
-        Scope `duty`; not for units. A member that the baseline lists under `courts` registers an order that two
-        officers have signed. The holder's rule must accept the basis `legal_claim`. Send the record's id as the
-        request's `authority`. Registering the same order again returns the first record in its present state.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/CourtOrder'}
-      responses:
-        '201':
-          description: The legal basis record.
-          headers:
-            Location: {$ref: '#/components/headers/Location'}
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/court-orders/statement:
-    post:
-      tags: [authorities]
-      operationId: courtOrderToSign
-      summary: 司法文书的待签内容 / Get what officers sign for a court order
-      description: >-
-        Scope `duty`; not for units. Stores nothing, and ignores `signatures`.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/CourtOrder'}
-      responses:
-        '200':
-          description: The bytes to sign.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/OfficersStatement'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/blocks:
-    post:
-      tags: [authorities]
-      operationId: addBlock
-      summary: 禁止代办 / Block a relationship
-      description: >-
-        Scope `block`; only at the holder of an item that the baseline lists under `relationships`. From the response
-        on, no department lets the actor act for the subject, whatever evidence they bring.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/BlockForm'}
-      responses:
-        '200':
-          description: The block.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Block'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-    get:
-      tags: [authorities]
-      operationId: blocks
-      summary: 禁止代办记录 / List blocks
-      description: >-
-        Scope `block`. This department's blocks and those of its withdrawn predecessors, lifted ones too. Each
-        register's are listed oldest first. The read is audited.
-      parameters:
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: A page of blocks.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/BlockList'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/blocks/{id}/statement:
-    post:
-      tags: [authorities]
-      operationId: liftingToSign
-      summary: 解除禁止的待签内容 / Get what officers sign to lift a block
-      description: >-
-        Scope `block`. Stores nothing, and ignores `signatures`.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Lifting'}
-      responses:
-        '200':
-          description: The bytes to sign.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/OfficersStatement'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/blocks/{id}/lifting:
-    post:
-      tags: [authorities]
-      operationId: liftBlock
-      summary: 解除禁止代办 / Lift a block
-      description: >-
-        Scope `block`. Needs two serving officers' signatures. Other blocks of the same people stay in force. Repeating
-        the request changes nothing.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Lifting'}
-      responses:
-        '200':
-          description: The lifted block.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Block'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/deceased:
-    post:
-      tags: [authorities]
-      operationId: registerDeceased
-      summary: 登记死者近亲属的查阅申请 / Register a close relative's access to a deceased person's data
-      description: >-
-        Scope `consent`. A close relative may access a deceased person's records for their own lawful interest, unless
-        the deceased arranged otherwise (PIPL Art. 49). The relative's signed application states that no such
-        arrangement exists. The record covers one case for at most 30 days. Requests are denied with
-        `XQ-DENY-UNCONFIRMED` until the holder confirms it. Notices go to the relative. Send the record's id as the
-        request's `authority`.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Deceased'}
-      responses:
-        '201':
-          description: The legal basis record.
-          headers:
-            Location: {$ref: '#/components/headers/Location'}
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/emergencies:
-    post:
-      tags: [authorities]
-      operationId: declare
-      summary: 登记应急访问 / Declare an emergency
-      description: >-
-        Scope `emergency`. Use it when protecting life, health or property cannot wait for consent or notice (PIPL Art.
-        13(1)(4)). Two people on the roster declare the emergency, for one subject and at most four hours. It gives
-        access to the fields that the holder's rule permits under the basis `emergency`. Every department sees the
-        declaration immediately, and another department must review it within three working days of its end. An overdue
-        review or a finding of unjustified use suspends the department's emergency access (`XQ-DENY-EMERGENCY`). Send
-        the record's id as the request's `authority`.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Emergency'}
-      responses:
-        '201':
-          description: The legal basis record.
-          headers:
-            Location: {$ref: '#/components/headers/Location'}
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Authority'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/notice:
-    post:
-      tags: [authorities]
-      operationId: toShow
-      summary: 征得同意前的告知书 / Get the notice to show before consent
-      description: >-
-        Scope `consent`. Send the scope of the intended consent, show the returned `text` to the person, and register
-        the consent with the returned `notice`. The node rejects a consent that cites an unknown notice.
-        `Accept-Language` selects the language. This call registers nothing.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/ToShow'}
-      responses:
-        '200':
-          description: The notice text and its reference.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Shown'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/search:
-    post:
-      tags: [authorities]
-      operationId: given
-      summary: 查找当事人的同意 / Find a person's consents
-      description: >-
-        Scope `consent`, plus `portal` for the channel `authenticated`. Lists the consents that this department, or the
-        system's unit, has registered for a person and that can still be withdrawn, newest first. Use `authority.id` to
-        withdraw one. The search is audited before results are returned, with the officer or the evidence of the
-        person's login. The call is read-only, and uses POST to keep identifiers out of URLs.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/GivenSearch'}
-      responses:
-        '200':
-          description: The consents.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/GivenList'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/{id}:
-    get:
-      tags: [authorities]
-      operationId: authority
-      summary: 授权记录的状态 / Get the status of a legal basis
-      description: Scope `consent`.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200': {$ref: '#/components/responses/AuthorityResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/refusals:
-    post:
-      tags: [authorities]
-      operationId: refuse
-      summary: 登记当事人拒绝同意 / Record a refusal to consent
-      description: >-
-        Scope `consent`. For 30 days the department cannot register this person's consent for these purposes and this
-        provider (`XQ-REQ-REFUSED`). This prevents repeated solicitation (Network Data Security Regulation Art. 22).
-        Repeating the call restarts the period; no idempotency key is needed. The call is audited first, because a false
-        refusal could keep the person from a service.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Refusal'}
-      responses:
-        '200': {$ref: '#/components/responses/SilenceResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/refusals/search:
-    post:
-      tags: [authorities]
-      operationId: refused
-      summary: 可否征求同意 / Check for a recent refusal
-      description: >-
-        Scope `consent`. Call it before asking a person for consent. Each disclosure of a refusal, here or through
-        `XQ-REQ-REFUSED`, is audited. The call is read-only, and uses POST to keep identifiers out of URLs.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Refusal'}
-      responses:
-        '200': {$ref: '#/components/responses/SilenceResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/refusals/end:
-    post:
-      tags: [authorities]
-      operationId: reconsider
-      summary: 应当事人要求解除拒绝记录 / Lift a refusal at the person's request
-      description: >-
-        Scope `consent`. Ends a refusal, including one that someone else entered in the person's name, so that a consent
-        can be registered. Use it only on the person's own initiative. `officer` is the witness and must be on the
-        roster. The call is audited first.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Reconsidered'}
-      responses:
-        '200': {$ref: '#/components/responses/SilenceResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/{id}/receipt:
-    get:
-      tags: [authorities]
-      operationId: printedReceipt
-      summary: 可打印的授权回执 / Get a printable consent receipt
-      description: >-
-        Scope `consent`. The receipt is for a person who gives or withdraws consent at a service counter. It states the
-        recipient, data, purpose, expiry and withdrawal procedure in Chinese and English, with a verifiable ledger
-        receipt. It names no person. Call the node that registered the consent.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The notice text and its reference.
-          content:
-            text/plain:
-              schema: {type: string}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/{id}/narrowing:
-    post:
-      tags: [authorities]
-      operationId: narrow
-      summary: 缩小同意的范围 / Narrow a consent
-      description: >-
-        Scope `consent`. Reduces the scope of a consent without asking the person again. The id, the used reads and any
-        omitted fields stay unchanged. Once the call returns, no node releases data outside the new scope. Widening
-        returns 400, because it needs a new consent. A consent can be narrowed up to 8 times. `officer` works as in a
-        withdrawal. The call is idempotent and needs no idempotency key.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Narrowing'}
-      responses:
-        '200': {$ref: '#/components/responses/AuthorityResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/authorities/{id}/withdrawal:
-    post:
-      tags: [authorities]
-      operationId: withdraw
-      summary: 撤回授权 / Withdraw a legal basis
-      description: >-
-        Scope `consent`. Once the call returns, no node releases data under this record. At a service counter, `officer`
-        names the witness and is recorded; omitting it returns 400 with the pointer `/officer`. No officer is needed for
-        a self-service system (scope `portal`), or to end a duty or an emergency. The call is idempotent and needs no
-        idempotency key.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Withdrawal'}
-      responses:
-        '200': {$ref: '#/components/responses/AuthorityResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/catalogue:
-    get:
-      tags: [catalogue]
-      operationId: catalogue
-      summary: 目录检索 / Search the catalogue
-      description: Scope `catalogue`.
-      parameters:
-        - name: q
-          in: query
-          description: >-
-            Words that must all occur in the names of the item, its holder or its fields, or in its keywords.
-            Everyday words such as 社保 also find the official terms.
-          schema: {type: string}
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-        - $ref: '#/components/parameters/IfNoneMatch'
-      responses:
-        '200': {$ref: '#/components/responses/Catalogue'}
-        '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/catalogue/{class}/{name}:
-    get:
-      tags: [catalogue]
-      operationId: catalogueItem
-      summary: 查看目录项 / Get an item from each of its holders
-      description: Scope `catalogue`.
-      parameters:
-        - {name: class, in: path, required: true, schema: {type: string}}
-        - {name: name, in: path, required: true, schema: {type: string}}
-        - $ref: '#/components/parameters/IfNoneMatch'
-      responses:
-        '200': {$ref: '#/components/responses/Catalogue'}
-        '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/matters:
-    get:
-      tags: [catalogue]
-      operationId: matters
-      summary: 事项列表 / List current matter definitions
-      description: Scope `catalogue`. Sorted by code. Includes all needs and exceptions.
-      parameters:
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-        - $ref: '#/components/parameters/IfNoneMatch'
-      responses:
-        '200':
-          description: A page of definitions.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/MatterPage'}
-        '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/matters/{code}:
-    get:
-      tags: [catalogue]
-      operationId: matter
-      summary: 查看事项定义 / Get a matter definition
-      description: Scope `catalogue`. The node has verified the signatures of the lead's two administrators.
-      parameters:
-        - {name: code, in: path, required: true, schema: {type: string}}
-        - name: version
-          in: query
-          description: An earlier version, such as the one that a case uses. Archived versions are unavailable.
-          schema: {type: integer, minimum: 1}
-        - $ref: '#/components/parameters/IfNoneMatch'
-      responses:
-        '200':
-          description: The definition in force.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/MatterDefinition'}
-        '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/schemas/{holder}/{class}/{name}:
-    get:
-      tags: [catalogue]
-      operationId: schema
-      summary: 目录项的数据结构 / Get the JSON Schema of an item
-      description: >-
-        Scope `catalogue`. The schema (JSON Schema 2020-12) is generated from the catalogue entry and shares its
-        version. A record is an object with a string for each field, or null for a missing value. The holder's node
-        validates issued licences and source system responses against the same schema.
-      parameters:
-        - {name: holder, in: path, required: true, schema: {type: string}}
-        - {name: class, in: path, required: true, schema: {type: string}}
-        - {name: name, in: path, required: true, schema: {type: string}}
-        - $ref: '#/components/parameters/IfNoneMatch'
-      responses:
-        '200':
-          description: The schema.
-          headers:
-            ETag: {$ref: '#/components/headers/ETag'}
-          content:
-            application/json:
-              schema: {type: object, required: [$schema, $id, properties]}
-        '304': {$ref: '#/components/responses/NotModified'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/entries:
-    get:
-      tags: [ledger]
-      operationId: entries
-      summary: 台账检索 / Search the ledger
-      description: >-
-        Scope `ledger`. Searches this node's replica, newest first. `item`, `purpose`, `case`, `operator`, `unit`,
-        `authority` and `reason` match only entries to which this department is a party. `operator` also matches this
-        department's audited reads (`kind` view). Set that kind to find the searches for a case, legal basis or subject.
-        To search by subject, use POST /api/v1/ledger/entries/search. While the node builds its index after a start, it
-        returns 503 (`XQ-LEDGER-INDEXING`) with its progress instead of partial results.
-      parameters:
-        - {name: department, in: query, description: 'Matches the holder, requester or author. With `operator`, it is that operator''s department.', schema: {$ref: '#/components/schemas/Dept'}}
-        - {name: outcome, in: query, schema: {$ref: '#/components/schemas/EndedOutcome'}}
-        - {name: kind, in: query, description: Kind of entry., schema: {$ref: '#/components/schemas/Name'}}
-        - {name: from, in: query, schema: {type: string, format: date-time}}
-        - {name: to, in: query, schema: {type: string, format: date-time}}
-        - {name: item, in: query, schema: {$ref: '#/components/schemas/Item'}}
-        - {name: purpose, in: query, schema: {$ref: '#/components/schemas/Name'}}
-        - {name: case, in: query, schema: {$ref: '#/components/schemas/CaseNumber'}}
-        - {name: operator, in: query, description: 'The person who made the request, approved it or performed the audited read.', schema: {$ref: '#/components/schemas/Reference'}}
-        - {name: unit, in: query, schema: {$ref: '#/components/schemas/Unit'}}
-        - {name: authority, in: query, description: 'The id of the access''s legal basis (consent, duty or emergency).', schema: {$ref: '#/components/schemas/ID'}}
-        - {name: reason, in: query, description: 'A denial code.', schema: {$ref: '#/components/schemas/Code'}}
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200': {$ref: '#/components/responses/LedgerPageResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/entries/search:
-    post:
-      tags: [ledger]
-      operationId: search
-      summary: 按数据主体检索台账 / Search the ledger by subject or other filters
-      description: Scope `ledger`. The call is read-only, and uses POST to keep identifiers out of URLs.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/LedgerSearch'}
-      responses:
-        '200': {$ref: '#/components/responses/LedgerPageResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/feed:
-    get:
-      tags: [ledger]
-      operationId: feed
-      summary: 台账新增条目 / Follow new ledger entries
-      description: >-
-        Scope `ledger`. For log collectors. Returns the entries after a given index, oldest first, without gaps or
-        duplicates, even across restarts. An entry appears once a cosigned checkpoint covers it, with any detail that
-        this department holds. After an empty page, poll again later. If the next entries are in an unreadable archive,
-        the call returns 404 (`XQ-LEDGER-ARCHIVED`) with the index from which to continue.
-      parameters:
-        - name: after
-          in: query
-          description: The index of the last entry received. Omit it, or send -1, to start from the beginning.
-          schema: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1}
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200': {$ref: '#/components/responses/LedgerPageResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/entries/{index}:
-    get:
-      tags: [ledger]
-      operationId: entry
-      summary: 查看条目 / Get an entry
-      description: Scope `ledger`.
-      parameters:
-        - $ref: '#/components/parameters/Index'
-      responses:
-        '200':
-          description: The entry, with the fields visible to this department.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Row'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/entries/{index}/proof:
-    get:
-      tags: [ledger]
-      operationId: proof
-      summary: 条目的存在证明 / Get the inclusion proof of an entry
-      description: Scope `ledger`. An RFC 9162 proof with SM3, which can be verified without this node.
-      parameters:
-        - $ref: '#/components/parameters/Index'
-      responses:
-        '200':
-          description: The proof.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Proof'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/checkpoint:
-    get:
-      tags: [ledger]
-      operationId: checkpoint
-      summary: 最新检查点 / Get the latest cosigned checkpoint
-      description: Scope `ledger`. A C2SP signed note (SM profile).
-      responses:
-        '200':
-          description: The note.
-          content:
-            text/plain:
-              schema: {type: string}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/ledger/evidence:
-    get:
-      tags: [ledger]
-      operationId: evidence
-      summary: 导出证据文件 / Export an evidence file
-      description: Scope `ledger`. xqverify checks the file offline.
-      parameters:
-        - name: entry
-          in: query
-          required: true
-          description: An entry index. Repeat the parameter for up to 100 entries.
-          explode: true
-          schema: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/Count'}}
-      responses:
-        '200':
-          description: The file.
-          headers:
-            Content-Disposition: {schema: {type: string}}
-          content:
-            application/zip:
-              schema: {type: string, format: binary}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/flags:
-    get:
-      tags: [oversight]
-      operationId: flags
-      summary: 预警列表 / List misuse flags
-      description: >-
-        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
-        the first page's `asOf` as `since`. An item may be returned twice.
-      parameters:
-        - {name: state, in: query, schema: {$ref: '#/components/schemas/FlagState'}}
-        - {name: rule, in: query, description: 'Matches the rule of any of a flag''s reasons.', schema: {type: string}}
-        - $ref: '#/components/parameters/Since'
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: A page of flags, newest first.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/FlagPage'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/flags/{id}:
-    get:
-      tags: [oversight]
-      operationId: flag
-      summary: 查看预警 / Get a misuse flag
-      description: |
-        Scope `ledger`; not for a unit's systems. The read is audited.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The flag.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Flag'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/reviews:
-    get:
-      tags: [oversight]
-      operationId: reviews
-      summary: 核查列表 / List review cases
-      description: >-
-        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
-        the first page's `asOf` as `since`. An item may be returned twice.
-      parameters:
-        - {name: state, in: query, schema: {$ref: '#/components/schemas/ReviewState'}}
-        - $ref: '#/components/parameters/Since'
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: A page of cases, newest first.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/ReviewPage'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/reviews/{id}:
-    get:
-      tags: [oversight]
-      operationId: review
-      summary: 查看核查 / Get a review case
-      description: >-
-        Scope `ledger`; not for a unit's systems. The read is audited. The node verifies the verdict against its ledger
-        entry, and returns the data needed to repeat that check.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
+            example: {operator: op-0417, result: approved}
       responses:
         '200':
           description: The case.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Review'}
+              schema: {$ref: '#/components/schemas/CaseReport'}
+              example:
+                id: '01a2d2d079db761cacc22b06b1cda49b'
+                state: closed
+                matter: '000725001000'
+                version: 1
+                title: 申请公共租赁住房
+                case: ZJ-2027-0103
+                lead: zhujian
+                created: '2027-01-01T19:53:27Z'
+                ready: true
+                expires: '2027-01-31T16:00:00Z'
+                spared: 10
+                parties:
+                  - party: applicant
+                    role: applicant
+                    name: 陈𬱖
+                    subject: {kind: person, id: '990102199403120023'}
+                    nameCheck: {state: matched, holder: gongan}
+                bring: []
+                form: [{party: applicant, field: name, value: '', title: 姓名, required: true}]
+                decision: {result: approved, at: '2027-01-01T19:53:27Z'}
+                needs:
+                  - party: applicant
+                    need: household
+                    title: 户籍信息
+                    origin: exchange
+                    required: true
+                    status: fetched
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/events:
+    get:
+      tags: [events]
+      operationId: events
+      summary: 事件列表 / List events
+      description: >-
+        Any scope. A system receives events about the resources that it may read. The node keeps events for 14 days. If
+        events after the cursor have expired, the call returns 422 (`XQ-REQ-CURSOR-EXPIRED`).
+      x-description-zh:
+        "具有任一权限即可调用。系统只会收到其有权读取的资源的事件。事件保留 14 天。游标之后的事件已过期时，返回 422\
+        （`XQ-REQ-CURSOR-EXPIRED`）。"
+      parameters:
+        - $ref: '#/components/parameters/EventCursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of events, oldest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/EventPage'}
+              example:
+                events:
+                  - id: '3595ddc8afe3de245ac60b267ad1b3f5'
+                    type: notice.due
+                    timestamp: '2027-01-01T19:53:23.026903Z'
+                    ref: '01a2d2d066627e58858466846afd0951'
+                    cursor: '000664077e139bd7'
+                next: '000664077e139bd7'
+                more: true
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/events/stream:
+    get:
+      tags: [events]
+      operationId: stream
+      summary: 事件流 / Stream events
+      description: |
+        Server-sent events. Each has its cursor as `id` and an `Event` as `data`. A keep-alive comes every 15 seconds.
+        The stream ends when the node stops or the system's access changes. A system may have 16 streams.
+      x-description-zh:
+        "以服务器推送事件（SSE）的方式返回。每个事件的 `id` 是游标，`data` 是一个 `Event`。每 15 秒发送一次心跳。节点\
+        停止或本系统的权限变化时，连接结束。每个系统最多同时打开 16 个事件流。"
+      parameters:
+        - $ref: '#/components/parameters/EventCursor'
+        - {name: Last-Event-ID, in: header, description: Overrides `cursor`., schema: {type: string}}
+      responses:
+        '200':
+          description: The stream.
+          content:
+            text/event-stream:
+              schema: {type: string}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/events/dead-letters:
+    get:
+      tags: [events]
+      operationId: deadLetters
+      summary: 死信列表 / List dead letters
+      description: |
+        Any scope. The events that the system's webhook did not accept, kept for 90 days.
+      x-description-zh: "具有任一权限即可调用。列出本系统的 webhook 未能接收的事件，这些事件保留 90 天。"
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of dead letters, oldest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeadLetterPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/events/dead-letters/{id}/redelivery:
+    post:
+      tags: [events]
+      operationId: redeliver
+      summary: 重发死信 / Redeliver a dead letter
+      description: |
+        Any scope. The node makes one attempt. If it fails, the dead letter stays (409, `XQ-REQ-WEBHOOK`).
+      x-description-zh: "具有任一权限即可调用。节点只重发一次；如果失败，死信继续保留（409，`XQ-REQ-WEBHOOK`）。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The webhook accepted the event, and the dead letter is deleted.
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: false}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/events/dead-letters/{id}:
+    delete:
+      tags: [events]
+      operationId: discard
+      summary: 丢弃死信 / Discard a dead letter
+      description: Any scope. `id` is the event id.
+      x-description-zh: "具有任一权限即可调用。`id` 是事件编号。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The dead letter is deleted.
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: false}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/feedback/{id}:
+    get:
+      tags: [events]
+      operationId: feedback
+      summary: 投诉或回访的通知对象 / Get the person to notify about a complaint or follow-up
+      description: |
+        Scope `notice`, at the service centre; not for a unit's systems. `id` is the `ref` of a `complaint.*` or
+        `followup.*` event. The response names no department or access. The read is audited.
+      x-description-zh:
+        "需要权限 `notice`，在政务服务中心的节点调用，单位的系统不能调用。`id` 是 `complaint.*` 或 `followup.*` 事件\
+        的 `ref`。响应不含部门和访问的信息。本次查阅记入审计。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The person and the current state.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FeedbackNotice'}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/notices:
     get:
@@ -1076,6 +1601,10 @@ paths:
         legal basis, even if the holder has no record (PIPL Arts. 17, 18, 23, 35). A notice is listed until it is
         delivered or deferred, oldest first. If a deferral expires during pagination, the notice appears in the next
         listing. Reads are audited once per system every 15 minutes, so the call returns 503 without a quorum.
+      x-description-zh:
+        "需要权限 `notice`，范围包括本部门的所有系统。无论使用哪种授权依据，即使提供部门没有记录，也必须告知当事人\
+        （《个人信息保护法》第十七、十八、二十三、三十五条）。告知在送达或暂缓之前一直列出，最早的在前。翻页期间暂缓\
+        到期的告知，下次列出时才会出现。每个系统的查阅每 15 分钟记入一次审计，因此多数节点不在线时返回 503。"
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1094,6 +1623,9 @@ paths:
       description: >-
         Scope `notice`. `id` is the notice's id, which for a single access is the exchange id. The call is idempotent
         and needs no idempotency key. A repeat with different content returns 409 (`XQ-REQ-NOTICE-DONE`).
+      x-description-zh:
+        "需要权限 `notice`。`id` 是告知的编号；告知只涉及一次访问时，它就是交换编号。接口是幂等的，不需要幂等键。以不\
+        同内容重复登记，返回 409（`XQ-REQ-NOTICE-DONE`）。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1112,6 +1644,7 @@ paths:
       description: >-
         Scope `notice`. The notice becomes due again on the given date, and can then be deferred again. The call is
         idempotent.
+      x-description-zh: "需要权限 `notice`。到了指定日期，该告知重新列为待办，届时可以再次暂缓。接口是幂等的。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1121,23 +1654,6 @@ paths:
             schema: {$ref: '#/components/schemas/Deferral'}
       responses:
         '200': {$ref: '#/components/responses/NoticeResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/feedback/{id}:
-    get:
-      tags: [events]
-      operationId: feedback
-      summary: 投诉或回访的通知对象 / Get the person to notify about a complaint or follow-up
-      description: |
-        Scope `notice`, at the service centre; not for a unit's systems. `id` is the `ref` of a `complaint.*` or
-        `followup.*` event. The response names no department or access. The read is audited.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The person and the current state.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/FeedbackNotice'}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/confirmations:
     get:
@@ -1149,6 +1665,10 @@ paths:
         requires confirmation by the person (`confirm: required`). Use this department's own contact details for the
         person, not the requester's. A consent is listed until the person replies or it expires. Reads are audited as
         for `/api/v1/notices`.
+      x-description-zh:
+        "需要权限 `notice`。列出其他部门为查询本部门数据而登记、且规则要求当事人确认（`confirm: required`）的同意。联\
+        系当事人时，请用本部门掌握的联系方式，不要用需求部门提供的。同意在当事人答复或到期之前一直列出。审计方式与 \
+        `/api/v1/notices` 相同。"
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1168,6 +1688,9 @@ paths:
         Scope `notice`. The reply is recorded on the ledger without identifying the person. A negative reply permanently
         invalidates the consent before the call returns. The call is idempotent and needs no idempotency key. A
         different reply returns 409 (`XQ-REQ-ANSWERED`).
+      x-description-zh:
+        "需要权限 `notice`。答复记入台账，但不暴露当事人的身份。当事人否认的，该同意在接口返回前即永久失效。接口是幂\
+        等的，不需要幂等键。再次登记不同的答复，返回 409（`XQ-REQ-ANSWERED`）。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1178,284 +1701,181 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/AuthorityResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/events:
+  /api/v1/ledger/entries:
     get:
-      tags: [events]
-      operationId: events
-      summary: 事件列表 / List events
+      tags: [ledger]
+      operationId: entries
+      summary: 台账检索 / Search the ledger
       description: >-
-        Any scope. A system receives events about the resources that it may read. The node keeps events for 14 days. If
-        events after the cursor have expired, the call returns 422 (`XQ-REQ-CURSOR-EXPIRED`).
+        Scope `ledger`. Searches this node's replica, newest first. `item`, `purpose`, `case`, `operator`, `unit`,
+        `authority` and `reason` match only entries to which this department is a party. `operator` also matches this
+        department's audited reads (`kind` view). Set that kind to find the searches for a case, legal basis or subject.
+        To search by subject, use POST /api/v1/ledger/entries/search. While the node builds its index after a start, it
+        returns 503 (`XQ-LEDGER-INDEXING`) with its progress instead of partial results.
+      x-description-zh:
+        "需要权限 `ledger`。检索本节点的台账副本，最新的在前。`item`、`purpose`、`case`、`operator`、`unit`、\
+        `authority` 和 `reason` 只匹配本部门参与的条目。`operator` 还匹配本部门的查阅记录（`kind` 为 view）；指定这\
+        一类型，可以查到针对某个办件、授权依据或当事人的检索。按当事人检索，请用 POST \
+        /api/v1/ledger/entries/search。节点启动后建立索引期间，接口返回 503（`XQ-LEDGER-INDEXING`）和进度，不返回不\
+        完整的结果。"
       parameters:
-        - $ref: '#/components/parameters/EventCursor'
+        - {name: department, in: query, description: 'Matches the holder, requester or author. With `operator`, it is that operator''s department.', schema: {$ref: '#/components/schemas/Dept'}}
+        - {name: outcome, in: query, schema: {$ref: '#/components/schemas/EndedOutcome'}}
+        - {name: kind, in: query, description: Kind of entry., schema: {$ref: '#/components/schemas/Name'}}
+        - {name: from, in: query, schema: {type: string, format: date-time}}
+        - {name: to, in: query, schema: {type: string, format: date-time}}
+        - {name: item, in: query, schema: {$ref: '#/components/schemas/Item'}}
+        - {name: purpose, in: query, schema: {$ref: '#/components/schemas/Name'}}
+        - {name: case, in: query, schema: {$ref: '#/components/schemas/CaseNumber'}}
+        - {name: operator, in: query, description: 'The person who made the request, approved it or performed the audited read.', schema: {$ref: '#/components/schemas/Reference'}}
+        - {name: unit, in: query, schema: {$ref: '#/components/schemas/Unit'}}
+        - {name: authority, in: query, description: 'The id of the access''s legal basis (consent, duty or emergency).', schema: {$ref: '#/components/schemas/ID'}}
+        - {name: reason, in: query, description: 'A denial code.', schema: {$ref: '#/components/schemas/Code'}}
+        - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
         '200':
-          description: A page of events, oldest first.
+          description: A page of rows, newest first.
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/EventPage'}
+              schema: {$ref: '#/components/schemas/LedgerPage'}
+              example:
+                rows:
+                  - index: 172
+                    entry: '01a2d2d0793d7781a38f5306948c9fca'
+                    kind: access
+                    result: committed
+                    time: '2027-01-01T19:53:27.615Z'
+                    author: minzheng
+                    holder: minzheng
+                    requester: zhujian
+                    class: civil
+                    outcome: allowed
+                    leafHash: '1f3aa691a8013fc423b55d55dd4b76efca648d3011b9704f8463fcd4efa87e13'
+                    cosigned: false
+                    open: true
+                    item: civil/marriage-record
+                    fields: [{field: marital_status, mode: value}, {field: spouse_name, mode: value}]
+                    purpose: housing-eligibility
+                    case: ZJ-2027-0101
+                    operator: op-0417
+                    authority: '01a2d2d0792577d693935ea69e6a1b4a'
+                    rule: minzheng-marriage-01
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/events/stream:
+  /api/v1/ledger/entries/search:
+    post:
+      tags: [ledger]
+      operationId: search
+      summary: 按当事人检索台账 / Search the ledger by subject or other filters
+      description: Scope `ledger`. The call is read-only, and uses POST to keep identifiers out of URLs.
+      x-description-zh: "需要权限 `ledger`。接口只读，使用 POST 是为了避免证件号码出现在 URL 中。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LedgerSearch'}
+      responses:
+        '200': {$ref: '#/components/responses/LedgerPageResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/ledger/entries/{index}:
     get:
-      tags: [events]
-      operationId: stream
-      summary: 事件流 / Stream events
-      description: |
-        Server-sent events. Each has its cursor as `id` and an `Event` as `data`. A keep-alive comes every 15 seconds.
-        The stream ends when the node stops or the system's access changes. A system may have 16 streams.
+      tags: [ledger]
+      operationId: entry
+      summary: 查看条目 / Get an entry
+      description: >-
+        Scope `ledger`. Returns one ledger entry by its index.
+      x-description-zh: "需要权限 `ledger`。按序号返回一个台账条目。"
       parameters:
-        - $ref: '#/components/parameters/EventCursor'
-        - {name: Last-Event-ID, in: header, description: Overrides `cursor`., schema: {type: string}}
+        - $ref: '#/components/parameters/Index'
       responses:
         '200':
-          description: The stream.
+          description: The entry, with the fields visible to this department.
           content:
-            text/event-stream:
+            application/json:
+              schema: {$ref: '#/components/schemas/Row'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/ledger/entries/{index}/proof:
+    get:
+      tags: [ledger]
+      operationId: proof
+      summary: 条目的存在证明 / Get the inclusion proof of an entry
+      description: Scope `ledger`. An RFC 9162 proof with SM3, which can be verified without this node.
+      x-description-zh: "需要权限 `ledger`。返回符合 RFC 9162、使用 SM3 的证明，不依赖本节点即可验证。"
+      parameters:
+        - $ref: '#/components/parameters/Index'
+      responses:
+        '200':
+          description: The proof.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Proof'}
+              example:
+                index: 172
+                leaf: pwFZAc6mAWRTTS0xAgEDUAGi0tB5PXeBo49TBpSMn8oE
+                frame: owFYnKgBZFNNLTECeBtkZW1vLnhpbnFpYW8uZXhhbXBs
+                size: 222
+                path: ['mET1i6PDN6yVprHw3sVxowSTIaTdzDpw88T/8R2rvUc=']
+                checkpoint: "demo.xinqiao.example/ledger\n222\nXc145r98sTCw5h+VM1fgwpeRMeC1fg7Dm97BDFsgHFk=\n\n…"
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/ledger/checkpoint:
+    get:
+      tags: [ledger]
+      operationId: checkpoint
+      summary: 最新检查点 / Get the latest cosigned checkpoint
+      description: Scope `ledger`. A C2SP signed note (SM profile).
+      x-description-zh: "需要权限 `ledger`。格式为 C2SP 签名便笺（signed note）的国密版本。"
+      responses:
+        '200':
+          description: The note.
+          content:
+            text/plain:
               schema: {type: string}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/events/dead-letters:
+  /api/v1/ledger/evidence:
     get:
-      tags: [events]
-      operationId: deadLetters
-      summary: 死信列表 / List dead letters
-      description: |
-        Any scope. The events that the system's webhook did not accept, kept for 90 days.
+      tags: [ledger]
+      operationId: evidence
+      summary: 导出证据文件 / Export an evidence file
+      description: Scope `ledger`. xqverify checks the file offline.
+      x-description-zh: "需要权限 `ledger`。导出的文件可用 xqverify 离线验证。"
       parameters:
-        - $ref: '#/components/parameters/Cursor'
+        - name: entry
+          in: query
+          required: true
+          description: An entry index. Repeat the parameter for up to 100 entries.
+          explode: true
+          schema: {type: array, minItems: 1, maxItems: 100, items: {$ref: '#/components/schemas/Count'}}
+      responses:
+        '200':
+          description: The file.
+          headers:
+            Content-Disposition: {schema: {type: string}}
+          content:
+            application/zip:
+              schema: {type: string, format: binary}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/ledger/feed:
+    get:
+      tags: [ledger]
+      operationId: feed
+      summary: 台账新增条目 / Follow new ledger entries
+      description: >-
+        Scope `ledger`. For log collectors. Returns the entries after a given index, oldest first, without gaps or
+        duplicates, even across restarts. An entry appears once a cosigned checkpoint covers it, with any detail that
+        this department holds. After an empty page, poll again later. If the next entries are in an unreadable archive,
+        the call returns 404 (`XQ-LEDGER-ARCHIVED`) with the index from which to continue.
+      x-description-zh:
+        "需要权限 `ledger`，供日志采集系统使用。按从早到晚的顺序返回指定序号之后的条目，不遗漏、不重复，节点重启也不\
+        例外。条目被经会签的检查点覆盖后才会出现，并带有本部门持有的明细。收到空页时，请稍后再查。后续条目所在的归档\
+        无法读取时，返回 404（`XQ-LEDGER-ARCHIVED`），并给出可以继续读取的序号。"
+      parameters:
+        - name: after
+          in: query
+          description: The index of the last entry received. Omit it, or send -1, to start from the beginning.
+          schema: {type: integer, minimum: -1, maximum: 9007199254740991, default: -1}
         - $ref: '#/components/parameters/Limit'
       responses:
-        '200':
-          description: A page of dead letters, oldest first.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/DeadLetterPage'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/events/dead-letters/{id}:
-    delete:
-      tags: [events]
-      operationId: discard
-      summary: 丢弃死信 / Discard a dead letter
-      description: Any scope. `id` is the event id.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The dead letter is deleted.
-          content:
-            application/json:
-              schema: {type: object, additionalProperties: false}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/events/dead-letters/{id}/redelivery:
-    post:
-      tags: [events]
-      operationId: redeliver
-      summary: 重发死信 / Redeliver a dead letter
-      description: |
-        Any scope. The node makes one attempt. If it fails, the dead letter stays (409, `XQ-REQ-WEBHOOK`).
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The webhook accepted the event, and the dead letter is deleted.
-          content:
-            application/json:
-              schema: {type: object, additionalProperties: false}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/watches:
-    post:
-      tags: [watches]
-      operationId: createWatch
-      summary: 订阅变更 / Create a watch
-      description: |
-        Scope `exchange`. The request needs a periodic legal basis and fields in the mode `value`, and has no
-        `subjectName`, `params` or `signatures`. A denial is recorded on the ledger and answered with 403.
-        Each change is an access that uses one read, and comes as the event `watch.changed`.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/Question'}
-      responses:
-        '201':
-          description: The watch.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Watch'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-    get:
-      tags: [watches]
-      operationId: watches
-      summary: 变更订阅列表 / List watches
-      description: Scope `exchange`. Lists the calling system's watches. An ended watch is listed for 14 days.
-      parameters:
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: A page of watches.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/WatchPage'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/watches/{id}:
-    get:
-      tags: [watches]
-      operationId: watch
-      summary: 查看变更订阅 / Get a watch
-      description: |
-        Scope `exchange`; only the system that created it.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The watch.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Watch'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-    delete:
-      tags: [watches]
-      operationId: cancelWatch
-      summary: 取消变更订阅 / Cancel a watch
-      description: Scope `exchange`; only the system that created it. Cancelling an ended watch has no effect.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The watch.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Watch'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/changes:
-    post:
-      tags: [watches]
-      operationId: reportChange
-      summary: 报告记录变更 / Report that a record has changed
-      description: |
-        Scope `change`. The holder's system calls this once the new values can be read. The node informs the departments
-        that watch one of the fields. The response does not show whether there are any.
-      parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/ChangeReport'}
-      responses:
-        '200':
-          description: The report is stored.
-          content:
-            application/json:
-              schema: {type: object, additionalProperties: false}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/corrections:
-    get:
-      tags: [corrections]
-      operationId: corrections
-      summary: 校核纠错事项 / List corrections
-      description: >-
-        Scope `correction`. Covers all of the department's systems. Sorted by id. At the requester, the state
-        `corrected` marks a case that used a value which the holder has since corrected, regardless of who reported it;
-        request the value again with a new idempotency key. At the holder, the state `asked` marks a request that awaits
-        a ruling.
-      parameters:
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: A page of corrections.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/CorrectionPage'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-    post:
-      tags: [corrections]
-      operationId: correct
-      summary: 提出校核申请 / Ask the holder to correct a value
-      description: >-
-        Scope `correction`. Disputes one field of a response that this department received (State Council Decree 809
-        Art. 26). The holder has ten working days to rule. All members see that a request is pending, but only the
-        holder receives its content. The call is idempotent and needs no idempotency key. A different request about the
-        same field returns 409 (`XQ-REQ-CORRECTION`).
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/CorrectionForm'}
-      responses:
-        '200': {$ref: '#/components/responses/CorrectionResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/corrections/{id}/answer:
-    post:
-      tags: [corrections]
-      operationId: rule
-      summary: 答复校核申请 / Rule on a correction request
-      description: >-
-        Scope `correction`; holder only. Correct the source record first, because the node then notifies every
-        department whose responses depended on the value. The call is idempotent. A different ruling returns 409
-        (`XQ-REQ-CORRECTION`).
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/CorrectionRuling'}
-      responses:
-        '200': {$ref: '#/components/responses/CorrectionResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/recalls:
-    get:
-      tags: [corrections]
-      operationId: recalls
-      summary: 数据召回 / List recalls
-      description: |
-        Scope `correction`. The recalls that this department has made or is affected by, newest first.
-      responses:
-        '200':
-          description: The recalls.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/RecallList'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/recalls/{id}:
-    get:
-      tags: [corrections]
-      operationId: recall
-      summary: 召回涉及的交换 / Read a recall and its exchanges
-      description: >-
-        Scope `correction`. Resolves the reference of a `recall.issued` event. A short page is not necessarily the last.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-        - $ref: '#/components/parameters/Cursor'
-        - $ref: '#/components/parameters/Limit'
-      responses:
-        '200':
-          description: The recall and a page of its exchanges, newest first.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/RecallDetail'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/recalls/{id}/confirmation:
-    post:
-      tags: [corrections]
-      operationId: confirmRecall
-      summary: 确认已复核 / Confirm the re-examination
-      description: |
-        Scope `correction`. A recipient states on the ledger that it has re-examined every recalled exchange.
-        Repeating the request changes nothing.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200':
-          description: The recall.
-          content:
-            application/json:
-              schema: {$ref: '#/components/schemas/Recall'}
+        '200': {$ref: '#/components/responses/LedgerPageResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/disposals:
     get:
@@ -1466,6 +1886,9 @@ paths:
         Scope `disposal`. Covers all of the department's systems. Lists responses whose retention period (`retain`) has
         expired without a disposal certificate. It includes both data that this department received and data that it
         provided.
+      x-description-zh:
+        "需要权限 `disposal`，范围包括本部门的所有系统。列出保存期限（`retain`）已过、但还没有处置证明的查询结果，既\
+        有本部门收到的，也有本部门提供的。"
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1486,6 +1909,10 @@ paths:
         certificates are spread over a day, so that the ledger does not reveal which accesses share a case. Each then
         appears as `disposed` in the access's entry. You can certify early, once the purpose is achieved. The call is
         idempotent.
+      x-description-zh:
+        "需要权限 `disposal`。请先在本部门的业务系统中处置数据。节点随后删除自己保存的查询结果，并为每次访问在台账上\
+        记录一份签名的处置证明（国务院令第 809 号第二十七条）。这些证明分散在一天之内写入，以免从台账看出哪些访问属\
+        于同一办件。写入后，相应的访问条目中出现 `disposed`。用途已经实现的，可以提前出具证明。接口是幂等的。"
       requestBody:
         required: true
         content:
@@ -1498,32 +1925,237 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Certified'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/licences:
-    post:
-      tags: [licences]
-      operationId: issue
-      summary: 签发或换发电子证照 / Issue a licence, or its next version
+  /api/v1/corrections:
+    get:
+      tags: [corrections]
+      operationId: corrections
+      summary: 校核纠错事项 / List corrections
       description: >-
-        Scope `licence`. A catalogue item is a licence if it has the field `ecert_id`. The node generates the identifier
-        (GB/T 36904) and signs the licence. A subject has one licence per item. Set `replaces` to issue a new version,
-        which invalidates the previous one. The call is idempotent and needs no idempotency key.
+        Scope `correction`. Covers all of the department's systems. Sorted by id. At the requester, the state
+        `corrected` marks a case that used a value which the holder has since corrected, regardless of who reported it;
+        request the value again with a new idempotency key. At the holder, the state `asked` marks a request that awaits
+        a ruling.
+      x-description-zh:
+        "需要权限 `correction`，范围包括本部门的所有系统，按编号排序。对需求部门，状态 `corrected` 表示某个办件用过的\
+        值已被提供部门更正（不论由谁提出），请用新的幂等键重新查询。对提供部门，状态 `asked` 表示有申请等待答复。"
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of corrections.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CorrectionPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    post:
+      tags: [corrections]
+      operationId: correct
+      summary: 提出校核申请 / Ask the holder to correct a value
+      description: >-
+        Scope `correction`. Disputes one field of a response that this department received (State Council Decree 809
+        Art. 26). The holder has ten working days to rule. All members see that a request is pending, but only the
+        holder receives its content. The call is idempotent and needs no idempotency key. A different request about the
+        same field returns 409 (`XQ-REQ-CORRECTION`).
+      x-description-zh:
+        "需要权限 `correction`。对本部门收到的查询结果中的一个字段提出异议（国务院令第 809 号第二十六条）。提供部门应\
+        在十个工作日内答复。所有成员都能看到有申请待答复，但只有提供部门能收到申请的内容。接口是幂等的，不需要幂等\
+        键。对同一字段提出内容不同的申请，返回 409（`XQ-REQ-CORRECTION`）。"
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/LicenceForm'}
+            schema: {$ref: '#/components/schemas/CorrectionForm'}
       responses:
-        '200': {$ref: '#/components/responses/LicenceResult'}
+        '200': {$ref: '#/components/responses/CorrectionResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/corrections/{id}/answer:
+    post:
+      tags: [corrections]
+      operationId: rule
+      summary: 答复校核申请 / Rule on a correction request
+      description: >-
+        Scope `correction`; holder only. Correct the source record first, because the node then notifies every
+        department whose responses depended on the value. The call is idempotent. A different ruling returns 409
+        (`XQ-REQ-CORRECTION`).
+      x-description-zh:
+        "需要权限 `correction`，仅限提供部门。请先更正源数据再答复，因为节点随后会通知所有用到该值的部门。接口是幂等\
+        的。再次提交不同的答复，返回 409（`XQ-REQ-CORRECTION`）。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CorrectionRuling'}
+      responses:
+        '200': {$ref: '#/components/responses/CorrectionResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls:
+    get:
+      tags: [corrections]
+      operationId: recalls
+      summary: 数据召回 / List recalls
+      description: |
+        Scope `correction`. The recalls that this department has made or is affected by, newest first.
+      x-description-zh: "需要权限 `correction`。列出本部门发起的或涉及本部门的召回，最新的在前。"
+      responses:
+        '200':
+          description: The recalls.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RecallList'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls/{id}:
+    get:
+      tags: [corrections]
+      operationId: recall
+      summary: 召回涉及的交换 / Read a recall and its exchanges
+      description: >-
+        Scope `correction`. Resolves the reference of a `recall.issued` event. A short page is not necessarily the last.
+      x-description-zh:
+        "需要权限 `correction`。可用于查看 `recall.issued` 事件所指的召回。某一页不满，不代表它是最后一页。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: The recall and a page of its exchanges, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RecallDetail'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/recalls/{id}/confirmation:
+    post:
+      tags: [corrections]
+      operationId: confirmRecall
+      summary: 确认已复核 / Confirm the re-examination
+      description: |
+        Scope `correction`. A recipient states on the ledger that it has re-examined every recalled exchange.
+        Repeating the request changes nothing.
+      x-description-zh: "需要权限 `correction`。接收方在台账上声明，已复核全部被召回的交换。重复调用不产生变化。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The recall.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Recall'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/watches:
+    post:
+      tags: [watches]
+      operationId: createWatch
+      summary: 订阅变更 / Create a watch
+      description: |
+        Scope `exchange`. The request needs a periodic legal basis and fields in the mode `value`, and has no
+        `subjectName`, `params` or `signatures`. A denial is recorded on the ledger and answered with 403.
+        Each change is an access that uses one read, and comes as the event `watch.changed`.
+      x-description-zh:
+        "需要权限 `exchange`。请求须使用允许持续提供（periodic）的授权依据，字段的提供方式须为 `value`，且不能带 \
+        `subjectName`、`params` 或 `signatures`。被拒绝时记入台账，并返回 403。每次变更算一次访问，消耗一次查询次\
+        数，以 `watch.changed` 事件通知。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Question'}
+      responses:
+        '201':
+          description: The watch.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Watch'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    get:
+      tags: [watches]
+      operationId: watches
+      summary: 变更订阅列表 / List watches
+      description: Scope `exchange`. Lists the calling system's watches. An ended watch is listed for 14 days.
+      x-description-zh: "需要权限 `exchange`。列出本系统的变更订阅。已结束的订阅继续列出 14 天。"
+      parameters:
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of watches.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WatchPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/watches/{id}:
+    get:
+      tags: [watches]
+      operationId: watch
+      summary: 查看变更订阅 / Get a watch
+      description: |
+        Scope `exchange`; only the system that created it.
+      x-description-zh: "需要权限 `exchange`，仅限创建该订阅的系统。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The watch.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Watch'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    delete:
+      tags: [watches]
+      operationId: cancelWatch
+      summary: 取消变更订阅 / Cancel a watch
+      description: Scope `exchange`; only the system that created it. Cancelling an ended watch has no effect.
+      x-description-zh: "需要权限 `exchange`，仅限创建该订阅的系统。取消已结束的订阅不产生变化。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The watch.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Watch'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/changes:
+    post:
+      tags: [watches]
+      operationId: reportChange
+      summary: 报告记录变更 / Report that a record has changed
+      description: |
+        Scope `change`. The holder's system calls this once the new values can be read. The node informs the departments
+        that watch one of the fields. The response does not show whether there are any.
+      x-description-zh:
+        "需要权限 `change`。提供部门的系统在新值可以读到之后调用。节点随即通知订阅了其中任一字段的部门。从响应中看不\
+        出是否有部门订阅。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ChangeReport'}
+      responses:
+        '200':
+          description: The report is stored.
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: false}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/matches:
     post:
       tags: [matches]
       operationId: prepareMatch
-      summary: 上传名册，准备比对 / Upload a roll and prepare its match
+      summary: 上传名单，准备比对 / Upload a roll and prepare its match
       description: >-
         Scopes `duty` and `exchange`. Send the part `form`, then the part `file`, within ten minutes. The node stores
         the roll encrypted and registers its statutory duty. Nothing reaches the holder until the operator and the
         supervisor have signed. The people on bad lines are not checked.
+      x-description-zh:
+        "需要权限 `duty` 和 `exchange`。请在十分钟内依次发送 `form` 和 `file` 两部分。节点加密保存名单，并登记相应的\
+        法定职责。经办人和负责人都签名之前，不会向提供部门发送任何内容。有错误的行所列的人员不参加比对。"
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1548,6 +2180,7 @@ paths:
       operationId: matches
       summary: 本系统的比对 / List this system's matches
       description: Scope `exchange`. Newest first.
+      x-description-zh: "需要权限 `exchange`。最新的在前。"
       responses:
         '200':
           description: The matches.
@@ -1560,29 +2193,6 @@ paths:
                 properties:
                   matches: {type: array, items: {$ref: '#/components/schemas/Match'}}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/matches/{id}:
-    get:
-      tags: [matches]
-      operationId: match
-      summary: 查看比对进度 / Get the state of a match
-      description: >-
-        Scope `exchange`; only the system that prepared it. Poll while `state` is `admitting`, `sending` or `matching`,
-        or `confirmation.running` is true. The node resumes both after a restart.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200': {$ref: '#/components/responses/MatchResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-    delete:
-      tags: [matches]
-      operationId: cancelMatch
-      summary: 取消比对 / Cancel a match
-      description: Scope `exchange`. Stops a match and deletes its roll, or stops a running confirmation.
-      parameters:
-        - $ref: '#/components/parameters/PathID'
-      responses:
-        '200': {$ref: '#/components/responses/MatchResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/matches/{id}/signatures:
     post:
       tags: [matches]
@@ -1594,6 +2204,11 @@ paths:
         `supervisor`, the match's `authority`, the subject `{"id":ROLL,"kind":"roll"}` and the fields
         `[{"field":"name","mode":"exists"}]`. The match starts with the second signature. One that is waiting
         after a failure retries at once, also with an empty list.
+      x-description-zh:
+        "需要权限 `exchange`。经办人和负责人按普通查询的方式签名，可以一起提交，也可以在一小时内先后提交。被签名的查\
+        询由以下内容组成：表单中的 `holder`、`item`、`purpose`、`matter`、`case`、`operator` 和 `supervisor`，比对的 \
+        `authority`，当事人 `{\"id\":ROLL,\"kind\":\"roll\"}`，以及字段 `[{\"field\":\"name\",\"mode\":\"exists\"}]`。收到第二个签\
+        名后，比对开始。对失败后正在等待的比对调用本接口，会立即重试，签名列表为空也可以。"
       parameters:
         - $ref: '#/components/parameters/PathID'
       requestBody:
@@ -1609,21 +2224,30 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/MatchResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/matches/{id}/confirmation:
-    post:
+  /api/v1/matches/{id}:
+    get:
       tags: [matches]
-      operationId: confirmMatch
-      summary: 逐人核实命中人员 / Confirm the hits by ordinary requests
+      operationId: match
+      summary: 查看比对进度 / Get the state of a match
       description: >-
-        Scopes `duty` and `exchange`. A hit is only a lead: no benefit may stop on a match alone. In the background, the
-        node registers one statutory duty and sends one request for each hit. Repeat the call to resume.
+        Scope `exchange`; only the system that prepared it. Poll while `state` is `admitting`, `sending` or `matching`,
+        or `confirmation.running` is true. The node resumes both after a restart.
+      x-description-zh:
+        "需要权限 `exchange`，仅限准备该比对的系统。`state` 为 `admitting`、`sending` 或 `matching`，或者 \
+        `confirmation.running` 为 true 时，请继续轮询。节点重启后，比对和核实都会继续。"
       parameters:
         - $ref: '#/components/parameters/PathID'
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/MatchConfirmFormInput'}
+      responses:
+        '200': {$ref: '#/components/responses/MatchResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+    delete:
+      tags: [matches]
+      operationId: cancelMatch
+      summary: 取消比对 / Cancel a match
+      description: Scope `exchange`. Stops a match and deletes its roll, or stops a running confirmation.
+      x-description-zh: "需要权限 `exchange`。停止比对并删除名单，或者停止正在进行的核实。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
       responses:
         '200': {$ref: '#/components/responses/MatchResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
@@ -1638,6 +2262,11 @@ paths:
         everybody on an unfinished match's roll, for the officers to check before they sign. `not-sent` lists every bad line with
         its cause. A cell that could be a formula, or that starts with an apostrophe, has an apostrophe in front. If a
         report fails midway, the node breaks the connection; discard what has arrived.
+      x-description-zh:
+        "需要权限 `exchange`。`hits` 报告有 `id`、`name`、`result`（`found` 或 `unsure`）和 `line` 四列。`confirmed` \
+        另有 `outcome`、`reasons`、`exchange`、`entry` 和所查询的字段。`roll` 列出未完成的比对中名单上所有人的 `id` \
+        和 `name`，供签名前核对。`not-sent` 列出每个有错误的行及其原因。可能被当作公式或以单引号开头的单元格，前面会\
+        加一个单引号。报告中途出错时，节点断开连接，请丢弃已收到的内容。"
       parameters:
         - $ref: '#/components/parameters/PathID'
         - {name: report, in: path, required: true, schema: {type: string, enum: [roll, hits, not-sent, confirmed]}}
@@ -1648,60 +2277,26 @@ paths:
             text/csv:
               schema: {type: string}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/deposits:
+  /api/v1/matches/{id}/confirmation:
     post:
-      tags: [licences]
-      operationId: deposit
-      summary: 留存材料 / Deposit a material that a person has handed in
+      tags: [matches]
+      operationId: confirmMatch
+      summary: 逐人核实命中人员 / Confirm the hits by ordinary requests
       description: >-
-        Scope `licence`; a consent with the channel `authenticated` also needs `portal`. Upload files first, with
-        `POST /api/v1/files`. The department signs the fields with `provenance` and `deposited_on`. Another department
-        reuses the deposit by an ordinary exchange. A file that this department has fetched from another is refused.
+        Scopes `duty` and `exchange`. Verify each hit before you stop anyone's benefit. In the background, the node
+        registers one statutory duty and sends one request for each hit. Repeat the call to resume.
+      x-description-zh:
+        "需要权限 `duty` 和 `exchange`。命中结果须逐人核实，不得仅凭比对结果停发任何人的待遇。节点在后台为每名命中人\
+        员登记一条法定职责，并发起一次查询。中断后再次调用即可继续。"
       parameters:
-        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/PathID'
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/DepositForm'}
+            schema: {$ref: '#/components/schemas/MatchConfirmFormInput'}
       responses:
-        '200': {$ref: '#/components/responses/DepositResult'}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/deposits/search:
-    post:
-      tags: [licences]
-      operationId: deposits
-      summary: 当事人的留存材料 / List a person's deposits
-      description: Scope `licence`. Newest first, including expired and withdrawn deposits. The read is audited.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: {$ref: '#/components/schemas/GivenSearch'}
-      responses:
-        '200':
-          description: The deposits.
-          content:
-            application/json:
-              schema:
-                type: object
-                additionalProperties: false
-                required: [deposits]
-                properties:
-                  deposits: {type: array, items: {$ref: '#/components/schemas/Deposit'}}
-        default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/deposits/{id}:
-    delete:
-      tags: [licences]
-      operationId: withdrawDeposit
-      summary: 撤回留存 / Withdraw a deposit
-      description: >-
-        Scope `licence`. Revokes the deposit on the ledger and deletes its fields and files. Repeating it changes
-        nothing.
-      parameters:
-        - {name: id, in: path, required: true, schema: {type: string, pattern: '^[0-9a-f]{32}$'}}
-      responses:
-        '200': {$ref: '#/components/responses/DepositResult'}
+        '200': {$ref: '#/components/responses/MatchResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/files:
     post:
@@ -1714,6 +2309,11 @@ paths:
         next chunk number. The response to the last chunk has the `value` for the licence's field of type `file`. The
         node deletes abandoned uploads and unreferenced files after a day. It refuses an OFD file that was changed after
         sealing, with status 400 for the last chunk.
+      x-description-zh:
+        "需要权限 `licence`。可上传不超过 512 MiB 的 PDF、OFD、PNG 或 JPEG 文件。文件按 1048576 字节分片（最后一片可\
+        以较短），每片用 `PUT /api/v1/files/{id}/pieces/{number}` 上传。续传时再次调用本接口，即可得到下一片的序号。\
+        最后一片的响应带有 `value`，用于填写证照中 `file` 类型的字段。未完成的上传和未被引用的文件，一天后删除。OFD \
+        文件在盖章后被改动过的，上传最后一片时返回 400。"
       requestBody:
         required: true
         content:
@@ -1739,6 +2339,9 @@ paths:
         Scope `licence`; only the system that started the upload. Send chunks in order; resending one has no effect.
         After the last chunk, the node checks the hash and size and stores the file encrypted. It rejects an archive
         with path traversal or an excessive unpacked size.
+      x-description-zh:
+        "需要权限 `licence`，仅限开始该上传的系统。请按顺序发送分片，重发同一片不产生变化。收到最后一片后，节点核对杂\
+        凑值和大小，再加密保存文件。含有路径穿越或解压后过大的压缩包会被拒收。"
       parameters:
         - $ref: '#/components/parameters/PathID'
         - {name: number, in: path, required: true, schema: {type: integer, minimum: 0}, description: 'The 0-based chunk number.'}
@@ -1750,19 +2353,23 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Upload'}
         default: {$ref: '#/components/responses/ProblemResult'}
-  /api/v1/licences/changes:
+  /api/v1/licences:
     post:
       tags: [licences]
-      operationId: change
-      summary: 暂停、恢复或吊销电子证照 / Suspend, resume or revoke a licence
+      operationId: issue
+      summary: 签发或换发电子证照 / Issue a licence, or its next version
       description: >-
-        Scope `licence`. Once a suspension or revocation returns, no node reports the licence as valid, and every
-        department that received it can see the new status. The call is idempotent.
+        Scope `licence`. A catalogue item is a licence if it has the field `ecert_id`. The node generates the identifier
+        (GB/T 36904) and signs the licence. A subject has one licence per item. Set `replaces` to issue a new version,
+        which invalidates the previous one. The call is idempotent and needs no idempotency key.
+      x-description-zh:
+        "需要权限 `licence`。含有字段 `ecert_id` 的目录项即为证照。节点生成证照标识（GB/T 36904）并签名。同一目录项\
+        下，每个当事人只有一份证照。换发时填写 `replaces`，原证照随即失效。接口是幂等的，不需要幂等键。"
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: '#/components/schemas/LicenceChange'}
+            schema: {$ref: '#/components/schemas/LicenceForm'}
       responses:
         '200': {$ref: '#/components/responses/LicenceResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
@@ -1772,6 +2379,7 @@ paths:
       operationId: licence
       summary: 查看本部门签发的证照 / Find a licence issued by this department
       description: Scope `licence`. The call is read-only, and uses POST to keep identifiers out of URLs.
+      x-description-zh: "需要权限 `licence`。接口只读，使用 POST 是为了避免证照标识出现在 URL 中。"
       requestBody:
         required: true
         content:
@@ -1785,6 +2393,25 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/LicenceResult'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/licences/changes:
+    post:
+      tags: [licences]
+      operationId: change
+      summary: 暂停、恢复或吊销电子证照 / Suspend, resume or revoke a licence
+      description: >-
+        Scope `licence`. Once a suspension or revocation returns, no node reports the licence as valid, and every
+        department that received it can see the new status. The call is idempotent.
+      x-description-zh:
+        "需要权限 `licence`。暂停或吊销的调用返回后，任何节点都不再把该证照报告为有效，收到过它的部门都能看到新的状\
+        态。接口是幂等的。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LicenceChange'}
+      responses:
+        '200': {$ref: '#/components/responses/LicenceResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/licences/lapsed:
     get:
       tags: [licences]
@@ -1794,6 +2421,9 @@ paths:
         Scope `exchange`; only the requesting system. Each item identifies a case that used a licence which has since
         expired or been suspended, revoked or replaced. Review the case, and request the licence again with a new
         idempotency key.
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。每一条对应一个办件，其用过的证照此后已过期，或者被暂停、吊销或换\
+        发。请复核该办件，并用新的幂等键重新查询证照。"
       parameters:
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
@@ -1804,11 +2434,159 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/LapsedPage'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/deposits:
+    post:
+      tags: [licences]
+      operationId: deposit
+      summary: 留存材料 / Deposit a material that a person has handed in
+      description: >-
+        Scope `licence`; a consent with the channel `authenticated` also needs `portal`. Upload files first, with
+        `POST /api/v1/files`. The department signs the fields with `provenance` and `deposited_on`. Another department
+        reuses the deposit by an ordinary exchange. A file that this department has fetched from another is refused.
+      x-description-zh:
+        "需要权限 `licence`；同意的渠道为 `authenticated` 时，还需要 `portal`。请先用 `POST /api/v1/files` 上传文件。\
+        本部门对各字段连同 `provenance` 和 `deposited_on` 签名。其他部门通过普通查询复用留存材料。本部门从其他部门取\
+        得的文件不能留存。"
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DepositForm'}
+      responses:
+        '200': {$ref: '#/components/responses/DepositResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/deposits/search:
+    post:
+      tags: [licences]
+      operationId: deposits
+      summary: 当事人的留存材料 / List a person's deposits
+      description: Scope `licence`. Newest first, including expired and withdrawn deposits. The read is audited.
+      x-description-zh: "需要权限 `licence`。最新的在前，包括已过期和已撤回的留存材料。本次查阅记入审计。"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/GivenSearch'}
+      responses:
+        '200':
+          description: The deposits.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [deposits]
+                properties:
+                  deposits: {type: array, items: {$ref: '#/components/schemas/Deposit'}}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/deposits/{id}:
+    delete:
+      tags: [licences]
+      operationId: withdrawDeposit
+      summary: 撤回留存 / Withdraw a deposit
+      description: >-
+        Scope `licence`. Revokes the deposit on the ledger and deletes its fields and files. Repeating it changes
+        nothing.
+      x-description-zh: "需要权限 `licence`。在台账上撤销该留存材料，并删除其字段和文件。重复调用不产生变化。"
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, pattern: '^[0-9a-f]{32}$'}}
+      responses:
+        '200': {$ref: '#/components/responses/DepositResult'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/flags:
+    get:
+      tags: [oversight]
+      operationId: flags
+      summary: 预警列表 / List misuse flags
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
+        the first page's `asOf` as `since`. An item may be returned twice.
+      x-description-zh:
+        "需要权限 `ledger`，单位的系统不能调用。本次查阅记入审计。如需轮询变化，请读完所有页，下次把第一页的 `asOf` \
+        作为 `since` 传入。同一条预警可能返回两次。"
+      parameters:
+        - {name: state, in: query, schema: {$ref: '#/components/schemas/FlagState'}}
+        - {name: rule, in: query, description: 'Matches the rule of any of a flag''s reasons.', schema: {type: string}}
+        - $ref: '#/components/parameters/Since'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of flags, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FlagPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/flags/{id}:
+    get:
+      tags: [oversight]
+      operationId: flag
+      summary: 查看预警 / Get a misuse flag
+      description: |
+        Scope `ledger`; not for a unit's systems. The read is audited.
+      x-description-zh: "需要权限 `ledger`，单位的系统不能调用。本次查阅记入审计。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The flag.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Flag'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/reviews:
+    get:
+      tags: [oversight]
+      operationId: reviews
+      summary: 核查列表 / List review cases
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. To poll for changes, read all pages, then send
+        the first page's `asOf` as `since`. An item may be returned twice.
+      x-description-zh:
+        "需要权限 `ledger`，单位的系统不能调用。本次查阅记入审计。如需轮询变化，请读完所有页，下次把第一页的 `asOf` \
+        作为 `since` 传入。同一项核查可能返回两次。"
+      parameters:
+        - {name: state, in: query, schema: {$ref: '#/components/schemas/ReviewState'}}
+        - $ref: '#/components/parameters/Since'
+        - $ref: '#/components/parameters/Cursor'
+        - $ref: '#/components/parameters/Limit'
+      responses:
+        '200':
+          description: A page of cases, newest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ReviewPage'}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/reviews/{id}:
+    get:
+      tags: [oversight]
+      operationId: review
+      summary: 查看核查 / Get a review case
+      description: >-
+        Scope `ledger`; not for a unit's systems. The read is audited. The node verifies the verdict against its ledger
+        entry, and returns the data needed to repeat that check.
+      x-description-zh:
+        "需要权限 `ledger`，单位的系统不能调用。本次查阅记入审计。节点会对照台账条目验证核查结论，并返回自行复验所需\
+        的数据。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+      responses:
+        '200':
+          description: The case.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Review'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/openapi.yaml:
     get:
       tags: [contract]
       operationId: spec
       summary: 接口契约 / Get this OpenAPI document
+      description: >-
+        Returns this contract in YAML, from which a client can be generated.
+      x-description-zh: "以 YAML 格式返回本接口契约，可用于生成客户端代码。"
       security: []
       parameters:
         - $ref: '#/components/parameters/IfNoneMatch'
@@ -1904,6 +2682,24 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Answer'}
+          example:
+            id: '01a2d2d079387c5282a05f54501d2a4f'
+            outcome: allowed
+            holder: minzheng
+            item: civil/marriage-record
+            asOf: '2027-01-01T19:53:27.611Z'
+            issuedAt: '2027-01-01T19:53:27Z'
+            fields:
+              - {field: marital_status, mode: value, value: 已婚}
+              - {field: spouse_name, mode: value, value: 李浩然}
+            retain: P30D
+            receipt:
+              origin: demo.xinqiao.example/ledger
+              entry: '01a2d2d0793d7781a38f5306948c9fca'
+              author: minzheng
+              index: 172
+              leafHash: '1f3aa691a8013fc423b55d55dd4b76efca648d3011b9704f8463fcd4efa87e13'
+              time: '2027-01-01T19:53:27.615Z'
     Undetermined:
       description: The result is pending. Retry with the same idempotency key, or poll the URL in `Location`.
       headers:
@@ -1990,6 +2786,46 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/CataloguePage'}
+          example:
+            items:
+              - item: civil/marriage-record
+                holder: minzheng
+                title: 婚姻登记信息
+                titleEn: 'Marriage registration record'
+                version: 1
+                fields:
+                  - name: marital_status
+                    title: 婚姻状况
+                    titleEn: 'Marital status'
+                    type: code
+                    sensitive: false
+                    modes: [exists, compare, mask, value]
+                  - name: spouse_name
+                    title: 配偶姓名
+                    titleEn: 'Spouse''s name'
+                    type: text
+                    sensitive: false
+                    modes: [exists, compare, mask, value]
+                sharing: conditional
+                provider: '11990100MB1A000221'
+                sourceDepartment: minzheng
+                about: [person]
+                format: database
+                updated: realtime
+                methods: [interface]
+                class: '人口基础信息 / 婚姻登记'
+                grade: general
+                conditions:
+                  scope: [依法办理需要核实婚姻状况的政务服务事项]
+                  purposes: [housing-eligibility, social-subsidy, birth-registration, own-record]
+                privacyAssessment:
+                  document: PIA-2026-civil/marriage-record
+                  sm3: '607aa88c2ad7e77e6dd4f69f87f06be35e1473ffe3cd09f0d718ae1a0ba2a8a2'
+                noStateSecret: true
+                noWorkSecret: true
+                approval: '民函〔2026〕3号'
+                nameField: holder_name
+                materialType: marriage-certificate
     LedgerPageResult:
       description: A page of rows, newest first.
       content:
@@ -2121,7 +2957,13 @@ components:
             The approver, who must have the roster role `supervisor` and differ from the operator. Required if the
             subject is under 18.
           oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
-        authority: {oneOf: [{$ref: '#/components/schemas/ID'}, {type: 'null'}]}
+        authority:
+          description: >-
+            The id of the request's legal basis, usually a consent or a statutory duty. It is the `id` in the response
+            to `POST /api/v1/authorities` (a consent) or `POST /api/v1/duties` (a duty). That record must cover the
+            request's holder, subject, case, purpose and fields. A request without it is denied with
+            `XQ-DENY-NO-AUTHORITY`.
+          oneOf: [{$ref: '#/components/schemas/ID'}, {type: 'null'}]
         signatures:
           description: >-
             The operator's and supervisor's signatures, which a holder's rule can require. Without a signature, the
@@ -3254,7 +4096,11 @@ components:
             `window`: two officers witnessed the consent at a service counter. `authenticated`: the person logged in to
             the calling system. `subject_key`: the subject signed digitally; omit `evidence` and `officers`.
         signature: {oneOf: [{$ref: '#/components/schemas/OwnSignature'}, {type: 'null'}]}
-        evidence: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Hash'}}
+        evidence:
+          type: [array, 'null']
+          maxItems: 16
+          description: The SM3 hashes of the signed form or of the login record. Required unless the subject signs digitally.
+          items: {$ref: '#/components/schemas/Hash'}
         officers: {type: [array, 'null'], maxItems: 4, description: 'The witnesses. A service counter needs two people on the roster.', items: {$ref: '#/components/schemas/Reference'}}
         guardian: {oneOf: [{$ref: '#/components/schemas/Guardian'}, {type: 'null'}]}
         agent: {oneOf: [{$ref: '#/components/schemas/Agent'}, {type: 'null'}]}

@@ -27,6 +27,11 @@ type trial struct {
 
 func trials(people *Population) []trial {
 	asIs := func(*exchange.Question) {}
+	ofTaxOffice := func(q *exchange.Question) { // whose system is down
+		q.Holder = Shuiwu
+		q.Item = IncomeCertificate
+		q.Views = []exchange.View{{Field: "year", Mode: exchange.Value}}
+	}
 	return []trial{
 		{"allowed", "准予", "allowed", Wife(), "allowed", ReadsPerConsent, false, asIs},
 		{"slow", "提供部门的系统响应慢", "the holder's system is slow", Elder(), "allowed", ReadsPerConsent, false, asIs},
@@ -39,10 +44,10 @@ func trials(people *Population) []trial {
 		{"identity", "姓名与登记不符，需核实身份", "the name does not match the record", Widow(), string(exchange.DenyIdentity), ReadsPerConsent, false,
 			func(q *exchange.Question) { q.SubjectName = HusbandName }},
 		{"unavailable", "提供部门的系统不可用", "the holder's system is down", Wife(), string(exchange.CodeSource), ReadsPerConsent, false,
-			func(q *exchange.Question) {
-				q.Holder, q.Item, q.Views = Shuiwu, IncomeCertificate, []exchange.View{{Field: "year",
-					Mode: exchange.Value}}
-			}},
+			ofTaxOffice},
+		{"pending", "带 Prefer: respond-async 发送：返回 202，节点持续重试",
+			"sent with Prefer: respond-async, it returns 202 and the node keeps trying",
+			Wife(), exchange.Undecided.String(), ReadsPerConsent, false, ofTaxOffice},
 	}
 }
 
@@ -118,7 +123,7 @@ func (s *story) try(ctx context.Context, t trial) error {
 	if err := s.writeRequest(t.name+".json", q); err != nil {
 		return err
 	}
-	a, err := c.Once().Ask(ctx, client.NewKey(), q)
+	a, err := askOnce(ctx, c, q, t.want == exchange.Undecided.String())
 	got := a.Outcome.String()
 	if e := (*exchange.Error)(nil); errors.As(err, &e) {
 		got = string(e.Code)
@@ -138,4 +143,16 @@ func (s *story) try(ctx context.Context, t trial) error {
 	}
 	s.say("%s → %s   %s", "%s → %s   %s", s.path(t.name+".json"), got, s.text(t.zh, t.en))
 	return nil
+}
+
+// askOnce sends a request without retries. With async, it cancels the pending request, which could never complete.
+func askOnce(ctx context.Context, c *client.Client, q exchange.Question, async bool) (exchange.Answer, error) {
+	if !async {
+		return c.Once().Ask(ctx, client.NewKey(), q)
+	}
+	a, err := c.Once().Later().Ask(ctx, client.NewKey(), q)
+	if err != nil {
+		return a, err
+	}
+	return a, c.Cancel(ctx, a.ID)
 }

@@ -55,7 +55,10 @@ func newSandboxCommand() *cobra.Command {
 		Short: "Run a local sandbox for integration testing",
 		Long: `Run the demo departments on loopback to test a client system. The sandbox writes one sample
 request for each outcome: success, a slow response, a missing value, no record, each common
-denial, an uncertain identity and an unavailable source.
+denial, an uncertain identity, an unavailable source and a pending request.
+
+Send pending.json with the header Prefer: respond-async to get status 202. Its source stays down,
+so the request is pending until you cancel it with DELETE on the URL in Location.
 
 The nodes run until Ctrl-C. With --once they stop after trying every sample.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runDemo(cmd, o, demo.Sandbox) },
