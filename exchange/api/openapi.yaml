@@ -55,7 +55,8 @@ tags:
   - {name: oversight, description: '预警与核查 / Misuse flags and review cases'}
   - {name: contract, description: '接口契约 / API contract'}
 # The operations with examples, in an order in which they can be sent to xinqiao sandbox. A later example uses the ids
-# in the responses of earlier ones. Long lists and texts in the responses are shortened.
+# in the responses of earlier ones. Set notAfter to a time within the next 30 days, as /docs does. Long lists and texts
+# in the responses are shortened.
 x-examples:
   - {operation: catalogue, url: '/api/v1/catalogue?q=marriage&limit=1'}
   - {operation: catalogueItem, url: '/api/v1/catalogue/civil/marriage-record'}
