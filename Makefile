@@ -35,7 +35,7 @@ export RAPID_SEED ?= 20261217
 # memory for the time of many small heaps.
 CORES   = $(shell getconf _NPROCESSORS_ONLN)
 JOBS    = $$(($(CORES) + 1))
-TESTSUM = GOGC=400 go run ./.ci/testsum
+TESTSUM = XINQIAO_CONFIG= XINQIAO_LANG= GOGC=400 go run ./.ci/testsum
 GOTEST  = go test -json -vet=off -timeout $(TIMEOUT) -p $(JOBS) -parallel $(JOBS) $(TESTFLAGS)
 SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/replica ./ledger ./ledger/verify \
 	./exchange/broker ./exchange/client ./crypto/channel ./exchange/source ./ledger/audit

@@ -110,6 +110,7 @@ func TestLedgerCommands(t *testing.T) {
 	exported(t, c, as, "--entry", fmt.Sprint(allowed.Receipt.Index), "--entry", fmt.Sprint(denied.Receipt.Index))
 	exported(t, c, as, "--subject-file", subject)
 	t.Run("with --config", func(t *testing.T) { readsLocally(t, c, subject, allowed, denied) })
+	t.Run("language", func(t *testing.T) { speaksOneLanguage(t, c, subject, denied) })
 	follows(t, func(args ...string) (string, error) { return as(demo.Renshe, args...) }, allowed)
 	audited(t, c, subject, allowed, denied)
 	listsNotices(t, c, allowed, q)

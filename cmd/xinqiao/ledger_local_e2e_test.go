@@ -30,6 +30,36 @@ func onTerminal(t *testing.T, command string, env ...string) string {
 	return string(out)
 }
 
+// speaksOneLanguage checks that the environment selects the language of the output, but not that of a notice.
+func speaksOneLanguage(t *testing.T, c nodetest.Processes, subject string, denied exchange.Answer) {
+	site := c.Site(demo.Renshe)
+	program := bin(t, "xinqiao")
+	piped := func(command string, env ...string) string {
+		t.Helper()
+		return onTerminal(t, command+" | cat", env...)
+	}
+	show := program + " ledger show " + denied.ID + " --config " + site.Config
+	if out := onTerminal(t, show, "LANG=en_US.UTF-8"); !strings.Contains(out, "does not cite a valid consent") {
+		t.Errorf("on an English terminal:\n%s", out)
+	}
+	if out := piped(show, "XINQIAO_LANG=zh"); strings.Contains(out, "requester") {
+		t.Errorf("with XINQIAO_LANG=zh:\n%s", out)
+	}
+	if got, want := piped(show, "LANG=en_US.UTF-8"), piped(show); got != want || strings.Contains(want, "does not cite") {
+		t.Errorf("the locale changes a pipe:\n%s\nwithout it:\n%s", got, want)
+	}
+	notice := fmt.Sprintf("%s consent notice --node %s --ca %s/web-ca.pem --token-file %s/token --subject-file %s "+
+		"--provider minzheng --matter 000725001000 --case ZJ-1 --purpose housing-eligibility "+
+		"--view civil/marriage-record:marital_status", program, c.Site(demo.Zhujian).URL, c.Dir,
+		filepath.Dir(c.Site(demo.Zhujian).Config), subject)
+	for flag, want := range map[string]bool{"": true, " --lang en": false} {
+		out := onTerminal(t, notice+flag, "XINQIAO_LANG=en", "LANG=en_US.UTF-8")
+		if strings.Contains(out, "撤回") != want {
+			t.Errorf("consent notice%s:\n%s", flag, out)
+		}
+	}
+}
+
 // readsLocally searches, shows and exports with --config, as a user of the node's machine.
 func readsLocally(t *testing.T, c nodetest.Processes, subject string, allowed, denied exchange.Answer) {
 	local := func(dept exchange.Dept, want int, args ...string) (stdout, stderr string) {

@@ -98,9 +98,9 @@ func TestErrorsAreTranslated(t *testing.T) {
 	t.Parallel()
 	zh := newLocale(t, "zh")
 	for args, want := range map[string]string{
-		"serve":      "缺少必填选项 \"config\"\n参见 xinqiao serve --help",
+		"serve":      "缺少必填选项 \"config\"\n未设置 XINQIAO_CONFIG，且 /etc/xinqiao/node.yaml 不存在\n参见 xinqiao serve --help",
 		"serve --x":  "未知选项：--x\n参见 xinqiao serve --help",
-		"share list": "必须指定 --config 或 --standing\n参见 xinqiao share list --help",
+		"share list": "必须指定 --config 或 --standing\n未设置 XINQIAO_CONFIG，且 /etc/xinqiao/node.yaml 不存在\n参见 xinqiao share list --help",
 		"version x":  "多余的参数 \"x\"（命令 \"xinqiao version\"）\n参见 xinqiao version --help",
 	} {
 		_, _, err := runHere(t, "", strings.Fields(args)...)

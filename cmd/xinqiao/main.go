@@ -2,7 +2,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/lang"
 )
 
 func main() { os.Exit(run(context.Background(), os.Args[1:])) }
@@ -23,6 +23,9 @@ func run(ctx context.Context, args []string) int {
 	signal.Notify(hangups, syscall.SIGHUP) // first, so that a server that is still starting survives it
 	root := newRoot()
 	root.SetArgs(args)
+	if err := cli.LocaleOf(root).Default(lang.FromEnvironment(os.Getenv, cli.IsTerminal(os.Stdout))); err != nil {
+		fmt.Fprintln(root.ErrOrStderr(), err)
+	}
 	root.InitDefaultCompletionCmd() // early, to give cobra's commands a translatable error
 	completion, _, _ := root.Find([]string{"completion"})
 	for _, shell := range completion.Commands() {
@@ -32,7 +35,10 @@ func run(ctx context.Context, args []string) int {
 	ctx, stop := cli.SignalContext(ctx, cmd, hangups)
 	defer stop()
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
-		return cmp.Or(checkPlatform(cmd, runtime.GOOS), cli.UsageFlags(cmd, args))
+		if err := checkPlatform(cmd, runtime.GOOS); err != nil {
+			return err
+		}
+		return cli.UsageFlags(cmd, args)
 	}
 	err := root.ExecuteContext(ctx)
 	if err != nil {

@@ -25,7 +25,8 @@ func runHere(t *testing.T, stdin string, args ...string) (stdout, stderr string,
 	root.SetOut(&out)
 	root.SetErr(&told)
 	root.SetArgs(args)
-	err = root.ExecuteContext(context.WithValue(t.Context(), keystore.CostKey{}, lowestCost))
+	ctx := context.WithValue(t.Context(), cli.PackagedConfigKey{}, "testdata/not-installed.yaml") // never this machine's node
+	err = root.ExecuteContext(context.WithValue(ctx, keystore.CostKey{}, lowestCost))
 	return out.String(), told.String(), err
 }
 

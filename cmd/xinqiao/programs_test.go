@@ -37,6 +37,9 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == "xinqiao" { // see fastProgram
 		os.Exit(run(context.WithValue(context.Background(), keystore.CostKey{}, lowestCost), os.Args[1:]))
 	}
+	for _, name := range []string{"XINQIAO_CONFIG", "XINQIAO_LANG", "LC_ALL", "LC_MESSAGES", "LANG"} {
+		_ = os.Unsetenv(name) // the developer's settings; the name is valid
+	}
 	code := m.Run()
 	_ = os.RemoveAll(binariesDir()) // a temporary directory, and none where no test has needed them
 	os.Exit(code)

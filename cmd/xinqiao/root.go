@@ -26,7 +26,11 @@ func newRoot() *cobra.Command {
 access needs consent or another legal basis, and is recorded in a ledger that all departments
 replicate.
 
-To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`,
+To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.
+
+A required --config defaults to XINQIAO_CONFIG, and then to /etc/xinqiao/node.yaml. Commands that
+can replace or delete data have no default. --lang defaults to XINQIAO_LANG, and on a terminal then
+to the locale. Only the flag itself changes the language of a citizen's notice.`,
 		Version:           buildinfo.Read().String(),
 		SilenceErrors:     true,
 		SilenceUsage:      true,
@@ -47,6 +51,7 @@ To try it, run xinqiao demo. For help in Chinese (中文帮助), add --lang zh.`
 	addGroup(root, "tools", "Tools and help:", append(tools.Commands(), newManualCommand(), newVersionCommand()))
 	root.SetHelpCommandGroupID("tools")
 	root.SetCompletionCommandGroupID("tools")
+	cli.AddKeyAliases(root)
 	helpful(root)
 	completable(root)
 	return root
@@ -69,6 +74,10 @@ func helpful(cmd *cobra.Command) {
 		return
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 && !cmd.HasParent() {
+			printOverview(cmd)
+			return nil
+		}
 		if len(args) == 0 {
 			return cmd.Help()
 		}

@@ -10,14 +10,12 @@ import (
 
 const synopsis = "FILE --trust TRUST [-o text|json] [--lang zh|en] [--full-numbers]"
 
-// printHelp prints the help in English, unless --lang zh was given explicitly.
-func printHelp(w io.Writer, flags *flag.FlagSet) {
+// printHelp prints the help in English, unless the user has chosen Chinese.
+func printHelp(w io.Writer, flags *flag.FlagSet, inChinese bool) {
 	language := lang.EN
-	flags.Visit(func(f *flag.Flag) {
-		if f.Name == "lang" && f.Value.String() == "zh" {
-			language = lang.ZH
-		}
-	})
+	if inChinese {
+		language = lang.ZH
+	}
 	fmt.Fprintf(w, lang.Text{
 		ZH: "用法：%s %s\n\n离线验证证据文件或个人的查询记录、记录证明。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过。\n\n",
 		EN: "usage: %s %s\n\nVerify an evidence file, or a person's statement or certificate, offline.\n" +

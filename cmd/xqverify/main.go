@@ -10,8 +10,18 @@ package main
 import (
 	"os"
 	"path/filepath"
+
+	"xinqiao/exchange/lang"
 )
 
 func main() {
-	os.Exit(run(filepath.Base(os.Args[0]), os.Args[1:], os.Stdout, os.Stderr))
+	language := lang.FromEnvironment(os.Getenv, isTerminal(os.Stdout))
+	os.Exit(run(filepath.Base(os.Args[0]), os.Args[1:], language, os.Stdout, os.Stderr))
+}
+
+// isTerminal takes every character device but the null device for a terminal, which spares the verifier a dependency.
+func isTerminal(file *os.File) bool {
+	info, err := file.Stat()
+	null, _ := os.Stat(os.DevNull) // SameFile is false without it
+	return err == nil && info.Mode()&os.ModeCharDevice != 0 && !os.SameFile(info, null)
 }

@@ -98,7 +98,7 @@ func TestJSON(t *testing.T) {
 	dir := t.TempDir()
 	samples(t, dir)
 	var out, errs strings.Builder
-	code := run("xqverify", []string{filepath.Join(dir, "evidence.zip"), "-o", "json", "--trust", filepath.Join(dir, "trust.json")}, &out, &errs)
+	code := run("xqverify", []string{filepath.Join(dir, "evidence.zip"), "-o", "json", "--trust", filepath.Join(dir, "trust.json")}, "", &out, &errs)
 	if code != exitProven || errs.Len() > 0 {
 		t.Fatalf("exit %d, %s", code, errs.String())
 	}
@@ -149,13 +149,13 @@ func TestPipe(t *testing.T) {
 	written := make(chan error, 1)
 	go func() { written <- os.WriteFile(pipe, b, 0o600) }()
 	var out, errs strings.Builder
-	if code := run("xqverify", []string{pipe, "--trust", filepath.Join(dir, "trust.json")}, &out, &errs); code != exitProven {
+	if code := run("xqverify", []string{pipe, "--trust", filepath.Join(dir, "trust.json")}, "", &out, &errs); code != exitProven {
 		t.Errorf("exit %d, %s", code, errs.String())
 	}
 	if err := <-written; err != nil {
 		t.Error(err)
 	}
-	if code := run("xqverify", []string{dir, "--trust", filepath.Join(dir, "trust.json")}, &out, &errs); code != exitUsage {
+	if code := run("xqverify", []string{dir, "--trust", filepath.Join(dir, "trust.json")}, "", &out, &errs); code != exitUsage {
 		t.Errorf("of a directory: exit %d", code)
 	}
 	if _, err := open("/dev/zero"); err == nil {

@@ -29,16 +29,17 @@ const (
 type call struct {
 	file, trust, output, lang string
 	version, fullNumbers      bool
+	chinese                   bool // zh was chosen: without a choice, only the report is in Chinese
 }
 
-// run is the program; main only hands it the process's streams.
-func run(name string, args []string, stdout, stderr io.Writer) int {
-	c, err := parse(name, args, stderr)
+// run is the program; main only hands it the process's streams and the language of the environment, or "".
+func run(name string, args []string, language string, stdout, stderr io.Writer) int {
+	c, err := parse(name, args, language, stderr)
 	if errors.Is(err, flag.ErrHelp) {
 		return exitUsage
 	}
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: %v\nusage: %s %s\n", name, err, name, synopsis)
+		fmt.Fprintf(stderr, c.text("%s: %v\nusage: %s %s\n"), name, err, name, synopsis)
 		return exitUsage
 	}
 	if c.version {
@@ -47,23 +48,24 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 	}
 	file, err := open(c.file)
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: %v\n", name, err)
+		fmt.Fprintf(stderr, "%s: %s\n", name, c.cause(err))
 		return exitUsage
 	}
 	defer file.Close()
 	trustFile, err := os.ReadFile(c.trust)
 	if err != nil {
-		fmt.Fprintf(stderr, "%s: read the trust file: %v\n", name, err)
+		fmt.Fprintf(stderr, c.text("%s: read the trust file: %s\n"), name, c.cause(err))
 		return exitUsage
 	}
+	progress := verify.ProgressAs(stderr, name+": ", c.text(verify.ProgressFormat), time.Now)
 	report, err := rejudge.CheckWith(file, file.size, trustFile, verify.Options{FullNumbers: c.fullNumbers,
-		Now: time.Now(), Progress: verify.ProgressTo(stderr, name+": ", time.Now)})
+		Now: time.Now(), Progress: progress})
 	if errors.Is(err, verify.ErrNotZip) {
-		fmt.Fprintf(stderr, "%s: %s: %v\n", name, c.file, err)
+		fmt.Fprintf(stderr, "%s: %s: %s\n", name, c.file, c.cause(err))
 		return exitUsage
 	}
 	if printErr := show(c, report, stdout); printErr != nil {
-		fmt.Fprintf(stderr, "%s: write the result: %v\n", name, printErr)
+		fmt.Fprintf(stderr, c.text("%s: write the result: %v\n"), name, printErr)
 		return exitUsage
 	}
 	if err != nil {
@@ -73,8 +75,8 @@ func run(name string, args []string, stdout, stderr io.Writer) int {
 }
 
 // parse reads the command line; flags may stand on either side of FILE.
-func parse(name string, args []string, stderr io.Writer) (call, error) {
-	var c call
+func parse(name string, args []string, language string, stderr io.Writer) (call, error) {
+	c := call{chinese: language == "zh"}
 	f := flag.NewFlagSet(name, flag.ContinueOnError)
 	f.SetOutput(io.Discard) // run reports errors
 	f.StringVar(&c.trust, "trust", "", "trust file, obtained from the sharing authority")
@@ -96,18 +98,27 @@ func parse(name string, args []string, stderr io.Writer) (call, error) {
 		}
 		files, rest = append(files, f.Arg(0)), f.Args()[1:]
 	}
+	f.Visit(func(given *flag.Flag) {
+		if given.Name == "lang" {
+			language = c.lang
+			c.chinese = language == "zh"
+		}
+	})
+	if language == "en" {
+		c.lang = language
+	}
 	switch {
 	case helpRequested:
-		printHelp(stderr, f)
+		printHelp(stderr, f, c.chinese)
 		return c, flag.ErrHelp
 	case c.version:
 		return c, nil
 	case len(files) != 1:
-		return c, fmt.Errorf("want one evidence file, got %d", len(files))
+		return c, fmt.Errorf(c.text("want one evidence file, got %d"), len(files))
 	case c.trust == "":
-		return c, errors.New("--trust is required")
+		return c, errors.New(c.text("--trust is required"))
 	case c.output != "text" && c.output != "json":
-		return c, fmt.Errorf("-o %q: want text or json", c.output)
+		return c, fmt.Errorf(c.text("-o %q: want text or json"), c.output)
 	case c.lang != "zh" && c.lang != "en":
 		return c, fmt.Errorf("--lang %q: want zh or en", c.lang)
 	}

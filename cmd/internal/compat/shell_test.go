@@ -31,7 +31,9 @@ func (s shell) command(line string) *exec.Cmd {
 		args[i] = strings.ReplaceAll(arg, literalSpace, " ")
 	}
 	cmd := exec.CommandContext(s.t.Context(), filepath.Join(s.version.bin(), args[0]), args[1:]...)
-	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), s.env...)
+	cmd.Dir = s.dir
+	cmd.Env = append(os.Environ(), "XINQIAO_CONFIG=", "XINQIAO_LANG=") // not the developer's
+	cmd.Env = append(cmd.Env, s.env...)
 	return cmd
 }
 

@@ -34,7 +34,7 @@ func OfficerSigning(statement cli.APICommand, domain string) *cobra.Command {
 	}
 	statement.Print = func(cmd *cobra.Command, response []byte) error {
 		if officer == "" || keyFile == "" {
-			return cli.Usagef(cmd, "--officer and --key are required")
+			return cli.Usagef(cmd, "--officer and --private-key are required")
 		}
 		value, err := signStatement(cmd, response, domain, keyFile)
 		if err != nil {
@@ -46,7 +46,7 @@ func OfficerSigning(statement cli.APICommand, domain string) *cobra.Command {
 	}
 	cmd := statement.Command()
 	cmd.Flags().StringVar(&officer, "officer", "", "roster ID of the signing `operator`")
-	cmd.Flags().StringVar(&keyFile, "key", "", "`file` with the officer's SM2 private key, PEM")
+	cmd.Flags().StringVar(&keyFile, "private-key", "", "`file` with the officer's SM2 private key, PEM")
 	return cmd
 }
 

@@ -108,7 +108,7 @@ func Send(cmd *cobra.Command, c *client.Client, key string, questions []Request,
 }
 
 func withRetryHint(err error, failed, temporary int) error {
-	const retry = "rerun with the same --key; no request is repeated"
+	const retry = "rerun with the same --idempotency-key; no request is repeated"
 	const final = `retrying does not help: "error" in the output gives the cause and the fix`
 	switch temporary {
 	case failed:

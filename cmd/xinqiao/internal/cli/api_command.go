@@ -84,7 +84,7 @@ func (e APICommand) Command() *cobra.Command {
 		if e.Finish != nil {
 			ctx, cancel := context.WithTimeout(cmd.Context(), max(ResponseTimeout, e.FinishWithin))
 			defer cancel()
-			if err := e.Finish(ctx, c, form); err != nil {
+			if err := e.Finish(ctx, NoticeClient(cmd, c), form); err != nil {
 				return e.explain(err)
 			}
 		}

@@ -124,6 +124,14 @@ func Client(cmd *cobra.Command) (*client.Client, error) {
 	return c.In(language), nil
 }
 
+// NoticePath is the API call whose language is that of a citizen's notice.
+const NoticePath = "/api/v1/authorities/notice"
+
+// NoticeClient returns c for calls that fetch a citizen's notice or a text to sign.
+func NoticeClient(cmd *cobra.Command, c *client.Client) *client.Client {
+	return c.In(string(LocaleOf(cmd).Notice()))
+}
+
 // ReadWebKeyPair reads a TLS certificate and its private key.
 func ReadWebKeyPair(certPath, keyPath string) (tls.Certificate, error) {
 	certFile, certErr := fileio.ReadSmall(certPath)

@@ -15,10 +15,11 @@ import (
 	"xinqiao/exchange/source"
 )
 
-// Locale is the value of --lang. Without the flag, the program's own texts are in English, and content
+// Locale is the value of --lang. Without the flag or a default, the program's own texts are in English, and content
 // (node responses, rule explanations, diagnoses and the demo) is in Chinese.
 type Locale struct {
 	code       string
+	flag       string // code, if it is from the command line
 	catalogues fs.FS
 	messages   lang.Catalogue // loaded for --lang zh only
 }
@@ -37,7 +38,7 @@ func LocaleOf(cmd *cobra.Command) *Locale {
 	return new(Locale)
 }
 
-// String returns zh or en, or "" without the flag.
+// String returns zh or en, or "" if no language is selected.
 func (l *Locale) String() string { return l.code }
 
 // Type implements pflag.Value.
@@ -48,7 +49,15 @@ func (l *Locale) Set(code string) error {
 	if code != "zh" && code != "en" {
 		return errors.New("want zh or en")
 	}
-	if l.code, l.messages = code, (lang.Catalogue{}); code == "en" {
+	l.flag = code
+	return l.Default(code)
+}
+
+// Default selects zh, en or "" for the output, as the environment does. It does not change a citizen's notice.
+func (l *Locale) Default(code string) error {
+	l.code = code
+	l.messages = lang.Catalogue{}
+	if code != "zh" {
 		return nil
 	}
 	var err error
@@ -67,6 +76,10 @@ func (l *Locale) Set(code string) error {
 
 // Content returns the language of node responses, rule explanations, diagnoses and the demo.
 func (l *Locale) Content() lang.Language { return lang.Of(l.code) }
+
+// Notice returns the language of a citizen's notice. A consent refers to that text, so the officer's environment
+// must not change it.
+func (l *Locale) Notice() lang.Language { return lang.Of(l.flag) }
 
 // Text translates a fixed text or a format string. Without a translation it stays in English.
 func (l *Locale) Text(english string) string { return cmp.Or(l.messages[english].ZH, english) }

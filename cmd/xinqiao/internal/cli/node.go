@@ -83,8 +83,13 @@ func OptionalNodeFlags(cmd *cobra.Command) {
 // ConfigPath returns the value of --config.
 func ConfigPath(cmd *cobra.Command) string { return Flag(cmd, "config") }
 
-// LoadConfig reads the file that --config names.
-func LoadConfig(cmd *cobra.Command) (node.Config, error) { return LoadNode(ConfigPath(cmd)) }
+// LoadConfig reads the file that --config or its default names.
+func LoadConfig(cmd *cobra.Command) (node.Config, error) {
+	if err := RequireConfig(cmd); err != nil {
+		return node.Config{}, err
+	}
+	return LoadNode(ConfigPath(cmd))
+}
 
 // Call runs an admin operation on the node that --config names.
 func Call[In, Out any](cmd *cobra.Command, op admin.Operation[In, Out], in In) (out Out, err error) {

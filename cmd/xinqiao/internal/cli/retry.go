@@ -71,6 +71,9 @@ func Send(cmd *cobra.Command, c *client.Client, method, path, key string, body [
 	err error) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), RetryTimeout)
 	defer cancel()
+	if strings.HasPrefix(path, NoticePath) {
+		c = NoticeClient(cmd, c)
+	}
 	progress := NewRetryProgress(cmd)
 	defer progress.Stop()
 	return progress.Send(ctx, c, method, path, key, body)

@@ -69,9 +69,17 @@ func UsageArgs(check cobra.PositionalArgs) cobra.PositionalArgs {
 	}
 }
 
-// UsageFlags returns a usage error for missing or conflicting flags. It runs before cobra's own checks, whose errors
-// have no type, and keeps their order.
+// oneRequired is cobra's annotation of flags of which one must be given.
+const oneRequired = "cobra_annotation_one_required"
+
+// UsageFlags gives a required --config its default, and returns a usage error for missing or conflicting flags. It runs
+// before cobra's own checks, whose errors have no type, and keeps their order.
 func UsageFlags(cmd *cobra.Command, _ []string) error {
+	if needsConfig(cmd) {
+		if err := defaultConfig(cmd); err != nil {
+			return err
+		}
+	}
 	err := cmp.Or(cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups())
 	if err == nil {
 		return nil
@@ -86,7 +94,7 @@ func UsageFlags(cmd *cobra.Command, _ []string) error {
 		if f.Annotations[cobra.BashCompOneRequiredFlag] != nil {
 			missing = append(missing, strconv.Quote(f.Name))
 		}
-		choices = append(choices, f.Annotations["cobra_annotation_one_required"]...)
+		choices = append(choices, f.Annotations[oneRequired]...)
 		incomplete = incomplete || slices.ContainsFunc(f.Annotations["cobra_annotation_required_if_others_set"], anySet)
 	})
 	if choices = slices.DeleteFunc(choices, anySet); missing != nil {
@@ -94,6 +102,9 @@ func UsageFlags(cmd *cobra.Command, _ []string) error {
 	} else if len(choices) > 0 && !incomplete {
 		names := strings.Fields(slices.Min(choices))
 		err = Errorf("--%s or --%s is required", names[0], strings.Join(names[1:], " or --"))
+	}
+	if needsConfig(cmd) && !cmd.Flags().Changed("config") {
+		err = withConfigHint(cmd, err)
 	}
 	return UsageError(cmd, err)
 }

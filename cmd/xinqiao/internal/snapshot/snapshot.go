@@ -49,22 +49,6 @@ func Department(cmd *cobra.Command, name string) (governance.Standing, governanc
 	return s, s.Member(dept), err
 }
 
-// RequireConfig refuses flags that no command takes.
-func RequireConfig(cmd *cobra.Command) error {
-	if cli.ConfigPath(cmd) == "" {
-		return cli.Usagef(cmd, "--config is required")
-	}
-	return nil
-}
-
-// LoadRequiredConfig returns the node's configuration.
-func LoadRequiredConfig(cmd *cobra.Command) (node.Config, error) {
-	if err := RequireConfig(cmd); err != nil {
-		return node.Config{}, err
-	}
-	return cli.LoadNode(cli.ConfigPath(cmd))
-}
-
 // Permits reads the rules in dir, or the configured ones if dir is empty, and lists what they permit today.
 func Permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
 	err error) {
@@ -77,7 +61,7 @@ func Permits(cfg node.Config, dir string, s governance.Standing) (book governanc
 
 // LoadWithRules returns the configuration and the newest that is known here of the ledger.
 func LoadWithRules(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
-	if cfg, err = LoadRequiredConfig(cmd); err == nil {
+	if cfg, err = cli.LoadConfig(cmd); err == nil {
 		s, err = Rules(cmd, cfg)
 	}
 	return cfg, s, err

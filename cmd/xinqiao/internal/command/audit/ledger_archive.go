@@ -72,7 +72,8 @@ func verifyArchive(cmd *cobra.Command, dir, trustFile string) error {
 	if err != nil {
 		return err
 	}
-	r, err := archive.Verify(cmd.Context(), dir, trust, verify.ProgressTo(cmd.ErrOrStderr(), "", time.Now))
+	progress := verify.ProgressAs(cmd.ErrOrStderr(), "", cli.LocaleOf(cmd).Text("%d of %d entries, %s to go\n"), time.Now)
+	r, err := archive.Verify(cmd.Context(), dir, trust, progress)
 	if err != nil {
 		return cli.Advise(err, cli.On(archive.ErrDamaged, cli.ExitUnverified,
 			"preserve the directory, and verify another copy or another department's archive"))

@@ -54,7 +54,7 @@ func nameNotice(ctx context.Context, c *client.Client, form map[string]any) erro
 	if err != nil {
 		return err
 	}
-	answer, _, err := c.Send(ctx, http.MethodPost, "/api/v1/authorities/notice", client.NewKey(), body)
+	answer, _, err := c.Send(ctx, http.MethodPost, cli.NoticePath, client.NewKey(), body)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func consentOperations() []*cobra.Command {
 --form also accepts a complete consent, in the format of xinqiao consent give.` + apiform.SubjectHelp,
 			Example: `  xinqiao consent notice --provider minzheng --subject-file - --matter 000725001000 --case ZJ-1 --purpose housing-eligibility \
     --view civil/marriage-record:marital_status --lang en`,
-			Method: http.MethodPost, Path: "/api/v1/authorities/notice", Text: "text",
+			Method: http.MethodPost, Path: cli.NoticePath, Text: "text",
 			Fields: append(apiform.ScopeFields("30d", "1"), template, apiform.PeriodicField()),
 			Finish: func(_ context.Context, _ *client.Client, form map[string]any) error {
 				maps.DeleteFunc(form, func(name string, _ any) bool { return !slices.Contains(noticed(), name) })

@@ -31,8 +31,8 @@ func newBlockCommand() *cobra.Command {
 		Method: http.MethodGet, Path: "/api/v1/blocks",
 		Fields: []cli.Field{apiform.CursorField(), apiform.LimitField()}}
 	sign := cli.APICommand{Use: "sign ID", Short: "Sign the lifting of a block with an officer's key",
-		Example: `  xinqiao block sign ID --document ruling.pdf --officer op-1 --key op-1.key > first.json
-  xinqiao block sign ID --form first.json --officer op-2 --key op-2.key > signed.json`,
+		Example: `  xinqiao block sign ID --document ruling.pdf --officer op-1 --private-key op-1.key > first.json
+  xinqiao block sign ID --form first.json --officer op-2 --private-key op-2.key > signed.json`,
 		Method: http.MethodPost, Path: "/api/v1/blocks/{id}/statement", Fields: []cli.Field{document}}
 	lift := cli.APICommand{Use: "lift ID", Short: "Lift a block on two officers' signatures",
 		Example: "  xinqiao block lift ID --form signed.json",

@@ -26,12 +26,12 @@ func newCaseSign() *cobra.Command {
 		Long: `Sign the requests of a draft, of the step given with --step, or else those that can be retried. The requests
 are listed on standard error. Within an hour, pass the output as --signature to case submit, report or update, with
 the same --operator and --supervisor.`,
-		Example: "  xinqiao case sign ID --operator op-1 --key op-1.key > op-1.json",
+		Example: "  xinqiao case sign ID --operator op-1 --private-key op-1.key > op-1.json",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			by := cmp.Or(by, operator)
 			if keyFile == "" || operator == "" || by != operator && by != supervisor {
-				return cli.Usagef(cmd, "--key and --operator are required, and --by is the operator or supervisor")
+				return cli.Usagef(cmd, "--private-key and --operator are required, and --by is the operator or supervisor")
 			}
 			key, err := fileio.ReadPrivateKey(cmd, keyFile)
 			if err != nil {
@@ -52,7 +52,7 @@ the same --operator and --supervisor.`,
 			}
 			return cli.PrintJSON(cmd.OutOrStdout(), signature)
 		}}, cli.APIFlags)
-	cmd.Flags().StringVar(&keyFile, "key", "", "`file` with the signer's SM2 private key, PEM")
+	cmd.Flags().StringVar(&keyFile, "private-key", "", "`file` with the signer's SM2 private key, PEM")
 	cmd.Flags().StringVar(&step, "step", "", "`id` of the step to accept")
 	cmd.Flags().StringVar(&operator, "operator", "", operatorField().Usage)
 	cmd.Flags().StringVar(&supervisor, "supervisor", "", supervisorField().Usage)

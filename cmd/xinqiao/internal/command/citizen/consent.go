@@ -31,11 +31,11 @@ func newConsentCommand() *cobra.Command {
 		Long: `Manage consents (同意). At a service counter, use notice to inform the person and register to record
 their consent. Use list, narrow and withdraw to manage it later.
 
-A person or organisation with an SM2 key file can use give and withdraw --key directly. For keys
+A person or organisation with an SM2 key file can use give and withdraw --private-key directly. For keys
 on a hardware token or mobile shield, see xinqiao manual privacy/citizen-keys.`,
 	}, cli.APIFlags)
 	cmd.AddCommand(consentOperations()...)
-	cmd.PersistentFlags().StringVar(&f.key, "key", "", "the subject's SM2 private key, PEM")
+	cmd.PersistentFlags().StringVar(&f.key, "private-key", "", "the subject's SM2 private key, PEM")
 	cmd.PersistentFlags().StringVar(&f.certificate, "certificate", "",
 		"the subject's certificate chain, root last, PEM")
 	return cli.Parent(cmd, newConsentList(), newConsentGive(f), newConsentWithdraw(f))
@@ -55,7 +55,7 @@ type ownSignature struct {
 
 func (f *ownPen) sign(cmd *cobra.Command, nonce string, statement []byte) (ownSignature, error) {
 	if f.key == "" || f.certificate == "" {
-		return ownSignature{}, cli.Usagef(cmd, "--key and --certificate are required")
+		return ownSignature{}, cli.Usagef(cmd, "--private-key and --certificate are required")
 	}
 	key, err := fileio.ReadPrivateKey(cmd, f.key)
 	if err != nil {
@@ -94,7 +94,7 @@ func newConsentGive(f *ownPen) *cobra.Command {
 		Long: `Sign the consent in FILE (- for standard input) and register it at the requester's node. FILE is
 the body of POST /api/v1/authorities with the channel "subject_key"; review it before signing. The
 output includes the consent's status and the nonce needed to withdraw it.`,
-		Example: "  xinqiao consent give consent.json --key company.key --certificate company.pem",
+		Example: "  xinqiao consent give consent.json --private-key company.key --certificate company.pem",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := fileio.ReadText(cmd, args[0], cli.MaxBody)
@@ -140,10 +140,10 @@ func newConsentWithdraw(f *ownPen) *cobra.Command {
 		Long: `Withdraw a consent. After the command returns, no more data is released under it.
 
 At a service counter of the department that registered it, find the ID with xinqiao consent list
-and name the witness with --officer, who is recorded. With --key, --ledger and --nonce, the signer
+and name the witness with --officer, who is recorded. With --private-key, --ledger and --nonce, the signer
 can withdraw it at the requester's or the holder's node, even if their certificate has expired.`,
 		Example: `  xinqiao consent withdraw 0123456789abcdef0123456789abcdef --officer op-0417
-  xinqiao consent withdraw 0123456789abcdef0123456789abcdef --ledger example.gov.cn/ledger --nonce 89abcdef0123456789abcdef01234567 --key company.key --certificate company.pem`,
+  xinqiao consent withdraw 0123456789abcdef0123456789abcdef --ledger example.gov.cn/ledger --nonce 89abcdef0123456789abcdef01234567 --private-key company.key --certificate company.pem`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			said := map[string]any{"reason": reason}

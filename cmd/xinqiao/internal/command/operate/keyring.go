@@ -178,11 +178,11 @@ func newKeyringRetire() *cobra.Command {
 	var f keystore.Flags
 	var name string
 	cmd := keystore.DeviceCommand(&cobra.Command{
-		Use:   "retire --keyring FILE --key KEY",
+		Use:   "retire --keyring FILE --key-id KEY",
 		Short: "Destroy a private key that is no longer needed",
 		Long: `Permanently destroy a private signing or encryption key. Data encrypted to it can no longer be
 decrypted. Give the full key ID from xinqiao keyring show. Existing backups still contain the key.`,
-		Example: "  xinqiao keyring retire --keyring minzheng/keys.xq --key 0123456789abcdef0123456789abcdef",
+		Example: "  xinqiao keyring retire --keyring minzheng/keys.xq --key-id 0123456789abcdef0123456789abcdef",
 	}, &f)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		k, err := f.Open(gm.Emmansun())
@@ -202,7 +202,7 @@ decrypted. Give the full key ID from xinqiao keyring show. Existing backups stil
 		return cli.ShowJSON(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
 	}
 	cli.OutputFlag(cmd)
-	cli.RequiredString(cmd, &name, "key", "key ID, all 32 digits")
+	cli.RequiredString(cmd, &name, "key-id", "key ID, all 32 digits")
 	return cmd
 }
 

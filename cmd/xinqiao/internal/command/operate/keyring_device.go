@@ -130,12 +130,12 @@ PIN file.`,
 func newDeviceUnbind() *cobra.Command {
 	var file, id string
 	cmd := cli.New(&cobra.Command{
-		Use:   "unbind --device FILE --key KEY",
+		Use:   "unbind --device FILE --key-id KEY",
 		Short: "Remove a pair of keys from a device file",
 		Long: `Stop using the signing and encryption keys of one index. Give the ID of either key from xinqiao
 keyring show. Data encrypted to them cannot be decrypted until they are bound again. The keys stay
 in the device.`,
-		Example: "  xinqiao keyring device unbind --device device.json --key 0123456789abcdef0123456789abcdef",
+		Example: "  xinqiao keyring device unbind --device device.json --key-id 0123456789abcdef0123456789abcdef",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			slot, err := keyring.SDF{Engine: gm.Emmansun()}.Unbind(file, id)
 			if errors.Is(err, keyring.ErrLast) {
@@ -149,7 +149,7 @@ in the device.`,
 		},
 	}, cli.OutputFlag)
 	cli.RequiredString(cmd, &file, "device", "device file")
-	cli.RequiredString(cmd, &id, "key", "key ID, all 32 digits")
+	cli.RequiredString(cmd, &id, "key-id", "key ID, all 32 digits")
 	return cmd
 }
 

@@ -46,7 +46,7 @@ After an interruption, the node cannot start until you rerun the restore.
 --try tests the backup beside the data directory without affecting the node, which may be running.
 It reports the time taken and the data missing from the backup, then removes the copy.`,
 		Example: `  xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --verify && systemctl start xinqiao
-  xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --key offline.key \
+  xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --private-key offline.key \
     --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao restore --config /etc/xinqiao/node.yaml --in minzheng.xqb --try`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -80,13 +80,13 @@ It reports the time taken and the data missing from the backup, then removes the
 	cli.RequiredString(cmd, &in, "in", "backup file")
 	cmd.Flags().StringVar(&req.GenesisSM3, "genesis-sm3", "",
 		"confirmed SM3 hash of genesis.json; required if that file is lost")
-	cmd.Flags().StringVar(&key, "key", "", "decrypt with this private key (PEM) instead of the configured keyring")
+	cmd.Flags().StringVar(&key, "private-key", "", "decrypt with this private key (PEM) instead of the configured keyring")
 	cmd.Flags().StringVar(&ring.Keyring, "keyring", "", "decrypt with this keyring instead of the configured one")
 	cmd.Flags().StringVar(&ring.PassphraseFile, "passphrase-file", "",
 		"file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
 	cmd.Flags().BoolVar(&req.Verify, "verify", false, "verify every signature and read back the written data")
 	cmd.Flags().BoolVar(&try, "try", false, "test the restore without changing the node")
-	cmd.MarkFlagsMutuallyExclusive("key", "keyring")
+	cmd.MarkFlagsMutuallyExclusive("private-key", "keyring")
 	return cmd
 }
 
@@ -169,7 +169,7 @@ func restoreError(err error) error {
 			"stop the node, move the directory's contents away without deleting them, and retry"),
 		cli.On(node.ErrRestoring, cli.ExitFailed, "wait for the other process, or stop it"),
 		cli.On(node.ErrBackupKey, cli.ExitFailed,
-			"set --key or --keyring to the department's key at backup time, or to a key given with backup --to"),
+			"set --private-key or --keyring to the department's key at backup time, or to a key given with backup --to"),
 		cli.On(node.ErrOlderKeys, cli.ExitFailed,
 			"copy the current keyring and certificates to their configured paths and retry; "+
 				"see xinqiao manual operate/backup"),

@@ -88,7 +88,7 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 
 func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 	t := &trial.Trial{Dir: filepath.Join(filepath.Dir(r.ConfigPath), "..")}
-	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	cfg, err := cli.LoadConfig(cmd)
 	if err != nil {
 		return err
 	}

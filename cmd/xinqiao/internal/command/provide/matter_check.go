@@ -41,8 +41,10 @@ holder would deny a need.`,
   xinqiao matter check --config node.yaml --drafts requests`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, paths []string) error {
-			if cli.ConfigPath(cmd) == "" && (len(paths) == 0 || drafts != "") {
-				return cli.Usagef(cmd, "--config is required")
+			if len(paths) == 0 || drafts != "" {
+				if err := cli.RequireConfig(cmd); err != nil {
+					return err
+				}
 			}
 			texts, err := readMatterFiles(cmd, paths)
 			if err != nil {
@@ -82,7 +84,7 @@ func checkMatterForms(cmd *cobra.Command, texts map[string][]byte) error {
 }
 
 func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) error {
-	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	cfg, err := cli.LoadConfig(cmd)
 	if err == nil && len(texts) == 0 {
 		texts, err = readSignableMatters(cmd, cfg)
 	}

@@ -10,14 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/matter"
 )
 
 func listMatters(cmd *cobra.Command) ([]matter.Definition, error) {
-	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	cfg, err := cli.LoadConfig(cmd)
 	if err != nil {
 		return nil, err
 	}

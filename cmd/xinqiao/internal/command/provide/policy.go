@@ -92,15 +92,12 @@ matters that the rules would break. The exit code is 1 if a check fails.`,
 
 func newPolicyExplain() *cobra.Command {
 	return &cobra.Command{
-		Use:   "explain --config FILE [RULE | CODE]",
+		Use:   "explain (CODE | --config FILE [RULE])",
 		Short: "Explain a rule or a denial code in plain language",
 		Example: `  xinqiao policy explain --config node.yaml --lang en
-  xinqiao policy explain --config node.yaml XQ-DENY-NO-RULE`,
+  xinqiao policy explain XQ-DENY-NO-RULE`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := snapshot.RequireConfig(cmd); err != nil {
-				return err
-			}
 			what := cli.First(args)
 			language := string(cli.LocaleOf(cmd).Content())
 			if text, article, remedy := policy.Explain(law.CN(), exchange.Code(strings.ToUpper(what)),
@@ -109,6 +106,9 @@ func newPolicyExplain() *cobra.Command {
 					"remedy": remedy}, func(w io.Writer) {
 					fmt.Fprintln(w, strings.Join(slices.DeleteFunc([]string{text, article, remedy}, func(s string) bool { return s == "" }), "\n"))
 				})
+			}
+			if strings.HasPrefix(strings.ToUpper(what), "XQ-DENY-") && cli.ConfigPath(cmd) == "" {
+				return cli.Errorf("%q is not a denial code", what)
 			}
 			book, _, err := readRules(cmd, "")
 			if err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
@@ -31,9 +30,6 @@ Decisions that cannot be re-evaluated are counted by reason.`,
 		Example: "  xinqiao policy replay --config node.yaml --days 30 drafts/",
 		Args:    cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := snapshot.RequireConfig(cmd); err != nil {
-				return err
-			}
 			if days < 1 {
 				return cli.Usagef(cmd, "--days %d: want one day or more", days)
 			}

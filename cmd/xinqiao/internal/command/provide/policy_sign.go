@@ -28,7 +28,7 @@ func newPolicyStanding() *cobra.Command {
 		Use:     "standing --config FILE",
 		Short:   "Export a snapshot for signing rules offline",
 		Example: "  xinqiao policy standing --config node.yaml > standing.json",
-		RunE: cli.With(snapshot.LoadRequiredConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
+		RunE: cli.With(cli.LoadConfig, func(cmd *cobra.Command, cfg node.Config, _ []string) error {
 			b, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true})
 			if err != nil {
 				return err
@@ -53,7 +53,7 @@ restart or interrupted exchanges. Rejected rules change nothing.`,
 
 // publishSigned has the node put in force what was signed by xinqiao WHAT sign.
 func publishSigned(cmd *cobra.Command, what string, op admin.Operation[admin.None, []admin.Published]) error {
-	cfg, err := snapshot.LoadRequiredConfig(cmd)
+	cfg, err := cli.LoadConfig(cmd)
 	if err != nil {
 		return err
 	}

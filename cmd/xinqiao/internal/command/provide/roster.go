@@ -165,14 +165,14 @@ type suspending struct {
 func newRosterSuspend() *cobra.Command {
 	var f suspending
 	cmd := cli.New(&cobra.Command{
-		Use:   "suspend {--config FILE | --node URL --ca FILE --keyring FILE} [--key FILE] [--unit NAME] [OPERATOR …]",
+		Use:   "suspend {--config FILE | --node URL --ca FILE --keyring FILE} [--public-key FILE] [--unit NAME] [OPERATOR …]",
 		Short: "Suspend operators by name, unit or key",
 		Long: `Suspend operators by name, unit (单位) or compromised key. One person can do this: the node's
 operator locally, or any department administrator remotely with a personal key (xinqiao admin).
 After the command returns, every node denies their requests. They stay suspended until two
 administrators reinstate them (xinqiao roster sign --reinstate).`,
 		Example: `  xinqiao roster suspend --node https://10.1.0.5:8443 --ca web-ca.pem --keyring audit.xq op-0417
-  xinqiao roster suspend --config node.yaml --key op-0417.pub
+  xinqiao roster suspend --config node.yaml --public-key op-0417.pub
   xinqiao roster suspend --config node.yaml --unit 城关镇便民服务中心`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -181,7 +181,7 @@ administrators reinstate them (xinqiao roster sign --reinstate).`,
 				return err
 			}
 			if len(args) == 0 && f.key == "" && f.unit == "" {
-				return cli.Usagef(cmd, "specify an operator, --unit or --key")
+				return cli.Usagef(cmd, "specify an operator, --unit or --public-key")
 			}
 			gone, err := f.suspend(cmd, who)
 			if err != nil {
@@ -199,7 +199,7 @@ administrators reinstate them (xinqiao roster sign --reinstate).`,
 			})
 		},
 	}, cli.OptionalNodeFlags, f.afar.Add, f.afar.Flags.Add)
-	cmd.Flags().StringVar(&f.key, "key", "", "suspend every operator with this public key, PEM")
+	cmd.Flags().StringVar(&f.key, "public-key", "", "suspend every operator with this public key, PEM")
 	cmd.Flags().StringVar(&f.unit, "unit", "", "suspend every operator in this unit")
 	return cmd
 }
@@ -221,7 +221,7 @@ func (f *suspending) whom(names []string) (who admin.Suspension, err error) {
 func (f *suspending) suspend(cmd *cobra.Command, who admin.Suspension) (gone []exchange.Operator, err error) {
 	const names = "use the names under operators in node.yaml; xinqiao roster sign shows the roster"
 	switch {
-	case (cli.ConfigPath(cmd) == "") == (f.afar.Keyring == ""):
+	case f.afar.Keyring == "" && cli.RequireConfig(cmd) != nil, f.afar.Keyring != "" && cli.ConfigPath(cmd) != "":
 		return nil, cli.Usagef(cmd, "use --config on the node, or --keyring with your personal key remotely")
 	case cli.ConfigPath(cmd) != "":
 		if gone, err = cli.Call(cmd, admin.Suspend(), who); err != nil {

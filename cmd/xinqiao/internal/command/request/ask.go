@@ -29,13 +29,13 @@ the cell in that column, and an empty cell gives no value. With --duty, a statut
 registered for each request; that file contains statutes and notAfter, as for POST /api/v1/duties.
 To learn which of many people are in a register, use xinqiao match instead.
 
-Temporary errors are retried for two minutes. After an interruption, rerun with the same --key and
+Temporary errors are retried for two minutes. After an interruption, rerun with the same --idempotency-key and
 file: stored responses are returned and no request is repeated. An edited request counts as new.
 
 The exit code is 4 if some requests were denied, and 1 if some failed.`,
 		Example: `  xinqiao ask question.json
-  xinqiao ask --key housing-2026-12 applicants.ndjson > answers.ndjson
-  xinqiao ask --key housing-2026-12 question.json --table applicants.csv --duty duty.json > answers.ndjson`,
+  xinqiao ask --idempotency-key housing-2026-12 applicants.ndjson > answers.ndjson
+  xinqiao ask --idempotency-key housing-2026-12 question.json --table applicants.csv --duty duty.json > answers.ndjson`,
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if atOnce < 1 || atOnce > 64 {
@@ -78,7 +78,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			return askbatch.Send(cmd, c, key, questions, atOnce)
 		},
 	}, cli.APIFlags)
-	cmd.Flags().StringVar(&key, "key", "", "idempotency key of the batch; reuse it to resume")
+	cmd.Flags().StringVar(&key, "idempotency-key", "", "idempotency key of the batch; reuse it to resume")
 	cmd.Flags().StringVar(&table, "table", "", "CSV or .xlsx file with one row per request")
 	cmd.Flags().StringVar(&duty, "duty", "", "file with the statutory duty to register for each request")
 	cmd.Flags().StringArrayVar(&paramFlags, "param", nil,

@@ -80,7 +80,7 @@ The exit code is 4 if the exchange is denied.`,
 	cmd.Flags().StringVar(&in, "in", "", "JSON request body file, or - for standard input")
 	cmd.Flags().BoolVar(&later, "later", false,
 		"do not wait for a delayed response; the node retries in the background")
-	cmd.Flags().StringVar(&key, "key", "", "idempotency key; reuse it when retrying (default: generated)")
+	cmd.Flags().StringVar(&key, "idempotency-key", "", "idempotency key; reuse it when retrying (default: generated)")
 	cmd.Flags().StringVar(&get, "get", "", "print only this field of the response; strings are unquoted")
 	return cmd
 }

@@ -16,8 +16,8 @@ func newCourtOrderCommand() *cobra.Command {
 The second officer passes that output as --form. It names the person, so keep it private.`,
 		Example: `  xinqiao court-order sign --provider minzheng --subject-file who --matter 000725001000 --case ZX-1 \
     --purpose enforcement --view civil/marriage-record:marital_status --number '(2027)京0105执1号' \
-    --document order.pdf --officer op-1 --key op-1.key > first.json
-  xinqiao court-order sign --form first.json --officer op-2 --key op-2.key > signed.json`,
+    --document order.pdf --officer op-1 --private-key op-1.key > first.json
+  xinqiao court-order sign --form first.json --officer op-2 --private-key op-2.key > signed.json`,
 		Method: http.MethodPost, Path: "/api/v1/court-orders/statement",
 		Fields: append(apiform.ScopeFields("30d", "1"), apiform.DocumentField(),
 			apiform.TextField("number", "the order's `number`, which the person sees"))}

@@ -29,7 +29,7 @@ func newMatchSign() *cobra.Command {
 		Use:   "sign ID|FILE --by OPERATOR",
 		Short: "Sign a match as its operator or supervisor",
 		Long: `Show what you sign, and sign it with your key on the roster: the key file of the signer page
-(--keyring) or a PEM key (--key). The signature is valid for an hour.
+(--keyring) or a PEM key (--private-key). The signature is valid for an hour.
 
 On a computer without access to the node, give a file from xinqiao match show ID -o json.`,
 		Example: "  xinqiao match sign " + exampleMatch + " --by op-0417 --keyring op-0417.xq --out op.sig",
@@ -37,7 +37,7 @@ On a computer without access to the node, give a file from xinqiao match show ID
 		RunE:    s.run,
 	}, cli.APIFlags, s.keyring.AddSigner)
 	cli.RequiredString(cmd, (*string)(&s.by), "by", "your `ID` on the roster")
-	cmd.Flags().StringVar(&s.key, "key", "", "PEM `file` with your SM2 private key, instead of --keyring")
+	cmd.Flags().StringVar(&s.key, "private-key", "", "PEM `file` with your SM2 private key, instead of --keyring")
 	cmd.Flags().StringVar(&s.out, "out", "", "write the signature for xinqiao match run to this `file`")
 	return cmd
 }
@@ -45,7 +45,7 @@ On a computer without access to the node, give a file from xinqiao match show ID
 func (s *matchSigner) run(cmd *cobra.Command, args []string) error {
 	preview := s.key == "" && s.keyring.Keyring == ""
 	if preview != (s.out == "") || s.key != "" && s.keyring.Keyring != "" {
-		return cli.Usagef(cmd, "to sign, give --out and either --keyring or --key")
+		return cli.Usagef(cmd, "to sign, give --out and either --keyring or --private-key")
 	}
 	m, err := readMatch(cmd, args[0])
 	if err != nil {

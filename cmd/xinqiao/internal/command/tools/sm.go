@@ -85,9 +85,9 @@ owner. Existing files are never overwritten.`,
 func newSMSign() *cobra.Command {
 	var keyPath, in, out string
 	cmd := &cobra.Command{
-		Use:     "sign --key KEY --in FILE --out SIG",
+		Use:     "sign --private-key KEY --in FILE --out SIG",
 		Short:   "Sign a file with an SM2 key",
-		Example: "  xinqiao sm sign --key key.pem --in report.pdf --out report.sig",
+		Example: "  xinqiao sm sign --private-key key.pem --in report.pdf --out report.sig",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := fileio.ReadPrivateKey(cmd, keyPath)
 			if err != nil {
@@ -104,7 +104,7 @@ func newSMSign() *cobra.Command {
 			return fileio.WriteOutput(cmd, out, 0o644, durable.Bytes(sig.ASN1()))
 		},
 	}
-	cli.RequiredString(cmd, &keyPath, "key", "private key (PEM, DER, base64 or hex)")
+	cli.RequiredString(cmd, &keyPath, "private-key", "private key (PEM, DER, base64 or hex)")
 	cli.RequiredString(cmd, &in, "in", "file to sign")
 	cli.RequiredString(cmd, &out, "out", "write the signature (DER) to this file")
 	return cmd
@@ -113,9 +113,9 @@ func newSMSign() *cobra.Command {
 func newSMVerify() *cobra.Command {
 	var keyPath, in, sigPath string
 	cmd := &cobra.Command{
-		Use:     "verify --key PUB --in FILE --sig SIG",
+		Use:     "verify --public-key PUB --in FILE --sig SIG",
 		Short:   "Verify an SM2 signature with both engines (exit 3 if invalid)",
-		Example: "  xinqiao sm verify --key pub.pem --in report.pdf --sig report.sig",
+		Example: "  xinqiao sm verify --public-key pub.pem --in report.pdf --sig report.sig",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := fileio.ReadPublicKey(cmd, keyPath)
 			if err != nil {
@@ -145,7 +145,7 @@ func newSMVerify() *cobra.Command {
 				errors.New("signature not valid: the file, key or signer ID (1234567812345678) does not match"))
 		},
 	}
-	cli.RequiredString(cmd, &keyPath, "key", "public key (PEM, DER, base64 or hex)")
+	cli.RequiredString(cmd, &keyPath, "public-key", "public key (PEM, DER, base64 or hex)")
 	cli.RequiredString(cmd, &in, "in", "file that was signed")
 	cli.RequiredString(cmd, &sigPath, "sig", "signature: DER or raw r and s, as binary, base64 or hex")
 	return cmd
@@ -211,12 +211,12 @@ func unseal(to io.Writer, from io.Reader, key *gm.PrivateKey, context []byte) er
 func newSMOpen() *cobra.Command {
 	var keyPath, in, out, context string
 	cmd := &cobra.Command{
-		Use:   "open --key KEY --in SEALED --out FILE",
+		Use:   "open --private-key KEY --in SEALED --out FILE",
 		Short: "Decrypt a file (exit 3 if authentication fails)",
 		Long: `Decrypt a file from xinqiao sm seal. The output file appears only after all of it is
 authenticated. With --out -, authenticated chunks are streamed, and only exit code 0 means that
 the output is complete.`,
-		Example: "  xinqiao sm open --key key.pem --in report.sealed --out report.pdf",
+		Example: "  xinqiao sm open --private-key key.pem --in report.sealed --out report.pdf",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			key, err := fileio.ReadPrivateKey(cmd, keyPath)
 			if err != nil {
@@ -239,7 +239,7 @@ the output is complete.`,
 			return nil
 		},
 	}
-	cli.RequiredString(cmd, &keyPath, "key", "private key (PEM, DER, base64 or hex)")
+	cli.RequiredString(cmd, &keyPath, "private-key", "private key (PEM, DER, base64 or hex)")
 	cli.RequiredString(cmd, &in, "in", "encrypted file")
 	cli.RequiredString(cmd, &out, "out", "output file, readable only by its owner")
 	cmd.Flags().StringVar(&context, "context", "", "associated data given at encryption")

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"cmp"
+	"strings"
+
+	"xinqiao/ledger/verify"
+)
+
+// text returns a message in the chosen language.
+func (c call) text(english string) string {
+	if c.chinese {
+		return cmp.Or(chineseMessages()[english], english)
+	}
+	return english
+}
+
+// cause returns an error's text, with the usual causes in the chosen language.
+func (c call) cause(err error) string {
+	parts := strings.Split(err.Error(), ": ")
+	for i, part := range parts {
+		parts[i] = c.text(part)
+	}
+	return strings.Join(parts, ": ")
+}
+
+func chineseMessages() map[string]string {
+	return map[string]string{
+		"%s: %v\nusage: %s %s\n":         "%s: %v\n用法：%s %s\n",
+		"%s: read the trust file: %s\n":  "%s: 读取信任文件：%s\n",
+		"%s: write the result: %v\n":     "%s: 写出结果：%v\n",
+		"want one evidence file, got %d": "需要一个证据文件，但给出了 %d 个",
+		"--trust is required":            "必须指定 --trust",
+		"-o %q: want text or json":       "-o %q：应为 text 或 json",
+		"no such file or directory":      "文件或目录不存在",
+		"permission denied":              "没有权限",
+		verify.ErrNotZip.Error():         "不是 zip 文件",
+		verify.ProgressFormat:            "已验证 %d 条，共 %d 条，还需 %s\n",
+	}
+}
