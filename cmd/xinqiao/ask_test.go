@@ -131,6 +131,12 @@ func asksAFile(t *testing.T, c nodetest.Processes) {
 	run(cli.ExitFailed, "ledger", "export", "--of", answers, "--out", evidence)
 	writeFile(t, file, questionJSON(t, denied))
 	run(cli.ExitDenied, "ask", file)
+	writeFile(t, file, questionJSON(t, subsidy(t, c, 9))+questionJSON(t, denied)+`{"holder":"nobody"}`)
+	table := strings.Join(strings.Fields(run(cli.ExitFailed, "ask", "-o", "table", "--lang", "en", file)), " ")
+	rows := `^NO\. OUTCOME .* 1 allowed \d+ taxable_income<=120000 (true|false) .*2 denied \d+ XQ-DENY-NO-AUTHORITY Register .* 3 failed - - \w`
+	if !regexp.MustCompile(rows).MatchString(table) {
+		t.Errorf("ask -o table: %s", table)
+	}
 	if list := run(0, "call", "GET", "/api/v1/catalogue?q=tax"); !strings.Contains(list, "tax/income-certificate") {
 		t.Errorf("the catalogue: %s", list)
 	}

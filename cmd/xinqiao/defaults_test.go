@@ -125,6 +125,7 @@ func TestConfigDefaultOrder(t *testing.T) {
 	expect("status", cli.ExitFailed, "chosen.yaml, from XINQIAO_CONFIG")
 	expect("rejoin", cli.ExitUsage, "can replace or delete data")
 	expect("backup --dir "+dir+" --keep 1", cli.ExitUsage, "can replace or delete data")
+	expect("item add civil/x1 --file x.csv --replace", cli.ExitUsage, "can replace or delete data")
 	expect("ledger search", cli.ExitUsage, "missing connection settings")
 	for _, line := range []string{"status --config given.yaml", "share list --standing none.json",
 		"policy explain XQ-DENY-CASE", "policy profile", "matter check none.yaml"} {
@@ -142,6 +143,17 @@ func TestCodeIsExplainedWithoutConfig(t *testing.T) {
 	}
 	if _, _, err := runHere(t, "", "policy", "explain", "XQ-DENY-CAS"); !strings.Contains(err.Error(), "not a denial code") {
 		t.Error(err)
+	}
+}
+
+func TestItemNameErrorsNameTheCause(t *testing.T) {
+	t.Parallel()
+	for item, want := range map[string]string{"b/r01": `the class "b" is invalid: use 2 to 32`, "civil": "one slash",
+		"civil/a/b": "one slash", "civil/Marriage": `the name "Marriage" is invalid`} {
+		_, _, err := runHere(t, "", "item", "add", item, "--config", "none.yaml", "--file", "none.csv")
+		if cli.ExitCode(err) != cli.ExitUsage || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", item, err, want)
+		}
 	}
 }
 

@@ -43,6 +43,21 @@ func (h *handmade) sharing() node.Standing {
 	return s
 }
 
+// requestsAsTheHelpSays has two departments submit the file in the help. The holder has a rule for only one of them.
+func (h *handmade) requestsAsTheHelpSays(t *testing.T) {
+	_, file, _ := strings.Cut(h.run("share", "request", "--help"), "<<'EOF'\n")
+	file, _, _ = strings.Cut(file, "\nEOF\n")
+	writeFile(t, filepath.Join(h.dir, "example.yaml"), file)
+	for dept, warned := range map[exchange.Dept]bool{demo.Gongan: true, demo.Zhujian: false} {
+		id := h.share(dept, "request", "example.yaml", "--document", "函〔2027〕1号").ID
+		h.share(demo.Minzheng, "agree", id, "--document", "民函〔2027〕1号")
+		_, told, err := runHere(t, "", "share", "provide", id, "--config", filepath.Join(h.dir, "minzheng/node.yaml"))
+		if err != nil || strings.Contains(told, "no rule lets "+string(dept)+" request civil/marriage-record") != warned {
+			t.Errorf("%s: %v, want a warning: %v\n%s", dept, err, warned, told)
+		}
+	}
+}
+
 // TestShareByHand: zhujian asks minzheng for more than the charter gave it, is told
 // what is missing, gets it, and loses it by the authority's word; all by the commands.
 func TestShareByHand(t *testing.T) {
@@ -97,6 +112,8 @@ func TestShareByHand(t *testing.T) {
 	if s := h.share(demo.Zhujian, "dispute", id, "--text", "用途相符"); !s.Disputed || s.Forum != "990100" {
 		t.Errorf("disputed: %+v", s)
 	}
+
+	t.Run("the help's example", h.requestsAsTheHelpSays)
 
 	text, err := os.ReadFile(filepath.Join(h.dir, "baseline.yaml"))
 	if err != nil {

@@ -68,6 +68,7 @@ func TestStart(t *testing.T) {
 	}
 
 	for _, want := range []string{"rows 3, repaired 2, quarantined 0", "do not have two signatures",
+		"the item is not published yet",
 		"catalogue: added: [civil/marriage-record]", "decision: re-evaluated, same result"} {
 		if !strings.Contains(string(log), want) {
 			t.Errorf("the output lacks %q:\n%s", want, log)

@@ -78,7 +78,8 @@ func Send(cmd *cobra.Command, c *client.Client, key string, questions []Request,
 			})
 		}
 	})
-	out, denied, failed, temporary := json.NewEncoder(cmd.OutOrStdout()), 0, 0, 0
+	show, flush := newPrinter(cmd)
+	var denied, failed, temporary int
 	for i := range answers {
 		a := <-answers[i]
 		progress.Stop()
@@ -91,14 +92,16 @@ func Send(cmd *cobra.Command, c *client.Client, key string, questions []Request,
 				temporary++
 			}
 		}
-		if err := out.Encode(a); err != nil {
+		if err := show(a); err != nil {
 			return err
 		}
 		if n := i + 1; len(questions) > 1 && (n%100 == 0 || n == len(questions)) {
 			progress.Print(cli.Sprintf(cmd, "%d of %d, %d denied, %d failed", n, len(questions), denied, failed))
 		}
 	}
-	switch {
+	switch err := flush(); {
+	case err != nil:
+		return err
 	case failed > 0:
 		return withRetryHint(cli.Errorf("%d of %d requests failed", failed, len(questions)), failed, temporary)
 	case denied > 0:

@@ -23,7 +23,8 @@ func ReplacesData(cmd *cobra.Command) bool {
 		"ledger repair", "ledger scrub", "licence repair", "licence revoke", "recover", "rejoin", "restore",
 		"share end", "standby promote", "standby switch"}
 	name := strings.TrimPrefix(cmd.CommandPath(), "xinqiao ")
-	return slices.Contains(names, name) || name == "backup" && cmd.Flags().Changed("keep")
+	withFlag := map[string]string{"backup": "keep", "item add": "replace"}
+	return slices.Contains(names, name) || cmd.Flags().Changed(withFlag[name])
 }
 
 // needsConfig reports whether the flags' definitions demand --config, by itself or in the absence of --standing.

@@ -12,6 +12,17 @@ func For(r node.Reason) (a Advice, ok bool) {
 	return a, ok
 }
 
+// Of is For, with other words for a grant that was made before its item is published.
+func Of(f node.Finding) (a Advice, ok bool) {
+	if !f.Unpublished {
+		return For(f.Reason)
+	}
+	return Advice{"数据项尚未发布，或已被撤回", "由提供部门运行 xinqiao item add 和 xinqiao item publish；不再需要的授权可用 xinqiao share end 终止",
+		"the item is not published yet, or was withdrawn",
+		"the holder publishes it with xinqiao item add and xinqiao item publish; " +
+			"xinqiao share end ends a grant that is not needed"}, true
+}
+
 var adviceByReason = map[node.Reason]Advice{
 	node.ReasonConfig: {"配置无法使用", "按提示修改配置文件；范例见 xinqiao manual config/node.yaml",
 		"invalid configuration", "fix the reported error; see the example in xinqiao manual config/node.yaml"},

@@ -33,6 +33,8 @@ type Finding struct {
 	ValueKey *exchange.Message `json:"-"`
 	// ValueZH is Value in Chinese, if it comes from a catalogue of its own.
 	ValueZH string `json:"-"`
+	// Unpublished narrows ReasonBrokenUse to a grant whose item is not in the holder's catalogue.
+	Unpublished bool `json:"-"`
 }
 
 // States of a Finding.

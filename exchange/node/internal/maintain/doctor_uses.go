@@ -47,6 +47,7 @@ func (d *doctor) brokenUses(s governance.Standing) {
 		if (u.Kind == impact.Rule || u.Kind == impact.Matter) && slices.ContainsFunc(u.Faults, impact.Fault.Retired) {
 			f.State = FindingFail
 		}
+		f.Unpublished = u.Kind == impact.Grant && slices.Contains(u.Faults, impact.Fault{Cause: impact.NoItem})
 		d.found = append(d.found, f)
 	}
 }

@@ -93,7 +93,7 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 	rows := make([]explained, 0, len(found))
 	for _, f := range found {
 		row := explained{Finding: f}
-		if a, ok := diagnosis.For(f.Reason); ok {
+		if a, ok := diagnosis.Of(f); ok {
 			row.Why = lang.Text{ZH: a.Why, EN: a.WhyEN}.In(language)
 			row.Do = lang.Text{ZH: a.Do, EN: a.DoEN}.In(language)
 			row.Do = strings.ReplaceAll(row.Do, "--config FILE", "--config "+config)

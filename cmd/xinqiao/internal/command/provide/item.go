@@ -53,6 +53,9 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.Item = exchange.Item(args[0])
+			if !r.Item.Valid() {
+				return cli.UsageError(cmd, itemNameError(args[0]))
+			}
 			for flag, values := range answers {
 				r.Answers[flag] = *values
 			}
@@ -84,6 +87,20 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 		cmd.MarkFlagsMutuallyExclusive(pair...)
 	}
 	return cmd
+}
+
+// itemNameError says what is wrong with an invalid item name.
+func itemNameError(item string) error {
+	class, name, _ := strings.Cut(item, "/")
+	switch {
+	case strings.Count(item, "/") != 1:
+		return cli.Errorf("item %q is not CLASS/NAME: it needs one slash, as in civil/marriage-record", item)
+	case !exchange.Dept(class).Valid():
+		return cli.Errorf("the class %q is invalid: "+
+			"use 2 to 32 lower-case letters, digits and hyphens, starting with a letter", class)
+	}
+	return cli.Errorf("the name %q is invalid: "+
+		"use 2 to 48 lower-case letters, digits and hyphens, starting with a letter", name)
 }
 
 func addItem(cmd *cobra.Command, r node.ItemDraft) error {

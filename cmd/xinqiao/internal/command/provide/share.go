@@ -205,6 +205,18 @@ func shareSteps() []shareStep {
 	}
 }
 
+const shareRequestExample = `  cat > wanted.yaml <<'EOF'
+  provider: minzheng
+  item: civil/marriage-record
+  views: ["marital_status:value"]
+  purposes: [housing-eligibility]
+  scenario: 住房保障资格核定
+  basis: 政务数据共享条例 第二十条
+  from: 2027-01-01T00:00:00+08:00
+  to: 2037-01-01T00:00:00+08:00
+EOF
+  xinqiao share request wanted.yaml --document 住建函〔2027〕1号 --config node.yaml`
+
 func newShareStep(s shareStep) *cobra.Command {
 	act := governance.ShareAct{Kind: s.kind}
 	file := strings.Contains(s.needs, "wanted")
@@ -232,8 +244,21 @@ func newShareStep(s shareStep) *cobra.Command {
 					return err
 				}
 			}
-			return cli.CallAndShow(cmd, admin.Share(), act, printShare)
+			share, err := cli.CallNode(cmd.Context(), cfg, admin.Share(), act)
+			if err != nil {
+				return err
+			}
+			if s.kind == "provide" {
+				defer noteMissingRules(cmd, share)
+			}
+			return cli.Show(cmd, share, func(w io.Writer) { printShare(cmd, w, share) })
 		},
+	}
+	if s.kind == "request" {
+		cmd.Long = `Ask another department for an item. FILE is YAML, and needs every field of the example. views lists
+the fields that you want, as FIELD:MODE. xinqiao catalogue show ITEM prints the fields, modes and
+purposes that the holder offers. scenario says what you use the data for, and basis cites the law.`
+		cmd.Example = shareRequestExample
 	}
 	flags := cmd.Flags()
 	for _, f := range []struct {

@@ -24,6 +24,8 @@ func newAskCommand() *cobra.Command {
 contains a sequence of JSON requests in the API's format (GET /api/v1/openapi.yaml). The output
 has one line per response, in request order, with a receipt or the reasons for denial.
 
+These lines are JSON. Give -o table explicitly to get a table instead.
+
 With --table, FILE is a single request template that is sent once per row: {name} is replaced by
 the cell in that column, and an empty cell gives no value. With --duty, a statutory duty is
 registered for each request; that file contains statutes and notAfter, as for POST /api/v1/duties.
