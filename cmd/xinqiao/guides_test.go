@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -61,31 +62,37 @@ func (sh terminal) follow(steps []guideStep) {
 // followGuides follows the first guide of each kind of user. They share the trial that setUp has created, as a reader
 // of several guides would.
 func (sh terminal) followGuides(setUp guideStep) {
-	for _, guide := range []struct {
-		page  string
-		tools []string
-	}{
-		{"govern/who-read", nil},
-		{"integrate/first-call", []string{"curl", "jq"}},
-		{"operate/monitoring", []string{"prometheus", "promtool", "fuser"}},
-	} {
-		sh.t.Run(guide.page, func(t *testing.T) {
-			page := manualPage(t, guide.page)
-			if words := len(strings.Fields(page)); words > 1500 {
-				t.Errorf("the guide has %d words, want at most 1,500", words)
-			}
-			for _, tool := range guide.tools {
-				if _, err := exec.LookPath(tool); err != nil {
-					t.Skip(tool + " is not installed")
-				}
-			}
-			steps := guideSteps(strings.ReplaceAll(page, "127.0.0.1:9190", free(t)))
-			if steps[0] == setUp {
-				steps = steps[1:]
-			}
-			terminal{t, sh.dir}.follow(steps)
-		})
+	follow := func(t *testing.T, name string) {
+		page := manualPage(t, name)
+		if words := len(strings.Fields(page)); words > 1500 {
+			t.Errorf("the guide has %d words, want at most 1,500", words)
+		}
+		steps := guideSteps(strings.ReplaceAll(page, "127.0.0.1:9190", free(t)))
+		if steps[0] == setUp {
+			steps = steps[1:]
+		}
+		terminal{t, sh.dir}.follow(steps)
 	}
+	sh.t.Run("security officer", func(t *testing.T) { follow(t, "govern/who-read") })
+	sh.t.Run("developer", func(t *testing.T) {
+		if !installed("curl", "jq") {
+			t.Skip("curl or jq is not installed")
+		}
+		follow(t, "integrate/first-call")
+	})
+	sh.t.Run("node operator", func(t *testing.T) {
+		if !installed("prometheus", "promtool", "fuser") {
+			t.Skip("prometheus or fuser (Debian: psmisc) is not installed")
+		}
+		follow(t, "operate/monitoring")
+	})
+}
+
+func installed(programs ...string) bool {
+	return !slices.ContainsFunc(programs, func(name string) bool {
+		_, err := exec.LookPath(name)
+		return err != nil
+	})
 }
 
 func TestShowsOutput(t *testing.T) {

@@ -38,7 +38,7 @@ func TestManual(t *testing.T) {
 			t.Errorf("manual %q: %v", name, err)
 		}
 	}
-	if list, _, _ := runHere(t, "", "manual"); !regexp.MustCompile(`(?m)^start +Getting started$`).MatchString(list) {
+	if list, _, _ := runHere(t, "", "manual"); !regexp.MustCompile(`(?m)^start +Tutorial: `).MatchString(list) {
 		t.Errorf("the list lacks the tutorial:\n%s", list)
 	}
 }

@@ -2864,7 +2864,7 @@ components:
     Subject:
       type: object
       description: >-
-        数据主体. A person's citizen identification number or an organisation's unified social credit code. The node also
+        当事人. A person's citizen identification number or an organisation's unified social credit code. The node also
         accepts lower case, full-width characters, white space and, in a real population, 15-digit citizen numbers.
         Responses and signatures use the canonical 18 characters. Identify a person without a citizen number by
         `document`, the document number and `birthDate`. Residence permits of Hong Kong, Macao and Taiwan residents and
