@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/render"
 )
 
 func TestOverview(t *testing.T) {
@@ -154,6 +155,17 @@ func TestItemNameErrorsNameTheCause(t *testing.T) {
 		if cli.ExitCode(err) != cli.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", item, err, want)
 		}
+	}
+}
+
+func TestDeadlinesAreTranslated(t *testing.T) {
+	t.Parallel()
+	root := newRoot()
+	if err := cli.LocaleOf(root).Default("zh"); err != nil {
+		t.Fatal(err)
+	}
+	if got := render.WithLate(root, "2027-01-04", 2); got != "2027-01-04，已逾期 2 个工作日" {
+		t.Error(got)
 	}
 }
 

@@ -68,18 +68,18 @@ func Reloaded[T any](cmd *cobra.Command, w io.Writer, added, changed, removed []
 }
 
 // LastDay names the last day of a period of working days.
-func LastDay(d calendar.Deadline) string {
+func LastDay(cmd *cobra.Command, d calendar.Deadline) string {
 	day := d.End.Add(-time.Second).Format(time.DateOnly)
 	if d.Provisional {
-		day += " (provisional until that year's holidays are announced)"
+		day += cli.Sprintf(cmd, " (provisional until that year's holidays are announced)")
 	}
 	return day
 }
 
 // WithLate says beside a last day how many working days ago it was, if it is over.
-func WithLate(day string, late int) string {
+func WithLate(cmd *cobra.Command, day string, late int) string {
 	if late > 0 {
-		day += fmt.Sprintf(", %d working days late", late)
+		day += cli.Sprintf(cmd, ", %d working days late", late)
 	}
 	return day
 }

@@ -71,7 +71,8 @@ func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) er
 				entry = fmt.Sprint(c.Access)
 			}
 			cli.Printf(cmd, w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d of %d\n",
-				c.ID, c.Requester, c.Holder, c.State, render.WithLate(due, c.Late), cli.Dash(c.Case), cli.Dash(c.Item),
+				c.ID, c.Requester, c.Holder, c.State, render.WithLate(cmd, due, c.Late),
+				cli.Dash(c.Case), cli.Dash(c.Item),
 				cli.Dash(c.Field), entry, c.Untold, c.Others)
 		}
 	})

@@ -48,7 +48,7 @@ func printEmergencies(cmd *cobra.Command, v any, list ...authority.Emergency) er
 		cli.Header(cmd, w, "EMERGENCY\tUSED BY\tPROVIDER\tDECLARED\tREADS\tSTATE\tREVIEW BY\tREVIEWED BY")
 		for _, e := range list {
 			cli.Row(w, e.ID, e.Grantee, e.Provider, cli.LocalTime(e.At), e.Reads, e.State(time.Now()),
-				render.LastDay(e.Due), e.By)
+				render.LastDay(cmd, e.Due), e.By)
 		}
 	})
 }

@@ -99,7 +99,7 @@ func newCatalogueList() *cobra.Command {
 				cli.Header(cmd, w, "HOLDER\tITEM\tVERSION\tSHARING\tGRADE\tSOURCE\tSTATE\tREVIEW BY")
 				for _, e := range list {
 					cli.Row(w, e.Holder, cli.Visible(e.Item), e.Version, cli.Visible(e.Sharing), cli.Visible(e.Grade),
-						sourceOf(e), e.State, reviewOf(e))
+						sourceOf(e), e.State, reviewOf(cmd, e))
 				}
 			})
 		}),
@@ -110,11 +110,11 @@ func newCatalogueList() *cobra.Command {
 }
 
 // reviewOf names the last day on which the authority's look at the item is in time.
-func reviewOf(e governance.CatalogueEntry) string {
+func reviewOf(cmd *cobra.Command, e governance.CatalogueEntry) string {
 	if e.Review == nil {
 		return "reviewed"
 	}
-	return render.WithLate(render.LastDay(*e.Review), e.Late)
+	return render.WithLate(cmd, render.LastDay(cmd, *e.Review), e.Late)
 }
 
 // sourceOf names where the data arises, and where else others say that it does.
@@ -247,7 +247,7 @@ func printCatalogueEntry(cmd *cobra.Command, w io.Writer, e governance.Catalogue
 		}
 		line("  "+string(f.Name), strings.TrimSpace(note+" "+strings.Join(f.Predicates, " ")))
 	}
-	cli.Printf(cmd, w, "state\t%s\nreview by\t%s\n", e.State, reviewOf(e))
+	cli.Printf(cmd, w, "state\t%s\nreview by\t%s\n", e.State, reviewOf(cmd, e))
 	if e.MovedTo != "" {
 		cli.Printf(cmd, w, "moved to\t%s (%s)\n", e.MovedTo, e.Objection.Article)
 	} else if e.Objection != nil {

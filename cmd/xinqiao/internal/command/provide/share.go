@@ -88,7 +88,7 @@ func newShareList() *cobra.Command {
 			return cli.Show(cmd, list, func(w io.Writer) {
 				cli.Header(cmd, w, "REQUEST\tREQUESTER\tPROVIDER\tITEMS\tSTATE\tTURN\tDUE")
 				for _, s := range list {
-					cli.Row(w, s.ID, s.Requester, s.Provider, itemNames(s.Items), stateOf(s), s.Turn, dueOf(s))
+					cli.Row(w, s.ID, s.Requester, s.Provider, itemNames(s.Items), stateOf(cmd, s), s.Turn, dueOf(cmd, s))
 				}
 			})
 		}),
@@ -105,28 +105,28 @@ func itemNames(items []policy.GrantItem) string {
 	return strings.Join(names, ", ")
 }
 
-func stateOf(s governance.ShareInfo) string {
+func stateOf(cmd *cobra.Command, s governance.ShareInfo) string {
 	state := string(s.State)
 	if s.Disputed {
-		state += ", disputed"
+		state += cli.Sprintf(cmd, ", disputed")
 	}
 	if s.Unasked {
-		state += ", nobody asked"
+		state += cli.Sprintf(cmd, ", nobody asked")
 	}
 	if s.Outlived {
-		state += ", its grant is still active"
+		state += cli.Sprintf(cmd, ", its grant is still active")
 	}
 	return state
 }
 
 // dueOf names the last day on which it is in time.
-func dueOf(s governance.ShareInfo) string {
+func dueOf(cmd *cobra.Command, s governance.ShareInfo) string {
 	if s.Due == nil {
 		return ""
 	}
-	day := render.WithLate(render.LastDay(*s.Due), s.Late)
+	day := render.WithLate(cmd, render.LastDay(cmd, *s.Due), s.Late)
 	if s.Late == 0 && s.Left < 2 {
-		day += fmt.Sprintf(", working days left: %d", s.Left)
+		day += cli.Sprintf(cmd, ", working days left: %d", s.Left)
 	}
 	return day
 }
@@ -149,9 +149,9 @@ func newShareShow() *cobra.Command {
 }
 
 func printShare(cmd *cobra.Command, w io.Writer, s governance.ShareInfo) {
-	cli.Printf(cmd, w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(s))
+	cli.Printf(cmd, w, "request\t%s\nof\t%s to %s\nstate\t%s\n", s.ID, s.Requester, s.Provider, stateOf(cmd, s))
 	if s.Turn != "" {
-		cli.Printf(cmd, w, "next\t%s\t%s\n", s.Turn, dueOf(s))
+		cli.Printf(cmd, w, "next\t%s\t%s\n", s.Turn, dueOf(cmd, s))
 	}
 	if s.Forum != "" {
 		cli.Printf(cmd, w, "forum\tthe sharing authority of %s (GB/T 2260)\n", s.Forum)
@@ -171,7 +171,7 @@ func printShare(cmd *cobra.Command, w io.Writer, s governance.ShareInfo) {
 	for _, t := range s.Steps {
 		said := strings.Join([]string{t.Text, t.Article, t.Document}, " ")
 		if t.Late > 0 {
-			said = fmt.Sprintf("%d working days late %s", t.Late, said)
+			said = cli.Sprintf(cmd, "%d working days late %s", t.Late, said)
 		}
 		fmt.Fprintf(w, "%s\t%s %s\n", cli.LocalTime(t.At), t.By,
 			strings.Join(append([]string{string(t.Kind)}, strings.Fields(said)...), " "))
