@@ -47,7 +47,8 @@ func TestCitedManualSectionsExist(t *testing.T) {
 func TestOneChineseTermForEachConcept(t *testing.T) {
 	t.Parallel()
 	preferred := map[string]string{"合法性基础": "授权依据", "授权记录": "授权依据", "使用部门": "需求部门", "账本": "台账",
-		"数据主体": "当事人", "信息主体": "当事人", "比对名册": "比对名单"}
+		"数据主体": "当事人", "信息主体": "当事人", "比对名册": "比对名单", "底线规则": "基线", "披露方式": "提供方式",
+		"批准人": "负责人", "访问详情": "访问明细", "哈希值": "杂凑值", "遮蔽": "脱敏"}
 	checked := regexp.MustCompile(`zh-CN\.(md|json)$|^exchange/api/(openapi\.yaml|problems\.json|ERRORS\.md)$`)
 	for name, text := range repository(t) {
 		if !checked.MatchString(name) || name == "deploy/docs/concepts.zh-CN.md" {

@@ -68,9 +68,7 @@ func (sh terminal) followGuides(setUp guideStep) {
 			t.Errorf("the guide has %d words, want at most 1,500", words)
 		}
 		steps := guideSteps(strings.ReplaceAll(page, "127.0.0.1:9190", free(t)))
-		if steps[0] == setUp {
-			steps = steps[1:]
-		}
+		steps = slices.DeleteFunc(steps, func(step guideStep) bool { return step == setUp })
 		terminal{t, sh.dir}.follow(steps)
 	}
 	sh.t.Run("security officer", func(t *testing.T) { follow(t, "govern/who-read") })

@@ -87,6 +87,8 @@ func TestTrial(t *testing.T) {
 	sh.expect("echo 99010219900101001x | xinqiao trial ask civil/marriage -", "2017-05-20")
 	sh.expect("xinqiao trial ask civil/marriage 990102199001010022", "no_record")
 	sh.expect("!xinqiao trial ask civil/marriag 990102199001010022", "items are: civil/marriage")
+	sh.expect("TZ=UTC xinqiao ledger search --config xinqiao-trial/holder/node.yaml --from 2026-03-02 --to 2026-03-02",
+		"that limit is 2026-03-01 16:00:00 +00:00", "that limit is 2026-03-02 16:00:00 +00:00")
 
 	sh.showCalls()
 	sh.askUnderDuty()

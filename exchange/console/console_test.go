@@ -271,7 +271,7 @@ func TestEntryShowsReasonsAndProof(t *testing.T) {
 	g.enter(t)
 	body := g.do(t, "GET", "/console/entries/8", nil).Body.String()
 	for _, want := range []string{"授权已被撤回。", "个人信息保护法 第十五条", "住房保障资格核定", "XQ-DENY-FIELD", "photo", "配偶姓名", "城关镇便民服务中心",
-		"附本人签名", "marriage-01", "批准人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026",
+		"附本人签名", "marriage-01", "负责人", "zj-0601 <small>由需求部门系统声明", g.rows[8].Leaf, "存证成立", "xinqiao.example/sm/2026",
 		"minzheng"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the page lacks %q", want)
@@ -346,8 +346,8 @@ func TestErasedRowsSayWhy(t *testing.T) {
 	g.enter(t)
 	for target, want := range map[string][]string{
 		"/console/entries/4": {when(gone.Time), "人力资源和社会保障局", "个人请求删除", `href="/console/entries/6"`},
-		"/console/entries/6": {when(gone.Time), "删除详情", `href="/console/entries/4"`},
-		"/console/ledger":    {"详情已删除"},
+		"/console/entries/6": {when(gone.Time), "删除明细", `href="/console/entries/4"`},
+		"/console/ledger":    {"明细已删除"},
 	} {
 		body := g.do(t, "GET", target, nil).Body.String()
 		for _, text := range want {

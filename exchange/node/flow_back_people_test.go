@@ -104,7 +104,7 @@ func (f *flowBack) showsTable(t *testing.T, entry uint64, person exchange.Subjec
 		}
 	}
 	page = read(browser.PostForm(site.URL+"/console/ledger", url.Values{"q": {person.ID}}))
-	if !strings.Contains(page, "表中含有该主体的号码") {
+	if !strings.Contains(page, "表中含有该当事人的号码") {
 		t.Errorf("the timeline does not explain the table:\n%s", page)
 	}
 }

@@ -106,7 +106,7 @@ func remedies() map[cause]lang.Text {
 			EN: "The holder has corrected or recalled this record. Stop, and retry the request before you decide."},
 		revoked: {ZH: "该证照已失效。请暂停办理，重新查询或者请当事人提交有效证照。",
 			EN: "The licence is no longer valid. Stop, and retry the request or ask for a valid one."},
-		unavailable: {ZH: "答复的依据或者保存期限已终止，或者详情已删除。请重新查询；同意已到期的，请为办件续期；也可以请当事人提交。",
+		unavailable: {ZH: "答复的依据或者保存期限已终止，或者明细已删除。请重新查询；同意已到期的，请为办件续期；也可以请当事人提交。",
 			EN: "The response has expired or was erased, or its legal basis has ended. Retry, extend the case if the " +
 				"consent has expired, or take paper."},
 	}

@@ -85,7 +85,7 @@ func (tr traffic) review(b *tab) {
 	if addresses[0] != addresses[1] {
 		b.t.Errorf("one search has two reviews: %v", addresses)
 	}
-	for kind, refusal := range map[string]string{"view": "涉及您本人的行为", "roster": "没有这些条目的详情"} {
+	for kind, refusal := range map[string]string{"view": "涉及您本人的行为", "roster": "没有这些条目的明细"} {
 		b.open("/console/ledger?kind=" + kind)
 		b.click("#review-search")
 		b.wants(refusal)

@@ -123,5 +123,5 @@ func TestEmergencyReview(t *testing.T) {
 	w.lookUp(clerk, demo.Wife(), "ZJ-1") // waits for a leader
 	w.Sync(t, w.Running()...)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin).open(address)
-	b.wants(append(details, "的节点取得详情")...)
+	b.wants(append(details, "的节点取得明细")...)
 }

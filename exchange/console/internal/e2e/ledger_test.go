@@ -274,7 +274,7 @@ func (tr traffic) export(b *tab) {
 		"\r\n") || strings.Contains(text, demo.Wife().ID) {
 		b.t.Fatalf("%v:\n%s", err, file)
 	}
-	for column, want := range map[string]string{"办件号": "000417\t", "当事人": audit.Mask(demo.Wife().ID) + "\t",
+	for column, want := range map[string]string{"办件编号": "000417\t", "当事人": audit.Mask(demo.Wife().ID) + "\t",
 		"授权依据": "本人同意", "结果": "准予", "经办人": "op-0417"} {
 		if got := records[13][slices.Index(records[0], column)]; got != want {
 			b.t.Errorf("column %s is %q, want %q", column, got, want)

@@ -280,7 +280,7 @@ func (w workbench) auditMatch(address string) {
 	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/ledger")
 	b.fill("#q", demo.Husband().ID)
 	b.click("#search")
-	b.wants("名单已获准比对", "该主体在册或无法排除")
+	b.wants("名单已获准比对", "该当事人在册或无法排除")
 	b.inspectBoth("match-person")
 
 	b.open(w.Portal + "/login")

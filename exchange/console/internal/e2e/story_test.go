@@ -119,7 +119,7 @@ func (w workbench) matterFromGrant(grant, item string) {
 	b.fill("#field-1-title", "核定依据")
 	b.fill("#field-1-from", "material1.amount")
 	b.click("#preview")
-	b.wants("请把事项名称和基本编码告知共享主管部门", "底线规则中没有这一材料类型")
+	b.wants("请把事项名称和基本编码告知共享主管部门", "基线中没有这一材料类型")
 	b.require("#refusals:target")
 	b.inspectBoth("matter-form")
 	b.require("#need-1-must-exist[aria-invalid]")

@@ -87,6 +87,7 @@ operating system user. Names are not unique across departments; add --department
 			if q.Subject != "" && (q.Kind == "" || q.Kind == "access") {
 				cli.Notef(cmd, "Only this department's accesses were searched: those that it requested or answered.\n")
 			}
+			s.notePeriod(cmd, q)
 			cli.NoteCursor(cmd, found.Next)
 			return nil
 		},
@@ -135,6 +136,20 @@ func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 		err = cli.Errorf("%s is empty: write the subject's identifier into it", s.subjectFile)
 	}
 	return q, err
+}
+
+// notePeriod says when each given day begins or ends in the zone of the table's times, if that is not Beijing's.
+func (s *searchFlags) notePeriod(cmd *cobra.Command, q exchange.LedgerQuery) {
+	for _, bound := range []struct {
+		flag, text string
+		at         time.Time
+	}{{"--from", s.from, q.From}, {"--to", s.to, q.To}} {
+		isDay := len(bound.text) == len(time.DateOnly)
+		if isDay && bound.at.Local().Format(time.TimeOnly) != "00:00:00" {
+			cli.Notef(cmd, "%s %s is a day of Beijing time. On this machine's clock, that limit is %s.\n",
+				bound.flag, bound.text, cli.LocalTimestamp(bound.at))
+		}
+	}
 }
 
 // parsePeriod reads a moment or a whole day. As in the console, a day is one of Beijing time, so that a search has the
