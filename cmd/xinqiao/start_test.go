@@ -76,7 +76,7 @@ func TestStart(t *testing.T) {
 	}
 	trial := filepath.Join(home, "xinqiao-tutorial")
 	for name, want := range map[string]string{"answer.json": "allowed 已婚", "denied.json": "denied",
-		"second-answer.json": "allowed 2017-05-20", "town-answer.json": "allowed 已婚", "town-denied.json": "denied"} {
+		"town-answer.json": "allowed 已婚", "town-denied.json": "denied"} {
 		b, err := os.ReadFile(filepath.Join(trial, name))
 		if err != nil {
 			t.Fatal(err)
@@ -104,7 +104,8 @@ func TestStart(t *testing.T) {
 	if err != nil || strings.Count(string(b), `"index"`) != 1 || !strings.Contains(string(b), `"unit": "桃源乡便民服务中心"`) || !strings.Contains(string(b), `"outcome": "denied"`) {
 		t.Errorf("the other township finds %s, %v", b, err)
 	}
-	for name, want := range map[string]string{"by-certificate.json": "civil/marriage-record", "by-both.json": "civil/marriage-record", "by-old-token.json": "XQ-AUTH-CREDENTIALS"} {
+	for name, want := range map[string]string{"by-certificate.json": "civil/marriage-record", "by-both.json": "civil/marriage-record", "by-old-token.json": "XQ-AUTH-CREDENTIALS",
+		"second-answer.json": `"mode":"value","value":"2017-05-20"`} {
 		if b, err := os.ReadFile(filepath.Join(trial, name)); err != nil || !strings.Contains(string(b), want) {
 			t.Errorf("%s has no %s: %s, %v", name, want, b, err)
 		}
