@@ -127,7 +127,10 @@ func TestConfigDefaultOrder(t *testing.T) {
 	expect("rejoin", cli.ExitUsage, "can replace or delete data")
 	expect("backup --dir "+dir+" --keep 1", cli.ExitUsage, "can replace or delete data")
 	expect("item add civil/x1 --file x.csv --replace", cli.ExitUsage, "can replace or delete data")
-	expect("ledger search", cli.ExitUsage, "missing connection settings")
+	expect("ledger search", cli.ExitFailed, "chosen.yaml, from XINQIAO_CONFIG")
+	expect("ledger export --entry 1 --out e.zip", cli.ExitFailed, "chosen.yaml, from XINQIAO_CONFIG")
+	expect("ledger export --out e.zip", cli.ExitUsage, "--subject-file") // never the whole ledger by default
+	expect("ledger search --token-file token", cli.ExitUsage, "missing connection settings")
 	for _, line := range []string{"status --config given.yaml", "share list --standing none.json",
 		"policy explain XQ-DENY-CASE", "policy profile", "matter check none.yaml"} {
 		if told, _ := try(line); strings.Contains(told, "chosen.yaml") {

@@ -30,6 +30,8 @@ func (sh terminal) ownMatter() {
 			connection = regexp.MustCompile(`--node .*`).FindString(out)
 		case strings.Contains(command[1], "case plan"):
 			id = regexp.MustCompile(`\b[0-9a-f]{32}\b`).FindString(out)
+			sh.expect("!xinqiao case submit --form signed.json --plan "+id+" "+connection,
+				"check /sheets/0/root in the file of --form")
 			for _, root := range regexp.MustCompile(`([0-9a-f]{64})`).FindAllStringSubmatch(out, -1) {
 				files["signed.json"] = strings.Replace(files["signed.json"], "ROOT", root[1], 1)
 			}

@@ -90,6 +90,12 @@ func TestTrial(t *testing.T) {
 	sh.expect("TZ=UTC xinqiao ledger search --config xinqiao-trial/holder/node.yaml --from 2026-03-02 --to 2026-03-02",
 		"that limit is 2026-03-01 16:00:00 +00:00", "that limit is 2026-03-02 16:00:00 +00:00")
 
+	const owner = "xinqiao-trial/administrators/holder/owner"
+	sh.expect(`sed -i 's/per_case: 10/per_case: 11/' xinqiao-trial/holder/rules/civil-marriage-01.yaml
+		xinqiao policy sign --config xinqiao-trial/holder/node.yaml --keyring `+owner+`.xq \
+			--passphrase-file `+owner+`.passphrase
+		xinqiao trial share civil/marriage`, "now the other administrator signs", "Signed, published and granted")
+
 	sh.showCalls()
 	sh.askUnderDuty()
 	sh.holdAndRecall()

@@ -236,7 +236,8 @@ func (s *story) tryNext(ctx context.Context) error {
 	curl := fmt.Sprintf("curl --cacert %s -H \"Authorization: Bearer $(cat %s)\"", ca, token)
 	post := curl + " -H 'Content-Type: application/json'"
 	fmt.Fprintln(s.Out)
-	s.suggest("查看刚才被拒绝的查询：", "Fetch the denied request:", curl+" "+site.URL+"/api/v1/exchanges/"+s.denied.ID)
+	s.suggest("查看刚才被拒绝的查询：", "Fetch the denied request:",
+		curl+s.text(" ", " -H 'Accept-Language: en' ")+site.URL+"/api/v1/exchanges/"+s.denied.ID)
 	fmt.Fprintf(s.Out, "    → %s %s #%d\n", answer.Outcome, codesOf(answer.Reasons), answer.Receipt.Index)
 	s.suggest("发起一次查询（同意书已登记）：", "Send your own request (its consent is already registered):",
 		post+" -H 'Idempotency-Key: my-first-question' -d @"+s.path("question.json")+" "+site.URL+"/api/v1/exchanges")

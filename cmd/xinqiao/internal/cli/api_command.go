@@ -85,7 +85,7 @@ func (e APICommand) Command() *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), max(ResponseTimeout, e.FinishWithin))
 			defer cancel()
 			if err := e.Finish(ctx, NoticeClient(cmd, c), form); err != nil {
-				return e.explain(err)
+				return e.explain(cmd, err)
 			}
 		}
 		var body []byte
@@ -98,7 +98,7 @@ func (e APICommand) Command() *cobra.Command {
 		}
 		answer, _, err := Send(cmd, c, e.Method, path, client.NewKey(), body)
 		if err != nil {
-			return e.explain(err)
+			return e.explain(cmd, err)
 		}
 		if e.Text != "" && get == "" && !WantsJSON(cmd) {
 			if answer, err = JSONField(answer, e.Text); err == nil {
@@ -181,10 +181,13 @@ func (e APICommand) fill(cmd *cobra.Command, file string, given [][]string) (map
 }
 
 // explain names the flag of a member that the node does not take.
-func (e APICommand) explain(err error) error {
+func (e APICommand) explain(cmd *cobra.Command, err error) error {
 	refused := exchange.AsError(err)
 	for _, m := range e.Fields {
 		if at := "/" + strings.ReplaceAll(m.name, ".", "/"); refused.Pointer != "" && strings.HasPrefix(refused.Pointer+"/", at+"/") {
+			if cmd.Flags().Changed("form") && !cmd.Flags().Changed(m.flag) {
+				return Hintf(err, "check %s in the file of --form", refused.Pointer)
+			}
 			return Hintf(err, "check the value of --%s", m.flag)
 		}
 	}

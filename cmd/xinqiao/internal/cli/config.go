@@ -65,6 +65,15 @@ func RequireConfig(cmd *cobra.Command) error {
 	return UsageError(cmd, withConfigHint(cmd, errors.New("--config is required")))
 }
 
+// DefaultConfigWithoutAPI is for a command that takes either --config or the API's settings. If it has none of those
+// settings, --config gets its default.
+func DefaultConfigWithoutAPI(cmd *cobra.Command) error {
+	if slices.ContainsFunc(new(nodeFlags).settings(), func(s setting) bool { return Flag(cmd, s.name) != "" }) {
+		return nil
+	}
+	return defaultConfig(cmd)
+}
+
 // withConfigHint says why --config had no default.
 func withConfigHint(cmd *cobra.Command, err error) error {
 	if ReplacesData(cmd) {

@@ -27,7 +27,8 @@ type Locale struct {
 // AddLanguageFlag adds --lang. Each file in catalogues is a zh-CN.json that maps keys to Chinese.
 func AddLanguageFlag(root *cobra.Command, catalogues fs.FS) {
 	root.PersistentFlags().Var(&Locale{catalogues: catalogues}, "lang",
-		"language: zh or en (default: en; zh for node responses, rules, doctor and demos)")
+		"language: zh or en (default: XINQIAO_LANG or the terminal's locale; "+
+			"otherwise en, but zh for node responses, rules, doctor and demos)")
 }
 
 // LocaleOf returns the locale that the command line selects.

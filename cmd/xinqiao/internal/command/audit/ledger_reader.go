@@ -29,6 +29,9 @@ func localFlag(cmd *cobra.Command) {
 }
 
 func openLedger(cmd *cobra.Command) (ledgerReader, error) {
+	if err := cli.DefaultConfigWithoutAPI(cmd); err != nil {
+		return nil, err
+	}
 	if cli.ConfigPath(cmd) != "" {
 		cfg, err := cli.LoadConfig(cmd)
 		return socketReader{cfg}, err

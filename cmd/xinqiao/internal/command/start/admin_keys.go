@@ -1,6 +1,7 @@
 package start
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -48,14 +49,24 @@ func (d adminKeys) enrol(cmd *cobra.Command) (list string, err error) {
 // signAll signs a node's rules, roster and any more bundles as the owner and the security administrator.
 func (d adminKeys) signAll(ctx context.Context, run func(context.Context, string, ...string) ([]byte, error),
 	config string, more ...string) error {
-	for _, role := range []string{"owner", "security"} {
-		f := d.flags(role)
-		for _, what := range append([]string{"policy", "roster"}, more...) {
+	for _, what := range append([]string{"policy", "roster"}, more...) {
+		sign := func(role string) error {
+			f := d.flags(role)
 			_, err := run(ctx, "", what, "sign", "--config", config,
 				"--keyring", f.Keyring, "--passphrase-file", f.PassphraseFile)
-			if err != nil {
-				return err
-			}
+			return err
+		}
+		// The owner is refused if the user has already signed with that key. The second signature then completes the
+		// bundle, and signing again succeeds. Any other failure recurs.
+		ownerErr := sign("owner")
+		if err := sign("security"); err != nil {
+			return cmp.Or(ownerErr, err)
+		}
+		if ownerErr == nil {
+			continue
+		}
+		if err := sign("owner"); err != nil {
+			return err
 		}
 	}
 	return nil
