@@ -117,6 +117,7 @@ type LedgerCounts struct {
 	Purposes map[Purpose]int // of the rows whose body this node may open
 	// Unsearched is what none of the counts has.
 	Unsearched Unsearched
+	Missing    Missing // whose accesses the counts may lack
 }
 
 // Unsearched is what a search does not reach: entries that lie in archives which the node cannot
@@ -151,6 +152,8 @@ type LedgerQuery struct {
 	Subject   string // the subject's identifier; never logged
 	Mark      string // the subject's in viewings, which the node knows
 	Page      Page
+	// Partial accepts a result that lacks the accesses of members that a restored node still awaits. See Missing.
+	Partial bool `json:",omitempty"`
 }
 
 // ByDetail reports whether only rows can match whose body this node may open.

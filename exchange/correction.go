@@ -120,6 +120,8 @@ type Correction struct {
 	// them its node has not been able to say so yet.
 	Others int `json:"others,omitempty"`
 	Untold int `json:"untold,omitempty"`
+	// Missing is set at a restored holder. Others and Untold may lack these members' answers.
+	Missing Missing `json:"missing,omitzero"`
 }
 
 // The values of Correction.FiledBy.

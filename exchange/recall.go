@@ -23,6 +23,9 @@ type Recall struct {
 	Recipients []RecallRecipient `json:"recipients"`
 	// Incomplete is true if a part of the period is in archives that this node cannot read.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// Missing is set at a restored node. It counts every response of the item's class that it has exchanged with these
+	// members, and cannot name their exchanges and cases.
+	Missing Missing `json:"missing,omitzero"`
 }
 
 // RecallRecipient is a department that received recalled responses.

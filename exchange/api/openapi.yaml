@@ -4511,6 +4511,7 @@ components:
           description: The holder sees all recipients. A recipient sees only itself.
           items: {$ref: '#/components/schemas/RecallRecipient'}
         incomplete: {type: boolean, description: A part of the period is in archives that this node cannot read.}
+        missing: {$ref: '#/components/schemas/Missing'}
     RecallRecipient:
       type: object
       additionalProperties: false
@@ -4619,6 +4620,7 @@ components:
             value. It has no `field` if a record or row is missing, nor have the notifications that follow from it.
         others: {type: integer, minimum: 1, description: 'Holder only. The number of other responses that depended on the value.'}
         untold: {type: integer, minimum: 1, description: 'Holder only. The number of those responses whose requester has not been notified yet.'}
+        missing: {$ref: '#/components/schemas/Missing'}
     OverduePage:
       type: object
       additionalProperties: false
@@ -5019,6 +5021,15 @@ components:
         subject: {type: [string, 'null'], minLength: 18, maxLength: 18}
         cursor: {type: [string, 'null'], maxLength: 256}
         limit: {type: [integer, 'null'], minimum: 1, maximum: 200}
+    Missing:
+      type: object
+      description: >-
+        Present only at a restored node. The result may lack accesses with these members, because they have not
+        returned the access details that are newer than the node's backup.
+      additionalProperties: false
+      properties:
+        awaited: {type: array, items: {$ref: '#/components/schemas/Dept'}, description: The node keeps asking them.}
+        removed: {type: array, items: {$ref: '#/components/schemas/Dept'}, description: 'They are no longer members, so the node has stopped asking.'}
     LedgerPage:
       type: object
       additionalProperties: false

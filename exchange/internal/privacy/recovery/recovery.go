@@ -57,6 +57,7 @@ type Service struct {
 
 	mu          sync.Mutex
 	unreachable map[exchange.Dept]bool
+	awaited     map[exchange.Dept]bool // have not returned their part; nil before the scan
 }
 
 // newMarker declares the record that holds the first ledger index to recover, until recovery is complete.
@@ -143,6 +144,7 @@ func (r *run) attempt(ctx context.Context) error {
 		}
 	}
 	depts := slices.Collect(maps.Keys(r.missing))
+	r.expect(depts)
 	left, errs := make([][]uint64, len(depts)), make([]error, len(depts))
 	var fetching sync.WaitGroup
 	for i, dept := range depts {
@@ -154,6 +156,9 @@ func (r *run) attempt(ctx context.Context) error {
 			defer r.mu.Unlock()
 			// Version 0.1.0 lacks the route. It is asked again, but callers do not wait for its upgrade.
 			r.unreachable[dept] = errs[i] != nil && !exchange.Is(errs[i], exchange.NotFound)
+			if errs[i] == nil {
+				delete(r.awaited, dept)
+			}
 		})
 	}
 	fetching.Wait()
@@ -185,6 +190,11 @@ func (r *run) scan(ctx context.Context, first uint64) (map[exchange.Dept][]uint6
 		if !ok || leaf.Result != ledger.Committed {
 			continue
 		}
+		if _, erased, err := r.party.Ledger.Erased(e.Author, e.ID); err != nil {
+			return nil, err
+		} else if erased { // nobody has its detail, so nobody is awaited for it
+			continue
+		}
 		if _, stored, err := r.party.Bodies.Get(party.BodyKey(e.Author, e.ID)); err != nil {
 			return nil, err
 		} else if !stored || r.isTable(e) { // a requester stores a table's index later than its detail
@@ -208,7 +218,10 @@ func otherParty(self exchange.Dept, e ledger.Entry) (exchange.Dept, bool) {
 
 // fetchAll fetches and stores details from dept. With an error it returns the indices that are left.
 func (r *run) fetchAll(ctx context.Context, dept exchange.Dept, indices []uint64) ([]uint64, error) {
-	if !slices.Contains(r.party.Ledger.Members(), dept) {
+	if len(indices) > 0 && !slices.Contains(r.party.Ledger.Members(), dept) {
+		if err := r.giveUp(dept); err != nil {
+			return indices, err
+		}
 		r.count(0, len(indices))
 		return nil, nil
 	}

@@ -25,6 +25,8 @@ type State struct {
 	Pending    bool   `cbor:"5,keyasint"` // not reconciled with the ledger yet
 	// Holds name what is off until a person confirms it.
 	Holds []string `cbor:"6,keyasint,omitempty"`
+	// Removed are the departments that left the exchange before they had returned their part.
+	Removed []exchange.Dept `cbor:"7,keyasint,omitempty"`
 }
 
 // The names of holds.
