@@ -18,6 +18,7 @@ const (
 	HoldItem       HoldReason = "item"       // licences may be lost
 	HoldIssuing    HoldReason = "issuing"    // the identifier of a revoked licence is unknown
 	HoldPersonCRL  HoldReason = "person_crl" // the file is the backup's
+	HoldContract   HoldReason = "contract"   // the item's contract may be older than the ledger's
 )
 
 // ListRestoreHolds lists the holds.

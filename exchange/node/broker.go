@@ -79,7 +79,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
 		LogsKept: h.Config.Retention.LogsUntil, Yield: h.Priority.Yield})
-	n.sources.RecordAs(n.broker.Party(), records.NewDB(n.pair.records(), h.ID.Keys))
+	n.sources.RecordAs(n.broker.Party(), records.NewDB(n.pair.records(), h.ID.Keys), n.broker.Recovery())
 	n.pair.active.InDoubt = n.sources.InDoubt
 	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
 		return err

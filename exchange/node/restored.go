@@ -26,6 +26,8 @@ const (
 	checkWithin = 3 * time.Second     // how long a request waits for the check at the start
 
 	notCaughtUp = "it has not caught up with the other nodes"
+
+	contractHold = "contract:" // followed by an item
 )
 
 // restored checks at every start whether the node has lost records. If so, it reconciles the node with the ledger, and
@@ -234,7 +236,7 @@ func (r *restored) filter(c host.Config, confirmed string) (systemlog.Filtered, 
 	return r.node.systemLog.Limit(filtered)
 }
 
-func (r *restored) holds(context.Context) ([]admin.RestoreHold, error) {
+func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 	if err := r.refusal(); err != nil {
 		return nil, err
 	}
@@ -244,7 +246,11 @@ func (r *restored) holds(context.Context) ([]admin.RestoreHold, error) {
 		kind, _, _ := strings.Cut(name, ":")
 		list = append(list, admin.RestoreHold{Name: name, Reason: admin.HoldReason(kind)})
 	}
-	return list, err
+	items, unread := r.node.sources.HeldContracts(ctx)
+	for _, item := range items {
+		list = append(list, admin.RestoreHold{Name: contractHold + string(item), Reason: admin.HoldContract})
+	}
+	return list, errors.Join(err, unread)
 }
 
 func (r *restored) confirm(ctx context.Context, by admin.Principal, name string) ([]admin.RestoreHold, error) {
@@ -260,6 +266,8 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeRestored,
 			Msg:  "the ledger shows that this system's credentials were revoked",
 			Hint: "configure its current or new credentials, or delete it, and run xinqiao system reload"}
+	case list[i].Reason == admin.HoldContract:
+		err = r.node.sources.ConfirmContract(ctx, exchange.Item(strings.TrimPrefix(name, contractHold)), by.Name)
 	case strings.HasPrefix(name, systemlog.HoldPrefix):
 		_, err = r.node.applySystems(r.config, name)
 	default:

@@ -24,6 +24,9 @@ func (r *Recorder) Confirm(ctx context.Context, item exchange.Item, rows int, ha
 		if err != nil {
 			return err
 		}
+		if err := r.checkContract(item, last, now.Contract); err != nil {
+			return err
+		}
 		was = true
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadConfirmed, by))
 	})

@@ -210,9 +210,13 @@ func (h *History) walk(e entry, visit func(entry) bool) (err error) {
 }
 
 // hasLoaded reports whether e or an earlier entry is about the export with this hash.
-func (h *History) hasLoaded(e entry, hash gm.Digest) (found bool, err error) {
+func (h *History) hasLoaded(e entry, hash gm.Digest) (bool, error) {
+	return h.hasEntry(e, func(earlier entry) bool { return earlier.Hash == hash })
+}
+
+func (h *History) hasEntry(e entry, matches func(entry) bool) (found bool, err error) {
 	err = h.walk(e, func(earlier entry) bool {
-		found = earlier.Hash == hash
+		found = matches(earlier)
 		return !found
 	})
 	return found, err

@@ -46,6 +46,8 @@ type department struct {
 	leaves []ledger.Recorded
 	stored map[string][]byte
 	outage error
+
+	restoredAt int64
 }
 
 func newDepartment(t *testing.T) *department {
@@ -132,8 +134,10 @@ func (m *machine) host() *Host {
 func (m *machine) activate() {
 	db := records.NewDB(m.department, m.keys)
 	m.recorder = &Recorder{Host: m.host(), Sources: m, Append: m.append, Sync: context.Context.Err,
-		Approvals: records.NewTable[Approval](db, "statement", records.Indefinite, records.Kept),
-		Log:       slog.New(slog.DiscardHandler)}
+		Approvals:  records.NewTable[Approval](db, "statement", records.Indefinite, records.Kept),
+		Known:      records.NewTable[KnownContract](db, "statement", records.Indefinite, records.Kept),
+		RestoredAt: func() (int64, error) { return m.restoredAt, nil }, AwaitCheck: func() error { return nil },
+		Log: slog.New(slog.DiscardHandler)}
 	m.recorder.Activate(map[exchange.Item]string{item: m.Path(item)})
 }
 

@@ -53,6 +53,10 @@ type Recorder struct {
 	Append    func(context.Context, ledger.FactChange) error // returns once this replica has verified it
 	Log       *slog.Logger
 
+	Known      records.Table[KnownContract]
+	RestoredAt func() (int64, error) // when the node was last restored or rolled back, in Unix ms, or 0
+	AwaitCheck func() error          // waits until a starting node knows whether it was rolled back
+
 	items      sync.Map   // an item → its *state
 	allocating sync.Mutex // held from choosing a key until its fact is committed
 }
@@ -61,6 +65,7 @@ type state struct {
 	turn       chan struct{} // full while the item's fact is compared or changed
 	serving    atomic.Pointer[serving]
 	doubt      atomic.Pointer[doubt]
+	hold       atomic.Pointer[exchange.Message]
 	reinstated atomic.Bool
 	signers    atomic.Pointer[[]string] // see ApproveContract
 }
@@ -117,7 +122,8 @@ func (r *Recorder) Doubt(item exchange.Item) *exchange.Message {
 	return cmp.Or(r.state(item).doubt.Load(), &doubt{}).cause
 }
 
-// Record puts an item's present data in force, unless it is already. It fails for an export that is in doubt.
+// Record puts an item's present data in force, unless it is already. It fails for an export that is in doubt, and for
+// a contract that is on hold.
 func (r *Recorder) Record(ctx context.Context, item exchange.Item) error {
 	return r.inTurn(ctx, item, func(s *state) error {
 		now, err := r.Sources.Loaded(ctx, item)
@@ -138,6 +144,9 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 	}
 	last, err := r.latest(ctx, item)
 	if err != nil {
+		return err
+	}
+	if err := r.checkContract(item, last, now.Contract); err != nil {
 		return err
 	}
 	upload, err := r.approval(item, last)
@@ -260,6 +269,9 @@ func (r *Recorder) serve(e entry, now Loaded) {
 		if err := r.noteSighting(e, now.Export, true); err != nil { // after a restart, the owner may have to confirm
 			r.Log.Warn("failed to note the export in use", "item", e.Item, "err", err)
 		}
+	}
+	if err := r.noteContract(e); err != nil { // after a restart, an edit may need a confirmation
+		r.Log.Warn("failed to note the contract in use", "item", e.Item, "err", err)
 	}
 	s := r.state(e.Item)
 	s.serving.Store(&serving{now.Data, e})

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
@@ -33,10 +34,16 @@ func newLoadHost(h *host.Host) *loads.Host {
 }
 
 // RecordAs has the set record its loads. Call it before the first request or probe.
-func (s *Set) RecordAs(p *party.Party, db *records.DB) {
+func (s *Set) RecordAs(p *party.Party, db *records.DB, restore *recovery.Service) {
 	s.party = p
 	s.Loads = &loads.Recorder{Host: s.disk, Sources: loadSources{s}, Sync: p.Sync, Append: s.appendLoad, Log: p.Log,
-		Approvals: records.NewTable[loads.Approval](db, "statement", records.Indefinite, records.Kept)}
+		Approvals:  records.NewTable[loads.Approval](db, "statement", records.Indefinite, records.Kept),
+		Known:      records.NewTable[loads.KnownContract](db, "statement", records.Indefinite, records.Kept),
+		AwaitCheck: func() error { return restore.AwaitCheck() }, // the node sets it later
+		RestoredAt: func() (int64, error) {
+			state, err := restore.State()
+			return state.RestoredAt, err
+		}}
 }
 
 func (s *Set) recordsLoads() bool { return s.host.Ledger.Enabled(ledger.FeatureLoads) }
@@ -90,6 +97,31 @@ func (s *Set) InDoubt() (items []string) {
 	}
 	slices.Sort(items)
 	return items
+}
+
+// HeldContracts returns the items that are off because their contract may be older than the ledger's.
+func (s *Set) HeldContracts(ctx context.Context) (items []exchange.Item, err error) {
+	for item, m := range s.mappings() {
+		held, err := s.Loads.IsHeld(ctx, item, m.contract)
+		if err != nil {
+			return nil, err
+		}
+		if held {
+			items = append(items, item)
+		}
+	}
+	slices.Sort(items)
+	return items, nil
+}
+
+// ConfirmContract ends the hold on an item's contract. If the source is down, a later request records the contract.
+func (s *Set) ConfirmContract(ctx context.Context, item exchange.Item, by string) error {
+	defer s.Loads.ApproveContract(item, []string{by})()
+	if err := s.Loads.ConfirmContract(ctx, item); err != nil {
+		return err
+	}
+	s.RecordLoads(ctx)
+	return nil
 }
 
 // Reread returns an item's report after loading a new export, if there is one.

@@ -218,7 +218,8 @@ func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 		if !slices.Contains(detailed, reports[i].Item) {
 			reports[i].Findings = nil
 		}
-		if doubt := s.Loads.Doubt(reports[i].Item); doubt != nil && reports[i].Error == "" {
+		doubt := cmp.Or(s.Loads.Hold(reports[i].Item), s.Loads.Doubt(reports[i].Item))
+		if doubt != nil && reports[i].Error == "" {
 			reports[i].Error = doubt.Error()
 			reports[i].Incomplete = doubt.Error()
 			reports[i].IncompleteKey = doubt

@@ -1,0 +1,81 @@
+package loads
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"xinqiao/crypto/gm"
+)
+
+func TestWhichContractIsHeld(t *testing.T) {
+	// In a script, a digit starts the host with that contract. An upgrade brings records without a known contract.
+	for script, want := range map[string]bool{
+		"1 2 1":                               false,
+		"1 backup 2 restore 1":                true,
+		"1 backup 2 restore 1 1":              true,
+		"1 backup 2 restore 3":                true,
+		"1 backup 2 restore 2":                false,
+		"1 backup 2 restore 1 2":              false,
+		"1 backup 2 restore 2 1":              false,
+		"1 backup 2 restore backup restore 1": true,
+		"1 backup 2 rollback 1":               true,
+		"1 backup restore 1":                  false,
+		"1 backup restore 2":                  false,
+		"1 backup 2 1 restore 1":              false,
+		"1 2 backup restore 1":                true,
+		"backup 2 restore 1":                  true,
+		"1 upgrade 2":                         false,
+		"1 2 upgrade 1":                       true,
+	} {
+		for _, source := range []string{"database", "export", "new export"} {
+			t.Run(script+"/"+source, func(t *testing.T) {
+				m := newDepartment(t).newMachine()
+				if source != "database" {
+					m.deliver("rows")
+				}
+				err := m.follow(script, source == "new export")
+				entries := len(m.leaves)
+				held, unread := m.recorder.IsHeld(t.Context(), item, m.contract)
+				if held != want || unread != nil || (err != nil) != want || (m.recorder.Hold(item) != nil) != want {
+					t.Fatalf("held: %t, %v, %v", held, unread, err)
+				}
+				if !want {
+					return
+				}
+				_, confirmErr := m.recorder.Confirm(t.Context(), item, 0, "", "owner")
+				if m.recorder.Accept(t.Context(), item, 0, "owner") == nil || confirmErr == nil || len(m.leaves) != entries {
+					t.Error("accepting the data has ended the hold")
+				}
+				check(t, m.recorder.ConfirmContract(t.Context(), item))
+				check(t, m.follow(script[len(script)-1:], false))
+			})
+		}
+	}
+}
+
+// follow returns the result of recording the last contract of a script.
+func (m *machine) follow(script string, deliver bool) (err error) {
+	var backup map[string][]byte
+	for step := range strings.FieldsSeq(script) {
+		switch step {
+		case "backup":
+			backup = maps.Clone(m.stored)
+		case "restore":
+			m.restoredAt++
+			m.stored = maps.Clone(backup)
+		case "rollback": // that the node does not notice otherwise
+			m.stored = maps.Clone(backup)
+		case "upgrade":
+			clear(m.stored)
+		default:
+			m.contract = gm.Digest{step[0]}
+			m.activate()
+			if deliver {
+				m.deliver(m.tick().String())
+			}
+			err = m.recorder.Record(m.t.Context(), item)
+		}
+	}
+	return err
+}
