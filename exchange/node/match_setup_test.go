@@ -229,7 +229,9 @@ func (m *matching) backUp(t *testing.T, dept exchange.Dept) func(*testing.T) {
 	var file bytes.Buffer
 	got(m.Nodes[dept].Backup(t.Context(), node.BackupRequest{}, &file))(t)
 	return func(t *testing.T) {
-		m.Stop(t, dept)
+		if m.Nodes[dept] != nil {
+			m.Stop(t, dept)
+		}
 		check(t, os.RemoveAll(m.Config(t, dept).Data))
 		check(t, os.RemoveAll(m.Config(t, dept).Vault))
 		request := node.RestoreRequest{Config: m.Site(dept).Config, From: bytes.NewReader(file.Bytes())}

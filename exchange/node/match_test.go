@@ -43,6 +43,7 @@ func (m *matching) all(t *testing.T) {
 	t.Run("a recall shows on the match", m.recalled)
 	e2etest.Run(t, "a restore keeps lists, counts and cancellations", m.restored)
 	t.Run("disposal and erasure delete the hits", m.deleted)
+	t.Run("erasing the admission erases the result", m.admissionErased)
 }
 
 // The first roll has the pensioners 0 to 9, of whom 2 has another name, then a damaged one and three irregular lines.
@@ -351,8 +352,40 @@ func (m *matching) recalled(t *testing.T) {
 	}
 }
 
+// restoreOldContract restores the holder with a contract that was replaced after its backup.
+func (m *matching) restoreOldContract(t *testing.T) {
+	old := m.tables[smallMatch]
+	changed := old
+	changed.Encoding = "utf-8"
+	m.Stop(t, demo.Minzheng)
+	m.tables[smallMatch] = changed
+	m.Start(t, demo.Minzheng)
+	m.Ready(t)
+	got(admin.ProbeSources().Call(soon(t), m.Admin(t, demo.Minzheng), admin.None{}))(t)
+	m.Sync(t, m.All()...)
+	m.Stop(t, demo.Minzheng)
+	m.tables[smallMatch] = old
+	m.restoreHolder(t)
+
+	socket := m.Admin(t, demo.Minzheng)
+	hold := admin.RestoreHold{Name: "contract:" + string(smallMatch), Reason: admin.HoldContract}
+	holds := got(admin.ListRestoreHolds().Call(soon(t), socket, admin.None{}))(t)
+	holds = slices.DeleteFunc(holds, func(h admin.RestoreHold) bool { return h.Reason != admin.HoldContract })
+	if !slices.Equal(holds, []admin.RestoreHold{hold}) {
+		t.Fatalf("holds: %v", holds)
+	}
+	for _, r := range got(admin.ProbeSources().Call(soon(t), socket, admin.None{}))(t) {
+		if strings.Contains(r.Error, "hold confirm") != (r.Item == smallMatch) {
+			t.Errorf("%s: %q", r.Item, r.Error)
+		}
+	}
+	if holds := got(admin.ConfirmRestoreHold().Call(soon(t), socket, hold.Name))(t); slices.Contains(holds, hold) {
+		t.Errorf("after the confirmation: %v", holds)
+	}
+}
+
 func (m *matching) restored(t *testing.T) {
-	for _, restore := range []func(*testing.T){m.restoreHolder, m.restoreRequester} {
+	for _, restore := range []func(*testing.T){m.restoreOldContract, m.restoreRequester} {
 		restore(t)
 		for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 			wait.Until(t, "the indexes are recovered", func() bool {
@@ -391,8 +424,39 @@ func (m *matching) deleted(t *testing.T) {
 		t.Errorf("the counts outlast the hits: %+v", match)
 	}
 	check(t, erase(m.first.Result, ledger.EraseCourt))
+	m.wantErased(t, m.first)
 	if _, hits := m.chunks(t, demo.Minzheng); hits != atHolder-1 {
 		t.Errorf("the holder has %d of %d results after the erasure", hits, atHolder)
+	}
+}
+
+// wantErased requires that both parties show neither access of a match.
+func (m *matching) wantErased(t *testing.T, match matches.Match) {
+	t.Helper()
+	m.Sync(t, demo.Minzheng, demo.Zhujian)
+	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
+		for _, a := range []*matches.Access{match.Admission, match.Result} {
+			wait.Until(t, fmt.Sprintf("entry %d is erased at %s", a.Index, dept), func() bool {
+				row, err := m.Clients[dept].Row(soon(t), a.Index)
+				return err == nil && row.Erasure != nil
+			})
+		}
+	}
+}
+
+func (m *matching) admissionErased(t *testing.T) {
+	erased := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
+	kept := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
+	done := got(m.Nodes[demo.Zhujian].Erase(soon(t), erased.Admission.Entry, ledger.EraseCourt))(t)
+	if len(done) != 2 {
+		t.Errorf("want two erasures, got %+v", done)
+	}
+	if err := m.api().MatchReport(soon(t), erased.ID, matches.Hits, nil); !exchange.Is(err, exchange.Expired) {
+		t.Errorf("reading the hits: %v", err)
+	}
+	m.wantErased(t, erased)
+	if hits := m.report(t, kept.ID, matches.Hits); len(hits) != 1 {
+		t.Errorf("another match of the same people has the hits %q", hits)
 	}
 }
 

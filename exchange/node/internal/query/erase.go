@@ -16,27 +16,55 @@ import (
 // Erase has the detail of an access erased at both parties, and returns what became of
 // the entries that say so, once this node itself has deleted what it holds. access is
 // the index of the access or its id. What was decided on the same request before, and
-// was stale, says the same and is erased with it. To repeat it is no error.
+// was stale, says the same and is erased with it. So are the other accesses of a match.
+// To repeat it is no error.
 func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]admin.Ordered, error) {
 	index, err := l.find(ctx, access)
 	if err != nil {
 		return nil, err
 	}
+	leaf, e, err := l.erasable(ctx, index, reason)
+	if err != nil {
+		return nil, err
+	}
+	others, err := l.restOfMatch(ctx, index, leaf, e)
+	if err != nil {
+		return nil, err
+	}
 	var list []admin.Ordered
-	for {
-		leaf, e, err := l.leaf(index)
+	for _, at := range append(others, index) { // the named one last: a repetition finds the others by its detail
+		done, err := l.eraseRequest(ctx, at, reason)
+		list = append(done, list...)
 		if err != nil {
 			return list, err
 		}
-		if e.Access == nil {
-			return list, fmt.Errorf("entry %d is of kind %s, not an access, so it has no detail", index, e.Kind)
+	}
+	return list, nil
+}
+
+// erasable returns an access, unless its detail may not be erased for the reason.
+func (l *Ledger) erasable(ctx context.Context, index uint64, reason ledger.EraseReason) (
+	leaf ledger.Leaf, e ledger.Entry, err error) {
+	if leaf, e, err = l.leaf(index); err != nil {
+		return leaf, e, err
+	}
+	if e.Access == nil {
+		return leaf, e, fmt.Errorf("entry %d is of kind %s, not an access, so it has no detail", index, e.Kind)
+	}
+	if reason == ledger.EraseRetention {
+		if err := l.retained(ctx, index, leaf); err != nil {
+			return leaf, e, err
 		}
-		if reason == ledger.EraseRetention {
-			if err := l.retained(ctx, index, leaf); err != nil {
-				return list, err
-			}
-		}
-		if err := l.checkShared(index, e, reason); err != nil {
+	}
+	return leaf, e, l.checkShared(index, e, reason)
+}
+
+// eraseRequest erases an access and the stale ones that it has replaced.
+func (l *Ledger) eraseRequest(ctx context.Context, index uint64, reason ledger.EraseReason) (
+	list []admin.Ordered, _ error) {
+	for {
+		_, e, err := l.erasable(ctx, index, reason)
+		if err != nil {
 			return list, err
 		}
 		done, err := l.eraseOne(ctx, e, reason)
