@@ -77,6 +77,24 @@ func (p *people) start(depts ...exchange.Dept) {
 	p.c.Ready(p.t)
 }
 
+// backUpAndLosePortalCertificate leaves a configuration that starts only if the backup has the portal's files.
+func (p *people) backUpAndLosePortalCertificate() {
+	config := p.config(demo.Renshe)
+	web := noErr[node.Config](p.t)(node.Load(config)).Web
+	read := func(path string) string { return string(noErr[[]byte](p.t)(os.ReadFile(path))) }
+	dir := filepath.Join(filepath.Dir(config), "portal")
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		p.t.Fatal(err)
+	}
+	writeFile(p.t, filepath.Join(dir, "cert.pem"), read(web.Cert))
+	writeFile(p.t, filepath.Join(dir, "key.pem"), read(web.Key))
+	writeFile(p.t, config, read(config)+"\nportal: {cert: portal/cert.pem, key: portal/key.pem}\n")
+	p.must("backup", "--config", config, "--out", "renshe.xqb")
+	if err := os.RemoveAll(dir); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
 func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	ctx, renshe, info := t.Context(), c.Client(demo.Renshe), noErr[exchange.AuthorityInfo](t)
 	ask := func(q exchange.Question, want exchange.Outcome) exchange.Answer {
@@ -91,7 +109,7 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		info(renshe.Narrow(ctx, q.Authority, q.Operator, exchange.Narrowing{MaxReads: demo.ReadsPerConsent - 1}))
 	}
 	narrowedUnused := subsidy(t, c, 0)
-	p.must("backup", "--config", p.config(demo.Renshe), "--out", "renshe.xqb")
+	p.backUpAndLosePortalCertificate()
 	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
 	used, narrowed, withdrawn, unused := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3), subsidy(t, c, 4)
 	first := ask(used, exchange.Allowed)

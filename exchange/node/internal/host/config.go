@@ -246,44 +246,7 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 	if err := c.applyLocal(base); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", LocalFile, err)
 	}
-	for _, p := range []*string{&c.Genesis, &c.Data, &c.PassphraseFile, &c.SignCert, &c.EncCert, &c.CRL, &c.PersonCRL, &c.Web.Cert,
-		&c.Web.Key, &c.Rules, &c.Catalogue, &c.Vault, &c.SealRoots} {
-		*p = relative(base, *p)
-	}
-	for i := range c.Archives {
-		c.Archives[i] = relative(base, c.Archives[i])
-	}
-	for i := range c.Notices {
-		c.Notices[i] = relative(base, c.Notices[i])
-	}
-	for i := range c.PersonCRLFrom {
-		c.PersonCRLFrom[i].CA = relative(base, c.PersonCRLFrom[i].CA)
-	}
-	for _, own := range c.Sources {
-		for _, file := range own.Files() {
-			*file = relative(base, *file)
-		}
-	}
-	c.Portal.resolvePaths(base)
-	if s := c.Syslog; s != nil {
-		s.CA, s.Cert, s.Key = relative(base, s.CA), relative(base, s.Cert), relative(base, s.Key)
-	}
-	c.Keyring = relativeKeyring(base, c.Keyring)
-	for dept, p := range c.Predecessors {
-		c.Predecessors[dept] = Predecessor{relativeKeyring(base, p.Keyring), relative(base, p.PassphraseFile)}
-	}
-	for i, s := range c.Systems {
-		c.Systems[i].Key = relative(base, s.Key)
-		if w := s.Webhook; w != nil {
-			w.SecretFile, w.CA = relative(base, w.SecretFile), relative(base, w.CA)
-		}
-		for j, file := range s.Certificates {
-			s.Certificates[j] = relative(base, file)
-		}
-	}
-	for i := range c.Operators {
-		c.Operators[i].Key = relative(base, c.Operators[i].Key)
-	}
+	c.resolvePaths(base)
 	return c, nil
 }
 

@@ -120,7 +120,7 @@ func (h *Host) KnownIssuers() [][]byte {
 func LocalCerts(c Config, id *Identity) []ledger.Certs {
 	own := id.Credentials.Load().Pair
 	certs := []ledger.Certs{{Sign: own.Sign, Enc: own.Enc}}
-	dir := filepath.Join(filepath.Dir(c.Genesis), "issuers")
+	dir := issuersDir(c)
 	files, _ := os.ReadDir(dir) // it is optional; a handshake names the CA that is missing
 	for _, f := range files {
 		file, _ := os.ReadFile(filepath.Join(dir, f.Name()))

@@ -59,16 +59,6 @@ func checkPortal(c Config) error {
 	return nil
 }
 
-func (p *Portal) resolvePaths(base string) {
-	if p == nil {
-		return
-	}
-	p.Cert, p.Key = relative(base, p.Cert), relative(base, p.Key)
-	for i := range p.Clients {
-		p.Clients[i].SecretFile = relative(base, p.Clients[i].SecretFile)
-	}
-}
-
 // ReadClientSecrets returns the portal's secrets by the issuer's code.
 func ReadClientSecrets(p Portal) (map[string]string, error) {
 	secrets := map[string]string{}

@@ -10,10 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"os"
-	"path/filepath"
-	"slices"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -345,65 +342,3 @@ func (w partWriter) putLong(name, path string) error {
 		}
 	}
 }
-
-// keptFile is a file, or a directory of files, that a node needs beside its data
-// directory. Its name is what the configuration calls it.
-type keptFile struct {
-	name, path string
-	dir        bool
-}
-
-// keptFiles lists what a backup has beside the ledger. The passphrase is not among them:
-// a backup that somebody opens does not open the keyring in it.
-func keptFiles(c host.Config) []keptFile {
-	list := []keptFile{{"genesis", c.Genesis, false}, {"sign_cert", c.SignCert, false}, {"enc_cert", c.EncCert, false}, {"crl", c.CRL, false},
-		{"web.cert", c.Web.Cert, false}, {"web.key", c.Web.Key, false}, {"catalogue", c.Catalogue, false},
-		{rulesName, c.Rules, true}, {vaultName, c.Vault, true}}
-	if _, agent := host.AgentSocket(c.Keyring); !agent {
-		list = append(list, keptFile{"keyring", c.Keyring, false})
-	}
-	for name, own := range c.Sources {
-		for key, file := range own.Files() {
-			if key == "tables.dir" {
-				continue // the source system's data, like a database; a restored export would give outdated answers
-			}
-			list = append(list, keptFile{"sources." + name + "." + key, *file, false})
-		}
-	}
-	if len(c.PersonCRLFrom) == 0 { // or it is fetched again
-		list = append(list, keptFile{"person_crl", c.PersonCRL, false})
-	}
-	for i, from := range c.PersonCRLFrom {
-		list = append(list, keptFile{fmt.Sprintf("person_crl_from.%d", i), from.CA, false})
-	}
-	list = append(list, keptFile{"seal_roots", c.SealRoots, false})
-	list = append(list, numbered("notices", c.Notices)...)
-	if s := c.Syslog; s != nil {
-		list = append(list, keptFile{"syslog.ca", s.CA, false}, keptFile{"syslog.cert", s.Cert, false},
-			keptFile{"syslog.key", s.Key, false})
-	}
-	for _, s := range c.Systems {
-		list = append(list, keptFile{"systems." + s.Name, s.Key, false})
-		list = append(list, numbered("systems."+s.Name, s.Certificates)...)
-		if w := s.Webhook; w != nil {
-			list = append(list, keptFile{"systems." + s.Name + ".webhook.secret_file", w.SecretFile, false},
-				keptFile{"systems." + s.Name + ".webhook.ca", w.CA, false})
-		}
-	}
-	for _, o := range c.Operators { // whose names may have a slash, which divides directories here
-		list = append(list, keptFile{"operators." + url.PathEscape(string(o.ID)), o.Key, false})
-	}
-	return slices.DeleteFunc(list, func(f keptFile) bool { return f.path == "" })
-}
-
-// numbered names the files of a list by number and name: by its number alone, one would come back with
-// another's content where the list has changed since.
-func numbered(key string, files []string) (list []keptFile) {
-	for i, file := range files {
-		list = append(list, keptFile{fmt.Sprintf("%s.%d.%s", key, i, filepath.Base(file)), file, false})
-	}
-	return list
-}
-
-// forksName is what the evidence in the data directory is called in a backup.
-const forksName = "forks"

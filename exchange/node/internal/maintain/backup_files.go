@@ -14,30 +14,38 @@ import (
 	"xinqiao/exchange/node/internal/host"
 )
 
-// asNow returns the configuration with the optional files that its file names by now. That file goes into the
-// backup, and a restored node needs everything that it names.
-func asNow(c host.Config) (host.Config, error) {
+// keptFiles returns the files and directories that belong in a backup.
+func keptFiles(c host.Config) []host.File {
+	return slices.DeleteFunc(host.Files(c), func(f host.File) bool { return f.NoBackup != "" })
+}
+
+// keptNow is keptFiles with the files that the configuration's file names by now. That file goes into the backup, and a
+// restored node needs everything that it names.
+func keptNow(c host.Config) ([]host.File, error) {
 	if host.ConfigFile(c) == "" {
-		return c, nil
+		return keptFiles(c), nil
 	}
 	now, err := host.Load(host.ConfigFile(c))
-	c.Systems, c.Operators, c.Notices, c.Sources = now.Systems, now.Operators, now.Notices, now.Sources
-	c.CRL, c.PersonCRL, c.PersonCRLFrom, c.Syslog = now.CRL, now.PersonCRL, now.PersonCRLFrom, now.Syslog
-	c.SealRoots = now.SealRoots
-	return c, err
+	fixed := slices.DeleteFunc(keptFiles(c), func(f host.File) bool { return !f.Fixed })
+	others := slices.DeleteFunc(keptFiles(now), func(f host.File) bool { return f.Fixed })
+	return append(fixed, others...), err
 }
 
 // listBackupFiles returns the files of a backup, with directories expanded. Its error names every file that is
 // missing or unreadable.
-func listBackupFiles(c host.Config) (files []keptFile, err error) {
-	if c, err = asNow(c); err != nil {
+func listBackupFiles(c host.Config) (files []host.File, err error) {
+	kept, err := keptNow(c)
+	if err != nil {
 		return nil, err
 	}
 	var problems []string
-	for _, f := range append(keptFiles(c), keptFile{forksName, host.ForksDir(c), true}) {
-		found, err := f.expand()
-		if optional := f.name == forksName && errors.Is(err, fs.ErrNotExist); err != nil && !optional {
-			problems = append(problems, fmt.Sprintf("%s: %v", f.name, err))
+	for _, f := range kept {
+		found, err := expand(f)
+		if f.Optional && errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			problems = append(problems, fmt.Sprintf("%s: %v", f.Name, err))
 		}
 		files = append(files, found...)
 	}
@@ -46,6 +54,21 @@ func listBackupFiles(c host.Config) (files []keptFile, err error) {
 			strings.Join(problems, "; "))
 	}
 	return files, nil
+}
+
+// missingFiles returns the sorted paths of the files that the node needs, and has neither in the backup nor on its disk.
+// A drill also returns those that only the disk has.
+func (s *restoring) missingFiles() (paths []string) {
+	for _, f := range host.Files(s.host.Config) {
+		if f.Dir || f.Optional || s.contained[f.Name] {
+			continue
+		}
+		if _, err := os.Stat(f.Path); err != nil || s.drill && f.NoBackup == "" {
+			paths = append(paths, f.Path)
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
 }
 
 // missingExports returns the sorted paths of the configured exports and their hash files that do not exist. Backups
@@ -68,18 +91,13 @@ func missingExports(c host.Config) (paths []string) {
 	return slices.Compact(paths) // items may share a workbook
 }
 
-const (
-	rulesName = "rules"
-	vaultName = "vault"
-)
-
 // expand returns f or, if it is a directory, the files directly in it, in a vault's subdirectories and in the rules'
 // directory of matters. It follows symbolic links, as the node does.
-func (f keptFile) expand() (files []keptFile, err error) {
-	if !f.dir {
-		return []keptFile{f}, checkReadable(f.path)
+func expand(f host.File) (files []host.File, err error) {
+	if !f.Dir {
+		return []host.File{f}, checkReadable(f.Path)
 	}
-	entries, err := os.ReadDir(f.path)
+	entries, err := os.ReadDir(f.Path)
 	if err != nil {
 		return nil, err
 	}
@@ -87,18 +105,18 @@ func (f keptFile) expand() (files []keptFile, err error) {
 		if ext := filepath.Ext(e.Name()); strings.HasPrefix(e.Name(), ".") || ext == ".tmp" || ext == ".new" {
 			continue
 		}
-		if f.name == vaultName && vaultdir.IsShard(e.Name()) { // a backup names the files without their subdirectory
-			inShard, err := keptFile{f.name, filepath.Join(f.path, e.Name()), true}.expand()
+		if f.Name == host.VaultName && vaultdir.IsShard(e.Name()) { // a backup names the files without their subdirectory
+			inShard, err := expand(host.File{Name: f.Name, Path: filepath.Join(f.Path, e.Name()), Dir: true})
 			if err != nil {
 				return nil, err
 			}
 			files = append(files, inShard...)
 			continue
 		}
-		file := keptFile{name: f.name + "/" + e.Name(), path: filepath.Join(f.path, e.Name())}
-		switch err := checkReadable(file.path); {
-		case errors.Is(err, errNotRegular) && file.name == governance.MattersDir(rulesName):
-			matters, err := keptFile{file.name, file.path, true}.expand()
+		file := host.File{Name: f.Name + "/" + e.Name(), Path: filepath.Join(f.Path, e.Name())}
+		switch err := checkReadable(file.Path); {
+		case errors.Is(err, errNotRegular) && file.Name == governance.MattersDir(host.RulesName):
+			matters, err := expand(host.File{Name: file.Name, Path: file.Path, Dir: true})
 			if err != nil {
 				return nil, err
 			}
@@ -128,20 +146,20 @@ func checkReadable(path string) error {
 }
 
 // putFiles writes the files that listBackupFiles returned.
-func (w partWriter) putFiles(files []keptFile) error {
+func (w partWriter) putFiles(files []host.File) error {
 	for _, f := range files {
-		if strings.HasPrefix(f.name, vaultName+"/") {
+		if strings.HasPrefix(f.Name, host.VaultName+"/") {
 			// Attachments can be large, and a running node deletes expired ones.
-			if err := w.putLong(f.name, f.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if err := w.putLong(f.Name, f.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
 			continue
 		}
-		content, err := os.ReadFile(f.path)
+		content, err := os.ReadFile(f.Path)
 		if err != nil {
-			return fmt.Errorf("back up %s: %w", f.name, err)
+			return fmt.Errorf("back up %s: %w", f.Name, err)
 		}
-		if err := w.put(part{File: f.name}, content); err != nil {
+		if err := w.put(part{File: f.Name}, content); err != nil {
 			return err
 		}
 	}

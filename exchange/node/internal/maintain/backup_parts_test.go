@@ -73,13 +73,13 @@ func TestBackupPartsAreSigned(t *testing.T) {
 func TestBackupHasOperatorsKeys(t *testing.T) {
 	t.Parallel()
 	c := host.Config{Operators: []host.Operator{{ID: "zj/0417", Role: "case_handler", Key: "a.pem"}, {ID: "zj-0502", Role: "reviewer"}}}
-	var got []keptFile
+	var got []host.File
 	for _, f := range keptFiles(c) {
-		if strings.HasPrefix(f.name, "operators.") {
+		if strings.HasPrefix(f.Name, "operators.") {
 			got = append(got, f)
 		}
 	}
-	if len(got) != 1 || got[0].path != "a.pem" || got[0].dir || strings.Contains(got[0].name, "/") {
+	if len(got) != 1 || got[0].Path != "a.pem" || got[0].Dir || strings.Contains(got[0].Name, "/") {
 		t.Errorf("of the operators a backup has %+v", got)
 	}
 }
@@ -106,13 +106,12 @@ func TestBackupHasWhatIsNamed(t *testing.T) {
 	if err != nil || len(now.Systems) <= len(started.Systems) || len(now.Notices) == 0 {
 		t.Fatalf("the example has changed: %+v, %v", now, err)
 	}
-	current, err := asNow(started)
+	kept, err := keptNow(started)
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := keptFiles(current)
 	for _, path := range regexp.MustCompile(regexp.QuoteMeta(dir)+`/[\w./-]+`).FindAllString(fmt.Sprint(now), -1) {
-		has := slices.ContainsFunc(kept, func(f keptFile) bool { return f.path == path })
+		has := slices.ContainsFunc(kept, func(f host.File) bool { return f.Path == path })
 		if want := path != now.PassphraseFile && path != host.ConfigFile(now); has != want {
 			t.Errorf("%s is among the files of a backup: %t", path, has)
 		}
@@ -191,7 +190,7 @@ func TestListBackupFiles(t *testing.T) {
 	if err := os.WriteFile(target, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := listBackupFiles(c); err != nil || !slices.Equal(got, []keptFile{{"rules/linked.yaml", link, false}}) {
+	if got, err := listBackupFiles(c); err != nil || !slices.Equal(got, []host.File{{Name: "rules/linked.yaml", Path: link}}) {
 		t.Errorf("a linked rule and a table source: %v, %v", got, err)
 	}
 	gone := filepath.Join(c.Data, "gone")

@@ -68,6 +68,9 @@ type Restored struct {
 	admin.Saved
 	// MissingExports are the paths of source files, which no backup contains, that have to be put back.
 	MissingExports []string `json:"missingExports,omitempty"`
+	// MissingFiles are the paths of other files that the configuration names and the backup lacks. Except in a drill,
+	// those that are still there are left out.
+	MissingFiles []string `json:"missingFiles,omitempty"`
 	// Updated are the files that were taken from RestoreRequest.Keyring or from the ledger instead of the backup.
 	Updated []string `json:"updated,omitempty"`
 
@@ -94,6 +97,7 @@ type restoring struct {
 	batch   []store.Record
 	bytes   int // in batch
 
+	contained map[string]bool                        // the names of the backup's files
 	oldConfig bool                                   // the configuration file is the backup's
 	drill     bool                                   // the node's own files must not be replaced
 	newest    map[ledger.FactType]*ledger.FactChange // of this department, since the backup
@@ -121,6 +125,7 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 		return s.Restored, err
 	}
 	s.MissingExports = missingExports(cfg)
+	s.MissingFiles = s.missingFiles()
 	if err := s.keepNewerKeyring(r); err != nil {
 		return s.Restored, err
 	}

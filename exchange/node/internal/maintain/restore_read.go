@@ -276,16 +276,14 @@ func checkpointSize(note []byte) (uint64, error) {
 	return n.Size, err
 }
 
-func forkName(file string) (string, bool) { return strings.CutPrefix(file, forksName+"/") }
+func forkName(file string) (string, bool) { return strings.CutPrefix(file, host.ForksName+"/") }
 
 // files puts back what is missing beside the data directory. A directory comes back as a
 // whole or not at all: a rule that was taken out since, or a record, must not come to life
 // again because the file is missing.
 func (s *restoring) files() error {
-	places := map[string]keptFile{}
-	for _, f := range keptFiles(s.host.Config) {
-		places[f.name] = f
-	}
+	places := map[string]host.File{}
+	s.contained = map[string]bool{}
 	var dirs []string // begun beside their places
 	for {
 		p, content, err := s.in.next()
@@ -297,31 +295,37 @@ func (s *restoring) files() error {
 			return s.placeDirs(places, dirs)
 		}
 		unit, name, within := strings.Cut(p.File, "/")
+		s.contained[unit] = true
+		if _, known := places[unit]; !known { // a database's URL, which was restored before, may name it
+			for _, f := range keptFiles(s.host.Config) {
+				places[f.Name] = f
+			}
+		}
 		f, known := places[unit]
-		isMatter := p.File == filepath.Join(governance.MattersDir(rulesName), filepath.Base(name))
+		isMatter := p.File == filepath.Join(governance.MattersDir(host.RulesName), filepath.Base(name))
 		switch {
-		case !known || f.dir != within || within && name != filepath.Base(name) && !isMatter:
+		case !known || f.Dir != within || within && name != filepath.Base(name) && !isMatter:
 			continue // the configuration here does without it
-		case within && filled(f.path):
+		case within && filled(f.Path):
 			continue
 		case within && !slices.Contains(dirs, unit):
 			dirs = append(dirs, unit)
-			if err := errors.Join(os.RemoveAll(f.path+".restoring"), os.MkdirAll(f.path+".restoring", 0o700)); err != nil {
+			if err := errors.Join(os.RemoveAll(f.Path+".restoring"), os.MkdirAll(f.Path+".restoring", 0o700)); err != nil {
 				return err
 			}
 		}
-		if unit == vaultName {
+		if unit == host.VaultName {
 			name = vaultdir.Sharded(name)
 		}
 		if within {
-			if err := os.MkdirAll(filepath.Dir(filepath.Join(f.path+".restoring", name)), 0o700); err != nil {
+			if err := os.MkdirAll(filepath.Dir(filepath.Join(f.Path+".restoring", name)), 0o700); err != nil {
 				return fmt.Errorf("restore %s: %w", p.File, err)
 			}
 		}
 		if within && p.At > 0 {
-			err = goOn(filepath.Join(f.path+".restoring", name), p.At, content)
+			err = goOn(filepath.Join(f.Path+".restoring", name), p.At, content)
 		} else if within {
-			err = durable.WriteFile(filepath.Join(f.path+".restoring", name), content)
+			err = durable.WriteFile(filepath.Join(f.Path+".restoring", name), content)
 		} else {
 			err = s.file(f, content)
 		}
@@ -351,26 +355,26 @@ func filled(dir string) bool {
 	return err == nil && len(list) > 0
 }
 
-func (s *restoring) file(f keptFile, content []byte) error {
-	switch have, err := os.ReadFile(f.path); {
+func (s *restoring) file(f host.File, content []byte) error {
+	switch have, err := os.ReadFile(f.Path); {
 	case errors.Is(err, fs.ErrNotExist):
-		s.Placed = append(s.Placed, f.name)
-		return host.PlaceFile(f.path, content)
+		s.Placed = append(s.Placed, f.Name)
+		return host.PlaceFile(f.Path, content)
 	case err != nil:
 		return err
 	case !bytes.Equal(have, content):
-		s.Differs = append(s.Differs, f.name)
+		s.Differs = append(s.Differs, f.Name)
 	}
 	return nil
 }
 
-func (s *restoring) placeDirs(places map[string]keptFile, dirs []string) error {
+func (s *restoring) placeDirs(places map[string]host.File, dirs []string) error {
 	for _, unit := range dirs {
-		path := places[unit].path
+		path := places[unit].Path
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // an empty one
 			return err
 		}
-		if unit == vaultName {
+		if unit == host.VaultName {
 			if err := durable.WriteFile(filepath.Join(path+".restoring", restoredVault), nil); err != nil {
 				return err
 			}

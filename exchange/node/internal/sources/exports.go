@@ -20,11 +20,8 @@ import (
 )
 
 // The operator delivers exports to both hosts of a department. If a delivery fails, a takeover must not bring back
-// data that the department has already replaced, so the active host notes which exports it has used. These notes
-// count only until an item's loads are on the ledger.
-
-// ExportsFile returns the path of those notes, which the standby receives.
-func ExportsFile(c host.Config) string { return filepath.Join(c.Data, "exports.json") }
+// data that the department has already replaced, so the active host notes which exports it has used. These notes,
+// in host.ExportsFile, count only until an item's loads are on the ledger.
 
 // UploadsDir returns the directory in which uploads wait for a signature.
 func UploadsDir(c host.Config) string { return filepath.Join(c.Data, "item-uploads") }
@@ -47,7 +44,7 @@ type usedExport struct {
 
 func readExports(c host.Config) map[exchange.Item]usedExport {
 	used := map[exchange.Item]usedExport{}
-	raw, _ := os.ReadFile(ExportsFile(c))
+	raw, _ := os.ReadFile(host.ExportsFile(c))
 	_ = json.Unmarshal(raw, &used) // the next load replaces a missing or damaged file
 	return used
 }
@@ -83,7 +80,7 @@ func (s *Set) noteExport(item exchange.Item, x loads.Export) error {
 	}
 	used[item] = usedExport{host.Number(c), x.Hash[:], x.Modified.UnixNano()}
 	raw, _ := json.Marshal(used) // it has only numbers and bytes
-	err := durable.Replace(ExportsFile(c), 0o600, durable.Bytes(raw), nil)
+	err := durable.Replace(host.ExportsFile(c), 0o600, durable.Bytes(raw), nil)
 	if err == nil && !s.recordsLoads() {
 		err = s.host.ReplicateFiles() // before the first answer
 	}

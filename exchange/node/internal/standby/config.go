@@ -18,17 +18,13 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/service"
-	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger/durable"
 )
 
-const mainFile = "config"
+const mainFile = host.ConfigName
 
 // mattersMarker is an empty entry of configFiles.Files. It says that the sender has a directory of matters. Earlier
 // releases did not copy that directory, so without the marker the receiver's may be the only one, and is kept.
@@ -50,11 +46,19 @@ type configFile struct {
 // configPaths returns this host's paths by name: of the configured files, of those in its own directories, and of those
 // in the other host's. It also returns the directories.
 func configPaths(c host.Config, others map[string]configFile) (files, dirs map[string]string, err error) {
-	files, dirs = maintain.SharedFiles(c)
-	files[mainFile], files["systems-pending"] = host.ConfigFile(c), systemlog.PendingFile(c)
-	files["source-rows"], files["exports"] = filepath.Join(c.Vault, vaultdir.RowCountsFile), sources.ExportsFile(c)
+	files = map[string]string{}
+	dirs = map[string]string{}
+	for _, f := range host.Files(c) {
+		switch {
+		case f.NoStandby != "":
+		case f.Dir:
+			dirs[f.Name] = f.Path
+		default:
+			files[f.Name] = f.Path
+		}
+	}
 	if _, marked := others[mattersMarker]; others != nil && !marked {
-		delete(dirs, maintain.SharedMatters)
+		delete(dirs, host.MattersName)
 	}
 	for name, dir := range dirs {
 		entries, err := os.ReadDir(dir)
@@ -121,7 +125,7 @@ func readConfig(path string) (s configSnapshot, err error) {
 	for _, dir := range dirs {
 		s.stamps.add(dir)
 	}
-	if _, err := os.Stat(dirs[maintain.SharedMatters]); err == nil {
+	if _, err := os.Stat(dirs[host.MattersName]); err == nil {
 		s.Files[mattersMarker] = configFile{}
 	}
 	for name, file := range s.paths {

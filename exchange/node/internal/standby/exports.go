@@ -37,7 +37,7 @@ func (x *exports) check(ctx context.Context, h *host.Host) {
 	files := stamps{}
 	defer x.loads.Store(sources.LoadsRevision(h))
 	defer x.checked.Store(&files)
-	files.add(host.ConfigFile(h.Config), sources.ExportsFile(h.Config))
+	files.add(host.ConfigFile(h.Config), host.ExportsFile(h.Config))
 	c, err := host.Load(host.ConfigFile(h.Config))
 	files.add(c.Catalogue)
 	for _, path := range sources.ExportPaths(c) {

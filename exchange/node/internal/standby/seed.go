@@ -43,8 +43,11 @@ func Seed(path, dir string, local host.Local) (outside []string, err error) {
 		}
 		now.Files["passphrase"] = configFile{Content: content, Mode: 0o600}
 	}
-	for _, state := range []string{"systems-pending", "source-rows", "exports", mattersMarker} {
-		delete(now.Files, state)
+	delete(now.Files, mattersMarker)
+	for _, f := range host.Files(now.config) {
+		if f.State {
+			delete(now.Files, f.Name)
+		}
 	}
 	base, err := filepath.Abs(filepath.Dir(path))
 	for name, f := range now.Files {

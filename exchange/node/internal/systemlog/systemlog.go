@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -25,9 +24,8 @@ import (
 )
 
 const (
-	pendingFile = "systems-pending"
-	flushEvery  = 250 * time.Millisecond
-	retryAfter  = time.Minute // a change that the ledger refused
+	flushEvery = 250 * time.Millisecond
+	retryAfter = time.Minute // a change that the ledger refused
 )
 
 // A Log is one node's record of its calling systems. It is safe for concurrent use.
@@ -43,10 +41,7 @@ type Log struct {
 // New returns the log of a host. The host must be open by the first call of a method.
 func New(h *host.Host) *Log { return &Log{host: h, noted: make(chan struct{}, 1)} }
 
-// PendingFile returns the path of the queue.
-func PendingFile(c host.Config) string { return filepath.Join(c.Data, pendingFile) }
-
-func (l *Log) path() string { return PendingFile(l.host.Config) }
+func (l *Log) path() string { return host.PendingSystemsFile(l.host.Config) }
 
 // Note queues the systems that are in effect now. It logs a failure, which must not keep a stolen token in use.
 func (l *Log) Note(systems Filtered) {
