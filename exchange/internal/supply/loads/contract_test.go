@@ -44,7 +44,8 @@ func TestWhichContractIsHeld(t *testing.T) {
 					return
 				}
 				_, confirmErr := m.recorder.Confirm(t.Context(), item, 0, "", "owner")
-				if m.recorder.Accept(t.Context(), item, 0, "owner") == nil || confirmErr == nil || len(m.leaves) != entries {
+				acceptErr := m.recorder.Accept(t.Context(), item, 0, "owner")
+				if acceptErr == nil || confirmErr == nil || len(m.leaves) != entries {
 					t.Error("accepting the data has ended the hold")
 				}
 				check(t, m.recorder.ConfirmContract(t.Context(), item))

@@ -56,8 +56,8 @@ func listBackupFiles(c host.Config) (files []host.File, err error) {
 	return files, nil
 }
 
-// missingFiles returns the sorted paths of the files that the node needs, and has neither in the backup nor on its disk.
-// A drill also returns those that only the disk has.
+// missingFiles returns the sorted paths of the files that the node needs, and has neither in the backup nor on its
+// disk. A drill also returns those that only the disk has.
 func (s *restoring) missingFiles() (paths []string) {
 	for _, f := range host.Files(s.host.Config) {
 		if f.Dir || f.Optional || s.contained[f.Name] {
@@ -105,7 +105,8 @@ func expand(f host.File) (files []host.File, err error) {
 		if ext := filepath.Ext(e.Name()); strings.HasPrefix(e.Name(), ".") || ext == ".tmp" || ext == ".new" {
 			continue
 		}
-		if f.Name == host.VaultName && vaultdir.IsShard(e.Name()) { // a backup names the files without their subdirectory
+		// A backup names the vault's files without their subdirectory.
+		if f.Name == host.VaultName && vaultdir.IsShard(e.Name()) {
 			inShard, err := expand(host.File{Name: f.Name, Path: filepath.Join(f.Path, e.Name()), Dir: true})
 			if err != nil {
 				return nil, err

@@ -190,7 +190,8 @@ func TestListBackupFiles(t *testing.T) {
 	if err := os.WriteFile(target, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := listBackupFiles(c); err != nil || !slices.Equal(got, []host.File{{Name: "rules/linked.yaml", Path: link}}) {
+	want := []host.File{{Name: "rules/linked.yaml", Path: link}}
+	if got, err := listBackupFiles(c); err != nil || !slices.Equal(got, want) {
 		t.Errorf("a linked rule and a table source: %v, %v", got, err)
 	}
 	gone := filepath.Join(c.Data, "gone")
