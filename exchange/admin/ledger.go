@@ -7,6 +7,7 @@ type LedgerPage struct {
 	Rows       []exchange.LedgerRow `json:"rows"`
 	Next       string               `json:"next,omitempty"`
 	Unsearched exchange.Unsearched  `json:"unsearched"`
+	Missing    exchange.Missing     `json:"missing,omitzero"`
 }
 
 // SearchLedger returns a page of the entries that match a query. The read is audited.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
@@ -14,8 +15,13 @@ import (
 // maxEntries bounds the entries of one evidence file.
 const maxEntries = 100
 
+// A restorableLedger is a Ledger that names the members whose accesses a search may lack after a restore.
+type restorableLedger interface {
+	Missing(ctx context.Context, q exchange.LedgerQuery) (exchange.Missing, error)
+}
+
 func (s *server) entries(w http.ResponseWriter, r *http.Request, sys System) error {
-	q, err := query(r, "", "department", "outcome", "kind", "from", "to", "item", "purpose", "case", "operator", "unit", "authority", "reason", "cursor", "limit")
+	q, err := query(r, "", "department", "outcome", "kind", "from", "to", "item", "purpose", "case", "operator", "unit", "authority", "reason", "cursor", "limit", "partial")
 	if err != nil {
 		return err
 	}
@@ -24,6 +30,10 @@ func (s *server) entries(w http.ResponseWriter, r *http.Request, sys System) err
 		Reason: exchange.Code(q.Get("reason")), Cursor: q.Get("cursor")}
 	if in.Limit, err = limitOf(q.Get("limit")); err != nil {
 		return err
+	}
+	in.Partial = q.Get("partial") == "true"
+	if !slices.Contains([]string{"", "true", "false"}, q.Get("partial")) {
+		return invalid(exchange.CodeField, "/partial", "partial is not true or false")
 	}
 	for name, t := range map[string]*time.Time{"from": &in.From, "to": &in.To} {
 		if v := q.Get(name); v != "" {
@@ -55,15 +65,23 @@ func (s *server) page(w http.ResponseWriter, r *http.Request, sys System, in Led
 	// A page may be of another length than the one before, and a time be written in another zone.
 	conditions := in
 	conditions.Cursor, conditions.Limit, conditions.From, conditions.To = "", 0, time.Time{}, time.Time{}
+	conditions.Partial = false
 	l := s.listing(sys, "ledger", conditions, in.From.UnixMilli(), in.To.UnixMilli())
 	if q.Page.Cursor, err = l.place(in.Cursor); err != nil {
 		return err
+	}
+	var missing exchange.Missing
+	if restorable, ok := s.cfg.Ledger.(restorableLedger); ok {
+		if missing, err = restorable.Missing(r.Context(), q); err != nil {
+			return err
+		}
 	}
 	rows, next, err := s.cfg.Ledger.Search(r.Context(), sys.Name, q)
 	if err != nil {
 		return err
 	}
 	page := s.toPage(r, rows, l.cursor(next))
+	page.Missing = missing
 	if u := s.cfg.Ledger.Unsearched(); u.Entries > 0 && q.From.Before(u.Before) {
 		page.Unsearched = &Unsearched{Entries: u.Entries, Before: u.Before}
 	}
@@ -102,7 +120,7 @@ func (s *server) feed(r call) (any, error) {
 
 func (in LedgerSearch) noun(people exchange.Population) (exchange.LedgerQuery, error) {
 	q := exchange.LedgerQuery{Dept: in.Department, Kind: in.Kind, From: in.From, To: in.To, Item: in.Item, Purpose: in.Purpose, Case: in.Case, Operator: in.Operator, Unit: in.Unit, Authority: in.Authority, Reason: in.Reason,
-		Subject: in.Subject, Page: exchange.Page{Limit: in.Limit}}
+		Subject: in.Subject, Partial: in.Partial, Page: exchange.Page{Limit: in.Limit}}
 	bad := func(name, what string) (exchange.LedgerQuery, error) {
 		return exchange.LedgerQuery{}, invalid(exchange.CodeField, "/"+name, "%s %s", name, what)
 	}

@@ -1712,13 +1712,16 @@ paths:
         `authority` and `reason` match only entries to which this department is a party. `operator` also matches this
         department's audited reads (`kind` view). Set that kind to find the searches for a case, legal basis or subject.
         To search by subject, use POST /api/v1/ledger/entries/search. While the node builds its index after a start, it
-        returns 503 (`XQ-LEDGER-INDEXING`) with its progress instead of partial results.
+        returns 503 (`XQ-LEDGER-INDEXING`) with its progress instead of partial results. After a restore, a search by
+        a field of the access details returns the same error until the other members have returned the newer details.
+        The error names those members. With `partial`, the call returns what the node has, and names them in `missing`.
       x-description-zh:
         "需要权限 `ledger`。检索本节点的台账副本，最新的在前。`item`、`purpose`、`case`、`operator`、`unit`、\
         `authority` 和 `reason` 只匹配本部门参与的条目。`operator` 还匹配本部门的查阅记录（`kind` 为 view）；指定这\
         一类型，可以查到针对某个办件、授权依据或当事人的检索。按当事人检索，请用 POST \
         /api/v1/ledger/entries/search。节点启动后建立索引期间，接口返回 503（`XQ-LEDGER-INDEXING`）和进度，不返回不\
-        完整的结果。"
+        完整的结果。节点从备份恢复后，在其他成员交回较新的访问明细之前，按访问明细中的字段检索也返回这一错误，并列出这些成\
+        员。指定 `partial` 后，接口返回节点现有的结果，并在 `missing` 中列出这些成员。"
       parameters:
         - {name: department, in: query, description: 'Matches the holder, requester or author. With `operator`, it is that operator''s department.', schema: {$ref: '#/components/schemas/Dept'}}
         - {name: outcome, in: query, schema: {$ref: '#/components/schemas/EndedOutcome'}}
@@ -1732,6 +1735,7 @@ paths:
         - {name: unit, in: query, schema: {$ref: '#/components/schemas/Unit'}}
         - {name: authority, in: query, description: 'The id of the access''s legal basis (consent, duty or emergency).', schema: {$ref: '#/components/schemas/ID'}}
         - {name: reason, in: query, description: 'A denial code.', schema: {$ref: '#/components/schemas/Code'}}
+        - {name: partial, in: query, description: 'Accept a result that lacks the members that a restored node still awaits. `missing` names them.', schema: {type: boolean}}
         - $ref: '#/components/parameters/Cursor'
         - $ref: '#/components/parameters/Limit'
       responses:
@@ -1768,8 +1772,14 @@ paths:
       tags: [ledger]
       operationId: search
       summary: 按当事人检索台账 / Search the ledger by subject or other filters
-      description: Scope `ledger`. The call is read-only, and uses POST to keep identifiers out of URLs.
-      x-description-zh: "需要权限 `ledger`。接口只读，使用 POST 是为了避免证件号码出现在 URL 中。"
+      description: >-
+        Scope `ledger`. The call is read-only, and uses POST to keep identifiers out of URLs. After a restore, a search
+        by subject returns 503 (`XQ-LEDGER-INDEXING`) until the other members have returned the newer access details.
+        The error names those members. With `partial`, the call returns what the node has, and names them in `missing`.
+      x-description-zh:
+        "需要权限 `ledger`。接口只读，使用 POST 是为了避免证件号码出现在 URL 中。节点从备份恢复后，在其他成员交回较新的\
+        访问明细之前，按当事人检索返回 503（`XQ-LEDGER-INDEXING`），并列出这些成员。指定 `partial` 后，接口返回节点现\
+        有的结果，并在 `missing` 中列出这些成员。"
       requestBody:
         required: true
         content:
@@ -5021,6 +5031,7 @@ components:
         subject: {type: [string, 'null'], minLength: 18, maxLength: 18}
         cursor: {type: [string, 'null'], maxLength: 256}
         limit: {type: [integer, 'null'], minimum: 1, maximum: 200}
+        partial: {type: [boolean, 'null'], description: 'Accept a result that lacks the members that a restored node still awaits. `missing` names them.'}
     Missing:
       type: object
       description: >-
@@ -5037,6 +5048,7 @@ components:
       properties:
         rows: {type: array, items: {$ref: '#/components/schemas/Row'}}
         next: {type: string}
+        missing: {$ref: '#/components/schemas/Missing'}
         unsearched:
           type: object
           description: >-

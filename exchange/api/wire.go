@@ -350,9 +350,10 @@ type CataloguePage struct {
 
 // LedgerPage is a page of ledger rows, newest first.
 type LedgerPage struct {
-	Rows       []Row       `json:"rows"`
-	Next       string      `json:"next,omitempty"`
-	Unsearched *Unsearched `json:"unsearched,omitempty"` // of a search
+	Rows       []Row            `json:"rows"`
+	Next       string           `json:"next,omitempty"`
+	Unsearched *Unsearched      `json:"unsearched,omitempty"` // of a search
+	Missing    exchange.Missing `json:"missing,omitzero"`     // of a search
 }
 
 // Unsearched is exchange.Unsearched in JSON.
@@ -379,6 +380,7 @@ type LedgerSearch struct {
 	Subject    string            `json:"subject,omitempty"`
 	Cursor     string            `json:"cursor,omitempty"`
 	Limit      int               `json:"limit,omitempty"`
+	Partial    bool              `json:"partial,omitempty"`
 }
 
 // Row is exchange.LedgerRow in JSON. The members from Item to Reasons are there

@@ -161,7 +161,6 @@ func New(cfg Config) *Broker {
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db), erased: make(chan struct{}, 1)}
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.expiry = newExpiry(p, b.tables)
-	b.corrections = correction.New(p, cfg.Peer, cfg.Answers)
 	b.deliveries = delivery.New(p)
 	b.rolls = match.NewHolder(match.HolderConfig{Party: p, Index: b.deliveries, Permitted: RollsOf(b).mayReceive,
 		Yield: cfg.Yield})
@@ -177,7 +176,9 @@ func New(cfg Config) *Broker {
 		},
 	})
 	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered,
-		Tables: b.deliveries})
+		Revisit: func(ctx context.Context, first uint64) error { return b.corrections.Revisit(ctx, first) },
+		Tables:  b.deliveries})
+	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery)
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{party: p}
 	return b

@@ -220,12 +220,13 @@ type Found struct {
 	Rows       []exchange.LedgerRow
 	Next       string              // cursor of the next page, empty at the end
 	Unsearched exchange.Unsearched // what the node could not look at
+	Missing    exchange.Missing    // whose accesses a restored node may lack
 }
 
 // Find is Search for whoever wants to know what the search has left out.
 func (c *Client) Find(ctx context.Context, q exchange.LedgerQuery) (f Found, err error) {
 	in := api.LedgerSearch{Department: q.Dept, Kind: q.Kind, From: q.From, To: q.To, Item: q.Item, Purpose: q.Purpose, Case: q.Case, Operator: q.Operator, Unit: q.Unit, Authority: q.Authority, Reason: q.Reason, Subject: q.Subject,
-		Cursor: q.Page.Cursor, Limit: q.Page.Limit}
+		Cursor: q.Page.Cursor, Limit: q.Page.Limit, Partial: q.Partial}
 	if q.Outcome != exchange.Undecided {
 		in.Outcome = q.Outcome.String()
 	}
@@ -237,6 +238,7 @@ func (c *Client) Find(ctx context.Context, q exchange.LedgerQuery) (f Found, err
 		f.Unsearched = exchange.Unsearched{Entries: u.Entries, Before: u.Before}
 	}
 	f.Next = page.Next
+	f.Missing = page.Missing
 	f.Rows, err = toRows(page.Rows)
 	return f, err
 }

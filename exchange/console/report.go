@@ -26,6 +26,7 @@ type reportView struct {
 	Oversight     []web.FigureGroup
 	Decisions     []review.Decision
 	Unsearched    exchange.Unsearched
+	Missing       exchange.Missing
 }
 
 // report shows a month of this department's accesses and of their review.
@@ -76,6 +77,7 @@ func (c *pages) reportTraffic(r *web.Request, days audit.Periods, v *reportView)
 	if err != nil {
 		return err
 	}
+	v.Missing = usage.Missing
 	titles, err := c.Titles(r)
 	if err != nil {
 		return err

@@ -86,17 +86,27 @@ func (f *flowBack) mentioned(t *testing.T) {
 	n.awaitRule(t, demo.Zhujian, misuse.Children, receipt.Index)
 }
 
-// showsTable reads a table's entry, and the timeline of a person in it, in the console.
-func (f *flowBack) showsTable(t *testing.T, entry uint64, person exchange.Subject) {
-	site := f.Site(demo.Zhujian)
-	browser := &http.Client{Transport: f.HTTP.Transport, Jar: got(cookiejar.New(nil))(t)}
-	read := func(resp *http.Response, err error) string {
+// auditor returns a browser in which a department's audit administrator has logged in to the console.
+func (c *centre) auditor(t *testing.T, dept exchange.Dept) *http.Client {
+	site := c.Site(dept)
+	browser := &http.Client{Transport: c.HTTP.Transport, Jar: got(cookiejar.New(nil))(t)}
+	_, code, _ := strings.Cut(got(site.LogIn(t.Context(), c.HTTP, exchange.AuditAdmin))(t), "code=")
+	pageOf(t)(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))
+	return browser
+}
+
+func pageOf(t *testing.T) func(*http.Response, error) string {
+	return func(resp *http.Response, err error) string {
 		check(t, err)
 		defer resp.Body.Close()
 		return string(got(io.ReadAll(resp.Body))(t))
 	}
-	_, code, _ := strings.Cut(got(site.LogIn(t.Context(), f.HTTP, exchange.AuditAdmin))(t), "code=")
-	read(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))
+}
+
+// showsTable reads a table's entry, and the timeline of a person in it, in the console.
+func (f *flowBack) showsTable(t *testing.T, entry uint64, person exchange.Subject) {
+	site := f.Site(demo.Zhujian)
+	browser, read := f.auditor(t, demo.Zhujian), pageOf(t)
 	page := read(browser.Get(fmt.Sprint(site.URL, "/console/entries/", entry)))
 	for text, want := range map[string]bool{"整张数据表": true, "保存期限": true, "未成年人：": false, `id="timeline"`: false} {
 		if strings.Contains(page, text) != want {

@@ -180,21 +180,3 @@ func (c correcting) represented(t *testing.T) {
 		t.Errorf("the child sees %+v", list)
 	}
 }
-
-func (r *representing) lostCorrection(t *testing.T) {
-	corrections := node.OwnCorrections(r.Nodes[demo.Renshe])
-	elder := r.logIn(t, demo.Elder())
-	restore := r.m.backUp(t, demo.Gongan)
-	file := func() citizen.Correction {
-		form := citizen.CorrectionForm{Access: r.fetch(t, elder, ownHousehold()).Access, Field: "sex", Text: "有误"}
-		return got(corrections.File(t.Context(), elder, form))(t)
-	}
-	lost := file()
-	restore(t)
-	again := file()
-	list := got(corrections.List(t.Context(), elder))(t).Corrections
-	if len(list) < 2 || list[0].ID != again.ID || list[0].State != exchange.CorrectionAsked ||
-		list[1].ID != lost.ID || list[1].State != exchange.CorrectionVoid || list[1].Field != "sex" {
-		t.Errorf("got %+v", list)
-	}
-}

@@ -164,7 +164,7 @@ func (r *representing) all(t *testing.T) {
 	t.Run("an adult's guardian consents until the register changes", r.guardian)
 	t.Run("a former legal representative", r.formerRepresentative)
 	t.Run("a block at any register stops a confirmed parent", r.blockedParent)
-	t.Run("a correction that its holder loses stays on the list", r.lostCorrection)
+	t.Run("a holder is restored while a recipient is down", r.restoredHolder)
 	t.Run("a parent's right ends on the 18th birthday", r.comesOfAge)
 }
 

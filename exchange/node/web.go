@@ -55,7 +55,7 @@ func (n *Node) configureFrontends() error {
 			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName,
 			AcceptedBases: n.broker.Party().AcceptedBases}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
-			Ledger: n.query.Reader(exchange.ByOfficer), Audit: auditor, State: state, Login: n.codes,
+			Ledger: n.query.Console(), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
 			Members: n.witnessKeys, Explain: n.explain, Name: n.departmentName, Purpose: n.purposeName,
 			Traffic: auditor, Health: n.monitor,
@@ -185,7 +185,10 @@ func (n *Node) departmentName(dept exchange.Dept, tag string) string {
 	if dept == exchange.Authority {
 		return lang.Text{ZH: "政务数据共享主管部门", EN: "Sharing authority"}.In(lang.Of(tag))
 	}
-	m, _ := n.host.Ledger.AppliedMember(dept)
+	m, serial := n.host.Ledger.AppliedMember(dept)
+	if m.Name == "" && serial > 0 { // the fact of a removed member keeps its content
+		m, _ = ledger.DecodeMember(n.host.Ledger.AppliedFact(ledger.FactMember, dept).Content)
+	}
 	if m.Name == "" { // also before the ledger has its members
 		m = n.host.Members()[dept]
 	}

@@ -34,6 +34,9 @@ type AccessList struct {
 	// Former are the holders that were withdrawn during the period. They owe no statement.
 	Former []verify.FormerMember `json:"former,omitempty"`
 	Acts   []RepresentedAct      `json:"acts,omitempty"` // newest first
+	// Unreturned are the departments that were removed before they had returned their part to a restored member.
+	Unreturned      []exchange.Dept `json:"unreturned,omitempty"`
+	UnreturnedNames []lang.Text     `json:"-"`
 }
 
 // Complete reports whether every member answered and none left out an access.

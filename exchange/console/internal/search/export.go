@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/view"
 	"xinqiao/exchange/console/internal/web"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/review"
 )
 
@@ -68,13 +69,22 @@ func (c *pages) sendEvidence(r *web.Request, name string, rows []exchange.Ledger
 	return err
 }
 
+// wholeSearch reads and counts the request's search. It refuses a partial result, because a file or a review would
+// not show that it is one.
+func (c *pages) wholeSearch(r *web.Request) (q exchange.LedgerQuery, counts exchange.LedgerCounts, err error) {
+	if _, q, _, err = c.readSearch(r); err != nil {
+		return q, counts, err
+	}
+	counts, err = c.Ledger.Count(r.Context(), q)
+	if awaited := counts.Missing.Awaited; len(awaited) > 0 {
+		err = webui.Refuse(exchange.Unavailable, "", "export.awaited", r.Names(awaited))
+	}
+	return q, counts, err
+}
+
 // exported returns all rows of the request's search, or refuses if there are more than limit.
 func (c *pages) exported(r *web.Request, limit int) ([]exchange.LedgerRow, error) {
-	_, q, _, err := c.readSearch(r)
-	if err != nil {
-		return nil, err
-	}
-	counts, err := c.Ledger.Count(r.Context(), q)
+	q, counts, err := c.wholeSearch(r)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +130,7 @@ func (c *pages) exportCSV(r *web.Request) error {
 
 // reviewSearch opens a review of all rows of the search in the request's address.
 func (c *pages) reviewSearch(r *web.Request) error {
-	_, q, _, err := c.readSearch(r)
+	q, _, err := c.wholeSearch(r)
 	if err != nil {
 		return err
 	}

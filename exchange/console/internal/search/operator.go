@@ -24,6 +24,7 @@ type operatorsView struct {
 	Days      int
 	Total     int
 	Operators []operatorRow
+	Missing   exchange.Missing
 }
 
 type operatorRow struct {
@@ -48,7 +49,7 @@ func (c *pages) operators(r *web.Request) error {
 	if err != nil {
 		return err
 	}
-	v := operatorsView{Days: view.TrendDays, Total: len(usage.Operators)}
+	v := operatorsView{Days: view.TrendDays, Total: len(usage.Operators), Missing: usage.Missing}
 	for _, a := range usage.Operators[:min(v.Total, maxOperators)] {
 		f := operatorFilter(a.Department, a.Operator)
 		v.Operators = append(v.Operators,
@@ -73,6 +74,7 @@ type operatorView struct {
 	Rows, Flags string
 	Decisions   []review.Decision
 	Stopped     bool // suspended, or not on the roster
+	Missing     exchange.Missing
 }
 
 // A measure compares one aspect of an operator's recent work. A value is empty if there is nothing to measure.
@@ -96,6 +98,7 @@ func (c *pages) operator(r *web.Request, dept exchange.Dept,
 	if err != nil {
 		return err
 	}
+	v.Missing = now.Missing
 	before, err := c.Usage(r, own, earlier, own)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ type personView struct {
 	Total      int
 	Days       []dayView
 	Unsearched exchange.Unsearched
+	Missing    exchange.Missing
 	First      string
 	Next       string
 	Table      string // address of the same rows as a search
@@ -41,7 +42,7 @@ func (c *pages) person(r *web.Request) error {
 		return err
 	}
 	v := personView{Subject: audit.Mask(q.Subject), Total: counts.Rows, Unsearched: counts.Unsearched,
-		Table: f.Address(), Reads: f.With("kind", "view").Address()}
+		Missing: counts.Missing, Table: f.Address(), Reads: f.With("kind", "view").Address()}
 	for _, row := range rows {
 		date := row.Time.In(exchange.Zone()).Format(time.DateOnly)
 		if len(v.Days) == 0 || v.Days[len(v.Days)-1].Date != date {

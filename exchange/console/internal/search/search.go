@@ -26,6 +26,7 @@ type searchView struct {
 	Chart      *view.Chart
 	Facets     []web.FigureGroup
 	Unsearched exchange.Unsearched
+	Missing    exchange.Missing
 	First      string // address of the first page, on a later page
 	Next       string
 	CSV        string
@@ -132,6 +133,7 @@ func (c *pages) search(r *web.Request) error {
 		v.Table.Empty = r.T("ledger.empty")
 	}
 	v.Facets, v.Unsearched = facets(r, f, counts), counts.Unsearched
+	v.Missing = counts.Missing
 	if next != "" {
 		v.Next = f.With("cursor", next).Address()
 	}

@@ -56,7 +56,7 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 		if n, err := c.Ledger.Count(r.Context(),
 			exchange.LedgerQuery{Dept: q.Dept, Operator: q.Operator}); err != nil {
 			return err
-		} else if n.Rows == 0 {
+		} else if n.Rows == 0 && len(n.Missing.Awaited) == 0 {
 			found = found.With("holder", found["department"], "department", "")
 		}
 	}
@@ -65,6 +65,15 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 		return r.Redirect(found.Address())
 	case r.Posted() && refused(why):
 		return r.Redirect(view.Filter{"typed": session.Remember(typed.Encode())}.Address())
+	case text != "" && refused(why): // only an access that is missing may have the name
+		counts, err := c.Ledger.Count(r.Context(), exchange.LedgerQuery{Case: exchange.Case(text)})
+		if err != nil {
+			return err
+		}
+		v := newSearchView(r, f, d)
+		v.Text = text
+		v.Missing = counts.Missing
+		return r.Render("ledger", v, why)
 	}
 	return refuseSearch(r, f, d, text, why)
 }

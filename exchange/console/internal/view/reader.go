@@ -44,7 +44,7 @@ type Ledger interface {
 	// looks for, opens and takes away is recorded under their name.
 	Search(ctx context.Context, officer string, q exchange.LedgerQuery) (rows []exchange.LedgerRow, next string,
 		err error)
-	// Count says how many rows match.
+	// Count says how many rows match. After a restore, searches may be partial; it names the members that they lack.
 	Count(ctx context.Context, q exchange.LedgerQuery) (exchange.LedgerCounts, error)
 	// Row returns one entry, or NotFound.
 	Row(ctx context.Context, officer string, index uint64) (exchange.LedgerRow, error)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/adminlog"
@@ -66,6 +67,15 @@ func (r *Request) Name(d exchange.Dept) string {
 		return string(d)
 	}
 	return r.server.Name(d, string(r.Lang))
+}
+
+// Names lists what people call some departments.
+func (r *Request) Names(depts []exchange.Dept) string {
+	names := make([]string, len(depts))
+	for i, d := range depts {
+		names[i] = r.Name(d)
+	}
+	return strings.Join(names, r.T("comma"))
 }
 
 // Purpose returns what people call a purpose.

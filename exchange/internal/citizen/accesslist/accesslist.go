@@ -27,6 +27,8 @@ type Index interface {
 	About(ctx context.Context, subject string, kind ledger.Kind, size uint64, limit int) ([]exchange.LedgerRow, error)
 	// AwaitingDetail returns the indices of this department's entries whose detail has not arrived.
 	AwaitingDetail(ctx context.Context, size uint64) ([]uint64, error)
+	// Missing names the members that have not returned their part since a restore.
+	Missing(ctx context.Context) (exchange.Missing, error)
 	// Prove returns an evidence file of the entries with the list, without their details.
 	Prove(ctx context.Context, indices []uint64, list verify.ListSelection) ([]byte, error)
 }
@@ -54,10 +56,11 @@ type Service struct {
 	party *party.Party
 }
 
-// New returns a Service and registers its operation.
+// New returns a Service and registers its operations.
 func New(cfg Config) *Service {
 	s := &Service{cfg: cfg, party: cfg.Party}
 	cfg.Network.Handle(opStatement, s.state)
+	cfg.Network.HandleMember(opUnreturned, s.stateUnreturned)
 	return s
 }
 

@@ -36,7 +36,12 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.AccessLi
 	if err != nil {
 		return citizen.AccessList{}, err
 	}
-	return describe(list, g.glossary), nil
+	described := describe(list, g.glossary)
+	described.Unreturned, err = s.unreturned(ctx, g)
+	for _, dept := range described.Unreturned {
+		described.UnreturnedNames = append(described.UnreturnedNames, g.glossary.Departments.Of(string(dept)))
+	}
+	return described, err
 }
 
 // Find implements citizen.Accesses.

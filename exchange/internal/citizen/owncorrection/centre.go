@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 )
 
@@ -42,11 +43,12 @@ type Service struct {
 	network  citizen.Network
 	register Register
 	about    Search
+	recovery correction.Recovery
 }
 
 // New returns a Service and registers its operations.
-func New(p *party.Party, n citizen.Network, r Register, about Search) *Service {
-	s := &Service{p, n, r, about}
+func New(p *party.Party, n citizen.Network, r Register, about Search, recovery correction.Recovery) *Service {
+	s := &Service{p, n, r, about, recovery}
 	n.Handle(opCheck, withRequest(s.check))
 	n.Handle(opFile, withRequest(s.file))
 	n.Handle(opList, s.list)

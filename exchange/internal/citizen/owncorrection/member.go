@@ -78,6 +78,13 @@ func (s *Service) fetchedBy(who citizen.Login, index uint64) (*ledger.Access, le
 
 // check runs at the holder, which alone knows the person's earlier requests.
 func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none verdict, _ error) {
+	e, err := s.accessAt(r.Access)
+	if err == nil {
+		err = s.recovery.CheckReturned(ctx, e.Access.Requester)
+	}
+	if err != nil {
+		return none, err
+	}
 	a, body, err := s.fetchedBy(who, r.Access)
 	if err != nil {
 		return none, err

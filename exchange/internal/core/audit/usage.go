@@ -17,6 +17,7 @@ type Usage struct {
 	Items               map[exchange.Item]int
 	Reasons             map[exchange.Code]int // denials that name each
 	Operators           []Activity            // busiest first
+	Missing             exchange.Missing      // whose accesses Items, Reasons and Operators may lack
 }
 
 // Activity is what one operator requested or approved.

@@ -35,6 +35,7 @@ type Service struct {
 	party       *party.Party
 	peer        Peer
 	answers     AnswerSearch
+	recovery    Recovery
 	corrections records.Table[correction] // by correction ID
 	unsent      *jobs.Queue[struct{}]     // corrections with messages to deliver
 	bySubject   records.Plain[struct{}]   // people's own requests, by subjectPrefix and correction ID
@@ -42,10 +43,10 @@ type Service struct {
 }
 
 // New returns a Service and declares its tables.
-func New(p *party.Party, peer Peer, answers AnswerSearch) *Service {
+func New(p *party.Party, peer Peer, answers AnswerSearch, recovery Recovery) *Service {
 	unsent := records.NewPlain(p.DB, "unsaid", records.Empty(), records.UntilDone, records.Deleted)
 	return &Service{
-		party: p, peer: peer, answers: answers,
+		party: p, peer: peer, answers: answers, recovery: recovery,
 		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
 		bySubject:   records.NewPlain(p.DB, "owncorrection", records.Empty(), records.UntilDisposed, records.Deleted),
 		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
@@ -93,6 +94,9 @@ type correction struct {
 	// Own marks a person's own request. Its requester only carries it to the holder, and gets no answer.
 	Own      bool   `cbor:"10,keyasint,omitempty"`
 	IndexKey []byte `cbor:"11,keyasint,omitempty"` // in the holder's bySubject
+	// Awaited and Removed are the members whose answers a restored holder lacked as of Searched.
+	Awaited []exchange.Dept `cbor:"12,keyasint,omitempty"`
+	Removed []exchange.Dept `cbor:"13,keyasint,omitempty"`
 }
 
 type rested struct {
@@ -131,28 +135,42 @@ func (c *correction) spreads(self exchange.Dept) bool {
 // settled reports whether nothing is left to be said.
 func (c *correction) settled(self exchange.Dept) bool {
 	_, w := c.unheard(self)
-	return w == nil && (!c.spreads(self) || c.Searched >= c.Ruled.At+inFlight.Milliseconds() &&
+	return w == nil && (!c.spreads(self) || c.Searched >= c.Ruled.At+inFlight.Milliseconds() && len(c.Awaited) == 0 &&
 		!slices.ContainsFunc(c.Others, func(o rested) bool { return !o.Heard }))
 }
 
 // correctionID names the correction of one field of one answer that this department got.
-// There is one and no more, so nobody can burden a holder with more than it has given out;
+// A department has one and no more, so nobody can burden a holder with more than it has given out;
 // and it tells others nothing, because the tag is keyed. Whoever reads a name on its way to
 // the ledger can take it there first: then it has another.
 func (s *Service) correctionID(ctx context.Context, holder exchange.Dept, entry ledger.ID, field exchange.Field) (id ledger.ID, err error) {
+	filed, free, err := s.correctionIDs(ctx, holder, entry, field)
+	if len(filed) > 0 {
+		return filed[0], err
+	}
+	return free, err
+}
+
+// correctionIDs returns the names under which this department has filed a correction of one field, oldest first, and
+// the next name that is free.
+func (s *Service) correctionIDs(ctx context.Context, holder exchange.Dept, entry ledger.ID,
+	field exchange.Field) (filed []ledger.ID, id ledger.ID, err error) {
 	about := append(append(party.BodyKey(holder, entry), 0), field...)
 	for n := range 256 {
 		tag, err := s.party.Keys.LocalTag("correction", append(about, 0, byte(n)))
 		if err != nil {
-			return id, err
+			return nil, id, err
 		}
 		id = ledger.ID(tag[:len(ledger.ID{})])
 		f, err := s.party.Fact(ctx, ledger.FactCorrection, id.String())
-		if err != nil || f == nil || f.Author == s.party.Self {
-			return id, party.LedgerError("broker.Correct", err)
+		if err != nil || f == nil {
+			return filed, id, party.LedgerError("broker.Correct", err)
+		}
+		if f.Author == s.party.Self {
+			filed = append(filed, id)
 		}
 	}
-	return id, corrected("other entries have taken all ledger keys of this correction",
+	return nil, id, corrected("other entries have taken all ledger keys of this correction",
 		"notify the sharing authority; the ledger shows their authors")
 }
 
@@ -199,7 +217,11 @@ func (s *Service) File(ctx context.Context, system string, holder exchange.Dept,
 
 func (s *Service) file(ctx context.Context, system string, holder exchange.Dept, entry ledger.ID,
 	f exchange.CorrectionForm, own bool) (none ledger.ID, _ error) {
-	id, err := s.correctionID(ctx, holder, entry, f.Field)
+	name := s.correctionID
+	if own {
+		name = s.ownID
+	}
+	id, err := name(ctx, holder, entry, f.Field)
 	if err != nil {
 		return none, err
 	}

@@ -71,6 +71,9 @@ func (s *Service) VoidIncomplete(ctx context.Context) error {
 func (s *Service) DeliverPending(ctx context.Context) error {
 	away := map[exchange.Dept]bool{}
 	return s.unsent.RunOnce(ctx, func(ctx context.Context, job jobs.Job[struct{}]) error {
+		if err := s.reclaim(ctx, ledger.ID(job.Key), away); err != nil {
+			return err
+		}
 		return s.say(ctx, ledger.ID(job.Key), away)
 	})
 }
@@ -162,12 +165,22 @@ func (s *Service) Seal(ctx context.Context, to exchange.Dept, w Message) ([]byte
 // since, of its own answer alone. None learns of another, nor what the value is now.
 func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, away map[exchange.Dept]bool) error {
 	now, last := s.party.Clock().UnixMilli(), c.Ruled.At+inFlight.Milliseconds()
-	if c.Searched == 0 || c.Searched < last && now >= last {
+	missing, err := s.recovery.Missing(ctx)
+	if err != nil {
+		return err
+	}
+	if c.Searched == 0 || c.Searched < last && now >= last || !slices.Equal(c.Awaited, missing.Awaited) {
 		list, err := s.restedOn(ctx, c)
 		if err != nil {
 			return err
 		}
-		if err := s.note(id, func(c *correction) { c.Searched, c.Others = now, list }); err != nil {
+		err = s.note(id, func(c *correction) {
+			c.Searched = now
+			c.Others = list
+			c.Awaited = missing.Awaited
+			c.Removed = missing.Removed
+		})
+		if err != nil {
 			return err
 		}
 		c.Others = list
@@ -189,9 +202,13 @@ func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, aw
 // before it corrected the value, but for the one in which it was found wrong: those that are
 // known already, and others behind them.
 func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) {
-	fact, err := ledger.DecodeEntry(c.Fact)
-	if err != nil {
-		return nil, err
+	upTo := c.Filed.Entry
+	if len(c.Fact) > 0 { // an adopted ruling has none
+		fact, err := ledger.DecodeEntry(c.Fact)
+		if err != nil {
+			return nil, err
+		}
+		upTo = fact.ID
 	}
 	_, entry, err := s.party.Access(c.Holder, c.Filed.Entry)
 	if err != nil {
@@ -199,9 +216,9 @@ func (s *Service) restedOn(ctx context.Context, c correction) ([]rested, error) 
 	}
 	body, gap, err := s.party.BodyOf(entry)
 	if err != nil || gap != "" {
-		return nil, err
+		return c.Others, err
 	}
-	answers, err := s.answers(body.Subject, body.Item, fact.ID)
+	answers, err := s.answers(body.Subject, body.Item, upTo)
 	if err != nil {
 		return nil, err
 	}
@@ -273,6 +290,9 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return &exchange.Error{Kind: exchange.Forged, Code: exchange.CodeSignature, Op: "broker.Hear",
 			Msg: "the signature is invalid", Err: err}
 	}
+	if w.asksForRequest() {
+		return s.resend(from, w.ID)
+	}
 	c := correction{Holder: from, Requester: s.party.Self}
 	if w.State == exchange.CorrectionAsked {
 		c = correction{Holder: s.party.Self, Requester: from}
@@ -285,6 +305,12 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return refuse("there is no such exchange between the two departments", err)
 	}
 	body, gap, err := s.party.BodyOf(e)
+	if gap == party.GapAbsent { // a restored node may yet get it
+		if err := s.recovery.CheckReturned(ctx, from); err != nil {
+			return err
+		}
+		body, gap, err = s.party.BodyOf(e)
+	}
 	if err != nil {
 		return err
 	}
@@ -355,6 +381,9 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message, b
 			c.Filed = &w
 			c.Own = between.Own
 			c.IndexKey = between.IndexKey
+			if stands.State == exchange.CorrectionDone { // this holder was restored since its ruling
+				c.adoptRuling(stands.Correction)
+			}
 		}
 		return nil
 	}, events...)

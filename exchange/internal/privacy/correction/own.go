@@ -75,6 +75,21 @@ func (s *Service) FileOwn(ctx context.Context, access uint64, f exchange.Correct
 	return s.Get(ctx, id.String())
 }
 
+// ownID is correctionID for a person's request. The holder lets a person repeat a delivered request only if it has lost
+// that request, so the repetition gets a new name.
+func (s *Service) ownID(ctx context.Context, holder exchange.Dept, entry ledger.ID,
+	field exchange.Field) (ledger.ID, error) {
+	filed, free, err := s.correctionIDs(ctx, holder, entry, field)
+	if err != nil || len(filed) == 0 {
+		return free, err
+	}
+	last := filed[len(filed)-1]
+	if c, _, err := s.corrections.Get(last[:]); err != nil || c.Filed != nil {
+		return last, err
+	}
+	return free, nil
+}
+
 // Delivered returns what the ledger has of the requests that this department has filed about a person's own fetch, and
 // that their holder has acknowledged. It needs no record of them, because their IDs derive from the access.
 func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange.Correction, _ error) {
@@ -87,21 +102,23 @@ func (s *Service) Delivered(ctx context.Context, access uint64) (list []exchange
 		return nil, err
 	}
 	for _, v := range append(body.Views, exchange.View{}) { // the last stands for an absence
-		id, err := s.correctionID(ctx, e.Author, e.ID, v.Field)
+		filed, _, err := s.correctionIDs(ctx, e.Author, e.ID, v.Field)
 		if err != nil {
 			return nil, err
 		}
-		stands, ledgerErr := s.correctionBetween(ctx, id.String())
-		kept, _, err := s.corrections.Get(id[:])
-		if err := errors.Join(ledgerErr, err); err != nil {
-			return nil, err
-		}
-		if _, pending := kept.unheard(s.party.Self); stands.ID != "" && pending == nil {
-			c := stands.Correction
-			c.Item = body.Item
-			c.Field = v.Field
-			c.FiledBy = filedBy(body)
-			list = append(list, c)
+		for _, id := range filed {
+			stands, ledgerErr := s.correctionBetween(ctx, id.String())
+			kept, _, err := s.corrections.Get(id[:])
+			if err := errors.Join(ledgerErr, err); err != nil {
+				return nil, err
+			}
+			if _, pending := kept.unheard(s.party.Self); stands.ID != "" && pending == nil {
+				c := stands.Correction
+				c.Item = body.Item
+				c.Field = v.Field
+				c.FiledBy = filedBy(body)
+				list = append(list, c)
+			}
 		}
 	}
 	return list, nil

@@ -133,6 +133,12 @@ func (s *Service) publicCorrection(ctx context.Context, id ledger.ID, stands aut
 			out.Untold++
 		}
 	}
+	out.Missing = exchange.Missing{Awaited: c.Awaited, Removed: c.Removed}
+	if c.spreads(s.party.Self) && c.Searched == 0 {
+		if out.Missing, err = s.recovery.Missing(ctx); err != nil {
+			return out, err
+		}
+	}
 	access, field := c.about()
 	if access.IsZero() {
 		return out, nil

@@ -23,6 +23,18 @@ func (s *Service) Missing(ctx context.Context) (exchange.Missing, error) {
 	return exchange.Missing{Awaited: awaited, Removed: removed}, err
 }
 
+// CheckReturned fails with an Unavailable error while a member is awaited. Call it before reading a detail of an access
+// with that member, if its absence would be taken as final.
+func (s *Service) CheckReturned(ctx context.Context, dept exchange.Dept) error {
+	m, err := s.Missing(ctx)
+	if err != nil || !slices.Contains(m.Awaited, dept) {
+		return err
+	}
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: "broker.Recover",
+		Msg:  "this node was restored, and is waiting for the details of newer accesses from " + string(dept),
+		Hint: "retry shortly"}
+}
+
 // awaitedMembers gives the first attempt a moment to finish, so that it seldom names a member that is running.
 func (s *Service) awaitedMembers(ctx context.Context) ([]exchange.Dept, error) {
 	if _, pending, err := s.marker.Get([]byte(markerKey)); err != nil || !pending {

@@ -41,6 +41,8 @@ type Config struct {
 	// Stored is called after a detail has been stored.
 	Stored func(holder exchange.Dept, entry ledger.ID)
 	Tables Tables
+	// Revisit is called with the first ledger index that the backup may lack. It must be idempotent.
+	Revisit func(ctx context.Context, first uint64) error
 }
 
 // A Service recovers this department's details and serves them to others. It is safe for concurrent use.
@@ -176,6 +178,9 @@ func (r *run) attempt(ctx context.Context) error {
 // scan lists this department's accesses from an index on whose details are not stored here.
 func (r *run) scan(ctx context.Context, first uint64) (map[exchange.Dept][]uint64, error) {
 	if err := r.party.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	if err := r.cfg.Revisit(ctx, first); err != nil {
 		return nil, err
 	}
 	missing := map[exchange.Dept][]uint64{}

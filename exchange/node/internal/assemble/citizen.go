@@ -46,7 +46,8 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Broker.View, Predecessor: predecessors.Keys})
 	network.HandleMember(block.OpCheck, blocks.Answer)
 	records, representation := newOwnRequests(b, network, members, blocks.Blocked)
-	corrections := owncorrection.New(p, network, broker.OwnRequestsOf(b.Broker), b.Query.Subjects().About)
+	corrections := owncorrection.New(p, network, broker.OwnRequestsOf(b.Broker), b.Query.Subjects().About,
+		b.Broker.Recovery())
 	accesses := accesslist.New(accesslist.Config{Party: p, Network: network, Index: b.Query.Subjects(),
 		Deliveries: b.Broker.Deliveries().About, Unsent: b.Broker.Deliveries().Unsent,
 		Misused: o.Misused, Sync: b.Cluster.SyncWithLeader,

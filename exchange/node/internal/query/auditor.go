@@ -29,7 +29,7 @@ type Auditor struct {
 func NewAuditor(l *Ledger, notices notice.Library) (Auditor, error) {
 	key, err := l.host.ID.Keys.LocalTag("alias", nil)
 	past := grounds.NewReader(l.host.ID.Engine, l.host.Ledger.Origin(), l.host.Log)
-	return Auditor{l.Reader(exchange.ByOfficer), notices, past, key}, err
+	return Auditor{l.Console(), notices, past, key}, err
 }
 
 func (a Auditor) record(ctx context.Context, officer, action string, entries int, about map[string]string,
@@ -105,7 +105,7 @@ func (a Auditor) prepare(ctx context.Context, q *exchange.LedgerQuery, details b
 		return index.Finder{}, err
 	}
 	if details || q.ByDetail() {
-		if err := a.reader.query.checkDetails(ctx, "node.Audit"); err != nil {
+		if _, err := a.reader.checkDetails(ctx, "node.Audit", *q); err != nil {
 			return index.Finder{}, err
 		}
 	}
@@ -146,11 +146,16 @@ func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) (counts []au
 // Usage counts the accesses that match q by party, item, reason and operator. about describes the read.
 func (a Auditor) Usage(ctx context.Context, officer string, q exchange.LedgerQuery,
 	about map[string]string) (usage audit.Usage, err error) {
+	missing, err := a.reader.query.missing(ctx, q)
+	if err != nil {
+		return usage, err
+	}
 	err = a.scan(q, true, func(rows iter.Seq[index.Match]) error {
 		if err := a.record(ctx, officer, "search", 0, about, ""); err != nil {
 			return err
 		}
 		usage = audit.Tally(rows)
+		usage.Missing = missing
 		return nil
 	})
 	return usage, err

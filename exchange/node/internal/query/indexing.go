@@ -57,7 +57,7 @@ func Open(h *host.Host, c *cluster.Cluster, b *broker.Broker) (*Ledger, error) {
 func (l *Ledger) Index() *index.Index { return l.index }
 
 // Reader returns the ledger for callers who are identified as sight says.
-func (l *Ledger) Reader(sight exchange.Sight) Reader { return Reader{l, sight} }
+func (l *Ledger) Reader(sight exchange.Sight) Reader { return Reader{query: l, sight: sight} }
 
 // IndexLag returns how many entries the search index has yet to take of those that it should
 // have. It is more than none only after a start, and while the index is rebuilt.
@@ -99,22 +99,6 @@ func (l *Ledger) whole(op string) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
 		Msg:  fmt.Sprintf("the search index is being built: %d of %d entries are indexed", of-lag, of),
 		Hint: "retry shortly"}
-}
-
-// checkDetails refuses a read of access details while they are unreliable. A node that is behind may have some that
-// have been erased, and a restored node lacks the newer ones until it has asked the other parties for them.
-func (l *Ledger) checkDetails(ctx context.Context, op string) error {
-	switch err := l.broker.Recovery().Await(ctx, ""); {
-	case exchange.Is(err, exchange.Unavailable):
-		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: op,
-			Msg:  "this node was restored, and is still fetching the details of newer accesses from other departments",
-			Hint: "retry shortly"}
-	case err != nil:
-		return err
-	case !l.cluster.Current():
-		return cluster.NotCurrent(op)
-	}
-	return nil
 }
 
 // awaitWhole waits until the index has all entries.
@@ -236,6 +220,9 @@ func (l *Ledger) isParty(parties ...exchange.Dept) bool {
 func (l *Ledger) AnswersAbout(s exchange.Subject, item exchange.Item, upTo ledger.ID) (ids []ledger.ID, err error) {
 	if row, ok := l.index.Lookup(l.host.Config.Department, upTo.String()); !ok || row.Index >= l.indexed.Load() || !l.cluster.Current() {
 		return nil, cluster.NotCurrent("node.answersAbout")
+	}
+	if err := l.whole("node.answersAbout"); err != nil {
+		return nil, err
 	}
 	q := exchange.LedgerQuery{Subject: s.Key(), Item: item, Kind: ledger.KindAccess.String()}
 	for first := true; first || q.Page.Cursor != ""; first = false {

@@ -28,6 +28,9 @@ func (a Local) Page(ctx context.Context, who string, q exchange.LedgerQuery) (pa
 	if err := a.check(q); err != nil {
 		return page, err
 	}
+	if page.Missing, err = a.Missing(ctx, q); err != nil {
+		return page, err
+	}
 	if page.Rows, page.Next, err = a.Search(ctx, who, q); err != nil {
 		return page, err
 	}

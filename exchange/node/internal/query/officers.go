@@ -22,8 +22,9 @@ import (
 // Reader is the node's ledger as people and systems read it. What is read is
 // itself recorded: officers are seen as well.
 type Reader struct {
-	query *Ledger
-	sight exchange.Sight // how it is known who reads
+	query   *Ledger
+	sight   exchange.Sight // how it is known who reads
+	partial bool           // every query accepts a partial result
 }
 
 // Search returns a page of rows, newest first, and the next page's cursor. One that leads to a
@@ -37,7 +38,7 @@ func (a Reader) Search(ctx context.Context, who string, q exchange.LedgerQuery) 
 		return nil, "", err
 	}
 	if byDetail {
-		if err := a.query.checkDetails(ctx, "node.Search"); err != nil {
+		if _, err := a.checkDetails(ctx, "node.Search", q); err != nil {
 			return nil, "", err
 		}
 	}
@@ -95,8 +96,9 @@ func (a Reader) Count(ctx context.Context, q exchange.LedgerQuery) (exchange.Led
 	if err != nil {
 		return exchange.LedgerCounts{}, err
 	}
+	var missing exchange.Missing
 	if q.ByDetail() {
-		if err := a.query.checkDetails(ctx, "node.Count"); err != nil {
+		if missing, err = a.checkDetails(ctx, "node.Count", q); err != nil {
 			return exchange.LedgerCounts{}, err
 		}
 	}
@@ -105,6 +107,7 @@ func (a Reader) Count(ctx context.Context, q exchange.LedgerQuery) (exchange.Led
 		return exchange.LedgerCounts{}, err
 	}
 	counts := finder.Count(q)
+	counts.Missing = missing
 	if err := check(); err != nil {
 		return exchange.LedgerCounts{}, err
 	}

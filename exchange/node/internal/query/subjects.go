@@ -68,6 +68,11 @@ func (s Subjects) AwaitingDetail(ctx context.Context, size uint64) ([]uint64, er
 	return s.query.unfinished.indices(awaitDetail), nil
 }
 
+// Missing names the members that have not returned their part since a restore.
+func (s Subjects) Missing(ctx context.Context) (exchange.Missing, error) {
+	return s.query.broker.Recovery().Missing(ctx)
+}
+
 // Prove returns an evidence file of the entries and the list, without the entries' details.
 func (s Subjects) Prove(ctx context.Context, indices []uint64, list verify.ListSelection) ([]byte, error) {
 	h, reader := s.query.host, Reader{query: s.query}

@@ -207,6 +207,12 @@ func (w within) Search(ctx context.Context, system string, q exchange.LedgerQuer
 	return slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return !w.asked(r) }), next, err
 }
 
+// Missing names the members whose accesses a search of the unit's rows may lack.
+func (w within) Missing(ctx context.Context, q exchange.LedgerQuery) (exchange.Missing, error) {
+	q.Unit = w.unit
+	return w.ledger().Missing(ctx, q)
+}
+
 // Unsearched says what no search finds here.
 func (w within) Unsearched() exchange.Unsearched { return w.ledger().Unsearched() }
 

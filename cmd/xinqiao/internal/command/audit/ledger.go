@@ -31,6 +31,7 @@ func newLedgerCommand() *cobra.Command {
 // searchFlags are the conditions of a search as they are typed.
 type searchFlags struct {
 	dept, outcome, kind, from, to, item, purpose, number, operator, unit, authority, reason, subjectFile, cursor string
+	partial                                                                                                      bool
 	limit                                                                                                        int
 }
 
@@ -75,9 +76,13 @@ operating system user. Names are not unique across departments; add --department
 				if u.Entries > 0 {
 					all["unsearched"] = map[string]any{"entries": u.Entries, "before": u.Before}
 				}
+				if !found.Missing.IsZero() {
+					all["missing"] = found.Missing
+				}
 				return cli.PrintJSON(cmd.OutOrStdout(), all)
 			}
 			render.LedgerTable(cmd, found.Rows)
+			render.NoteMissing(cmd, found.Missing)
 			if u.Entries > 0 {
 				cli.Notef(cmd,
 					"NOT SEARCHED: %d entries from before %s, "+
@@ -93,6 +98,7 @@ operating system user. Names are not unique across departments; add --department
 		},
 	}, localFlag)
 	s.add(cmd.Flags())
+	s.addPartial(cmd.Flags())
 	cmd.Flags().StringVar(&s.cursor, "cursor", "", "cursor from the previous page")
 	cmd.Flags().IntVar(&s.limit, "limit", 50, "maximum number of entries, up to 200")
 	return cmd
@@ -116,9 +122,15 @@ func (s *searchFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&s.subjectFile, "subject-file", "", "file with the subject's identifier, or - for standard input")
 }
 
+func (s *searchFlags) addPartial(flags *pflag.FlagSet) {
+	flags.BoolVar(&s.partial, "partial", false,
+		"after a restore, accept a result without the members that the node still awaits")
+}
+
 func (s *searchFlags) query(cmd *cobra.Command) (exchange.LedgerQuery, error) {
 	q := exchange.LedgerQuery{Dept: exchange.Dept(s.dept), Kind: s.kind, Item: exchange.Item(s.item), Purpose: exchange.Purpose(s.purpose), Authority: s.authority,
 		Case: normalize.Case(exchange.Case(s.number)), Operator: exchange.Operator(s.operator), Unit: exchange.Unit(s.unit), Reason: exchange.Code(s.reason), Page: exchange.Page{Cursor: s.cursor, Limit: s.limit}}
+	q.Partial = s.partial
 	var err error
 	if s.outcome != "" {
 		if q.Outcome, err = exchange.ParseOutcome(s.outcome); err != nil {

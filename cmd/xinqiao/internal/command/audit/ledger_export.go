@@ -13,6 +13,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/askbatch"
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/render"
 	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -57,6 +58,7 @@ accesses to which this department is a party.`,
 		"export all accesses to the person identified in this file (- for standard input)")
 	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this date or RFC 3339 time")
 	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: last day (included), or end time (excluded)")
+	x.about.addPartial(cmd.Flags())
 	cli.RequiredString(cmd, &out, "out", "output file")
 	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
 	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file")
@@ -115,6 +117,9 @@ func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *s
 		found, err := c.Find(ctx, q)
 		if err != nil {
 			return nil, err
+		}
+		if q.Page.Cursor == "" {
+			render.NoteMissing(cmd, found.Missing)
 		}
 		q.Page.Cursor = found.Next
 		for _, row := range found.Rows {

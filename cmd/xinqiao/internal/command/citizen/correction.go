@@ -74,6 +74,10 @@ func printCorrections(cmd *cobra.Command, v any, list ...exchange.Correction) er
 				c.ID, c.Requester, c.Holder, c.State, render.WithLate(cmd, due, c.Late),
 				cli.Dash(c.Case), cli.Dash(c.Item),
 				cli.Dash(c.Field), entry, c.Untold, c.Others)
+			if !c.Missing.IsZero() {
+				cli.Notef(cmd, "Correction %s may have more recipients.\n", c.ID)
+				render.NoteMissing(cmd, c.Missing)
+			}
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/render"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/policy/rule"
@@ -94,6 +95,10 @@ func printRecalls(cmd *cobra.Command, w io.Writer, list ...exchange.Recall) {
 		}
 		if r.Incomplete {
 			cli.Notef(cmd, "Recall %s may have more responses, in archives that this node cannot read.\n", r.ID)
+		}
+		if !r.Missing.IsZero() {
+			cli.Notef(cmd, "Recall %s lists some responses without their exchange and case.\n", r.ID)
+			render.NoteMissing(cmd, r.Missing)
 		}
 	}
 }

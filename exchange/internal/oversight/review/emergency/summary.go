@@ -73,7 +73,7 @@ func (d *Desk) Emergency(ctx context.Context, from exchange.Dept, raw []byte) ([
 func (d *Desk) summarise(ctx context.Context, sight exchange.Sight, by string, e authority.Emergency) (summary, error) {
 	var s summary
 	rows, _, err := d.cfg.Search(ctx, sight, by, exchange.LedgerQuery{Authority: e.ID, Kind: ledger.KindAccess.String(),
-		Page: exchange.Page{Limit: maxReads}})
+		Holder: e.Provider, Requester: e.Grantee, Page: exchange.Page{Limit: maxReads}})
 	if err != nil {
 		return s, err
 	}

@@ -202,7 +202,8 @@ func (s *Service) status(ctx context.Context, r *recall) (exchange.Recall, error
 		t, err = s.search(ctx, r)
 	}
 	status := exchange.Recall{ID: r.id, Holder: r.holder, RecallForm: r.RecallForm, Published: r.published,
-		Recipients: []exchange.RecallRecipient{}, Incomplete: t.Incomplete}
+		Recipients: []exchange.RecallRecipient{}, Incomplete: t.Incomplete,
+		Missing: exchange.Missing{Awaited: t.Awaited, Removed: t.Removed}}
 	for _, dept := range slices.Sorted(maps.Keys(t.Recipients)) {
 		got := t.Recipients[dept]
 		recipient := exchange.RecallRecipient{Department: dept, Responses: got.Responses}

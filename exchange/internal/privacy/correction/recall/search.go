@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,6 +22,7 @@ const inFlight = 3 * party.RequestLife
 type Index interface {
 	Search(ctx context.Context, by string, q exchange.LedgerQuery) ([]exchange.LedgerRow, string, error)
 	Unsearched() exchange.Unsearched
+	Missing(ctx context.Context, q exchange.LedgerQuery) (exchange.Missing, error)
 }
 
 // tally is what this node has found of a recall's responses.
@@ -28,6 +30,9 @@ type tally struct {
 	Recipients map[exchange.Dept]received `cbor:"1,keyasint,omitempty"`
 	Final      bool                       `cbor:"2,keyasint,omitempty"` // no response of the period is in flight
 	Incomplete bool                       `cbor:"3,keyasint,omitempty"`
+	// Awaited and Removed are the members whose details a restored node lacked.
+	Awaited []exchange.Dept `cbor:"4,keyasint,omitempty"`
+	Removed []exchange.Dept `cbor:"5,keyasint,omitempty"`
 }
 
 type received struct {
@@ -43,7 +48,7 @@ func (s *Service) Events() event.Scanner {
 			if r.settled.Load() {
 				continue
 			}
-			if t, err := s.search(ctx, r); err == nil && t.Final {
+			if t, err := s.search(ctx, r); err == nil && t.Final && len(t.Awaited) == 0 {
 				r.settled.Store(true)
 			} else if !party.IsTransient(err) {
 				failure = errors.Join(failure, err)
@@ -57,11 +62,17 @@ func (s *Service) Events() event.Scanner {
 func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
 	defer s.party.DB.Lock("recall\x00" + r.id)()
 	before, known, err := s.tallies.Get([]byte(r.id))
-	if err != nil || before.Final && (!before.Incomplete || s.incomplete(r)) {
+	final := before.Final && (!before.Incomplete || s.incomplete(r))
+	if err != nil || final && len(before.Awaited) == 0 {
+		return before, err
+	}
+	missing, err := s.index.Missing(ctx, exchange.LedgerQuery{Holder: r.holder, Item: r.Item})
+	sameAwaited := slices.Equal(missing.Awaited, before.Awaited)
+	if err != nil || final && sameAwaited {
 		return before, err
 	}
 	t := tally{Recipients: map[exchange.Dept]received{}, Final: s.party.Clock().After(r.To.Add(inFlight)),
-		Incomplete: s.incomplete(r)}
+		Incomplete: s.incomplete(r), Awaited: missing.Awaited, Removed: missing.Removed}
 	if t.Incomplete && r.holder != s.party.Self {
 		t.Recipients[s.party.Self] = received{} // it may be one
 	}
@@ -78,7 +89,7 @@ func (s *Service) search(ctx context.Context, r *recall) (tally, error) {
 			t.Recipients[x.Requester] = received{got.Responses + 1, max(got.Last, x.Access)}
 		}
 	}
-	if err != nil || known && !t.Final && maps.Equal(t.Recipients, before.Recipients) {
+	if err != nil || known && !t.Final && sameAwaited && maps.Equal(t.Recipients, before.Recipients) {
 		return t, err
 	}
 	var events []event.Draft

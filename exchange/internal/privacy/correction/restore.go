@@ -1,0 +1,108 @@
+package correction
+
+import (
+	"context"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// Recovery says what a restored node still lacks. *recovery.Service implements it.
+type Recovery interface {
+	Missing(ctx context.Context) (exchange.Missing, error)
+	CheckReturned(ctx context.Context, dept exchange.Dept) error
+}
+
+// Revisit has a restored holder look again at the corrections that were filed or ruled on from a ledger index on. It
+// is idempotent.
+func (s *Service) Revisit(ctx context.Context, first uint64) error {
+	for f, err := range s.party.Ledger.After(ctx, ledger.Selection{Type: ledger.FactCorrection}, first) {
+		if err != nil {
+			return party.LedgerError("broker.Corrections", err)
+		}
+		name := f.Key
+		if len(f.Content) > 0 {
+			name = ruledOn(f)
+		}
+		id, err := ledger.ParseID(name)
+		if err != nil || f.Provider != s.party.Self {
+			continue
+		}
+		if err := s.party.DB.Commit(s.unsent.Enqueue(id[:], struct{}{})); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reclaim brings back what the ledger shows that this holder has lost of a correction. It fails while the requester
+// is away.
+func (s *Service) reclaim(ctx context.Context, id ledger.ID, away map[exchange.Dept]bool) error {
+	c, known, err := s.corrections.Get(id[:])
+	if err != nil || known && (c.Holder != s.party.Self || c.Ruled != nil) {
+		return err
+	}
+	stands, err := s.correctionBetween(ctx, id.String())
+	switch corrected := stands.State == exchange.CorrectionDone; {
+	case err != nil || stands.Holder != s.party.Self:
+		return err
+	case known && corrected:
+		return s.note(id, func(c *correction) { c.adoptRuling(stands.Correction) })
+	case !known && (corrected || stands.State == exchange.CorrectionAsked):
+		return s.askForRequest(ctx, id, stands.Correction, away)
+	}
+	return nil
+}
+
+// adoptRuling takes a lost ruling from the ledger. The holder cannot tell whom it has notified, so it notifies every
+// recipient again, including the requester.
+func (c *correction) adoptRuling(stands exchange.Correction) {
+	if c.Ruled != nil {
+		return
+	}
+	c.Ruled = &Message{Entry: c.Filed.Entry, Field: c.Filed.Field, State: stands.State, At: stands.Answered.UnixMilli()}
+	c.Heard = true // the message to which the ledger commits is lost
+	if !c.Own {
+		c.Others = []rested{{Entry: c.Filed.Entry, Requester: c.Requester}}
+	}
+}
+
+// askForRequest asks the requester to send a request again. If it has none, as for a person's own request, nobody can
+// look into the request any more, and it is voided.
+func (s *Service) askForRequest(ctx context.Context, id ledger.ID, stands exchange.Correction,
+	away map[exchange.Dept]bool) error {
+	if away[stands.Requester] {
+		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Msg: "the requester is away"}
+	}
+	sealed, err := s.Seal(ctx, stands.Requester, Message{Suite: gm.Suite, ID: id, State: exchange.CorrectionVoid})
+	if err == nil {
+		err = s.peer.Tell(ctx, stands.Requester, sealed)
+	}
+	switch {
+	case exchange.Is(err, exchange.NotFound) && stands.State == exchange.CorrectionAsked:
+		_, err = s.Rule(ctx, "node", stands.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid})
+		return err
+	case exchange.Is(err, exchange.NotFound), exchange.Is(err, exchange.Invalid): // Invalid: version 0.4.0 or older
+		return nil
+	}
+	away[stands.Requester] = err != nil
+	return err
+}
+
+// asksForRequest reports whether the message is that of askForRequest. A void ruling names its access.
+func (w *Message) asksForRequest() bool {
+	return w.State == exchange.CorrectionVoid && w.Entry.IsZero()
+}
+
+// resend delivers a request again to the holder that has lost it. It returns NotFound if this department has none.
+func (s *Service) resend(holder exchange.Dept, id ledger.ID) error {
+	return s.changeCorrection(id, func(c *correction) error {
+		if c.Filed == nil || c.Holder != holder {
+			return noCorrection()
+		}
+		c.Heard = false
+		return nil
+	})
+}
