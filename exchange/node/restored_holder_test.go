@@ -24,6 +24,7 @@ func (r *representing) restoredHolder(t *testing.T) {
 	c := correcting{r.selfService, node.OwnCorrections(r.Nodes[demo.Renshe])}
 	elder := r.logIn(t, demo.Elder())
 	restore := r.m.backUp(t, demo.Gongan)
+	period := exchange.RecallForm{Item: demo.HouseholdRecord, From: r.Now(), Reason: "导出有误"}
 	access := r.askEldersName(t)
 	request := citizen.CorrectionForm{Access: r.fetch(t, elder, ownHousehold()).Access, Field: "name", Text: "有误"}
 	lost := got(c.portal.File(t.Context(), elder, request))(t)
@@ -48,11 +49,20 @@ func (r *representing) restoredHolder(t *testing.T) {
 	}
 	c.answer(t, again, "")
 	wantWeijian(t, "the correction", c.seenBy(t, demo.Gongan, again.ID).Missing)
+	period.To = r.Now()
+	signed := r.SignRecall(t, demo.Gongan, period, exchange.OwnerAdmin, exchange.SecurityAdmin)
+	recall := got(admin.PublishRecall().Call(t.Context(), r.Admin(t, demo.Gongan), signed))(t)
+	wantWeijian(t, "the recall", recall.Missing)
 
 	r.Start(t, demo.Weijian)
 	r.Ready(t)
 	wait.Until(t, "the recipient is told", func() bool {
 		return c.seenBy(t, demo.Weijian, access.ID).State == exchange.CorrectionDone
+	})
+	wait.Until(t, "the recall has the recipient's case", func() bool {
+		d := got(admin.ShowRecall().Call(t.Context(), r.Admin(t, demo.Gongan), admin.RecallQuery{ID: recall.ID}))(t)
+		return d.Recall.Missing.IsZero() && slices.ContainsFunc(d.Exchanges,
+			func(x exchange.RecalledExchange) bool { return x.Case == "JJ-RESTORED" })
 	})
 	found := got(r.Clients[demo.Gongan].Once().Find(t.Context(), exchange.LedgerQuery{Subject: demo.Elder().ID}))(t)
 	if !found.Missing.IsZero() || !slices.ContainsFunc(found.Rows,
