@@ -66,6 +66,13 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	if entry.Access.Outcome == exchange.Refused {
 		return out, nil
 	}
+	if a.Answer.hasData() {
+		if disposed, err := b.disposals.Disposed(ctx, entry, receipt.Index); err != nil {
+			return exchange.Answer{}, err
+		} else if disposed {
+			return exchange.Answer{}, missing
+		}
+	}
 	err = b.checkStillPermitted(ctx, entry, a, &out)
 	if exchange.Is(err, exchange.Denied) {
 		err = checkDelivered(ctx, b, entry, a, &out, err)

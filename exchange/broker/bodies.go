@@ -100,7 +100,7 @@ func (b *Broker) detailRecovered(holder exchange.Dept, entry ledger.ID) {
 	if holder != b.cfg.Self {
 		return
 	}
-	if err := RollsOf(b).recount(entry); err != nil {
+	if err := recount(b, entry); err != nil {
 		b.cfg.Log.Warn("failed to count a recovered access", "entry", entry.String(), "err", err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/privacy/correction"
+	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/delivery"
@@ -89,6 +90,9 @@ type Config struct {
 	LogsKept func(law profile.Profile, at time.Time) time.Time
 	// Yield is optional. Long work calls it between its steps, to let exchanges go first.
 	Yield func(context.Context)
+	// SendDisposals is optional. It carries a message to the holder's Disposals.Receive, so that a disposal outlasts a
+	// restore even before its certificate is on the ledger.
+	SendDisposals func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error)
 }
 
 // Detail is what this node may read of an access that it is a party to.
@@ -130,6 +134,7 @@ type Broker struct {
 	consents    *consent.Manager
 	recovery    *recovery.Service
 	deliveries  *delivery.Log
+	disposals   *disposal.Log
 	rolls       *match.Holder
 
 	revalidator  revalidator
@@ -161,6 +166,8 @@ func New(cfg Config) *Broker {
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db), erased: make(chan struct{}, 1)}
 	b.queues = newQueues(db, b.tables, cfg.Clock)
 	b.expiry = newExpiry(p, b.tables)
+	b.disposals = disposal.New(p, disposal.Config{Pending: b.tables.disposed, Kept: b.isRetained,
+		Discard: deleter{b}.discardAgain, Withdraw: b.expiry.disposed, Send: cfg.SendDisposals})
 	b.deliveries = delivery.New(p)
 	b.rolls = match.NewHolder(match.HolderConfig{Party: p, Index: b.deliveries, Permitted: RollsOf(b).mayReceive,
 		Yield: cfg.Yield})
@@ -179,7 +186,9 @@ func New(cfg Config) *Broker {
 		Revisit: func(ctx context.Context, first uint64) error { return b.corrections.Revisit(ctx, first) },
 		Tables:  b.deliveries})
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery)
+	b.notices.CheckHold = b.recovery.CheckHold
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{party: p}
+	registerOwners(b)
 	return b
 }

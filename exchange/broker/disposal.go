@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/ledger"
 )
 
@@ -43,7 +44,7 @@ const (
 	// disposeWithin is what whoever disposes of data each night may take.
 	disposeWithin = 24 * time.Hour
 	// certifyWithin is over how long certificates are spread.
-	certifyWithin = 24 * time.Hour
+	certifyWithin = disposal.CertifyWithin
 	certifyEvery  = time.Second
 )
 
@@ -114,7 +115,7 @@ func (b *Broker) describe(ctx context.Context, holder exchange.Dept, id ledger.I
 //
 // What is disposed of together mostly belongs to one case. So each access has a certificate
 // of its own, at a time of its own: the ledger is not to tell which accesses those are.
-func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalForm) (c exchange.Certified, err error) {
+func (b *Broker) Dispose(ctx context.Context, system string, f exchange.DisposalForm) (c exchange.Certified, err error) {
 	if err := f.Check(); err != nil {
 		return c, err
 	}
@@ -128,21 +129,21 @@ func (b *Broker) Dispose(_ context.Context, system string, f exchange.DisposalFo
 		}
 		keys = append(keys, party.BodyKey(holder, id))
 	}
-	now := b.cfg.Clock()
 	var changes []Change
 	for _, key := range keys {
 		if err := b.discard(ofBody(key)); err != nil {
 			return c, err
 		}
-		when := now.Add(jobs.Jitter(certifyWithin))
-		changes = append(changes, b.queues.disposals.Enqueue(key, records.Stamp{At: when, Label: string(f.How)}))
+		changes = append(changes, b.disposals.Schedule(key, f.How))
 	}
 	b.cfg.Crash("disposal-before-certificate")
 	if err := b.retention.end(keys, changes...); err != nil {
 		return c, err
 	}
+	b.disposals.Tell(ctx, keys)
+	b.party.Trace(ctx)
 	b.cfg.Log.Info("data disposed of", "system", system, "accesses", len(f.Accesses), "how", string(f.How))
-	return exchange.Certified{By: now.Add(certifyWithin)}, nil
+	return exchange.Certified{By: b.cfg.Clock().Add(certifyWithin)}, nil
 }
 
 // CertifyLoop appends the certificates of disposals when their time has come, until ctx ends.
@@ -154,6 +155,12 @@ func (b *Broker) CertifyLoop(ctx context.Context) {
 func (b *Broker) certify(ctx context.Context) error {
 	now := b.cfg.Clock()
 	return b.queues.disposals.RunOnce(ctx, func(ctx context.Context, job stampedJob) error {
+		if err := b.disposals.Finish(job.Key); err != nil {
+			return err
+		}
+		if job.Value.Label == disposal.Recorded {
+			return b.db.Commit(b.queues.disposals.Done(job.Key))
+		}
 		holder, entry := ofBody(job.Key)
 		ack := ledger.Ack{Holder: holder, Entries: []ledger.ID{entry}, Disposed: exchange.Disposal(job.Value.Label)}
 		return b.appendAck(ctx, "broker.Dispose", ack, now, b.queues.disposals.Done(job.Key))
@@ -182,10 +189,31 @@ func (b *Broker) discard(holder exchange.Dept, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	if err := b.forgetAnswer(id, e.Access, body.Request, false); err != nil {
-		return err
-	}
-	return errors.Join(b.corrections.Erase(holder, id), b.rolls.Erase(holder, id))
+	return b.party.Lifecycle.Dispose(lifecycle.Access{Entry: e, Committed: true, Request: body.Request})
+}
+
+func (b *Broker) isRetained(key []byte) (bool, error) {
+	_, kept, err := b.tables.retained.Get(key)
+	return kept, err
+}
+
+// Disposals is the part of a Broker that makes disposals outlast a restore.
+type Disposals struct{ log *disposal.Log }
+
+// DisposalsOf returns that part.
+func DisposalsOf(b *Broker) Disposals { return Disposals{b.disposals} }
+
+// Receive stores or returns a requester's notes of its disposals.
+func (d Disposals) Receive(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error) {
+	return d.log.Receive(ctx, from, message)
+}
+
+// Run exchanges notes with the holders until ctx ends.
+func (d Disposals) Run(ctx context.Context) { d.log.Run(ctx) }
+
+// Certified tells of a verified certificate that this department has written for its accesses to a holder.
+func (d Disposals) Certified(holder exchange.Dept, entries []ledger.ID) error {
+	return d.log.CertifiedHere(holder, entries)
 }
 
 // Disposed tells of a verified certificate about this department's data. It counts for what
@@ -208,5 +236,5 @@ func (b *Broker) Disposed(by exchange.Dept, entries []ledger.ID) error {
 			return err
 		}
 	}
-	return nil
+	return b.disposals.CertifiedBy(by, entries)
 }

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -96,40 +97,20 @@ func (b *Broker) Forget(holder exchange.Dept, id ledger.ID) error {
 	if err != nil {
 		return err
 	}
-	a := entry.Access
+	if entry.Access.Holder != b.cfg.Self && entry.Access.Requester != b.cfg.Self {
+		return nil
+	}
 	sealed, kept, err := b.party.Bodies.Get(party.BodyKey(holder, id))
 	if err != nil {
 		return err
 	}
-	var msg []byte // the request; without it what belongs to it is searched for
-	if kept {
+	access := lifecycle.Access{Entry: entry, Committed: leaf.Result == ledger.Committed}
+	if kept { // without the request, what belongs to it is searched for
 		if d, _, _, err := b.party.UnsealBody(id, sealed); err == nil {
-			msg = d.Request
+			access.Request = d.Request
 		}
 	}
-	switch {
-	case a.Holder == b.cfg.Self:
-		err = b.forgetPrepared(id, a, msg)
-	case a.Requester != b.cfg.Self:
-		return nil
-	case leaf.Result == ledger.Committed: // nothing was answered on any other
-		err = errors.Join(b.forgetTasks(id), b.forgetAnswer(id, a, msg, true))
-	}
-	err = errors.Join(err, b.corrections.Erase(holder, id), b.deliveries.Erase(holder, id),
-		RollsOf(b).erase(entry, msg))
-	if err != nil {
-		return err
-	}
-	b.cfg.Crash("erase-before-body")
-	key := party.BodyKey(holder, id)
-	// The body goes last: until it has, all of this is done again.
-	if err := b.retention.end([][]byte{key}, b.party.Bodies.Set(key, nil), b.tables.named.Unset(key)); err != nil {
-		return err
-	}
-	if b.cfg.BodyErased != nil {
-		b.cfg.BodyErased(holder, id)
-	}
-	return nil
+	return b.party.Lifecycle.Erase(access)
 }
 
 // forgetPrepared empties the outbox record of a holder's access. What is left refuses

@@ -46,17 +46,28 @@ func newExpiry(p *party.Party, t tables) *expiry {
 	return e
 }
 
-// run deletes what has expired by the node's clock.
-func (e *expiry) run(ctx context.Context) error {
+func ownKey(key []byte) string { return string(key) }
+
+func (e *expiry) expirePrepared(ctx context.Context) error {
 	now := e.party.Clock()
-	ownKey := func(key []byte) string { return string(key) }
 	return errors.Join(
 		e.outbox.Fire(ctx, now, ownKey, e.expireOutbox),
 		e.named.Fire(ctx, now, ownKey, func(t records.Timer) ([]Change, error) {
 			return []Change{e.tables.named.Unset(t.Key)}, nil
-		}),
-		e.keys.Fire(ctx, now, ownKey, e.expireKey),
-		e.tasks.Fire(ctx, now, func(key []byte) string { return taskLock(idOf(key)) }, e.expireTask))
+		}))
+}
+
+func (e *expiry) expireKeys(ctx context.Context) error {
+	return e.keys.Fire(ctx, e.party.Clock(), ownKey, e.expireKey)
+}
+
+func (e *expiry) expireTasks(ctx context.Context) error {
+	return e.tasks.Fire(ctx, e.party.Clock(), func(key []byte) string { return taskLock(idOf(key)) }, e.expireTask)
+}
+
+func (e *expiry) expireUses(ctx context.Context) error {
+	accountLock := func(key []byte) (string, error) { return string(key), nil }
+	return e.tables.uses.Sweep(ctx, e.party.Clock(), accountLock, e.tables.uses.Delete)
 }
 
 func idOf(key []byte) (id ledger.ID) {
@@ -89,7 +100,7 @@ func (e *expiry) expireOutbox(t records.Timer) ([]Change, error) {
 	return nil, nil
 }
 
-// disposed returns the changes by which a response leaves the outbox early, after its certified disposal. If its
+// disposed returns the changes by which a response leaves the outbox early, after its disposal. If its
 // request cannot be read, it stays for the rest of outboxLife.
 func (e *expiry) disposed(entry ledger.Entry) []Change {
 	now := e.party.Clock()

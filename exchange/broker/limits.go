@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -348,21 +346,4 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 func (a *account) stored(t tables) (Change, error) {
 	last := slices.MaxFunc(a.uses, func(u, v use) int { return int(u.Until - v.Until) })
 	return t.uses.Set(a.key[:], party.FromMillis(last.Until), a.uses)
-}
-
-// forgetEvery bounds how long a record outlives its expiry, by the node's clock.
-const forgetEvery = time.Minute
-
-// ForgetLoop deletes expired records and files until ctx ends.
-func (b *Broker) ForgetLoop(ctx context.Context) {
-	const warning = "failed to delete expired records"
-	jobs.EveryBy(ctx, b.cfg.Log, b.cfg.Clock, forgetEvery, warning, func(ctx context.Context) error {
-		return errors.Join(b.forget(ctx), b.licences.Sweep(ctx), b.views.Sweep(ctx))
-	})
-}
-
-func (b *Broker) forget(ctx context.Context) error {
-	accountLock := func(key []byte) (string, error) { return string(key), nil }
-	return errors.Join(b.tables.uses.Sweep(ctx, b.cfg.Clock(), accountLock, b.tables.uses.Delete),
-		b.expiry.run(ctx), b.consents.Expire(ctx), b.deliveries.Expire(ctx), b.rolls.Expire(ctx))
 }

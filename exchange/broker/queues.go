@@ -25,7 +25,6 @@ type (
 func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 	const idSize = len(ledger.ID{})
 	acks := records.NewPlain(db, "ack", records.Bytes[exchange.Dept](), records.UntilDone, records.Kept)
-	disposals := records.NewPlain(db, "disposed", records.Stamps(), records.UntilDone, records.Kept)
 	tasks := records.NewPlain(db, "taskdue", records.Stamps(), records.UntilDone, records.Deleted)
 	return queues{
 		acks: jobs.NewQueue(acks, clock, jobs.Options[exchange.Dept]{
@@ -38,7 +37,7 @@ func newQueues(db *records.DB, t tables, clock func() time.Time) queues {
 			Valid: func(j jobs.Job[[]byte]) bool { _, _, ok := readTallyKey(j.Key); return ok },
 			Due:   windowEnd,
 		}),
-		disposals: jobs.NewQueue(disposals, clock, jobs.Options[records.Stamp]{
+		disposals: jobs.NewQueue(t.disposed, clock, jobs.Options[records.Stamp]{
 			Valid:    func(j stampedJob) bool { return len(j.Key) > idSize && j.Value.Label != "" },
 			Due:      func(j stampedJob) time.Time { return j.Value.At },
 			Shuffle:  true, // the order must not reveal which accesses belong to one case

@@ -13,6 +13,7 @@ type tables struct {
 	answers  records.Table[storedAnswer]  // opened responses, by request
 	held     records.Plain[[]byte]        // licences in those responses, by material and request
 	retained records.Plain[time.Time]     // when a response must be disposed of, by entry
+	disposed records.Plain[records.Stamp] // when to certify a disposal, and its method, by entry
 	named    records.Table[named]         // attachments of a served response, by entry
 	uses     records.Timed[[]use]         // usage of limits, by account
 	tallies  records.Table[tally]         // denial counts, by requester and time window
@@ -26,6 +27,7 @@ func newTables(db *records.DB) tables {
 		answers:  records.NewTable[storedAnswer](db, "answer", records.UntilDisposed, records.Deleted),
 		held:     records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
 		retained: records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
+		disposed: records.NewPlain(db, "disposed", records.Stamps(), records.UntilDone, records.Kept),
 		named:    records.NewTable[named](db, "named", records.UntilExpired, records.Deleted),
 		uses:     records.NewTimed[[]use](db, "use", records.UntilExpired, records.Kept),
 		tallies:  records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),

@@ -1,6 +1,8 @@
 package broker
 
 import (
+	"context"
+	"errors"
 	"testing"
 
 	"xinqiao/exchange/internal/core/records"
@@ -32,6 +34,16 @@ func TestErasureFollowsTheDeclaredRules(t *testing.T) {
 			}
 		}
 	})
+}
+
+// forget deletes what has expired.
+func (b *Broker) forget(ctx context.Context) (err error) {
+	for _, o := range b.party.Lifecycle.Owners() {
+		if o.Expire != nil {
+			err = errors.Join(err, o.Expire(ctx))
+		}
+	}
+	return err
 }
 
 // tableAt opens a kind in a node's store, bypassing the package that owns it.

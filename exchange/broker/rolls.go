@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -144,10 +145,11 @@ func (r Rolls) admissionOf(q exchange.Question) (*grounds.Admission, error) {
 	return &grounds.Admission{Entry: id, Request: body.Request}, err
 }
 
-// erase deletes the files of an access. The holder keeps a result under its admission, which msg then names.
-func (r Rolls) erase(entry ledger.Entry, msg []byte) error {
+// erase deletes the files of an access. The holder keeps a result under its admission, which the request then names.
+func (r Rolls) erase(a lifecycle.Access) error {
+	entry := a.Entry
 	err := r.b.rolls.Erase(entry.Author, entry.ID)
-	if q, _ := party.ReadUnverified(msg); q.Admission != nil && entry.Access.Outcome == exchange.Allowed {
+	if q, _ := party.ReadUnverified(a.Request); q.Admission != nil && entry.Access.Outcome == exchange.Allowed {
 		err = errors.Join(err, r.b.rolls.Erase(entry.Author, q.Admission.Entry))
 	}
 	return err
@@ -157,30 +159,4 @@ func (r Rolls) erase(entry ledger.Entry, msg []byte) error {
 func (r Rolls) account(q request, at time.Time) (*account, error) {
 	return r.b.account(at.Add(exchange.MatchPeriod), []gm.Digest{r.b.cfg.Engine.Sum(q.ID[:])}, "matches",
 		string(q.Requester), string(q.Item))
-}
-
-// recount charges an admission whose detail this holder has recovered, so that a restore gives no free matches.
-func (r Rolls) recount(id ledger.ID) error {
-	leaf, entry, err := r.b.party.Access(r.b.cfg.Self, id)
-	if err != nil || leaf.Result != ledger.Committed || entry.Access.Outcome != exchange.Allowed {
-		return err
-	}
-	q, err := sentRequest(r.b.party, entry)
-	if err != nil || !q.IsAdmission() {
-		return err
-	}
-	a, err := r.account(q, leaf.At())
-	if err != nil {
-		return err
-	}
-	defer r.b.db.Lock(string(a.key[:]))()
-	if err := r.b.readUses(a); err != nil {
-		return err
-	}
-	a.uses = append(a.uses, use{What: a.draws[0], Until: a.until.UnixMilli(), Entry: id})
-	change, err := a.stored(r.b.tables)
-	if err != nil {
-		return err
-	}
-	return r.b.db.Commit(change)
 }

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
@@ -228,14 +229,35 @@ func (b *Broker) Cancel(ctx context.Context, system, id string) error {
 	if err != nil {
 		return err
 	}
-	defer b.db.Lock(taskLock(eid))()
-	_, t, err := b.taskOf(system, id)
-	if err != nil || t.Question == nil {
+	if cancelled, err := b.cancel(eid); err != nil || !cancelled {
 		return err
 	}
-	t.Question, t.Failed = nil, &failed{exchange.NotFound, exchange.CodeNotFound, "the request was cancelled"}
 	b.cfg.Log.Info("request cancelled", "system", system, "exchange", id)
-	return b.keepTask(eid, t)
+	if err := b.party.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: eid}); err != nil { // it needs no quorum
+		b.cfg.Log.Warn("failed to mark a cancellation on the ledger; repeat it after a restore", "exchange", id,
+			"err", err)
+	}
+	return nil
+}
+
+const cancelTopic = "cancel"
+
+func (b *Broker) cancel(id ledger.ID) (cancelled bool, err error) {
+	defer b.db.Lock(taskLock(id))()
+	t, _, err := b.tables.tasks.Get(id[:])
+	if err != nil || t.Question == nil {
+		return false, err
+	}
+	t.Question = nil
+	t.Failed = &failed{exchange.NotFound, exchange.CodeNotFound, "the request was cancelled"}
+	return true, b.keepTask(id, t)
+}
+
+func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restore) ([]string, error) {
+	return nil, restore.Replay(cancelTopic, func(m lifecycle.Mark) error {
+		_, err := b.cancel(m.ID)
+		return err
+	})
 }
 
 // TaskLoop asks what systems have left to this node, until ctx ends.

@@ -38,14 +38,15 @@ func newAdminServer(h *host.Host) *admin.Server {
 }
 
 // openAdminLog opens the log of logins and acts. A passive host writes to a spool, which the active host empties.
-func openAdminLog(h *host.Host, p *pair) (err error) {
+func openAdminLog(n *Node) (err error) {
+	h := n.host
 	local := records.NewDB(host.NewRecords(h.Store, h.Store.Update), h.ID.Keys)
+	n.dbs = append(n.dbs, local)
 	spool, err := adminlog.Open(local, store.KindAdminSpool, h.Clock, h.Log)
-	if h.AdminLog = spool; err != nil || p.passive != nil {
+	if h.AdminLog = spool; err != nil || n.pair.passive != nil {
 		return err
 	}
-	db := records.NewDB(p.records(), h.ID.Keys)
-	if h.AdminLog, err = adminlog.Open(db, store.KindAdminLog, h.Clock, h.Log); err != nil {
+	if h.AdminLog, err = adminlog.Open(n.newDB(), store.KindAdminLog, h.Clock, h.Log); err != nil {
 		return err
 	} else if err := spool.MoveTo(h.AdminLog.Put); err != nil { // this must not prevent a takeover
 		h.Log.Error("failed to adopt the audit events of this host's time as standby", "err", err)

@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/rollback"
 )
 
 // Backup writes a backup of the running node to w. Half a backup, after an error, does not open.
@@ -28,6 +30,16 @@ func RecordBackup(c Config, at time.Time) error { return maintain.RecordBackup(c
 
 // RecordRestoreTest notes that a test restore succeeded, for the node's self-assessment.
 func RecordRestoreTest(c Config, at time.Time) error { return maintain.RecordRestoreTest(c, at) }
+
+// RepeatAfterRestore returns a sentence for each group of records whose newer changes people have to make again after a
+// restore. No ledger entry shows these changes, so Restored cannot list them one by one.
+func RepeatAfterRestore(l lang.Language) (sentences []string, err error) {
+	list, err := rollback.Repetitions()
+	for _, r := range list {
+		sentences = append(sentences, r.Name.In(l)+lang.Text{EN: ": ", ZH: "："}.In(l)+r.Repeat.In(l))
+	}
+	return sentences, err
+}
 
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold = maintain.ReasonRestoreHold

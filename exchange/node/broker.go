@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/editing/publish"
@@ -33,7 +32,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	h.OpenManifest(n.pair.records())
+	h.OpenManifest(n.newDB())
 	n.sources = sources.New(h)
 	opened, err := n.sources.Open(ctx, slices.Concat(items, drafts))
 	if err != nil {
@@ -78,8 +77,8 @@ func (n *Node) openBroker(ctx context.Context) error {
 			return n.query.AnswersAbout(s, item, upTo)
 		},
 		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
-		LogsKept: h.Config.Retention.LogsUntil, Yield: h.Priority.Yield})
-	n.sources.RecordAs(n.broker.Party(), records.NewDB(n.pair.records(), h.ID.Keys), n.broker.Recovery())
+		LogsKept: h.Config.Retention.LogsUntil, Yield: h.Priority.Yield, SendDisposals: h.Peers.Disposals})
+	n.sources.RecordAs(n.broker.Party(), n.newDB(), n.broker.Recovery())
 	n.pair.active.InDoubt = n.sources.InDoubt
 	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
 		return err

@@ -2,8 +2,10 @@ package node
 
 import (
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/standby"
 )
 
 // domains has the parts of a node, and those components that the node also uses directly.
@@ -26,8 +28,8 @@ func (n *Node) openDomains() (err error) {
 	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk); err != nil {
 		return err
 	}
-	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy)
-	db := records.NewDB(n.pair.records(), n.host.ID.Keys)
+	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk)
+	db := n.newDB()
 	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {
 		return err
 	}
@@ -38,11 +40,23 @@ func (n *Node) openDomains() (err error) {
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, d.casework, d.oversight, n.people)
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
 		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base)}
+	owners := &n.broker.Party().Lifecycle
+	for _, part := range d.parts {
+		owners.Add(part.Owners...)
+	}
+	owners.Add(n.restored.guard.Owner(n.restored.reconcileSystems), adminauth.Owner(), standby.Owner())
 	_, err = host.ReadSystems(n.host.Config) // fail before the records are migrated
 	return err
 }
 
 func (n *Node) base() assemble.Base {
 	return assemble.Base{Host: n.host, Cluster: n.cluster, Broker: n.broker, Query: n.query, Publisher: n.publisher,
-		Service: n.service, Reconciled: n.restored.await}
+		Service: n.service}
+}
+
+// newDB returns a DB on the department's records, with locks of its own. The test of the owners sees its tables.
+func (n *Node) newDB() *records.DB {
+	db := records.NewDB(n.pair.records(), n.host.ID.Keys)
+	n.dbs = append(n.dbs, db)
+	return db
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/adminauth"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/cluster"
@@ -52,6 +53,7 @@ type Node struct {
 	codes     *console.Codes
 	admins    *adminauth.Authenticator
 	domains   domains
+	dbs       []*records.DB // all but the broker's
 	people    *host.PersonLists
 	published atomic.Bool // all components exist, and the initial facts are on the ledger
 	cancel    context.CancelFunc
@@ -102,7 +104,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 		{"rollback", func() error { return rollback.Prepare(n.host) }},
 		{"role", n.pair.chooseMode},
 		{"channels", func() error { return n.openChannels(run) }},
-		{"audit events", func() error { return openAdminLog(n.host, &n.pair) }},
+		{"audit events", func() error { return openAdminLog(n) }},
 	})
 	switch {
 	case err != nil:
@@ -152,10 +154,10 @@ func (n *Node) run(ctx context.Context) error {
 		return err
 	}
 	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
-		n.restored.tracer.Run, n.restored.advance}
+		n.restored.tracer.Run, n.restored.advance, n.restored.expire}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
-		work = append(work, part.Jobs...)
+		work = append(work, part.AllJobs(n.restored.await)...)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.wg.Go(func() {

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/jobs"
-	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/lang"
@@ -35,7 +35,7 @@ const (
 type restored struct {
 	node     *Node
 	detector *rollback.Detector
-	tracer   rollback.Tracer
+	tracer   *rollback.Tracer
 	state    atomic.Pointer[recovery.State] // as before the reconciliation
 	guard    systemlog.Guard
 	checked  chan struct{}                  // closed when blocked reflects the check
@@ -53,12 +53,14 @@ func (r *restored) open(n *Node) (err error) {
 	r.checked = make(chan struct{})
 	r.guard = systemlog.NewGuard(n.host, n.broker.Party().DB)
 	r.systems.Store(&systemlog.Filtered{})
-	if r.detector, err = rollback.Open(n.host, records.NewDB(n.pair.records(), n.host.ID.Keys)); err != nil {
+	db := n.newDB()
+	if r.detector, err = rollback.Open(n.host, db); err != nil {
 		return err
 	}
-	r.tracer.Host = n.host
+	r.tracer = rollback.NewTracer(n.host, db)
 	n.host.BeforeAppend = r.detector.BeforeAppend
 	n.broker.Party().Trace = r.tracer.Trace
+	n.broker.Party().Mark = r.tracer.Mark
 	n.broker.Recovery().AwaitCheck = r.awaitCheck
 	if host.RecordsLost(r.config) || n.cluster.Replica.Rejoins() {
 		r.block(notCaughtUp)
@@ -132,6 +134,12 @@ func (r *restored) advance(ctx context.Context) {
 	jobs.Every(ctx, r.node.host.Log, time.Minute, "failed to note that the records are current", r.detector.Advance)
 }
 
+// expire deletes expired records until ctx ends. Most owners wait for the reconciliation first.
+func (r *restored) expire(ctx context.Context) {
+	h := r.node.host
+	r.node.broker.Party().Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
+}
+
 func (r *restored) block(cause string) {
 	r.blocked.Store(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRestored, Op: "node.Restore",
 		Msg:  "this node was restored or rolled back and has not reconciled with the ledger: " + cause,
@@ -153,6 +161,9 @@ func (r *restored) run(ctx context.Context) {
 	for last := ""; ctx.Err() == nil; host.Sleep(ctx, time.Second) {
 		r.node.cluster.AwaitCurrent(ctx)
 		err := r.reconcile(ctx)
+		if err == nil {
+			err = r.tracer.Begin()
+		}
 		if err == nil {
 			r.blocked.Store(nil)
 			close(r.done)
@@ -189,18 +200,17 @@ func (r *restored) reconcile(ctx context.Context) error {
 			return err
 		}
 	}
-	items, unidentified, err := n.broker.Licences().Lost(ctx, state.Entries, state.VaultLost)
-	if err := errors.Join(err, r.reconcileSystems(ctx), n.domains.supply.Deposits.Reconcile(ctx),
-		n.domains.supply.Watches.MarkRestored(), n.broker.Recovery().Announce(ctx, state)); err != nil {
+	restore := lifecycle.Restore{Entries: state.Entries, VaultLost: state.VaultLost}
+	if err := r.tracer.ReadMarks(ctx, n.broker.Party(), &restore); err != nil {
+		return err
+	}
+	holds, err := n.broker.Party().Lifecycle.Reconcile(ctx, restore)
+	if err != nil {
 		return err
 	}
 	err = n.broker.Recovery().Update(func(s *recovery.State) {
-		for _, item := range items {
-			s.Holds = append(s.Holds, recovery.HoldItem+string(item))
-		}
-		if s.Pending = false; unidentified {
-			s.Holds = append(s.Holds, recovery.HoldIssuing)
-		}
+		s.Holds = append(s.Holds, holds...)
+		s.Pending = false
 	})
 	if err != nil {
 		return err

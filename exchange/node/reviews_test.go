@@ -353,16 +353,10 @@ func (w casework) detectsChangedVerdict(id string) {
 func (w casework) expires(id string) {
 	cfg, _ := node.ReviewConfigs(w.Nodes[demo.Zhujian])
 	cfg.KeptUntil = func(_ profile.Profile, changed time.Time) time.Time { return changed }
-	ctx, stop := context.WithCancel(w.t.Context())
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer stop()
-	cases := review.New(cfg) // declares a table, which must not overlap with the calls below
-	running.Go(func() { cases.Run(ctx) })
-	wait.Until(w.t, "the case is deleted", func() bool {
-		_, err := review.New(cfg).Get(ctx, id)
-		return exchange.Is(err, exchange.NotFound)
-	})
+	w.check(review.New(cfg).Owner().Expire(w.t.Context()))
+	if _, err := review.New(cfg).Get(w.t.Context(), id); !exchange.Is(err, exchange.NotFound) {
+		w.t.Errorf("an expired case: %v", err)
+	}
 }
 
 // findsEmergencyJustified reviews an emergency without reads, of which only the requester knows the reason.

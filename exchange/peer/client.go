@@ -226,6 +226,11 @@ func (c *Client) Watch(ctx context.Context, dept exchange.Dept, message []byte) 
 	return c.call(ctx, "peer.Watch", dept, pathWatch, message)
 }
 
+// Disposals brings a holder notes of disposals, or asks for them. Versions up to 0.4.0 respond with NotFound.
+func (c *Client) Disposals(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error) {
+	return c.call(ctx, "peer.Disposals", holder, pathDisposals, message)
+}
+
 // Roll sends an encrypted chunk of an admitted roll. The route needs ledger.FeatureMatches.
 func (c *Client) Roll(ctx context.Context, holder exchange.Dept, chunk []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Roll", holder, pathRoll, chunk)

@@ -99,8 +99,11 @@ type ServerConfig struct {
 	Citizen func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
 	// Roll receives an encrypted chunk of a roll that this department has admitted.
 	Roll func(ctx context.Context, from exchange.Dept, chunk []byte) ([]byte, error)
-	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch, Citizen
-	// and Roll for each call, or the reason why they are not ready. So a node can replicate the ledger while it starts.
+	// Disposals stores or returns a requester's notes of the responses that it has disposed of.
+	Disposals func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch, Citizen,
+	// Roll and Disposals for each call, or the reason why they are not ready. So a node can replicate the ledger while
+	// it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
@@ -360,6 +363,8 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return c.Citizen(ctx, from, body)
 	case path == pathRoll && c.Roll != nil:
 		return c.Roll(ctx, from, body)
+	case path == pathDisposals && c.Disposals != nil:
+		return c.Disposals(ctx, from, body)
 	case path == pathWatch && c.Watches != nil:
 		return c.Watches.Watch(ctx, from, body)
 	}

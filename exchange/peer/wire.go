@@ -36,6 +36,7 @@ const (
 	pathStandby    = "/peer/v1/standby"
 	pathHealth     = "/peer/v1/health"
 	pathRoll       = "/peer/v1/roll"
+	pathDisposals  = "/peer/v1/disposals"
 )
 
 const contentType = "application/cbor"
@@ -64,6 +65,8 @@ func limitsOf(path string) (l limits, ok bool) {
 	switch path {
 	case pathAsk, pathWatch, pathCitizen:
 		return limits{maxAsk, maxReply, 30 * time.Second}, true
+	case pathDisposals:
+		return limits{maxAsk, maxAsk, 5 * time.Second}, true
 	case pathFrame:
 		return limits{maxFrame, maxSmall, 5 * time.Second}, true
 	case pathCosign, pathRound:

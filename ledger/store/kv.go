@@ -83,7 +83,7 @@ const (
 	KindUncertified    = "uncertified"    // responses whose disposal another department should have certified
 	KindInquiryLate    = "inquirylate"    // follow-up checks that are past their deadline
 	KindRecall         = "recall"         // who received how many of the responses in each recall
-	KindRestore        = "restore"        // the last restore, and what it has turned off
+	KindRestore        = "restore"        // the last restore, what it has turned off, and what others need after theirs
 	KindStandby        = "standby"        // how far the records are replicated between the department's hosts
 	KindMatch          = "match"          // this department's matches
 	KindMatchDue       = "matchdue"       // when the node next works on them

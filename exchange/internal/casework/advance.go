@@ -73,7 +73,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
 	unread := s.reread(ctx, r, got)
-	failure = errors.Join(failure, unread, s.combineNotices(r, before), s.noteOverdue(r))
+	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.noteOverdue(r))
 	if r.State == cases.Open {
 		s.forwardNames(r)
 		s.reportMismatches(r)
@@ -110,6 +110,9 @@ func (s *Service) pursue(ctx context.Context, r *record, got *answers) error {
 
 // pursueParty checks a party's name, and then sends at once the requests that the result permits.
 func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *answers) error {
+	if r.State == cases.Open && r.System != "" && !s.cfg.MayAsk(r.System) { // withdrawals still take effect
+		return errors.Join(errNoAccess(), concurrently(bases, func(b *basis) error { return s.dropUnwanted(ctx, r, b) }))
+	}
 	tried, checkErr := s.checkName(ctx, r, party, got)
 	name := r.nameOf(party)
 	due := map[string][]*need{} // by basis
@@ -137,6 +140,12 @@ func (s *Service) pursueParty(ctx context.Context, r *record, party string, base
 		r.noteName(n)
 	}
 	return errors.Join(checkErr, err)
+}
+
+// errNoAccess is transient, so the case continues if its system gets access again.
+func errNoAccess() error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeCredentials, Op: "casework.advance",
+		Msg: "the system that submitted the case no longer has access"}
 }
 
 // sendable reports whether a need is waiting, still wanted, and has an officer.

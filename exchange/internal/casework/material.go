@@ -5,11 +5,13 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/disposal"
 	"xinqiao/policy/matter"
 )
 
@@ -88,6 +90,7 @@ func valueOf(fields []exchange.Disclosed, field exchange.Field) (string, bool) {
 func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 	var stored []*need
 	r.locked = nil
+	r.awaited = map[cases.Ref]error{}
 	for i := range r.Needs {
 		n := &r.Needs[i]
 		if r.State != cases.Open || got.of(n) != nil || !n.answered() {
@@ -101,11 +104,16 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 			stored = append(stored, n)
 		}
 	}
+	var mu sync.Mutex // protects r.awaited
 	err := concurrently(stored, func(n *need) error {
 		a, err := s.cfg.Exchanges.Answered(ctx, r.System, n.Exchange)
 		switch {
 		case err == nil:
 			r.take(n, a, got)
+		case errors.Is(err, disposal.ErrAwaited):
+			mu.Lock()
+			defer mu.Unlock()
+			r.awaited[n.ref()] = err
 		case !final(err):
 			return err
 		case exchange.AsError(err).Code == exchange.DenyMaterial:
@@ -120,6 +128,9 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 	maps.DeleteFunc(got.byNeed, func(ref cases.Ref, _ *exchange.Answer) bool { return r.heldBack(r.need(ref)) })
 	return err
 }
+
+// whyAwaited returns an error if the last call of reread has left out a response.
+func (r *record) whyAwaited() error { return errors.Join(slices.Collect(maps.Values(r.awaited))...) }
 
 // dropRecalled does not rely on the recall's event, which may come before a case has its response or after its next
 // decision.

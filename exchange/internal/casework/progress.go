@@ -171,6 +171,9 @@ func (s *Service) checkApproval(ctx context.Context, r *record) error {
 	if err := s.reread(ctx, &probe, &answers{}); err != nil {
 		return err
 	}
+	if err := probe.whyAwaited(); err != nil {
+		return err
+	}
 	if len(probe.locked) > 0 {
 		return conflict("have a colleague take it over: send operator to POST /api/v1/cases/{id}/updates",
 			"the case is stopped: its clerk is suspended")

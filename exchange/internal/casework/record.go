@@ -62,6 +62,8 @@ type record struct {
 	pending pending
 	// locked lists the needs whose clerk is suspended, so that the calling system may not read them. See reread.
 	locked []cases.Ref
+	// awaited has the needs that a restored node may not read until their holder responds, each with its error.
+	awaited map[cases.Ref]error
 }
 
 // pending is what the next commit writes beside the record.

@@ -112,6 +112,8 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: awaitsName}
 		} else if slices.Contains(r.locked, n.ref()) {
 			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: noClerk}
+		} else if r.awaited[n.ref()] != nil {
+			n = &need{Party: n.Party, ID: n.ID, Holder: n.Holder, Status: cases.Waiting, Cause: holderUnavailable}
 		}
 		out := cases.Need{Ref: n.ref(), Title: title(spec.Title, l), Origin: string(spec.Origin),
 			Required: !spec.Optional,
@@ -205,7 +207,7 @@ func (r *record) lacks(n *need) bool {
 
 // ready reports whether this department can decide.
 func (r *record) ready(got *answers) bool {
-	if r.doubtedParty() != nil || len(r.locked) > 0 {
+	if r.doubtedParty() != nil || len(r.locked) > 0 || len(r.awaited) > 0 {
 		return false
 	}
 	if !r.leads() && find(r.Steps, func(st *step) bool { return st.Staff.Operator != "" }) == nil {

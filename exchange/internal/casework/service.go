@@ -50,6 +50,8 @@ type Config struct {
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
+	// MayAsk reports whether a calling system still has access.
+	MayAsk func(system string) bool
 	// CounterDuties lets the counter request materials on a statutory duty.
 	CounterDuties bool
 }
@@ -111,7 +113,6 @@ func (s *Service) Run(ctx context.Context) {
 	wg.Go(func() { s.due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
 	wg.Go(func() { s.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
 	wg.Go(func() { jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", s.Anchor) })
-	wg.Go(func() { jobs.EveryBy(ctx, log, s.party.Clock, time.Hour, "failed to delete expired cases", s.Expire) })
 	s.cfg.Journal.Consume(ctx, Consumer, s.follow)
 	wg.Wait()
 }

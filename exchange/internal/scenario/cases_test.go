@@ -171,6 +171,7 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("denial and another operator", c.denial)
 	t.Run("holder down", c.holderDown)
 	t.Run("holder behind", c.holderBehind)
+	t.Run("restored", c.restored)
 	t.Run("outdated orders", c.outdatedOrders)
 	e2etest.Run(t, "curl", c.withCurl, "curl")
 	t.Run("AT-2 and AT-5", c.reuseAndRevocation)

@@ -84,7 +84,7 @@ func TestOnlyOpenOnesBecomeOverdueAndAllExpire(t *testing.T) {
 
 	f.now = answered.due()
 	for range 2 {
-		f.ok(f.desk.sweep(t.Context()))
+		f.ok(f.desk.reportOverdue(t.Context()))
 	}
 	open, err := f.desk.List(false)
 	f.ok(err)
@@ -93,7 +93,7 @@ func TestOnlyOpenOnesBecomeOverdueAndAllExpire(t *testing.T) {
 	}
 
 	f.now = time.Unix(answered.Expires, 0)
-	f.ok(f.desk.sweep(t.Context()))
+	f.ok(f.desk.expire(t.Context()))
 	f.ok(f.desk.recordDue(t.Context()))
 	for _, kind := range []string{store.KindComplaint, store.KindComplaintIndex, store.KindComplaintDue} {
 		if n := f.count(kind); n > 0 {

@@ -2,7 +2,6 @@ package complaint
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -21,13 +20,13 @@ const (
 	appendTimeout    = 10 * time.Second // also how long an officer's answer can wait for the record's lock
 )
 
-// Run records statements, reports missed deadlines and deletes expired records, until ctx ends.
+// Run records statements and reports missed deadlines, until ctx ends.
 func (d *Desk) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := d.party.Log
 	const warning = "failed to record complaints or send questions"
 	wg.Go(func() { d.statements.Every(ctx, log, time.Second, warning, d.recordDue) })
-	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.sweep)
+	jobs.EveryBy(ctx, log, d.party.Clock, time.Minute, "failed to check the deadlines of complaints", d.reportOverdue)
 	wg.Wait()
 }
 
@@ -80,21 +79,25 @@ func (d *Desk) appendNext(ctx context.Context, r *record) error {
 	return d.party.DB.Commit(stored)
 }
 
-// sweep journals an event for each missed deadline, and deletes the records whose retention period has ended.
-func (d *Desk) sweep(ctx context.Context) error {
-	overdue := d.cfg.Journal.Announce(ctx, d.deadlines, func(t records.Timer) (event.Draft, bool, error) {
+// reportOverdue journals an event for each missed deadline.
+func (d *Desk) reportOverdue(ctx context.Context) error {
+	return d.cfg.Journal.Announce(ctx, d.deadlines, func(t records.Timer) (event.Draft, bool, error) {
 		r, err := d.load(t.Key)
 		if exchange.Is(err, exchange.NotFound) {
 			return event.Draft{}, false, nil
 		}
 		return r.event(stateOverdue), r.Answer == nil, err
 	})
+}
+
+// expire deletes the records whose retention period has ended.
+func (d *Desk) expire(ctx context.Context) error {
 	name := func(key []byte) (string, error) { return lockName(key), nil }
-	return errors.Join(overdue, d.records.Sweep(ctx, d.party.Clock(), name, func(key []byte) error {
+	return d.records.Sweep(ctx, d.party.Clock(), name, func(key []byte) error {
 		r, err := d.load(key)
 		if err != nil {
 			return err
 		}
 		return d.party.DB.Commit(append(d.unindex(r), d.records.Unset(key))...)
-	}))
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -66,6 +67,10 @@ type Party struct {
 	// Trace leaves a mark on the ledger after a stored change that has no entry, and that a rollback must not undo
 	// unnoticed. A node replaces it before it serves requests.
 	Trace func(context.Context)
+	// Mark records a decision on the ledger, so that a restore hands it back. It is replaced together with Trace.
+	Mark func(context.Context, lifecycle.Mark) error
+	// Lifecycle has the owners of the department's records. They are added before the node serves requests.
+	Lifecycle lifecycle.Registry
 
 	bodyKeys bodyKeys
 	escrowed records.Table[[]byte] // see escrow
@@ -84,6 +89,7 @@ func New(cfg Config) *Party {
 		Journal:  event.Discard{DB: cfg.DB},
 		Asker:    func(ledger.ID) (event.Audience, error) { return event.Audience{}, nil },
 		Trace:    func(context.Context) {},
+		Mark:     func(context.Context, lifecycle.Mark) error { return nil },
 		sealers:  map[string]*envelope.Sealer{},
 		escrowed: records.NewTable[[]byte](cfg.DB, "bodykey", records.Indefinite, records.Kept),
 	}

@@ -1,8 +1,8 @@
 // Package records stores a node's local records in typed tables.
 //
 // Every table declares its kind, how long its records are kept, and what the erasure of an access does to them.
-// The package that owns the table implements those rules. Kind names identify buckets and are authenticated with each
-// encrypted record, so they never change.
+// The package that owns the table implements those rules, and package lifecycle checks that it does. Kind names
+// identify buckets and are authenticated with each encrypted record, so they never change.
 package records
 
 import (

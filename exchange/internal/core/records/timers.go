@@ -31,7 +31,7 @@ type Timers struct {
 // an earlier version wrote, backfill returns the timers to set; see DB.Migrate. It is nil if they need none.
 func NewTimers(name string, table Source, backfill func(key, raw []byte) ([]Timer, error)) *Timers {
 	db := table.source().db
-	t := &Timers{bucket: db.declare(timerKind, UntilExpired, Kept), prefix: []byte(name + "\x00")}
+	t := &Timers{bucket: db.declare(timerKind, UntilDone, Kept), prefix: []byte(name + "\x00")}
 	if backfill == nil {
 		return t
 	}

@@ -163,10 +163,9 @@ func load[T any](log *slog.Logger, table records.Table[T], take func(key []byte,
 	return nil
 }
 
-// Run evaluates new accesses and deletes expired records until ctx ends.
+// Run evaluates new accesses and delivers confirmations until ctx ends.
 func (d *Detector) Run(ctx context.Context) {
 	var upkeep sync.WaitGroup
-	upkeep.Go(func() { jobs.Every(ctx, d.cfg.Log, sweepEvery, "failed to delete expired flags", d.Sweep) })
 	upkeep.Go(func() {
 		jobs.Every(ctx, d.cfg.Log, deliverEvery, "failed to tell a holder of a confirmed batch", d.deliverConfirmations)
 	})

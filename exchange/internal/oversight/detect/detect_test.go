@@ -176,6 +176,7 @@ func (s *site) erase(first, last uint64) {
 	for _, told := range s.entries[first : last+1] {
 		delete(s.bodies, told.Index)
 		erasure := ledger.Entry{Erase: &ledger.Erase{Holder: "minzheng", Entry: told.Entry.ID}}
+		s.Owners()[0].NoteErasure(told.Index, told.Leaf.At())
 		s.deliver(s.append(erasure, ledger.Committed))
 	}
 }

@@ -68,7 +68,7 @@ func (d *Detector) Entries(batch []ledger.Told) {
 	}
 }
 
-// enqueue notes a batch's erasures and audited reads, and returns the length of the inbox.
+// enqueue notes a batch's audited reads, and returns the length of the inbox.
 func (d *Detector) enqueue(batch []ledger.Told) int {
 	in := &d.inbox
 	in.mu.Lock()
@@ -78,15 +78,6 @@ func (d *Detector) enqueue(batch []ledger.Told) int {
 		case batch[i].Leaf.Result != ledger.Committed:
 		case e.View != nil && e.View.Action == "show" && e.Author == d.cfg.Self:
 			in.arrivals = append(in.arrivals, arrival{author: e.Author, entry: e.ID})
-		case e.Erase != nil:
-			row, _ := d.cfg.Index.LookupHeader(e.Erase.Holder, e.Erase.Entry.String())
-			if row.Holder != d.cfg.Self && row.Requester != d.cfg.Self {
-				continue
-			}
-			if in.erased == nil {
-				in.erased = map[uint64]time.Time{}
-			}
-			in.erased[row.Index] = row.Time
 		}
 	}
 	in.through = batch[len(batch)-1].Index + 1

@@ -66,18 +66,13 @@ func (c *Cases) applyErasures() error {
 	return nil
 }
 
-// Run applies erasures, updates flags, appends commitments and deletes expired cases until ctx ends.
+// Run applies erasures, updates flags and appends commitments until ctx ends.
 func (c *Cases) Run(ctx context.Context) {
-	var expired time.Time
 	jobs.Every(ctx, c.party.Log, settleEvery, "failed to update review cases", func(ctx context.Context) error {
 		if c.cfg.Ready() != nil {
 			return nil
 		}
-		err := errors.Join(c.updateFlags(ctx), c.commitVerdicts(ctx), c.received.storeErasures())
-		if now := c.party.Clock(); now.Sub(expired) >= expireEvery {
-			expired, err = now, errors.Join(err, c.expire(ctx), c.received.expire(ctx))
-		}
-		return err
+		return errors.Join(c.updateFlags(ctx), c.commitVerdicts(ctx), c.received.storeErasures())
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
@@ -99,6 +100,9 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 	defer m.party.DB.Lock(ownLock(s.Nonce))()
 	info, err := m.end(ctx, system, id, signedReason, byTheirOwnWord)
 	if !exchange.Is(err, exchange.NotFound) {
+		return info, err
+	}
+	if err := m.party.Mark(ctx, lifecycle.Mark{Topic: takenBackTopic, ID: ledger.ID(own)}); err != nil {
 		return info, err
 	}
 	if err := m.withdrawals.Put(takenBackKey(id), withdrawal{System: system, Reason: signedReason}); err != nil {

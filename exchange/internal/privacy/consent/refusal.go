@@ -48,13 +48,16 @@ func (m *Manager) keepRefusal(ctx context.Context, keys [][]byte, system string)
 		return time.Time{}, err
 	}
 	until := law.RefusalRests.From(m.party.Clock())
+	if err := m.markRefusals(ctx, keys, until.UnixMilli()); err != nil {
+		return time.Time{}, err
+	}
 	var kept []records.Change
 	for _, key := range keys {
 		c, err := m.refusals.Set(key, refusal{Until: until.UnixMilli(), System: system})
 		if err != nil {
 			return time.Time{}, err
 		}
-		kept = append(kept, c)
+		kept = append(kept, c, m.refusals.Unset(markedKey(key)))
 	}
 	return until, m.party.DB.Commit(kept...)
 }
@@ -98,16 +101,22 @@ func (m *Manager) Reconsider(ctx context.Context, system string, officer exchang
 		By: system, For: said}, f.Subject.Key()); err != nil {
 		return err
 	}
+	if err := m.markRefusals(ctx, keys, 0); err != nil {
+		return err
+	}
 	var gone []records.Change
 	for _, key := range keys {
-		gone = append(gone, m.refusals.Unset(key))
+		gone = append(gone, m.refusals.Unset(key), m.refusals.Unset(markedKey(key)))
 	}
 	return m.party.DB.Commit(gone...)
 }
 
 func (m *Manager) refusedUnder(keys [][]byte) (until time.Time, err error) {
 	for _, key := range keys {
-		r, _, err := m.refusals.Get(key)
+		r, marked, err := m.refusals.Get(markedKey(key))
+		if err == nil && !marked {
+			r, _, err = m.refusals.Get(key)
+		}
 		if err != nil {
 			return time.Time{}, err
 		}

@@ -27,6 +27,10 @@ type Tracker struct {
 	due     records.Ordered[time.Time] // when an undelivered notice is due, by request
 
 	announce *records.Timers // when a notice gets its event
+
+	// CheckHold fails while a restore has put a hold in place.
+	CheckHold func(name string) error
+	deferred  records.Table[deferral] // deferrals whose notices a restore has lost, by deferredKey
 }
 
 // New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
@@ -35,6 +39,9 @@ func New(p *party.Party, contact string, own []ConsentNotice) *Tracker {
 		party: p, contact: contact, texts: shippedTexts(own),
 		notices: records.NewTable[notice](p.DB, "notice", records.Indefinite, records.Deleted),
 		due:     records.ByTime(records.NewPlain(p.DB, "due", records.Times(), records.UntilDone, records.Deleted)),
+
+		CheckHold: func(string) error { return nil },
+		deferred:  records.NewTable[deferral](p.DB, "restore", records.UntilDone, records.Kept),
 	}
 	tr.announce = records.NewTimers("notice-event", tr.due, tr.due.Backfill(func(id []byte, due time.Time) []records.Timer {
 		return []records.Timer{{At: due, Key: id}}
@@ -110,11 +117,12 @@ type delivery struct {
 // information and are owed none.
 func (tr *Tracker) Prepare(ctx context.Context, q grounds.Request, entry ledger.Entry, outcome exchange.Outcome,
 	retain string) ([]records.Change, error) {
-	return tr.prepareAt(ctx, tr.party.Clock(), q, entry, outcome, retain)
+	return tr.prepareAt(ctx, tr.party.Clock(), q, entry, outcome, retain, nil)
 }
 
+// prepareAt is Prepare for an access at a time. later is a deferral that followed the request, if there is one.
 func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Request, entry ledger.Entry,
-	outcome exchange.Outcome, retain string) ([]records.Change, error) {
+	outcome exchange.Outcome, retain string, later *deferral) ([]records.Change, error) {
 	if q.Subject.Kind != exchange.Person {
 		return nil, nil
 	}
@@ -134,6 +142,10 @@ func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Reques
 	n.Watch = q.Watch
 	if d := q.Deferral; d != nil {
 		n.Deferral, n.Deferred = &deferral{Reason: d.Reason, Until: d.Until, Supervisor: q.Question().Supervisor}, 1
+	}
+	if later != nil {
+		n.Deferral = later
+		n.Deferred++
 	}
 	if basis.Basis == policy.Emergency {
 		n.Over = basis.NotAfter * 1000
@@ -189,6 +201,9 @@ func (tr *Tracker) Stats() (s Stats, err error) {
 // exchanges, and the cursor of the next, empty at the end. One whose deferral ends while
 // somebody turns the pages is on the next round's.
 func (tr *Tracker) Due(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
+	if err := tr.CheckHold(HoldAll); err != nil {
+		return nil, "", err
+	}
 	now := tr.party.Clock()
 	return tr.noticePage(ctx, p, func(due time.Time) bool { return !due.After(now) })
 }
@@ -414,6 +429,9 @@ func (tr *Tracker) Defer(ctx context.Context, system, id string, d exchange.Defe
 		if approver.Role != policy.Supervisor {
 			return false, noticeField("/supervisor", "this department's roster has no such supervisor",
 				"have a supervisor approve it")
+		}
+		if err := tr.markDeferral(ctx, id, *n, said); err != nil {
+			return false, err
 		}
 		n.Deferral = &said
 		n.Deferred++

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
@@ -88,6 +89,14 @@ func (s *Service) CheckHold(name string) error {
 		return err
 	}
 	return s.Record.CheckHold(name)
+}
+
+func (s *Service) announce(ctx context.Context, _ lifecycle.Restore) ([]string, error) {
+	state, err := s.State()
+	if err != nil {
+		return nil, err
+	}
+	return nil, s.Announce(ctx, state)
 }
 
 // Announce journals an event for all systems if the ledger shows that events were lost with the node.

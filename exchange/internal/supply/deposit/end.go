@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/ledger"
 )
 
@@ -69,18 +68,6 @@ func (k *Keeper) Reconcile(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-// sweepEvery bounds how long the content of an expired deposit stays on disk.
-const sweepEvery = time.Minute
-
-// Run calls Sweep now, and then periodically until ctx ends.
-func (k *Keeper) Run(ctx context.Context) {
-	const warning = "failed to delete expired deposits"
-	if err := k.Sweep(ctx); err != nil && ctx.Err() == nil {
-		k.cfg.Party.Log.Warn(warning, "err", err)
-	}
-	jobs.Every(ctx, k.cfg.Party.Log, sweepEvery, warning, k.Sweep)
 }
 
 // Sweep ends the deposits that have expired, finishes interrupted withdrawals, and deletes the records whose

@@ -55,7 +55,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue,
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
-		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.Indefinite, records.Kept),
+		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.UntilDone, records.Kept),
 		lastAsked: records.ByTime(records.NewPlain(p.DB, "askedfor", records.Times(), records.Indefinite, records.Kept)),
 		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),
 		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),

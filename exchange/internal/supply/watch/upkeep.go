@@ -31,7 +31,6 @@ func (s *Service) Run(ctx context.Context) {
 	var senders sync.WaitGroup
 	defer senders.Wait()
 	tick := jobs.Tick(time.Second)
-	var swept time.Time
 	for {
 		for peer, keys := range s.takeDue() {
 			senders.Go(func() { s.sendAll(ctx, peer, keys) })
@@ -44,11 +43,10 @@ func (s *Service) Run(ctx context.Context) {
 		case <-tick:
 			tick = jobs.Tick(time.Second)
 		}
-		if now := s.party.Clock(); s.sweepDue.Swap(false) || now.Sub(swept).Abs() >= sweepEvery {
+		if s.sweepDue.Swap(false) {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
 				s.party.Log.Warn("failed to end watches", "err", err)
 			}
-			swept = now
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
@@ -32,14 +33,14 @@ type Base struct {
 	Query     *query.Ledger
 	Publisher *publish.Publisher
 	Service   *service.Service
-	// Reconciled waits until the records agree with the ledger. It returns false if ctx ends first.
-	Reconciled func(ctx context.Context) bool
 }
 
 // A Part is what one domain adds to a node. Only Mount is required.
 type Part struct {
 	Mount       func(*Frontends)  // adds routes, pages, admin operations and peer calls
-	Jobs        []Job             // each gets a goroutine
+	Owners      []lifecycle.Owner // of the records that the domain's components store
+	Jobs        []Job             // each gets a goroutine once the records agree with the ledger
+	Early       []Early           // the jobs that cannot wait for that
 	Subscribers []host.Subscriber // called after the index has the entry and its detail
 	Metrics     func(metrics.Scrape)
 }
@@ -57,21 +58,32 @@ type Frontends struct {
 // A Job runs in the background until ctx ends.
 type Job func(ctx context.Context)
 
-// whenCurrent delays a job that reads the ledger's state until the node has caught up.
-func (b Base) whenCurrent(job Job) Job {
-	return func(ctx context.Context) {
-		b.Cluster.AwaitCurrent(ctx)
-		job(ctx)
-	}
+// An Early job starts with the node, when its records may still be those of a backup.
+type Early struct {
+	Run     Job
+	Because string // why that is needed and safe; without a reason, the job waits like the others
 }
 
-// whenReconciled delays a job that acts for calling systems, whose access a restore may have revived.
-func (b Base) whenReconciled(job Job) Job {
-	return func(ctx context.Context) {
-		if b.Reconciled(ctx) {
-			job(ctx)
+// AllJobs returns the part's jobs. reconciled waits until the records agree with the ledger, and returns false if ctx
+// ends first.
+func (p Part) AllJobs(reconciled func(context.Context) bool) (all []Job) {
+	waiting := func(job Job) Job {
+		return func(ctx context.Context) {
+			if reconciled(ctx) {
+				job(ctx)
+			}
 		}
 	}
+	for _, job := range p.Jobs {
+		all = append(all, waiting(job))
+	}
+	for _, early := range p.Early {
+		if early.Because == "" {
+			early.Run = waiting(early.Run)
+		}
+		all = append(all, early.Run)
+	}
+	return all
 }
 
 func (b Base) hourly(warning string, work func(context.Context) error) Job {

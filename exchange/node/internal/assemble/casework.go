@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/casework/definition"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/itemdesk"
@@ -24,16 +25,17 @@ type Casework struct {
 }
 
 // NewCasework wires the casework domain.
-func NewCasework(b Base, core Core, supply Supply, privacy Privacy) Casework {
+func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
 	duties := b.Host.Config.CounterDuties
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		CounterDuties: duties == nil || *duties})
+		MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
 	b.Broker.Consents().Custody = service
 	return Casework{Cases: service, Part: Part{
+		Owners:  []lifecycle.Owner{service.Owner()},
 		Jobs:    []Job{service.Run},
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {

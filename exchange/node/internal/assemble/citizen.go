@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/internal/citizen/owncorrection"
 	"xinqiao/exchange/internal/citizen/portal"
 	"xinqiao/exchange/internal/citizen/public"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/block"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
@@ -73,9 +74,10 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 
 	return Citizen{Network: network, OwnRecords: records, Representation: representation,
 		Corrections: corrections, Part: Part{
-			Jobs: []Job{h.FetchPersonLists, complaints.Run, b.whenCurrent(register.Run),
-				b.whenCurrent(b.hourly("failed to delete expired topics", topics.Expire)),
-				b.whenCurrent(b.hourly("failed to declare totals", totals.Declare))},
+			Owners: []lifecycle.Owner{blocks.Owner(), complaints.Owner(), register.Owner(), topics.Owner(),
+				totals.Owner()},
+			Jobs:  []Job{complaints.Run, register.Run, b.hourly("failed to declare totals", totals.Declare)},
+			Early: []Early{{h.FetchPersonLists, "the revocation lists come from their issuers"}},
 			Subscribers: []host.Subscriber{{Entry: register.Note,
 				Keep: func(t ledger.Told) bool { return disclosure.IsStatement(t.Entry) }}},
 			Mount: func(f *Frontends) {

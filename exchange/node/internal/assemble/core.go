@@ -2,13 +2,13 @@ package assemble
 
 import (
 	"context"
-	"errors"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/event/webhook"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/service"
@@ -33,17 +33,15 @@ func NewCore(b Base) (Core, error) {
 	}
 	events := &service.Events{Dispatcher: webhooks, Journal: journal}
 	bases := event.NewAuthorities(journal, h.Config.Department, b.Broker.Consents().Owner)
-	expire := b.hourly("failed to delete expired events", func(ctx context.Context) error {
-		consumers := append(webhooks.Consumers(), casework.Consumer)
-		return errors.Join(journal.ExpireFor(ctx, consumers...), webhooks.Expire(ctx))
-	})
-	work := []Job{events.CloseStreams, b.whenReconciled(bases.Run), b.whenReconciled(webhooks.Run),
-		b.whenReconciled(b.whenCurrent(expire))}
+	consumers := func() []string { return append(webhooks.Consumers(), casework.Consumer) }
+	work := []Job{bases.Run, webhooks.Run}
 	for _, scanner := range b.Broker.JournalTo(journal) {
-		work = append(work, b.whenReconciled(b.whenCurrent(func(ctx context.Context) { journal.Scan(ctx, scanner) })))
+		work = append(work, func(ctx context.Context) { journal.Scan(ctx, scanner) })
 	}
 	return Core{Events: events, Part: Part{
+		Owners:      []lifecycle.Owner{journal.Owner(consumers), webhooks.Owner()},
 		Jobs:        work,
+		Early:       []Early{{events.CloseStreams, "it only waits for the node to stop"}},
 		Subscribers: []host.Subscriber{{Entry: bases.Entry, Pending: bases.Pending}},
 		Mount: func(f *Frontends) {
 			admin.SettleDeadLetters().Handle(f.Admin, anyCaller(events.Settle))

@@ -13,8 +13,7 @@ import (
 // NewExchange wires the broker, and the publication of the catalogue, rules, roster and grants that it decides by.
 func NewExchange(b Base) Part {
 	return Part{
-		Jobs: []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.ForgetLoop,
-			b.whenCurrent(b.whenReconciled(b.Broker.TaskLoop))}, // a queued request's basis may have been erased
+		Jobs: []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.TaskLoop},
 		Mount: func(f *Frontends) {
 			f.Peer.Asked, f.Peer.Files = holder{b}, b.Broker
 			admin.PublishCatalogue().Handle(f.Admin, NoInput(b.Publisher.PublishCatalogue))

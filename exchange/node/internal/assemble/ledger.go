@@ -12,7 +12,9 @@ import (
 // NewLedger wires the ledger's membership, search and archives.
 func NewLedger(b Base) Part {
 	return Part{
-		Jobs:        []Job{b.Cluster.Run, b.Query.MaintainIndex, b.Query.ApproveMembership},
+		Early: []Early{{b.Cluster.Run, "the reconciliation needs the leader"},
+			{b.Query.MaintainIndex, "the index follows from the ledger"},
+			{b.Query.ApproveMembership, "the ledger may not advance without it"}},
 		Subscribers: []host.Subscriber{{Entry: b.Cluster.RecheckPeers}},
 		Metrics: func(s metrics.Scrape) {
 			replaced := b.Cluster.ReplacedSigners()

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/exchange/internal/oversight/review"
@@ -60,11 +61,11 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		return Oversight{}, err
 	}
 	b.Broker.Deliveries().ScreenWith(flags.Screen)
-	flagTables := b.whenCurrent(func(ctx context.Context) {
+	flagTables := func(ctx context.Context) {
 		jobs.Every(ctx, h.Log, time.Second, "failed to flag delivered tables", func(ctx context.Context) error {
 			return b.Broker.Deliveries().Report(ctx, flags.FlagTable)
 		})
-	})
+	}
 	reviews, emergencies := review.New(ReviewConfig(b, db, flags, people)), emergency.New(EmergencyConfig(b, db))
 	audited := b.Service.Oversight(flags, reviews)
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
@@ -75,17 +76,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
 		Catalogue: b.Broker.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
 	editor.Approvals = approvals
-	rememberLinks := b.whenCurrent(func(ctx context.Context) {
-		jobs.EveryBy(ctx, h.Log, h.Clock, time.Minute, "failed to apply the operators' declarations", people.Remember)
-	})
-	noteErasure := func(t ledger.Told) {
-		if x := t.Entry.Erase; x != nil && t.Leaf.Result == ledger.Committed {
-			if row, ok := b.Query.Index().LookupHeader(x.Holder, x.Entry.String()); ok {
-				reviews.NoteErasure(row.Index)
-			}
-		}
-	}
-	expire := b.hourly("failed to delete expired audit events", func(ctx context.Context) error {
+	auditEvents := adminlog.Owner(func(ctx context.Context) error {
 		law, err := b.Broker.Law(ctx)
 		if err != nil {
 			return err
@@ -99,13 +90,15 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
 		Flags: flags.Summaries})
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
-		Jobs: []Job{flags.Run, reviews.Run, rememberLinks, func(ctx context.Context) { <-ctx.Done(); stop() },
-			func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }, b.whenCurrent(expire),
-			forwarder.Run, flagTables},
+		Owners: append(flags.Owners(), reviews.Owner(), people.Owner(), approvals.Owner(), auditEvents,
+			forwarder.Owner()),
+		Jobs: []Job{reviews.Run, flagTables, func(ctx context.Context) { reviews.NotifyHolders(ctx, h.Peers.Verdict) }},
+		Early: []Early{{flags.Run, "it follows the ledger while the node catches up"},
+			{forwarder.Run, "an isolated node still has audit events"},
+			{func(ctx context.Context) { <-ctx.Done(); stop() }, "it only waits for the node to stop"}},
 		Subscribers: []host.Subscriber{
 			{Name: "misuse rules", Batch: flags.Entries, Save: flags.Snapshot, Restore: flags.Restore},
-			{Name: "review cases", Entry: noteErasure,
-				Save: func() ([]byte, error) { return nil, reviews.ApplyErasures() }},
+			{Name: "review cases", Save: func() ([]byte, error) { return nil, reviews.ApplyErasures() }},
 		},
 		Mount: func(f *Frontends) {
 			f.API.Oversight = audited.By(exchange.BySystem)

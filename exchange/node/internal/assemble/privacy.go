@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/correction/recall"
 )
 
@@ -18,14 +19,18 @@ type Privacy struct {
 // NewPrivacy wires the privacy domain. The broker builds the components that take part in an exchange.
 func NewPrivacy(b Base, core Core) Privacy {
 	recalls := recall.New(b.Broker.Party(), b.Query.Reader(exchange.BySystem))
+	disposals := broker.DisposalsOf(b.Broker)
 	return Privacy{Recalls: recalls, Part: Part{
-		Jobs: []Job{b.Broker.EraseLoop, b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop,
-			b.whenReconciled(func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) }),
-			b.whenCurrent(func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) })},
+		Owners: []lifecycle.Owner{recalls.Owner()},
+		Jobs: []Job{b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop, disposals.Run,
+			func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) },
+			func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) }},
+		Early: []Early{{b.Broker.EraseLoop, "it carries out only what the ledger says"}},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls
 			f.API.CourtOrders = b.Broker.Consents()
 			f.Peer.Corrector, f.Peer.Details = corrector{b.Broker}, b.Broker.Recovery()
+			f.Peer.Disposals = disposals.Receive
 			admin.ListNotices().Handle(f.Admin, anyCaller(b.Service.Notices))
 			admin.ListInquiries().Handle(f.Admin, anyCaller(b.Service.Inquiries))
 			admin.ListCorrections().Handle(f.Admin, caughtUp(b, NoInput(b.Service.Corrections)))

@@ -2,13 +2,14 @@ package assemble
 
 import (
 	"context"
-	"time"
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/exchange/internal/supply/licence"
+	"xinqiao/exchange/internal/supply/manifest"
 	"xinqiao/exchange/internal/supply/match"
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/exchange/node/internal/host"
@@ -40,14 +41,12 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	rolls := broker.RollsOf(b.Broker)
 	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,
 		Send: b.Host.Peers.Roll, Recalled: privacy.Recalls.Recalled, MayAsk: mayAsk, Yield: b.Host.Priority.Yield})
-	expireMatches := func(ctx context.Context) {
-		jobs.EveryBy(ctx, p.Log, p.Clock, time.Minute, "failed to delete expired matches", matches.Expire)
-	}
 	vault := sources.NewVaultCheck(b.Host, b.Broker.Licences(), deposits)
 	return Supply{Deposits: deposits, Matches: matches, Watches: watches, Vault: vault, Part: Part{
-		Jobs: []Job{src.Watch, b.Broker.LicenceLoop, b.whenCurrent(deposits.Run),
-			b.whenReconciled(b.whenCurrent(watches.Run)), vault.Run,
-			rolls.Run, b.whenReconciled(b.whenCurrent(matches.Run)), expireMatches},
+		Owners: []lifecycle.Owner{manifest.Owner(), deposits.Owner(), watches.Owner(), matches.Owner()},
+		Jobs:   []Job{b.Broker.LicenceLoop, watches.Run, rolls.Run, matches.Run},
+		Early: []Early{{src.Watch, "doctor shows the sources of an isolated node; loads check the ledger themselves"},
+			{vault.Run, "it only reads, and doctor shows its result"}},
 		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
 		Metrics: func(s metrics.Scrape) {
 			s.Sources(src.Reports(), src.Silent())

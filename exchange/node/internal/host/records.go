@@ -43,11 +43,10 @@ func (r Records) Delete(kind string, key []byte) error {
 }
 
 // OpenManifest sets Manifest, which OpenVault needs.
-func (h *Host) OpenManifest(r Records) {
+func (h *Host) OpenManifest(db *records.DB) {
 	dir := vaultdir.New(h.Config.Vault)
 	dir.Intercept = h.ChangeVault
-	h.Manifest = manifest.New(records.NewDB(r, h.ID.Keys),
-		vaultdir.Versioned{Dir: dir, Keys: h.ID.Keys, Engine: h.ID.Engine})
+	h.Manifest = manifest.New(db, vaultdir.Versioned{Dir: dir, Keys: h.ID.Keys, Engine: h.ID.Engine})
 }
 
 // OpenVault opens the vault with its changes going through ChangeVault.

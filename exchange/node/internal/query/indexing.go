@@ -160,13 +160,13 @@ func (l *Ledger) applyErasure(t ledger.Told) {
 			l.unfinished.done(awaitDetail, entryName{x.Holder, x.Entry})
 			l.unfinished.add(awaitDeletion, entryName{x.Holder, x.Entry}, t.Index)
 			l.progress.erased.Store(t.Index + 1)
+			l.broker.Party().Lifecycle.NoteErasure(erased.Index, erased.Time)
 			l.broker.Erase(x.Holder, x.Entry)
 		}
 	}
 }
 
-// applyDisposal is a ledger subscriber that records a certificate of disposal: in the index at both parties, and in
-// the broker at the holder.
+// applyDisposal is a ledger subscriber that records a certificate of disposal in the index and in the broker.
 func (l *Ledger) applyDisposal(t ledger.Told) {
 	e, ack := t.Entry, t.Entry.Ack
 	if ack == nil || ack.Disposed == "" || t.Leaf.Result != ledger.Committed || !l.isParty(ack.Holder, e.Author) {
@@ -176,12 +176,16 @@ func (l *Ledger) applyDisposal(t ledger.Told) {
 	for _, id := range ack.Entries {
 		l.index.Dispose(e.Author, ack.Holder, id.String(), disposed)
 	}
+	var err error
 	if ack.Holder == l.host.Config.Department {
-		if err := l.broker.Disposed(e.Author, ack.Entries); err != nil {
-			l.host.Log.Warn("failed to note a disposal certificate; retrying at the next start",
-				"entry", e.ID.String(), "err", err)
-			l.unfinished.add(awaitRestart, entryName{e.Author, e.ID}, t.Index)
-		}
+		err = l.broker.Disposed(e.Author, ack.Entries)
+	} else {
+		err = broker.DisposalsOf(l.broker).Certified(ack.Holder, ack.Entries)
+	}
+	if err != nil {
+		l.host.Log.Warn("failed to note a disposal certificate; retrying at the next start",
+			"entry", e.ID.String(), "err", err)
+		l.unfinished.add(awaitRestart, entryName{e.Author, e.ID}, t.Index)
 	}
 }
 

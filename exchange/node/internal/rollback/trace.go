@@ -7,6 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )
@@ -15,15 +17,27 @@ const (
 	traceType   = "records-changed"
 	traceEvery  = time.Second
 	traceWithin = 2 * time.Second
+	markWithin  = 10 * time.Second
 )
 
-// A Tracer appends a statement without content after a change that has no entry of its own, so that a Detector
-// notices its loss. It is safe for concurrent use.
+// A Tracer appends a statement that only its department can read after a change that has no entry of its own, so
+// that a Detector notices its loss. It is safe for concurrent use.
 type Tracer struct {
-	Host *host.Host
+	host  *host.Host
+	db    *records.DB
+	table records.Plain[struct{}] // has markingKey once every decision that needs a mark gets one
+
+	reconciled atomic.Bool
+	marking    atomic.Bool // table has markingKey
 
 	due  atomic.Bool // a change awaits its statement
 	busy atomic.Bool // there was a change in this interval, so further ones are left to Run
+}
+
+// NewTracer returns a Tracer and declares its table.
+func NewTracer(h *host.Host, db *records.DB) *Tracer {
+	return &Tracer{host: h, db: db,
+		table: records.NewPlain(db, "restore", records.Empty(), records.Indefinite, records.Kept)}
 }
 
 // Trace is party.Party.Trace. A single change waits for its statement, and those of an import share one a second.
@@ -43,26 +57,41 @@ func (t *Tracer) Run(ctx context.Context) {
 		case <-jobs.Tick(traceEvery):
 			t.busy.Store(t.due.Load())
 			t.flush(ctx)
+			if err := t.noteMarking(); err != nil {
+				t.host.Log.Warn("failed to note that decisions are marked on the ledger; retrying", "err", err)
+			}
 		}
 	}
 }
 
 // flush leaves the statement due if it fails: the change itself needs no quorum.
 func (t *Tracer) flush(ctx context.Context) {
-	h := t.Host
-	if !t.due.Swap(false) || !h.Ledger.Enabled(ledger.FeatureCases) {
+	if !t.due.Swap(false) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, traceWithin)
 	defer cancel()
-	id, err := ledger.NewID()
-	if err == nil {
-		_, err = h.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-			Author: h.Config.Department, Origin: h.Clock().UnixMilli(),
-			Statement: &ledger.Statement{Type: traceType, Commitment: h.ID.Engine.Sum(id[:])}})
-	}
-	if err != nil {
-		h.Log.Debug("failed to note a change of records on the ledger; retrying", "err", err)
+	if err := t.append(ctx, lifecycle.Mark{}); err != nil {
+		t.host.Log.Debug("failed to note a change of records on the ledger; retrying", "err", err)
 		t.due.Store(true)
 	}
+}
+
+func (t *Tracer) append(ctx context.Context, m lifecycle.Mark) error {
+	h := t.host
+	if !h.Ledger.Enabled(ledger.FeatureCases) {
+		return nil
+	}
+	id, err := ledger.NewID()
+	if err != nil {
+		return err
+	}
+	sealed, err := t.mask(id, encodeMark(m))
+	if err != nil {
+		return err
+	}
+	_, err = h.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: h.Config.Department, Origin: h.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: traceType, Commitment: sealed}})
+	return err
 }

@@ -57,6 +57,16 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 		case admin.HoldItem:
 			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
+		case admin.HoldContract:
+			cli.Printf(cmd, w, "%s: gives no data, because its contract may be older than the one on the ledger\n"+
+				"  configure the current contract and reload, or have the owner check this one\n", h.Name)
+		case admin.HoldNotices:
+			cli.Printf(cmd, w, "%s: no notice is listed as due, because deferrals since the backup may be lost\n"+
+				"  have the supervisors' deferrals entered again; xinqiao notice list shows the notices\n", h.Name)
+		case admin.HoldNotice:
+			cli.Printf(cmd, w, "%s: the access with this index was erased, and its notice is lost\n"+
+				"  if it rested on a court order, notify the person from the case file once any deferral ends\n",
+				h.Name)
 		case admin.HoldIssuing:
 			cli.Printf(cmd, w,
 				"%s: no licence is issued, because a lost licence with an unknown identifier is not valid\n"+

@@ -109,6 +109,7 @@ func tryBackup(cmd *cobra.Command, req node.RestoreRequest, o node.Options) erro
 	if err != nil {
 		return restoreError(err)
 	}
+	sayMissing(cmd, done)
 	tried := triedBackup{Restored: done, Seconds: time.Since(began).Seconds()}
 	if err := node.RecordRestoreTest(cfg, began); err != nil {
 		cli.Notef(cmd, "warning: xinqiao assess will not show this test: %v\n", err)
@@ -194,10 +195,18 @@ func sayPlaced(cmd *cobra.Command, r node.Restored) {
 	if len(r.Differs) > 0 {
 		cli.Notef(cmd, "kept existing files that differ from the backup: %s\n", strings.Join(r.Differs, ", "))
 	}
+	sayMissing(cmd, r)
 	if len(r.MissingExports) > 0 {
 		cli.Notef(cmd, "backups contain no source data; put back or export again these files, each .sm3 file last:\n")
 		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingExports, "\n  "))
 		cli.Notef(cmd, "the node puts back a console upload that the backup has; upload a later one again\n")
+	}
+}
+
+func sayMissing(cmd *cobra.Command, r node.Restored) {
+	if len(r.MissingFiles) > 0 {
+		cli.Notef(cmd, "the node needs these files, which the backup lacks; provide them before you start it:\n")
+		cli.Notef(cmd, "  %s\n", strings.Join(r.MissingFiles, "\n  "))
 	}
 }
 

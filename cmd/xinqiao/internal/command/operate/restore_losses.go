@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"io"
 	"text/tabwriter"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
 )
 
@@ -26,14 +28,17 @@ func printLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 }
 
 func printUnlistedLosses(cmd *cobra.Command, w io.Writer, since time.Time) {
-	cli.Printf(cmd, w, `changes since %s that leave no entry are lost and cannot be listed:
-  new licences, deposits and built-in source records: enter them again
-  cases and their steps, watches, queued requests and their cancellation: tell the client systems
-  events, dead letters and idempotency keys: webhooks may repeat, and a retry counts as a new request
-  refusals, withdrawals of unregistered consents, delivered notices: enter them again
-  complaints, ratings, reviews, watch lists and disclosure drafts: enter them again
-  in configuration files, changes of webhooks, CRLs, the HTTPS key, passwords and other settings: repeat them
-`, cli.LocalTimestamp(since))
+	cli.Printf(cmd, w, "changes since %s that leave no entry are lost and cannot be listed:\n",
+		cli.LocalTimestamp(since))
+	sentences, err := node.RepeatAfterRestore(lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")))
+	if err != nil {
+		sentences = []string{err.Error()}
+	}
+	for _, sentence := range sentences {
+		cli.Printf(cmd, w, "  %s\n", sentence)
+	}
+	cli.Printf(cmd, w, "  Configuration files: Repeat the changes of webhooks, CRLs, HTTPS keys, passwords and other "+
+		"settings.\n")
 }
 
 func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
@@ -43,11 +48,11 @@ func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 			l.RecoverableDetails, l.RecoverableBases)
 	}
 	if l.ResponsesReceived > 0 {
-		cli.Printf(cmd, w, "lost: %d received responses, with their pending notices and disposal deadlines\n",
+		cli.Printf(cmd, w, "lost: %d received responses, with their disposal deadlines\n",
 			l.ResponsesReceived)
 	}
 	if l.ResponsesServed > 0 {
-		cli.Printf(cmd, w, "lost: the limit counts, follow-up checks and disposal deadlines of %d served responses\n",
+		cli.Printf(cmd, w, "lost: the follow-up checks and disposal deadlines of %d served responses\n",
 			l.ResponsesServed)
 	}
 	if l.CaseChanges > 0 {

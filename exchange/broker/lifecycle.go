@@ -1,0 +1,103 @@
+package broker
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/privacy/recovery"
+	"xinqiao/exchange/lang"
+)
+
+// forgetEvery bounds how long a record outlives its expiry, by the node's clock.
+const forgetEvery = time.Minute
+
+// registerOwners registers the records of the broker and of the components that it builds.
+func registerOwners(b *Broker) {
+	r := &b.party.Lifecycle
+	r.Add(detailsOwner(b))
+	r.Add(requesterOwners(b)...)
+	r.Add(holderOwners(b)...)
+	r.Add(b.disposals.Owner(), b.notices.Owner(), b.corrections.Owner(), b.views.Owner(), b.deliveries.Owner())
+	r.Add(b.consents.Owners()...)
+	r.Add(b.licences.Owner(recovery.HoldItem, recovery.HoldIssuing))
+	r.Add(b.rolls.Owner(RollsOf(b).erase), b.recovery.Owner())
+}
+
+// detailsOwner erases a detail last: until it has, the whole erasure is repeated.
+func detailsOwner(b *Broker) lifecycle.Owner {
+	return lifecycle.Owner{
+		Kinds:   []string{"body", "bodykey"},
+		Restore: lifecycle.Recovered,
+		Name:    lang.Text{EN: "Access details", ZH: "访问明细"},
+		After: lang.Text{
+			EN: "The node fetches them from the other party of each access. A detail that was erased stays erased.",
+			ZH: "节点向每次访问的对方部门取回。已删除的明细不会恢复。"},
+		EraseLast: deleter{b}.eraseDetail,
+	}
+}
+
+// requesterOwners are for the requests that this department sends.
+func requesterOwners(b *Broker) []lifecycle.Owner {
+	return []lifecycle.Owner{{
+		Kinds:   []string{"answer", "held", "idempotency", "ack"},
+		Restore: lifecycle.Lost,
+		Name:    lang.Text{EN: "Received responses and idempotency keys", ZH: "已收到的响应和幂等键"},
+		After: lang.Text{
+			EN: "A retry of a newer request counts as a new request. If its legal basis has no reads left, it " +
+				"fails with XQ-REQ-LOST.",
+			ZH: "较新请求的重试视为新的请求。其授权依据的查询次数已用完的，返回 XQ-REQ-LOST。"},
+		Expire:         b.expiry.expireKeys,
+		Every:          forgetEvery,
+		ExpiresOffline: true,
+		Erase:          deleter{b}.eraseResponse,
+		Dispose:        deleter{b}.disposeResponse,
+	}, {
+		Kinds:   []string{"task", "taskdue"},
+		Restore: lifecycle.Lost,
+		Name:    lang.Text{EN: "Queued requests", ZH: "排队的请求"},
+		After: lang.Text{
+			EN: "Newer ones are lost. One that was cancelled stays cancelled.",
+			ZH: "较新的丢失。已取消的仍为取消。"},
+		Repeat: lang.Text{
+			EN: "Have the client systems send the newer ones again.",
+			ZH: "请业务系统重新发送较新的请求。"},
+		Reconcile:      b.repeatCancellations,
+		Expire:         b.expiry.expireTasks,
+		Every:          forgetEvery,
+		ExpiresOffline: true,
+		Erase:          deleter{b}.eraseTasks,
+	}}
+}
+
+// holderOwners are for the requests that this department answers.
+func holderOwners(b *Broker) []lifecycle.Owner {
+	return []lifecycle.Owner{{
+		Kinds:   []string{"outbox", "named", "denials"},
+		Restore: lifecycle.Lost,
+		Name:    lang.Text{EN: "Prepared responses and counts of denials", ZH: "已备好的响应和拒绝次数"},
+		After: lang.Text{
+			EN: "A request that is sent again is decided and recorded again. Denials that were only counted are " +
+				"missing from the summary entry.",
+			ZH: "再次发来的请求会重新判定并记入台账。只计数而未逐条记录的拒绝不会计入汇总条目。"},
+		Expire:         b.expiry.expirePrepared,
+		Every:          forgetEvery,
+		ExpiresOffline: true,
+		Erase:          deleter{b}.erasePrepared,
+	}, {
+		Kinds:   []string{"use"},
+		Restore: lifecycle.Recovered,
+		Name:    lang.Text{EN: "Counts for the limits in rules", ZH: "规则限额的计数"},
+		After: lang.Text{
+			EN: "The node counts each access again when the requester returns its detail.",
+			ZH: "需求部门交回访问明细后，节点重新计入该次访问。"},
+		Expire:         b.expiry.expireUses,
+		Every:          forgetEvery,
+		ExpiresOffline: true,
+	}}
+}
+
+// ForgetLoop deletes expired records and files until ctx ends.
+func (b *Broker) ForgetLoop(ctx context.Context) {
+	b.party.Lifecycle.ExpireLoop(ctx, b.cfg.Log, b.cfg.Clock, func(context.Context) bool { return true })
+}

@@ -1,0 +1,35 @@
+package consent
+
+import (
+	"time"
+
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/lang"
+)
+
+// Owners declare the lifecycle of the legal bases and of the checks with their subjects.
+func (m *Manager) Owners() []lifecycle.Owner {
+	return []lifecycle.Owner{{
+		Kinds:   []string{"authority", "idempotency"},
+		Restore: lifecycle.Recovered,
+		Name:    lang.Text{EN: "Legal bases, withdrawals and refusals", ZH: "授权依据、撤回和拒绝同意的记录"},
+		After: lang.Text{
+			EN: "Withdrawals and refusals stay in effect. A legal basis that was used comes back from its holder, " +
+				"and goes to the unit whose operator used it. Until the holder responds, requests under it get " +
+				"status 503.",
+			ZH: "撤回和拒绝继续有效。使用过的授权依据从提供部门取回，归属于使用它的经办人所在单位。" +
+				"提供部门响应之前，相关请求返回 503。"},
+		Reconcile:      m.reconcile,
+		Expire:         m.Expire,
+		Every:          time.Minute,
+		ExpiresOffline: true,
+	}, {
+		Kinds:   []string{"inquiry", "inquirylate"},
+		Restore: lifecycle.Recovered,
+		Name:    lang.Text{EN: "Confirmations of consents", ZH: "同意的核实"},
+		After: lang.Text{
+			EN: "Pending confirmations come back with the access details. Newer follow-up checks, which are a " +
+				"random sample, are lost.",
+			ZH: "待核实的同意随访问明细一并取回。较新的抽样回访丢失。"},
+	}}
+}

@@ -1,0 +1,163 @@
+package notice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+	"xinqiao/policy/authority"
+)
+
+// The names of holds after a restore.
+const (
+	// HoldAll means that the node cannot tell which notices were deferred after the backup, so it lists none as due.
+	HoldAll = "notices"
+	// HoldErased is followed by the index of an erased access. If it rested on a court order, its notice is lost.
+	HoldErased = "notice:"
+)
+
+// deferralTopics has the topic of a mark for each legal reason. The mark's value is the deferral's end in Unix ms.
+func deferralTopics() map[exchange.Withholding]string {
+	return map[exchange.Withholding]string{exchange.Confidentiality: "defer-c", exchange.ObstructsDuty: "defer-o"}
+}
+
+func deferredKey(id ledger.ID) []byte { return append([]byte("deferred\x00"), id[:]...) }
+
+// markDeferral marks each part of a combined notice, because a backup may be older than their combination.
+func (tr *Tracker) markDeferral(ctx context.Context, exchangeID string, n notice, d deferral) error {
+	ids := n.Parts
+	if len(ids) == 0 {
+		id, _ := ledger.ParseID(exchangeID) // the notice was found by it
+		ids = []ledger.ID{id}
+	}
+	for _, id := range ids {
+		mark := lifecycle.Mark{Topic: deferralTopics()[d.Reason], ID: id, Value: d.Until}
+		if err := tr.party.Mark(ctx, mark); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reconcile repeats the deferrals since the backup, and returns holds for what the node cannot tell.
+func (tr *Tracker) reconcile(ctx context.Context, restore lifecycle.Restore) ([]string, error) {
+	for _, m := range restore.Marks {
+		for reason, topic := range deferralTopics() {
+			if m.Topic != topic {
+				continue
+			}
+			if err := tr.deferAgain(m.ID, deferral{Reason: reason, Until: m.Value}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	newer, holds, err := tr.surveyNewer(ctx, restore.Entries)
+	if err != nil {
+		return nil, err
+	}
+	undelivered, err := tr.due.Count()
+	if !restore.AllMarked && undelivered+newer > 0 {
+		holds = append(holds, HoldAll)
+	}
+	return holds, err
+}
+
+// deferAgain applies a deferral, or keeps it for Recover if the notice is newer than the backup.
+func (tr *Tracker) deferAgain(id ledger.ID, d deferral) error {
+	defer tr.Lock(id)()
+	n, known, err := tr.notices.Get(id[:])
+	switch {
+	case err != nil:
+		return err
+	case !known:
+		return tr.deferred.Put(deferredKey(id), d)
+	case !n.Within.IsZero():
+		return tr.deferAgain(n.Within, d)
+	case n.Delivery != nil || n.Deferral != nil && n.Deferral.Until == d.Until:
+		return nil
+	}
+	n.Deferral = &d
+	n.Deferred++
+	return tr.notices.Put(id[:], n, tr.dueAt(id, n.from())...)
+}
+
+// surveyNewer counts the responses that this department has received from a ledger index on. At a court it also
+// returns a hold for each that has been erased: no member has its detail, and so nobody knows whom to notify.
+func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int, holds []string, err error) {
+	base, err := tr.party.Baseline(ctx)
+	if err != nil {
+		return 0, nil, err
+	}
+	isCourt := base != nil && slices.Contains(base.Courts, tr.party.Self)
+	for index := first; index < tr.party.Ledger.Verified() && ctx.Err() == nil; index++ {
+		leaf, e, err := tr.party.EntryAt(index)
+		if err != nil && !errors.Is(err, ledger.ErrArchived) {
+			return 0, nil, err
+		}
+		a := e.Access
+		if a == nil || a.Requester != tr.party.Self || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
+			continue
+		}
+		responses++
+		if !isCourt {
+			continue
+		}
+		_, erased, errErased := tr.party.Ledger.Erased(e.Author, e.ID)
+		_, stored, errStored := tr.party.Bodies.Get(party.BodyKey(e.Author, e.ID)) // together with its notice
+		if err := errors.Join(errErased, errStored); err != nil {
+			return 0, nil, err
+		}
+		if erased && !stored {
+			holds = append(holds, fmt.Sprint(HoldErased, index))
+		}
+	}
+	return responses, holds, ctx.Err()
+}
+
+// settledAfter keeps a node that has lost years of records from notifying everybody a second time.
+const settledAfter = 30 * 24 * time.Hour
+
+// isSettled reports whether the notice of a request has been due for so long that it counts as delivered.
+func isSettled(q grounds.Request, due, now time.Time) bool {
+	if q.Deferral != nil {
+		due = party.FromMillis(q.Deferral.Until)
+	}
+	basis, _ := authority.Decode(q.Authority.Record) // a malformed record was denied
+	return basis.Order == nil && now.Sub(due) > settledAfter
+}
+
+// Recover owes the notice of an access again, if a restore has lost it. q is this department's request.
+func (tr *Tracker) Recover(ctx context.Context, q grounds.Request, access ledger.Entry) error {
+	leaf, _, err := tr.party.Access(access.Author, access.ID)
+	if err != nil || leaf.Result != ledger.Committed || access.Access.Outcome == exchange.Refused {
+		return err
+	}
+	if q.Watch { // each access of a watch has a notice of its own
+		q.ID = access.ID
+	}
+	defer tr.Lock(q.ID)()
+	if _, known, err := tr.notices.Get(q.ID[:]); known || err != nil {
+		return err
+	}
+	var later *deferral
+	if d, deferred, err := tr.deferred.Get(deferredKey(q.ID)); err != nil {
+		return err
+	} else if deferred {
+		later = &d
+	}
+	if later == nil && isSettled(q, leaf.At(), tr.party.Clock()) {
+		return nil
+	}
+	changes, err := tr.prepareAt(ctx, leaf.At(), q, access, access.Access.Outcome, "", later)
+	if err != nil || len(changes) == 0 {
+		return err
+	}
+	return tr.party.DB.Commit(append(changes, tr.deferred.Unset(deferredKey(q.ID)))...)
+}

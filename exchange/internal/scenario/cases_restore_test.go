@@ -1,0 +1,137 @@
+package scenario_test
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/goccy/go-yaml"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/ledger/replica"
+)
+
+// addKiosk gives the housing department a second system, until remove is called.
+func (c counter) addKiosk(t *testing.T) (kiosk counter, remove func()) {
+	reload := func(config []byte) {
+		must(0, os.WriteFile(c.Site(demo.Zhujian).Config, config, 0o600))(t)
+		must(c.Nodes[demo.Zhujian].ReloadSystems(t.Context()))(t)
+	}
+	before := must(os.ReadFile(c.Site(demo.Zhujian).Config))(t)
+	cfg := c.Config(t, demo.Zhujian)
+	cfg.Systems = append(cfg.Systems, node.System{Name: "kiosk", Scopes: cfg.Systems[0].Scopes,
+		Token: fmt.Sprintf("%x", gm.Emmansun().Sum([]byte("token-of-kiosk"))), Expires: cfg.Systems[0].Expires})
+	reload(must(yaml.Marshal(cfg))(t))
+	roots := c.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
+	return counter{c.Cluster, client.New(c.Site(demo.Zhujian).URL, roots, "token-of-kiosk")}, func() { reload(before) }
+}
+
+// restored restores the housing department after decisions that have no ledger entry, while one holder is down.
+func (c counter) restored(t *testing.T) {
+	ctx := t.Context()
+	open := must(c.SubmitCase(ctx, demo.SignOnPaper(c.alone(t, "ZJ-CASE-90", onPaper("contributions")))))(t)
+	marriage := needOf(t, open, "applicant", "marriage").Answer
+	due, _, err := c.DueNotices(ctx, exchange.Page{Limit: 1})
+	deferred := must(due, err)(t)[0].ID
+
+	// The backup has a case that has sent nothing yet. Its system then loses its access.
+	kiosk, remove := c.addKiosk(t)
+	pending := demo.SignOnPaper(kiosk.alone(t, "ZJ-CASE-91", nil))
+	var rounds atomic.Int32
+	stored, proceed := make(chan struct{}), make(chan struct{})
+	hook := func(_ exchange.Dept, point string) {
+		switch point {
+		case "case-after-store":
+			close(stored)
+			<-proceed
+		case "case-after-requests":
+			rounds.Add(1)
+		}
+	}
+	c.OnCrashPoint.Store(&hook)
+	defer c.OnCrashPoint.Store(nil)
+	submitted := make(chan error, 1)
+	go func() {
+		_, err := kiosk.SubmitCase(ctx, pending)
+		submitted <- err
+	}()
+	release := sync.OnceFunc(func() { close(proceed) })
+	defer release()
+	select {
+	case <-stored:
+	case err := <-submitted:
+		t.Fatalf("the case was not stored: %v", err)
+	}
+	restore := backUp(t, c.Cluster, demo.Zhujian)
+	remove()
+	release()
+	must(0, <-submitted)(t)
+
+	disposal := exchange.DisposalForm{Accesses: []uint64{marriage.Receipt.Index}, How: exchange.Destroyed}
+	must(c.Dispose(ctx, disposal))(t)
+	must(c.DeferNotice(ctx, deferred, exchange.Deferral{Reason: exchange.Confidentiality, Until: c.Now().Add(time.Hour),
+		Supervisor: c.supervisor(t)}))(t)
+	c.Stop(t, demo.Shuiwu)
+	restore()
+
+	wait.Until(t, "the disposed response is gone", func() bool {
+		_, err := c.Answer(ctx, marriage.ID)
+		if err == nil {
+			t.Fatal("the restored node returns a response that was disposed of")
+		}
+		return exchange.Is(err, exchange.NotFound)
+	})
+	due, _, err = c.DueNotices(ctx, exchange.Page{})
+	if slices.ContainsFunc(must(due, err)(t), func(n exchange.OwedNotice) bool { return n.ID == deferred }) {
+		t.Error("the deferred notice is due")
+	}
+	holds := must(admin.ListRestoreHolds().Call(ctx, c.Admin(t, demo.Zhujian), admin.None{}))(t)
+	if slices.ContainsFunc(holds, func(h admin.RestoreHold) bool { return h.Reason == admin.HoldNotices }) {
+		t.Errorf("holds: %v", holds)
+	}
+	c.awaitsHolder(t, open)
+
+	before := rounds.Load()
+	wait.Until(t, "the node has continued the pending case", func() bool { return rounds.Load() > before })
+	if rows := accessesIn(t, c.Cluster, demo.Gongan, "ZJ-CASE-91"); len(rows) != 0 {
+		t.Errorf("%d accesses for a system that has lost its access", len(rows))
+	}
+	for _, h := range holds {
+		must(admin.ConfirmRestoreHold().Call(ctx, c.Admin(t, demo.Zhujian), h.Name))(t)
+	}
+	wait.Until(t, "the restored node votes", func() bool {
+		return !replica.Rejoining(filepath.Join(c.Config(t, demo.Zhujian).Data, "raft"))
+	})
+}
+
+func (c counter) supervisor(t *testing.T) exchange.Operator {
+	operators := c.Config(t, demo.Zhujian).Operators
+	return operators[slices.IndexFunc(operators, func(o node.Operator) bool { return o.Role == "supervisor" })].ID
+}
+
+// awaitsHolder hides only the material of the holder that is down, and lets a withdrawal through.
+func (c counter) awaitsHolder(t *testing.T, open cases.Case) {
+	ctx := t.Context()
+	line := lineOf(t, open.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	got := must(c.WithdrawLine(ctx, open.ID, cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
+	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
+	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
+	c.Start(t, demo.Shuiwu)
+	c.Ready(t)
+	c.await(t, open.ID, "the holder's return shows its material again", func(got cases.Case) bool {
+		return needOf(t, got, "applicant", "income").Status == cases.Fetched
+	})
+}

@@ -1,0 +1,93 @@
+package rollback
+
+import (
+	"context"
+	"crypto/subtle"
+	"encoding/binary"
+	"errors"
+	"strings"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// A mark travels in the 32 bytes of a trace's commitment: its ID, its value and its topic, masked with a keyed hash of
+// the entry's unique ID. To other members, marks of all topics and plain traces look alike. The entry's signature
+// protects the mark from change.
+const (
+	valueAt = len(ledger.ID{})
+	topicAt = valueAt + 8
+
+	markingKey = "marking"
+)
+
+func encodeMark(m lifecycle.Mark) (raw gm.Digest) {
+	copy(raw[:], m.ID[:])
+	binary.BigEndian.PutUint64(raw[valueAt:], uint64(m.Value))
+	copy(raw[topicAt:], m.Topic)
+	return raw
+}
+
+// decodeMark gives the trace of an older version a random topic, which no owner knows.
+func decodeMark(raw gm.Digest) lifecycle.Mark {
+	return lifecycle.Mark{ID: ledger.ID(raw[:]), Value: int64(binary.BigEndian.Uint64(raw[valueAt:])),
+		Topic: strings.TrimRight(string(raw[topicAt:]), "\x00")}
+}
+
+// mask is its own inverse.
+func (t *Tracer) mask(entry ledger.ID, raw gm.Digest) (gm.Digest, error) {
+	pad, err := t.host.ID.Keys.LocalTag("mark", entry[:])
+	subtle.XORBytes(raw[:], raw[:], pad[:])
+	return raw, err
+}
+
+// Mark is party.Party.Mark. Without the feature cases the ledger takes no statement, and Mark does nothing.
+func (t *Tracer) Mark(ctx context.Context, m lifecycle.Mark) error {
+	ctx, cancel := context.WithTimeout(ctx, markWithin)
+	defer cancel()
+	return party.LedgerError("node.Mark", t.append(ctx, m))
+}
+
+// Begin tells the Tracer that the records agree with the ledger. Only from then on can it vouch for their marks.
+func (t *Tracer) Begin() error {
+	t.reconciled.Store(true)
+	return t.noteMarking()
+}
+
+func (t *Tracer) noteMarking() error {
+	if t.marking.Load() || !t.reconciled.Load() || !t.host.Ledger.Enabled(ledger.FeatureCases) {
+		return nil
+	}
+	_, noted, err := t.table.Get([]byte(markingKey))
+	if err == nil && !noted {
+		err = t.db.Commit(t.table.Set([]byte(markingKey), struct{}{}))
+	}
+	t.marking.Store(err == nil)
+	return err
+}
+
+// ReadMarks fills in the marks that this department has made since restore.Entries.
+func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecycle.Restore) (err error) {
+	if _, restore.AllMarked, err = t.table.Get([]byte(markingKey)); err != nil {
+		return err
+	}
+	for index := restore.Entries; index < p.Ledger.Verified() && ctx.Err() == nil; index++ {
+		leaf, e, err := p.EntryAt(index)
+		if err != nil && !errors.Is(err, ledger.ErrArchived) {
+			return err
+		}
+		if e.Author != p.Self || e.Statement == nil || e.Statement.Type != traceType || leaf.Result != ledger.Committed {
+			continue
+		}
+		raw, err := t.mask(e.ID, e.Statement.Commitment)
+		if err != nil {
+			return err
+		}
+		if m := decodeMark(raw); m.Topic != "" {
+			restore.Marks = append(restore.Marks, m)
+		}
+	}
+	return ctx.Err()
+}
