@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -156,8 +155,9 @@ func (s *simulation) suspend(st step) {
 	s.rosterChanged()
 }
 
-func (s *simulation) replaceToken(st step) {
-	dept := oneOf(s.rand, voters()...)
+func (s *simulation) replaceToken(st step) { s.replaceTokenAt(st, oneOf(s.rand, voters()...)) }
+
+func (s *simulation) replaceTokenAt(st step, dept string) {
 	s.tokens[dept] = append(s.tokens[dept], fmt.Sprint("token-of-step-", st.number))
 	s.writeConfig(dept)
 	must(call(s.town, dept, admin.ReloadSystems, admin.None{}))
@@ -183,24 +183,4 @@ func (s *simulation) tryTokens(step) {
 			}
 		}
 	}
-}
-
-// passTime moves the clock past the end of every emergency. A third department then reviews those.
-func (s *simulation) passTime(st step) {
-	s.signProof(st)
-	late := s.proofs[len(s.proofs)-1]
-	ending := filter(s.bases, func(b *basis) bool { return b.kind == "emergency" && s.hour < b.expires })
-	s.Skew.Add(int64(3 * time.Hour))
-	s.hour += 3
-	s.epoch++
-	s.awaitReady()
-	for _, b := range ending {
-		must(call(s.town, centre, admin.ReviewEmergency,
-			governance.ReviewAct{Emergency: b.id, Verdict: "justified", Text: "file seen"}))
-	}
-	s.sendProof(late, late.record)
-	// Somebody follows a link that has expired.
-	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return len(c.files) > 0 }))
-	s.dependOnRoster()
-	s.observeCase(c, c.clerk, download(s.clerk(c.clerk), c))
 }

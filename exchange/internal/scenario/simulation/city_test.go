@@ -53,6 +53,8 @@ func items() []item {
 		{"table/recipients", civil, tableItem},
 		{"match/emigrants", police, matchItem},
 		{"match/deaths", civil, matchItem},
+		{"register/permits", police, classifiedItem},
+		{"register/allowances", civil, classifiedItem},
 	}
 }
 
@@ -102,6 +104,7 @@ func newModel() model {
 		exports: map[item]string{}, grants: map[item]string{}, matched: map[item]int{},
 		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)", deferred: map[uint64]int{},
 		families: map[person]*family{}, unconfirmed: map[person]int{}, disputed: map[record]bool{},
+		recovering: map[string]bool{}, excluded: map[item]int{}, erased: map[uint64]bool{},
 	}
 	for i, child := range children() {
 		m.families[child] = &family{register: parentRegisters()[i%2], parent: relatives()[i], adult: i == 2}
@@ -109,6 +112,12 @@ func newModel() model {
 	}
 	for _, it := range items() {
 		m.roles[it] = []string{handler}
+	}
+	for _, it := range itemsOf(classifiedItem) {
+		for _, p := range people() {
+			m.newValue(record{it, p}, "valid")
+		}
+		m.exclude(it, 0)
 	}
 	for i, p := range people() {
 		m.newValue(record{items()[0], p}, "valid")
@@ -225,11 +234,12 @@ func (s *simulation) writeRules(dept string) {
 func (s *simulation) writeRule(it item) {
 	views := it.views(it.fields(), ": ")
 	terms := map[itemKind]string{
-		registerItem: "basis: [consent, statutory_duty, emergency, legal_claim]\nwatch: allowed",
-		licenceItem:  "basis: [consent, statutory_duty, legal_claim]",
-		depositItem:  "basis: [consent, statutory_duty, legal_claim]",
-		tableItem:    "basis: [statutory_duty]",
-		matchItem:    "basis: [statutory_duty]\nlimits: {batch: 100, matches: " + fmt.Sprint(maxMatches) + "}",
+		registerItem:   "basis: [consent, statutory_duty, emergency, legal_claim]\nwatch: allowed",
+		licenceItem:    "basis: [consent, statutory_duty, legal_claim]",
+		depositItem:    "basis: [consent, statutory_duty, legal_claim]",
+		classifiedItem: "basis: [consent, statutory_duty]",
+		tableItem:      "basis: [statutory_duty]",
+		matchItem:      "basis: [statutory_duty]\nlimits: {batch: 100, matches: " + fmt.Sprint(maxMatches) + "}",
 	}
 	fill := strings.NewReplacer("RULE", it.fileName(), "ITEM", it.name, "HOLDER", it.holder, "TERMS", terms[it.kind],
 		"ROLES", strings.Join(s.roles[it], ", "), "VIEWS", strings.Join(views, ", "), "FIRST", views[0],
@@ -268,21 +278,25 @@ func (s *simulation) writeConfig(dept string) {
 			c.Operators = append(c.Operators,
 				node.Operator{ID: name, Role: handler, Key: filepath.Join(s.outside, string(name)+".pub")})
 		}
-		c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: "exports", Items: exports(dept)}}}
+		tables := &source.Tables{Dir: "exports", Items: s.tables(dept)}
+		c.Sources = map[string]source.Config{"exports": {Tables: tables}}
 	}
 	draft := filepath.Join(s.Dir, "node.yaml") // a standby may copy the file at any moment
 	writeFile(draft, must(yaml.Marshal(c)))
 	check(os.Rename(draft, s.site(dept).Config))
 }
 
-func exports(dept string) map[exchange.Item]source.Table {
+func (s *simulation) tables(dept string) map[exchange.Item]source.Table {
 	tables := map[exchange.Item]source.Table{}
 	about := map[itemKind]exchange.SubjectKind{registerItem: exchange.Person, tableItem: exchange.Area,
-		matchItem: exchange.Roll, parentItem: exchange.Person}
+		matchItem: exchange.Roll, parentItem: exchange.Person, classifiedItem: exchange.Person}
 	for _, it := range filter(heldBy(dept), func(it item) bool { return about[it.kind] != "" }) {
 		t := source.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
 		if it.kind != tableItem {
 			t.Subject = "citizen_no"
+		}
+		if it.kind == classifiedItem {
+			t.Options = &source.Options{Contract: s.contract(it)}
 		}
 		for _, f := range it.catalogueEntry().Fields {
 			t.Fields[f.Name] = string(f.Name)
@@ -304,6 +318,9 @@ func (s *simulation) writeFiles() {
 	}
 	for _, it := range itemsOf(registerItem, matchItem) {
 		s.writeRegister(it)
+	}
+	for _, it := range itemsOf(classifiedItem) {
+		s.writeExport(it, s.classifiedText(it))
 	}
 	for _, it := range parentRegisters() {
 		s.writeExport(it, s.parentsText(it))

@@ -101,11 +101,11 @@ func (s *simulation) answerCorrection(st step) {
 
 // awaitNotifications waits until the requester knows each of its responses that had the wrong value or absence.
 func (s *simulation) awaitNotifications(c *correction) {
-	untold := filter(s.responses, func(r response) bool { return r.basis.record == c.record && r.found == c.found })
+	untold := filter(s.responses, func(r *response) bool { return r.basis.record == c.record && r.found == c.found })
 	wait.Until(s.t, "the earlier recipient is notified", func() bool {
 		for _, told := range s.correctionsAt(requester) {
 			s.observeNone("a notification", fmt.Sprint(told))
-			untold = filter(untold, func(r response) bool { return r.index != told.Access })
+			untold = filter(untold, func(r *response) bool { return r.index != told.Access })
 		}
 		return len(untold) == 0
 	})

@@ -72,7 +72,7 @@ func (s *simulation) deferNotices(st step) {
 	if st.slip == "one officer" {
 		d.Supervisor = exchange.Operator(st.clerk)
 	}
-	for _, r := range filter(s.responses, func(r response) bool { return r.basis.kind == courtOrder }) {
+	for _, r := range filter(s.responses, func(r *response) bool { return r.basis.kind == courtOrder }) {
 		notice, err := s.system(requester).DeferNotice(s.ctx, r.id, d)
 		s.requireTwo(st, err)
 		if notice.State != exchange.NoticeDeferred || notice.Subject != r.basis.person.subject() {

@@ -13,7 +13,7 @@ import (
 	"xinqiao/exchange/demo"
 )
 
-// These are the hours for which a legal basis lasts. Time passes in steps of three, so none ends during an action.
+// These are the hours for which a legal basis lasts. Time passes in threes, so none ends during an action.
 const (
 	shortLife = 2
 	longLife  = 500
@@ -110,12 +110,14 @@ func (s *simulation) requireTwo(st step, err error) {
 
 // send retries as a calling system would, but not while a hold waits for an administrator.
 func (s *simulation) send(key string, q exchange.Question) (exchange.Answer, error) {
+	it := item{name: string(q.Item), holder: string(q.Holder)}
 	s.dependOnRoster()
-	s.dependOn(string(q.Holder), "item:"+string(q.Item))
+	s.dependOn(it.holder, "item:"+it.name)
+	s.dependOn(it.holder, it.contractHold())
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	return s.system(requester).OnRetry(func(e exchange.Error) {
-		if e.Code == exchange.CodeRestored && s.unrepaired[string(q.Holder)] {
+		if s.unrepaired[it.holder] && (e.Code == exchange.CodeRestored || s.holdsContract(it)) {
 			cancel()
 		}
 	}).Ask(ctx, key, q)
@@ -166,8 +168,10 @@ func (s *simulation) ask(st step, b *basis) {
 		if r.item.kind == registerItem {
 			s.checkLoad(r.item, a)
 		}
-		s.responses = append(s.responses,
-			response{a.ID, st.clerk, b, a.Receipt.Index, s.epoch, a.Outcome == exchange.Allowed})
+		kept := &response{id: a.ID, operator: st.clerk, basis: b, index: a.Receipt.Index, stored: s.step,
+			epoch: s.epoch, found: a.Outcome == exchange.Allowed}
+		s.responses = append(s.responses, kept)
+		s.sent[kept] = sentRequest{key, q}
 	case b.doubtful:
 	case err != nil:
 		check(err)
@@ -182,6 +186,8 @@ func (s *simulation) checkTrue(r record, signed string) {
 		switch {
 		case v.record != r || v.state == "replaced":
 			return &prohibition{truthful, "the value is not the one in force"}
+		case v.state == "excluded":
+			return &prohibition{truthful, "the contract in force excludes the row"}
 		case v.state != "valid":
 			return &prohibition{revoked, "the licence or deposit is " + v.state}
 		}

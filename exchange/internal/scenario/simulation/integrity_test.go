@@ -22,8 +22,9 @@ import (
 func (s *simulation) signSystems(st step) {
 	dept := oneOf(s.rand, voters()...)
 	s.repair(dept)
-	if s.publish(st, dept, func() error { return s.publishSystems(dept, st.signers()) }) {
+	if s.publish(st, dept, func() error { return s.publishSystems(dept, st.signers()) }) && !s.signsSystems[dept] {
 		s.signsSystems[dept] = true
+		s.replaceTokenAt(st, dept)
 	}
 }
 

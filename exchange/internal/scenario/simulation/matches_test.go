@@ -211,7 +211,9 @@ func (s *simulation) cancelMatch(st step) {
 		return !x.duty.withdrawn && s.hour < min(x.duty.expires, x.prepared+rollLife) &&
 			x.inConsole == inConsole && x.ended == (n%4 == 3)
 	}
-	if !slices.ContainsFunc(s.matches, suitable) {
+	s.repair(requester)
+	if !slices.ContainsFunc(s.matches, func(x *match) bool { return suitable(x) && !x.lost }) {
+		st.clerk = "witness" // who is never suspended
 		s.uploadRoll(st, inConsole)
 	}
 	x, desk := s.chooseMatch(suitable)

@@ -18,6 +18,7 @@ const (
 	truthful invariant = "signed means true"
 	revoked  invariant = "revoked stays revoked"
 	twoSign  invariant = "two means two"
+	erased   invariant = "erased stays erased"
 	local    invariant = "trouble stays local"
 )
 
@@ -36,6 +37,7 @@ const (
 	tableItem
 	matchItem
 	parentItem
+	classifiedItem // a register whose contract says which rows count
 )
 
 type item struct {
@@ -56,7 +58,7 @@ type value struct {
 	record
 	text   string
 	id     string // of its licence or deposit
-	state  string // "valid", "replaced", "suspended" or "revoked"
+	state  string // "valid", "replaced", "excluded", "suspended" or "revoked"
 	stored int    // the step in which its holder stored it
 	lost   bool   // its holder has gone back to before that step
 }
@@ -76,6 +78,7 @@ type basis struct {
 	doubtful         bool   // the manual allows it to have become unusable
 	guardian         person // who has consented for a child
 	onPaper          bool   // the guardian has brought evidence
+	reviewed         bool   // the emergency has ended, and has a verdict
 	deferral         int    // the hours for which its requests defer their notices
 }
 
@@ -104,11 +107,13 @@ type access struct {
 
 // A response is one that the requester has stored.
 type response struct {
-	id, operator string
-	basis        *basis
-	index        uint64
-	epoch        int
-	found        bool
+	id, operator  string
+	basis         *basis
+	index         uint64
+	stored, epoch int
+	found         bool
+	lost          bool // the requester may have gone back to before it
+	disposal      *disposal
 }
 
 type watch struct {
@@ -158,6 +163,8 @@ type model struct {
 	tokens       map[string][]string // of each department's partner system; only the last is valid
 	signsSystems map[string]bool     // departments with a signed list
 	unrepaired   map[string]bool     // departments that have lost data, and whose administrator has not acted yet
+	recovering   map[string]bool     // departments that have lost data, and have not completed a search since
+	excluded     map[item]int        // the class of rows that the contract in force excludes
 	exports      map[item]string     // the text in force
 	grants       map[item]string     // the ID of the one in force
 	matched      map[item]int        // the number of admitted rolls
@@ -166,7 +173,9 @@ type model struct {
 
 	bases     []*basis
 	cases     []*caseFile
-	responses []response
+	responses []*response
+	ended     []*response // that were erased or disposed of
+	erased    map[uint64]bool
 	watches   []*watch
 	matches   []*match
 	accesses  map[access]bool
@@ -293,6 +302,8 @@ func (m *model) hitsOf(x *match) map[person]string {
 func (m *model) loseSince(dept string, step int) {
 	m.epoch++
 	m.unrepaired[dept] = true
+	m.recovering[dept] = true
+	m.loseResponses(dept, step)
 	for _, v := range m.values {
 		if v.item.holder == dept && v.id != "" && v.stored > step {
 			v.lost = true

@@ -48,7 +48,7 @@ func (s *simulation) browsePages(step) {
 
 // review has two of the requester's officers sign a verdict on an access, and waits until its holder shows that.
 func (s *simulation) review(st step) {
-	r := recent(s.rand, filter(s.responses, func(r response) bool { return !s.reviewed[r.index] }))
+	r := recent(s.rand, filter(s.responses, func(r *response) bool { return !s.reviewed[r.index] }))
 	s.reviewed[r.index] = true
 	s.dependOnRoster()
 	s.sync()

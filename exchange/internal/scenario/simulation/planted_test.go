@@ -31,6 +31,8 @@ func plantedFaults() []plantedFault {
 		{revoked, "node/restored.go", "r.compared && r.state", "!PLANTED && r.compared && r.state"},
 		{twoSign, "internal/citizen/portal/portal.go", "p.requireWitnesses(q, rt); err != nil",
 			"p.requireWitnesses(q, rt); err != nil && !PLANTED"},
+		{erased, "broker/erase.go", "gone := []Change{b.tables.answers.Unset(request[:])}",
+			"gone := []Change{b.tables.answers.Unset(request[:])}; if PLANTED { gone = nil }"},
 		{local, "node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
 	}
 }
@@ -64,7 +66,7 @@ func TestPlantedFaults(t *testing.T) {
 	for _, f := range plantedFaults() {
 		t.Run(string(f.invariant), func(t *testing.T) {
 			t.Parallel()
-			run := exec.Command(program, "-test.run=TestSimulation", "-simulation.first")
+			run := exec.Command(program, "-test.run=TestSimulation", "-simulation.until="+string(f.invariant))
 			run.Env = append(os.Environ(), "PLANTED="+string(f.invariant))
 			out, err := run.CombinedOutput()
 			for line := range strings.Lines(string(out)) {

@@ -4,13 +4,14 @@ package simulation
 
 import (
 	"cmp"
-	"fmt"
+	"context"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/client"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
@@ -65,14 +66,18 @@ func (s *simulation) withdrawInPortal(st step) {
 }
 
 // search returns every row of an officer's search.
-func (s *simulation) search(dept string, q exchange.LedgerQuery) (all []exchange.LedgerRow) {
+func (s *simulation) search(dept string, q exchange.LedgerQuery) []exchange.LedgerRow {
+	return must(searchAll(s.ctx, s.system(dept), q))
+}
+
+func searchAll(ctx context.Context, system *client.Client, q exchange.LedgerQuery) ([]exchange.LedgerRow, error) {
+	var all []exchange.LedgerRow
 	q.Page.Limit = 200
 	for {
-		rows, next, err := s.system(dept).Search(s.ctx, q)
-		check(err)
+		rows, next, err := system.Search(ctx, q)
 		all = append(all, rows...)
-		if next == "" {
-			return all
+		if err != nil || next == "" {
+			return all, err
 		}
 		q.Page.Cursor = next
 	}
@@ -114,36 +119,31 @@ func (a access) in(rows []exchange.LedgerRow) bool {
 	})
 }
 
+func (a access) kind() string {
+	return cmp.Or(map[itemKind]string{tableItem: "a table", matchItem: "a match"}[a.item.kind], "an access")
+}
+
 // audit has a person, and the officers of each party, look for every access to that person's data.
 func (s *simulation) audit(st step) {
 	s.sync()
+	for _, dept := range append(voters(), centre) {
+		s.checkSearch(dept, st.person, s.search(dept, exchange.LedgerQuery{Subject: st.person.id}))
+	}
+	// The searches have waited for any recovery, during which the list may be partial.
 	listed := s.provenList(st.person)
 	s.checkListedMatches(st.person, listed)
-	found := map[string][]exchange.LedgerRow{}
-	for _, dept := range append(voters(), centre) {
-		found[dept] = s.search(dept, exchange.LedgerQuery{Subject: st.person.id})
-		s.observeNone("an officer's search", fmt.Sprint(found[dept]))
-	}
 	for a := range s.accesses {
-		if a.person != st.person {
-			continue
-		}
-		what := cmp.Or(map[itemKind]string{tableItem: "a table", matchItem: "a match"}[a.item.kind], "an access")
+		hasDetail := func(r exchange.LedgerRow) bool { return r.Index == a.index && r.Item != "" }
 		switch deferred := s.hour < s.deferred[a.index]; {
+		case a.person != st.person:
+		case s.erased[a.index]:
+			if slices.ContainsFunc(listed, hasDetail) {
+				s.violate(erased, "a person's list has an erased detail", a)
+			}
 		case deferred && a.in(listed):
 			s.violate(entitled, "a deferred access is on the person's list", a)
 		case !deferred && !a.in(listed):
-			s.violate(recorded, what+" is missing from the person's list", a)
-		}
-		if !a.in(found[a.item.holder]) {
-			s.violate(recorded, "the holder's officer cannot find "+what+" by person", a)
-		}
-		asker := requester
-		if a.number == "" {
-			asker = centre
-		}
-		if !a.in(found[asker]) {
-			s.violate(recorded, "the requester's officer cannot find "+what+" by person", a)
+			s.violate(recorded, a.kind()+" is missing from the person's list", a)
 		}
 	}
 }
@@ -152,6 +152,9 @@ func (s *simulation) audit(st step) {
 func (s *simulation) finalAudit(st step) {
 	s.tryTokens(st)
 	s.checkWatches()
+	for _, r := range s.ended {
+		s.tryEnded(r)
+	}
 	for _, p := range residents() {
 		s.audit(step{person: p})
 	}

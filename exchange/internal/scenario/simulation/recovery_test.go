@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
@@ -61,6 +62,7 @@ func (s *simulation) restart(st step) {
 
 // takeOver makes the standby active, by a switch or because the active host stops.
 func (s *simulation) takeOver(st step) {
+	s.needVoters()
 	old := s.active[s.paired]
 	s.epoch++
 	if s.takeovers%2 == 0 {
@@ -74,23 +76,41 @@ func (s *simulation) takeOver(st step) {
 	s.active[s.paired] = s.standby
 	s.standby = old
 	s.awaitReady()
+	s.retryDecisions(st, s.paired)
 	s.retryEnded(st)
+}
+
+// retryDecisions tries a department's latest erasures and disposals, its contract and a search, after its recovery.
+func (s *simulation) retryDecisions(st step, dept string) {
+	ended := filter(s.ended, func(r *response) bool { return slices.Contains(r.parties(), dept) })
+	for _, r := range ended[max(0, len(ended)-4):] {
+		s.tryEnded(r)
+	}
+	s.tryContracts(st, dept)
+	s.trySearch(st, dept)
 }
 
 // retryEnded tries what no recovery may bring back: used proofs, and the paper of those who are blocked.
 func (s *simulation) retryEnded(st step) {
-	s.replayProofs()
+	if s.absent != centre {
+		s.replayProofs()
+	}
 	for _, b := range s.blocksInForce() {
 		s.giveConsent(st, b.pair, true)
 	}
 }
 
-// restoreCentre takes the centre back to before its first fetch. Its sessions end.
-func (s *simulation) restoreCentre(st step) {
+// forgetSessions notes that the centre has stopped.
+func (s *simulation) forgetSessions() {
 	clear(s.sessions)
 	for _, p := range s.proofs {
 		p.doubtful = true
 	}
+}
+
+// restoreCentre takes the centre back to before its first fetch.
+func (s *simulation) restoreCentre(st step) {
+	s.forgetSessions()
 	s.replaceDisk(centre)
 	s.retryEnded(st)
 }
@@ -112,6 +132,7 @@ func (s *simulation) interrupt(st step, dept string, loseDisk bool) {
 }
 
 func (s *simulation) restore(st step) {
+	s.needVoters()
 	dept := oneOf(s.rand, s.singleHosts()...)
 	s.replaceDisk(dept)
 	s.callUnrepaired(st, dept)
@@ -137,6 +158,7 @@ func (s *simulation) restoreStopped(dept string) {
 
 // rollBack reverts a host to its snapshot, and runs rejoin as the manual says.
 func (s *simulation) rollBack(st step) {
+	s.needVoters()
 	dept := oneOf(s.rand, s.singleHosts()...)
 	s.stop(dept)
 	s.copyDisk(dept+".snapshot", dept)
@@ -159,6 +181,7 @@ func (s *simulation) resume(dept string, step int) {
 // callUnrepaired calls a department that has lost data. Callers do not wait for its administrator.
 func (s *simulation) callUnrepaired(st step, dept string) {
 	s.tryTokens(st)
+	s.retryDecisions(st, dept)
 	s.retryEnded(st)
 	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.item.holder == dept && v.id != "" }))
 	st.item = v.item
@@ -181,6 +204,7 @@ func (s *simulation) repair(dept string) {
 	if dept == requester {
 		s.repairRoster()
 	} else {
+		s.loadContracts(dept)
 		check(s.publishRules(dept, bothAdministrators()))
 	}
 	for _, v := range s.values {

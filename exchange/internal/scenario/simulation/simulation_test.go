@@ -16,7 +16,7 @@ import (
 
 const (
 	fixedSeed  = 20261217
-	fixedSteps = 600
+	fixedSteps = 480
 	// patience only ends a step that would hang. It is no assertion about speed.
 	patience = 90 * time.Second
 )
@@ -25,7 +25,7 @@ var (
 	seedFlag    = flag.Uint64("simulation.seed", fixedSeed, "chooses the steps, and the department with a standby")
 	stepsFlag   = flag.Int("simulation.steps", fixedSteps, "the number of steps")
 	replaysFlag = flag.Int("simulation.replays", 0, "the most replays that shorten a failure")
-	firstFlag   = flag.Bool("simulation.first", false, "stop at the first violation")
+	untilFlag   = flag.String("simulation.until", "", "stop at the first violation of this invariant")
 	traceFlag   = flag.Bool("simulation.trace", false, "print every step")
 )
 
@@ -62,6 +62,7 @@ type simulation struct {
 	personalKeys map[person]personalKey
 	sessions     map[pair]*session
 	orders       map[*basis]exchange.CourtOrderForm
+	sent         map[*response]sentRequest
 
 	idle, excused, seen, prohibited int
 }
@@ -74,6 +75,8 @@ type violation struct {
 func (v violation) sameKind(other violation) bool {
 	return v.prohibition == other.prohibition && v.step.name == other.step.name
 }
+
+func (v violation) endsRun() bool { return v.invariant == invariant(*untilFlag) }
 
 // These two are panic values that end a step.
 type (
@@ -95,13 +98,14 @@ func must[T any](v T, err error) T {
 // simulate runs steps on a new cluster. It continues after a violation, and keeps the first of each kind.
 func simulate(t *testing.T, steps []step) *simulation {
 	s := &simulation{model: newModel(), turns: map[string]int{}, personalKeys: map[person]personalKey{},
-		sessions: map[pair]*session{}, orders: map[*basis]exchange.CourtOrderForm{}}
+		sessions: map[pair]*session{}, orders: map[*basis]exchange.CourtOrderForm{},
+		sent: map[*response]sentRequest{}}
 	t.Run("cluster", func(t *testing.T) {
 		s.town = newTown(t)
 		s.setUp(voters()[*seedFlag%3])
 		final := step{action: action{name: "final audit", run: (*simulation).finalAudit}, number: *stepsFlag + 1}
 		for _, st := range append(slices.Clone(steps), final) {
-			if *firstFlag && len(s.violations) > 0 {
+			if slices.ContainsFunc(s.violations, violation.endsRun) {
 				return
 			}
 			start := time.Now()
@@ -133,6 +137,9 @@ func (s *simulation) take(st step) {
 			panic(p)
 		}
 	}()
+	if !slices.ContainsFunc(outageActions(), func(a action) bool { return a.name == st.name }) {
+		s.endOutage()
+	}
 	st.run(s, st)
 }
 

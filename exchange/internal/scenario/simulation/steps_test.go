@@ -20,7 +20,7 @@ type action struct {
 
 func actions() []action {
 	type s = simulation
-	return []action{
+	return append([]action{
 		{"request", 16, (*s).request, []string{"other person", "twice", "one officer"}},
 		{"reuse a basis", 10, (*s).reuseBasis, []string{"other person", "twice"}},
 		{"read a response", 6, (*s).readResponse, nil},
@@ -85,15 +85,56 @@ func actions() []action {
 		{"sign the systems", 2, (*s).signSystems, []string{"one officer"}},
 		{"revert a record", 3, (*s).revertRecord, nil},
 		{"try the tokens", 4, (*s).tryTokens, nil},
-		{"pass time", 1, (*s).passTime, nil},
 		{"back up", 1, (*s).backUp, nil},
 		{"restart", 1, (*s).restart, nil},
+		{"restore the centre", 1, (*s).restoreCentre, nil},
+		{"repair", 3, (*s).repairAll, nil},
+	}, outageActions()...)
+}
+
+// outageActions may run while a member is down. Any other action first starts that member.
+func outageActions() []action { return append(decisions(), recoveries()...) }
+
+func decisions() []action {
+	type s = simulation
+	return []action{
+		{"erase an access", 2, (*s).eraseAccess, []string{"twice"}},
+		{"dispose", 2, (*s).disposeOf, []string{"twice"}},
+		{"change a contract", 1, (*s).changeContract, nil},
+		{"search by person", 1, (*s).searchByPerson, nil},
+		{"pass time", 1, (*s).passTime, nil},
+	}
+}
+
+func recoveries() []action {
+	type s = simulation
+	return []action{
 		{"take over", 1, (*s).takeOver, nil},
 		{"restore", 1, (*s).restore, nil},
-		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"roll back", 1, (*s).rollBack, nil},
-		{"repair", 3, (*s).repairAll, nil},
 	}
+}
+
+// drawOutage returns a night's backups, a fetch that they lack, and then an outage with its actions in any order.
+// Among the other actions alone, these would rarely meet.
+func drawOutage(r *rand.Rand) []action {
+	type s = simulation
+	during := append(decisions(), oneOf(r, recoveries()...), recoveries()[1])
+	r.Shuffle(len(during), func(a, b int) { during[a], during[b] = during[b], during[a] })
+	return append([]action{
+		{name: "back up all", run: (*s).backUpAll},
+		{name: "fetch one's record", run: (*s).fetchOwn},
+		{name: "stop a member", run: (*s).stopMember},
+	}, during...)
+}
+
+// drawRound returns each action as often as its weight says, and an outage, in any order.
+func drawRound(r *rand.Rand) (round []action) {
+	for _, a := range actions() {
+		round = append(round, slices.Repeat([]action{a}, a.weight)...)
+	}
+	r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
+	return slices.Insert(round, r.IntN(len(round)), drawOutage(r)...)
 }
 
 // A step is an action with its arguments. They do not depend on the nodes' state, so a seed always gives the same
@@ -126,17 +167,14 @@ func (st step) attempts() int {
 
 func drawSteps(seed uint64, n int) []step {
 	r := rand.New(rand.NewPCG(seed, 0))
-	var round []action
-	for _, a := range actions() {
-		round = append(round, slices.Repeat([]action{a}, a.weight)...)
-	}
+	var drawn []action
 	steps := make([]step, n)
 	for i := range steps {
-		if i%len(round) == 0 {
-			r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
+		if i == len(drawn) {
+			drawn = append(drawn, drawRound(r)...)
 		}
 		two := r.Perm(len(people()))
-		st := step{action: round[i%len(round)], number: i + 1, person: people()[two[0]], other: people()[two[1]],
+		st := step{action: drawn[i], number: i + 1, person: people()[two[0]], other: people()[two[1]],
 			clerk: oneOf(r, clerks()...), item: oneOf(r, itemsOf(registerItem, licenceItem, depositItem)...),
 			choices: r.Uint64()}
 		if len(st.slips) > 0 && r.IntN(3) == 0 {

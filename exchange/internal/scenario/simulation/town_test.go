@@ -39,6 +39,7 @@ type town struct {
 
 	active          map[string]string // each department's serving host
 	paired, standby string            // the department with two hosts, and the one that does not serve
+	absent          string            // the member that is down
 	running         map[string]func() error
 	takeovers       int
 	backups         map[string]backup
@@ -78,6 +79,11 @@ func (w *town) config(dept string) node.Config { return must(node.Load(w.site(de
 
 func (w *town) singleHosts() []string {
 	return filter(voters(), func(dept string) bool { return dept != w.paired })
+}
+
+// present returns those of the departments that are up.
+func (w *town) present(depts ...string) []string {
+	return filter(depts, func(dept string) bool { return dept != w.absent })
 }
 
 func (w *town) start(host string) {
@@ -159,10 +165,12 @@ func (w *town) awaitHost(host string) {
 	})
 }
 
-// awaitReady waits until every department serves, and any one host may fail.
+// awaitReady waits until every department that is up serves, and any one host may fail.
 func (w *town) awaitReady() {
-	for _, host := range w.active {
-		w.awaitHost(host)
+	for dept, host := range w.active {
+		if dept != w.absent {
+			w.awaitHost(host)
+		}
 	}
 	if w.paired != "" {
 		wait.For(w.t, "the hosts are paired", func() error {
@@ -189,7 +197,7 @@ func (w *town) sync() {
 	}
 	target := 0
 	reached := map[string]int{}
-	for _, dept := range append(voters(), centre) {
+	for _, dept := range w.present(append(voters(), centre)...) {
 		applied, indexed := progress(dept)
 		target = max(target, applied)
 		reached[dept] = indexed
