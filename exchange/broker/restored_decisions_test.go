@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/recovery"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -106,14 +107,16 @@ func TestARestoreUndoesNoDecision(t *testing.T) {
 	t.Parallel()
 	c := newCast(t)
 	for name, scenario := range map[string]func(*testing.T, *world){
-		"a disposal comes back from the holder":     disposalFromHolder,
-		"a disposal comes back from the ledger":     disposalFromLedger,
-		"a holder cannot make a disposal up":        forgedDisposal,
-		"notices and their deferrals":               deferralsAfterRestore,
-		"without marks an officer decides":          unmarkedDeferrals,
-		"the erased access of a court is named":     erasedCourtAccess,
-		"refusals and cancellations":                refusalsAfterRestore,
-		"a restored holder counts the reads it had": limitsAfterRestore,
+		"a disposal comes back from the holder":                disposalFromHolder,
+		"a disposal comes back from the ledger":                disposalFromLedger,
+		"a restored holder is told again":                      disposalAfterBothRestores,
+		"a consent that was withdrawn before its registration": earlyWithdrawalAfterRestore,
+		"a holder cannot make a disposal up":                   forgedDisposal,
+		"notices and their deferrals":                          deferralsAfterRestore,
+		"without marks an officer decides":                     unmarkedDeferrals,
+		"the erased access of a court is named":                erasedCourtAccess,
+		"refusals and cancellations":                           refusalsAfterRestore,
+		"a restored holder counts the reads it had":            limitsAfterRestore,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -171,6 +174,48 @@ func disposalFromLedger(t *testing.T, w *world) {
 		t.Errorf("%d certificates for 1 disposal", n)
 	}
 	w.wantRows(asker, map[string]int{store.KindAnswer: 1, store.KindDisposed: 0})
+}
+
+func disposalAfterBothRestores(t *testing.T, w *world) {
+	kept, gone := w.asks(asker, "ZJ-1"), w.asks(asker, "ZJ-2")
+	b := w.backUp()
+	var told atomic.Int32
+	b.holders = func(reply []byte, err error) ([]byte, error) {
+		told.Add(1)
+		return reply, err
+	}
+	w.dispose(gone)
+	stop := b.run()
+	wait.Until(t, "the requester has repeated its note after its start", func() bool { return told.Load() == 2 })
+
+	h := w.sites[holder]
+	h.store.mu.Lock()
+	delete(h.store.rows, store.KindRestore)
+	h.store.mu.Unlock()
+	must[[]byte](t)(DisposalsOf(w.sites[asker].broker).Receive(t.Context(), holder, canon.MustMarshal(struct{}{})))
+	wait.Until(t, "the requester has told the restored holder", func() bool { return told.Load() == 3 })
+	stop()
+	b.putBack()
+	defer b.run()()
+	w.wantOnly(kept, gone)
+}
+
+func earlyWithdrawalAfterRestore(t *testing.T, w *world) {
+	ca := w.citizens()
+	ca.trust()
+	ca.revoke()
+	form, withdrawal := ca.certify(wife(), 24*time.Hour).consent(w.ownForm(5))
+	b := w.backUp()
+	requester := w.sites[asker].broker
+	id, _, err := requester.party.Reader.OwnID(*form.Signature)
+	w.ok(err)
+	if _, err := requester.TakeBack(t.Context(), "app", id.String(), withdrawal); !exchange.Is(err, exchange.NotFound) {
+		t.Fatal(err)
+	}
+	b.putBack()
+	if info, err := w.register("late", form); !exchange.Is(err, exchange.Conflict) {
+		t.Errorf("registered after the restore: %+v, %v", info, err)
+	}
 }
 
 func forgedDisposal(t *testing.T, w *world) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -23,8 +24,8 @@ const (
 	notePurpose = "disposal"
 
 	tellWithin  = 2 * time.Second // how long a holder can delay the acknowledgement of a disposal
-	retellEvery = 5 * time.Second
-	repeatEvery = time.Hour // a holder loses its notes in a restore of its own
+	retellEvery = 2 * time.Second
+	repeatEvery = time.Hour // a holder may lose its notes in a rollback that it does not notice
 )
 
 // A note is the method of one disposal, sealed with the requester's local key. The holder cannot make one up, so it
@@ -50,10 +51,10 @@ func holderOf(key []byte) exchange.Dept { return exchange.Dept(key[len(ledger.ID
 func (l *Log) Tell(ctx context.Context, keys [][]byte) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellWithin)
 	defer cancel()
-	l.tellAll(ctx, keys)
+	l.tellAll(ctx, keys, slog.LevelInfo)
 }
 
-func (l *Log) tellAll(ctx context.Context, keys [][]byte) {
+func (l *Log) tellAll(ctx context.Context, keys [][]byte, failures slog.Level) {
 	byHolder := map[exchange.Dept][][]byte{}
 	for _, key := range keys {
 		byHolder[holderOf(key)] = append(byHolder[holderOf(key)], key)
@@ -62,7 +63,8 @@ func (l *Log) tellAll(ctx context.Context, keys [][]byte) {
 	for holder, keys := range byHolder {
 		telling.Go(func() {
 			if err := l.tell(ctx, holder, keys); err != nil && !errors.Is(err, errKeepsNoNotes) {
-				l.party.Log.Debug("failed to tell a holder of disposals; retrying", "holder", holder, "err", err)
+				l.party.Log.Log(ctx, failures, "failed to tell a holder of disposals; retrying", "holder", holder,
+					"disposals", len(keys), "err", err)
 				l.markUntold(holder)
 			}
 		})
@@ -131,7 +133,8 @@ func (l *Log) retell(ctx context.Context) error {
 		return nil
 	}
 	keys, err := l.pendingKeys()
-	l.tellAll(ctx, slices.DeleteFunc(keys, func(key []byte) bool { return !untold[holderOf(key)] }))
+	keys = slices.DeleteFunc(keys, func(key []byte) bool { return !untold[holderOf(key)] })
+	l.tellAll(ctx, keys, slog.LevelDebug)
 	return err
 }
 
@@ -150,6 +153,7 @@ func (l *Log) Receive(ctx context.Context, from exchange.Dept, raw []byte) ([]by
 			Msg: fmt.Sprintf("want at most %d notes of at most %d bytes", maxNotes, maxNoteSize)}
 	}
 	if len(m.Notes) == 0 {
+		l.markUntold(from) // only a restored node asks, and as a holder it has lost this department's notes
 		reply.Notes, err = l.list(from, m.After)
 	} else {
 		err = l.store(ctx, from, m.Notes)

@@ -23,6 +23,9 @@ const (
 	HoldErased = "notice:"
 )
 
+// lostApprover stands for the supervisor of a deferral that has come back from a mark, which has no room for a name.
+const lostApprover = "unknown"
+
 // deferralTopics has the topic of a mark for each legal reason. The mark's value is the deferral's end in Unix ms.
 func deferralTopics() map[exchange.Withholding]string {
 	return map[exchange.Withholding]string{exchange.Confidentiality: "defer-c", exchange.ObstructsDuty: "defer-o"}
@@ -53,7 +56,8 @@ func (tr *Tracker) reconcile(ctx context.Context, restore lifecycle.Restore) ([]
 			if m.Topic != topic {
 				continue
 			}
-			if err := tr.deferAgain(m.ID, deferral{Reason: reason, Until: m.Value}); err != nil {
+			d := deferral{Reason: reason, Until: m.Value, Supervisor: lostApprover}
+			if err := tr.deferAgain(m.ID, d); err != nil {
 				return nil, err
 			}
 		}
