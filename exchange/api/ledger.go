@@ -21,7 +21,8 @@ type restorableLedger interface {
 }
 
 func (s *server) entries(w http.ResponseWriter, r *http.Request, sys System) error {
-	q, err := query(r, "", "department", "outcome", "kind", "from", "to", "item", "purpose", "case", "operator", "unit", "authority", "reason", "cursor", "limit", "partial")
+	q, err := query(r, "", "department", "outcome", "kind", "from", "to", "item", "purpose", "case", "operator",
+		"unit", "authority", "reason", "cursor", "limit", "partial")
 	if err != nil {
 		return err
 	}

@@ -115,7 +115,8 @@ func (b *Broker) describe(ctx context.Context, holder exchange.Dept, id ledger.I
 //
 // What is disposed of together mostly belongs to one case. So each access has a certificate
 // of its own, at a time of its own: the ledger is not to tell which accesses those are.
-func (b *Broker) Dispose(ctx context.Context, system string, f exchange.DisposalForm) (c exchange.Certified, err error) {
+func (b *Broker) Dispose(ctx context.Context, system string,
+	f exchange.DisposalForm) (c exchange.Certified, err error) {
 	if err := f.Check(); err != nil {
 		return c, err
 	}

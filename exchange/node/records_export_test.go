@@ -55,7 +55,8 @@ func restoreTable(owners []lifecycle.Owner, l lang.Language) string {
 		lifecycle.Held: {EN: "Held", ZH: "暂停"}, lifecycle.Lost: {EN: "Lost", ZH: "丢失"},
 	}
 	code := regexp.MustCompile(`XQ-[A-Z-]+|table-indexes|watch-(checks|listed)|own-record|node\.restored`)
-	table := lang.Text{EN: "| Records | Result | What happens | What to repeat |", ZH: "| 记录 | 结果 | 恢复后的情况 | 须重做的事项 |"}.In(l)
+	table := lang.Text{EN: "| Records | Result | What happens | What to repeat |",
+		ZH: "| 记录 | 结果 | 恢复后的情况 | 须重做的事项 |"}.In(l)
 	table += "\n| --- | --- | --- | --- |\n"
 	for _, o := range owners {
 		table += fmt.Sprintf("| %s | %s | %s | %s |\n", o.Name.In(l), fates[o.Restore].In(l),

@@ -73,7 +73,8 @@ func (r *representing) restoredHolder(t *testing.T) {
 
 func (r *representing) askEldersName(t *testing.T) exchange.Answer {
 	api := r.Clients[demo.Weijian]
-	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Elder(), Matter: "000723009000", Case: "JJ-RESTORED",
+	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Elder(), Matter: "000723009000",
+		Case:     "JJ-RESTORED",
 		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: r.Now().Add(time.Hour), MaxReads: 1,
 		Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}}
 	basis := got(api.Declare(t.Context(), client.NewKey(), exchange.EmergencyForm{Covered: covered,
@@ -104,7 +105,8 @@ func (r *representing) searchesNameWeijian(t *testing.T) {
 	q.Partial = true
 	wantWeijian(t, "the API", got(api.Find(ctx, q))(t).Missing)
 	wantWeijian(t, "the socket", got(admin.SearchLedger().Call(ctx, socket, q))(t).Missing)
-	for query, want := range map[string]int{"": 503, "&partial=true": 200, "&partial=1": 400, "&department=renshe": 200} {
+	for query, want := range map[string]int{"": 503, "&partial=true": 200, "&partial=1": 400,
+		"&department=renshe": 200} {
 		status, body := r.Call(t, demo.Gongan, "GET", "/api/v1/ledger/entries?case=JJ-RESTORED"+query, "", nil)
 		if status != want || query == "" && !bytes.Contains(body, []byte(`"retryable":true`)) {
 			t.Errorf("a search by case%s: status %d: %s", query, status, body)

@@ -101,9 +101,9 @@ type ServerConfig struct {
 	Roll func(ctx context.Context, from exchange.Dept, chunk []byte) ([]byte, error)
 	// Disposals stores or returns a requester's notes of the responses that it has disposed of.
 	Disposals func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
-	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch, Citizen,
-	// Roll and Disposals for each call, or the reason why they are not ready. So a node can replicate the ledger while
-	// it starts.
+	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch,
+	// Citizen, Roll and Disposals for each call, or the reason why they are not ready. So a node can replicate the
+	// ledger while it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)

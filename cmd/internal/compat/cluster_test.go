@@ -122,7 +122,8 @@ func (c *cluster) restoreBackup(v tree, dept string) {
 	c.shell(v).run("xinqiao restore --config %s/node.yaml --in %[1]s.xqb --verify", dept)
 	c.start(v, dept)
 	// A release's backup cannot show that no notice was deferred after it, so the manual has an officer confirm that.
-	if sh := c.shell(v); strings.Contains(sh.run("xinqiao hold list --config %s/node.yaml -o json", dept), `"notices"`) {
+	sh := c.shell(v)
+	if strings.Contains(sh.run("xinqiao hold list --config %s/node.yaml -o json", dept), `"notices"`) {
 		sh.run("xinqiao hold confirm notices --config %s/node.yaml", dept)
 	}
 }

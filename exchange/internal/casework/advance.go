@@ -111,7 +111,8 @@ func (s *Service) pursue(ctx context.Context, r *record, got *answers) error {
 // pursueParty checks a party's name, and then sends at once the requests that the result permits.
 func (s *Service) pursueParty(ctx context.Context, r *record, party string, bases []*basis, got *answers) error {
 	if r.State == cases.Open && r.System != "" && !s.cfg.MayAsk(r.System) { // withdrawals still take effect
-		return errors.Join(errNoAccess(), concurrently(bases, func(b *basis) error { return s.dropUnwanted(ctx, r, b) }))
+		err := concurrently(bases, func(b *basis) error { return s.dropUnwanted(ctx, r, b) })
+		return errors.Join(errNoAccess(), err)
 	}
 	tried, checkErr := s.checkName(ctx, r, party, got)
 	name := r.nameOf(party)

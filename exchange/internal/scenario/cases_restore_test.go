@@ -126,7 +126,8 @@ func (c counter) supervisor(t *testing.T) exchange.Operator {
 func (c counter) awaitsHolder(t *testing.T, open cases.Case) {
 	ctx := t.Context()
 	line := lineOf(t, open.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
-	got := must(c.WithdrawLine(ctx, open.ID, cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
+	got := must(c.WithdrawLine(ctx, open.ID,
+		cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
 	c.Start(t, demo.Shuiwu)

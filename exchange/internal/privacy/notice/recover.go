@@ -106,7 +106,8 @@ func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int
 			return 0, nil, err
 		}
 		a := e.Access
-		if a == nil || a.Requester != tr.party.Self || a.Outcome == exchange.Refused || leaf.Result != ledger.Committed {
+		if a == nil || a.Requester != tr.party.Self || a.Outcome == exchange.Refused ||
+			leaf.Result != ledger.Committed {
 			continue
 		}
 		responses++

@@ -22,7 +22,8 @@ func TestRestoreBringsBackOrNamesEachFile(t *testing.T) {
 			Clients: []host.PortalClient{{Issuer: "a", SecretFile: at("secret")}}},
 		Sources: map[string]source.Config{"db": {Database: &source.Database{URLFile: at("url"),
 			Queries: map[exchange.Item]source.Query{"a/b": {}}}}}}
-	names := []string{"genesis.json", "members.json", "issuers/a.pem", "portal.pem", "portal.key", "secret", "url", "ca"}
+	names := []string{"genesis.json", "members.json", "issuers/a.pem", "portal.pem", "portal.key", "secret",
+		"url", "ca"}
 	for _, name := range names {
 		if err := host.PlaceFile(at(name), []byte("postgres://db/a?sslrootcert="+at("ca"))); err != nil {
 			t.Fatal(err)

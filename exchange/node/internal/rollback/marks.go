@@ -78,7 +78,8 @@ func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecyc
 		if err != nil && !errors.Is(err, ledger.ErrArchived) {
 			return err
 		}
-		if e.Author != p.Self || e.Statement == nil || e.Statement.Type != traceType || leaf.Result != ledger.Committed {
+		if e.Author != p.Self || e.Statement == nil || e.Statement.Type != traceType ||
+			leaf.Result != ledger.Committed {
 			continue
 		}
 		raw, err := t.mask(e.ID, e.Statement.Commitment)
