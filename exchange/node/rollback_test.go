@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -55,9 +56,13 @@ func rollbacks(t *testing.T, n *network) {
 	r.wantHolds(certificateHold, depositHold, crlHold)
 	r.wantNoAbsence(demo.Wife())
 
+	catalogue := mustRead(t, r.cfg.Catalogue)
 	revert = r.snapshot()
+	withdrawn := r.withdrawItem()
 	r.replaceToken()
+	r.check(os.WriteFile(r.cfg.Catalogue, catalogue, 0o600))
 	revert()
+	r.wantStillWithdrawn(withdrawn)
 	r.wantTokenRefused()
 
 	n.Stop(t, demo.Minzheng)
@@ -123,6 +128,24 @@ func (r rollback) issue(subject exchange.Subject, serial string) {
 			{Field: "name", Value: "测一"}, {Field: "household_size", Value: "2"},
 			{Field: "monthly_amount", Value: "1"}}})
 	r.check(err)
+}
+
+// withdrawItem publishes the catalogue without the item that the other steps do not use.
+func (r rollback) withdrawItem() exchange.Item {
+	items, _, err := node.ReadCatalogue(r.cfg.Catalogue, demo.Minzheng)
+	r.check(err)
+	items = slices.DeleteFunc(items, func(c exchange.CatalogueItem) bool { return c.Item == demo.MarriageRecord })
+	r.check(os.WriteFile(r.cfg.Catalogue, got(json.Marshal(items))(r.t), 0o600))
+	got(r.Nodes[demo.Minzheng].PublishCatalogue(r.t.Context()))(r.t)
+	return demo.MarriageRecord
+}
+
+func (r rollback) wantStillWithdrawn(item exchange.Item) {
+	r.wantHolds("system:counter", certificateHold, depositHold, crlHold, "withdrawn:"+string(item))
+	if _, err := r.Nodes[demo.Minzheng].PublishCatalogue(r.t.Context()); !exchange.Is(err, exchange.Conflict) {
+		r.t.Errorf("publishing the restored catalogue: %v", err)
+	}
+	r.withdrawItem()
 }
 
 func (r rollback) replaceToken() {

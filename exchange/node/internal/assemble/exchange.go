@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/policy/rule"
 )
@@ -13,7 +14,8 @@ import (
 // NewExchange wires the broker, and the publication of the catalogue, rules, roster and grants that it decides by.
 func NewExchange(b Base) Part {
 	return Part{
-		Jobs: []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.TaskLoop},
+		Owners: []lifecycle.Owner{b.Publisher.Owner()},
+		Jobs:   []Job{b.Broker.AcknowledgeLoop, b.Broker.SummariseLoop, b.Broker.TaskLoop},
 		Mount: func(f *Frontends) {
 			f.Peer.Asked, f.Peer.Files = holder{b}, b.Broker
 			admin.PublishCatalogue().Handle(f.Admin, NoInput(b.Publisher.PublishCatalogue))

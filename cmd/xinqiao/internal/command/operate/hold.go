@@ -60,6 +60,9 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 		case admin.HoldContract:
 			cli.Printf(cmd, w, "%s: gives no data, because its contract may be older than the one on the ledger\n"+
 				"  configure the current contract and reload, or have the owner check this one\n", h.Name)
+		case admin.HoldWithdrawn:
+			cli.Printf(cmd, w, "%s: withdrawn after the backup, so the restored catalogue file cannot be published\n"+
+				"  delete the item from that file and publish it, or check that it should be offered again\n", h.Name)
 		case admin.HoldNotices:
 			cli.Printf(cmd, w, "%s: no notice is listed as due, because deferrals since the backup may be lost\n"+
 				"  have the supervisors' deferrals entered again; xinqiao notice list shows the notices\n", h.Name)

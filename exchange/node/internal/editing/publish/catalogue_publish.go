@@ -49,6 +49,9 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
+	if err := (withdrawals{p}).refuse(change.Added); err != nil {
+		return admin.CatalogueChange{}, err
+	}
 	if err := p.host.ReplicateFiles(); err != nil {
 		return admin.CatalogueChange{}, err
 	}
@@ -68,7 +71,7 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	}
 	p.sources.RecordLoads(ctx)
 	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
-	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
+	return change, errors.Join(withdrawals{p}.release(), os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config)))
 }
 
 // CheckAddition fails if the exchange cannot take an item yet. It reports whether the catalogue or the sources on file
