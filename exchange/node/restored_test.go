@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
@@ -30,7 +31,7 @@ func (f *slowFile) Write(p []byte) (int, error) {
 
 // TestRestoredFromBehind: the exchange goes on while a backup is written. The node that comes back from it
 // is bound to no entry that the backup lacks, which may be lost everywhere, and offers nothing
-// again that was taken out of its catalogue since.
+// again that was taken out of its catalogue since, unless an administrator confirms it.
 func TestRestoredFromBehind(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
@@ -81,8 +82,12 @@ func TestRestoredFromBehind(t *testing.T) {
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); !exchange.Is(err, exchange.Conflict) || offered() {
+		t.Errorf("publishing the restored file is not refused: %v", err)
+	}
+	got(admin.ConfirmRestoreHold().Call(soon(t), n.Admin(t, demo.Gongan), "withdrawn:"+string(demo.HouseholdRecord)))(t)
 	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || !offered() {
-		t.Errorf("not even when it is told to: %v", err)
+		t.Errorf("the item is not offered after its hold was confirmed: %v", err)
 	}
 	cutOff(t, n)
 }
