@@ -3,12 +3,23 @@ package broker
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy/catalogue"
 )
+
+// errAwaitsDeletion is the cause of a missing response that is still stored. Its request must not be sent again.
+var errAwaitsDeletion = errors.New("the response was erased or disposed of")
+
+// noResponse cannot name one cause, because a deleted response leaves nothing under its id.
+func noResponse(op string) *exchange.Error {
+	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op,
+		Msg:  "this system has no such exchange, or its response has not arrived, or was erased or disposed of",
+		Hint: "resend the request with its idempotency key, which returns the response or says that it was erased"}
+}
 
 // resume loads the request of an earlier call with the same key. If that call got its answer, resume returns it, unless
 // its consent or another basis has been withdrawn since. If done is false, the request has to be sent.
@@ -26,7 +37,11 @@ func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done boo
 			Msg: "the idempotency key was used for another request", Hint: "use a new key for each request"}
 	}
 	x.sent = earlier
-	if answer, err = x.Answered(ctx, x.system, earlier.ID.String()); exchange.Is(err, exchange.NotFound) {
+	answer, err = x.Answered(ctx, x.system, earlier.ID.String())
+	switch {
+	case errors.Is(err, errAwaitsDeletion):
+		return answer, true, party.ErasedError(opAsk)
+	case exchange.Is(err, exchange.NotFound):
 		return answer, false, nil // sent, but no answer was stored
 	}
 	return answer, true, err
@@ -35,9 +50,7 @@ func (x *outgoing) resume(ctx context.Context) (answer exchange.Answer, done boo
 // Answered returns a stored answer to the system that requested it. This appends no entry, so the node first catches up
 // with the leader: after a withdrawal, it returns an error instead of the answer.
 func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answer, error) {
-	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Answered",
-		Msg:  "this system has no such exchange, or it has no response yet",
-		Hint: "resend the request with its idempotency key"}
+	missing := noResponse("broker.Answered")
 	eid, err := ledger.ParseID(id)
 	if err != nil {
 		return exchange.Answer{}, missing
@@ -56,6 +69,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	if _, gone, err := b.cfg.Ledger.Erased(a.Author, a.Entry); err != nil {
 		return exchange.Answer{}, err
 	} else if gone {
+		missing.Err = errAwaitsDeletion
 		return exchange.Answer{}, missing
 	}
 	receipt, entry, err := b.party.Receipt(ctx, a.Author, a.Entry)
@@ -70,6 +84,7 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 		if disposed, err := b.disposals.Disposed(ctx, entry, receipt.Index); err != nil {
 			return exchange.Answer{}, err
 		} else if disposed {
+			missing.Err = errAwaitsDeletion
 			return exchange.Answer{}, missing
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -111,6 +112,8 @@ func TestARestoreUndoesNoDecision(t *testing.T) {
 		"a disposal comes back from the ledger":                disposalFromLedger,
 		"a restored holder is told again":                      disposalAfterBothRestores,
 		"a consent that was withdrawn before its registration": earlyWithdrawalAfterRestore,
+		"a retry before the deletion sends nothing":            retryBeforeDeletion,
+		"a retry waits for the holder's notes":                 retryBeforeNotes,
 		"a holder cannot make a disposal up":                   forgedDisposal,
 		"notices and their deferrals":                          deferralsAfterRestore,
 		"without marks an officer decides":                     unmarkedDeferrals,
@@ -158,6 +161,38 @@ func disposalFromHolder(t *testing.T, w *world) {
 		t.Errorf("%d certificates for 2 disposals", n)
 	}
 	w.wantRows(holder, map[string]int{store.KindRestore: 0})
+}
+
+// retryBeforeDeletion retries when the signed request has expired, so that it would be signed and answered anew.
+func retryBeforeDeletion(t *testing.T, w *world) {
+	q := question(w.consent(5))
+	w.erase(holder, entryOf(t, must[exchange.Answer](t)(w.askWith("k", q))))
+	w.pass(time.Hour)
+	if a, err := w.askWith("k", q); err == nil || exchange.AsError(err).Code != exchange.CodeErased {
+		t.Errorf("a retry of the erased request: %+v, %v", a.Fields, err)
+	}
+	if n := len(w.accesses(holder)); n != 1 {
+		t.Errorf("%d accesses for 1 request", n)
+	}
+}
+
+// retryBeforeNotes retries a disposed request while the restored node is still asking the holder.
+func retryBeforeNotes(t *testing.T, w *world) {
+	q := question(w.consent(5))
+	gone := must[exchange.Answer](t)(w.askWith("k", q))
+	b := w.backUp()
+	w.dispose(gone)
+	w.pass(time.Hour)
+	b.putBack()
+	_, result := w.askInBackground("k", q)
+	synctest.Wait()
+	defer b.run()()
+	if got := result(); got.err == nil || exchange.AsError(got.err).Code != exchange.CodeErased {
+		t.Errorf("a retry of the disposed request: %+v, %v", got.answer.Fields, got.err)
+	}
+	if n := len(w.accesses(holder)); n != 1 {
+		t.Errorf("%d accesses for 1 request", n)
+	}
 }
 
 func disposalFromLedger(t *testing.T, w *world) {

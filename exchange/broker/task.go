@@ -215,9 +215,7 @@ func (b *Broker) taskOf(system, id string) (eid ledger.ID, t task, err error) {
 		t, known, err = b.tables.tasks.Get(eid[:])
 	}
 	if err == nil && (!known || t.System != system) {
-		err = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.Outcome",
-			Msg:  "this system has no such exchange, or it has no response yet",
-			Hint: "resend the request with its idempotency key"}
+		err = noResponse("broker.Outcome")
 	}
 	return eid, t, err
 }

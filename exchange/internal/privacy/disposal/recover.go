@@ -85,25 +85,37 @@ func (l *Log) recover(ctx context.Context) {
 	for _, holder := range l.awaitedHolders() {
 		first.Add(1)
 		all.Go(func() {
-			err := l.fetch(ctx, holder)
-			first.Done()
-			if err != nil && ctx.Err() == nil {
-				l.party.Log.Warn("failed to ask a holder for the disposals since the backup; retrying",
-					"holder", holder, "err", err)
-			}
-			for err != nil {
-				select {
-				case <-ctx.Done():
-					return
-				case <-time.After(askEvery):
-					err = l.fetch(ctx, holder)
-				}
+			keys := l.await(ctx, holder, first.Done)
+			// Deleting waits for a retry of the same request, which may itself be waiting for the first attempt.
+			// Disposed already hides these responses, and their certificates finish what fails here.
+			if err := l.finishAll(keys); err != nil {
+				l.party.Log.Warn("failed to delete disposed responses after the restore", "holder", holder, "err", err)
 			}
 		})
 	}
 	first.Wait()
 	close(l.asked)
 	all.Wait()
+}
+
+// await returns the keys of the disposals that a holder has noted, or none if ctx ends first. It calls attempted once,
+// after its first attempt.
+func (l *Log) await(ctx context.Context, holder exchange.Dept, attempted func()) [][]byte {
+	keys, err := l.fetch(ctx, holder)
+	attempted()
+	if err != nil && ctx.Err() == nil {
+		l.party.Log.Warn("failed to ask a holder for the disposals since the backup; retrying",
+			"holder", holder, "err", err)
+	}
+	for err != nil {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(askEvery):
+			keys, err = l.fetch(ctx, holder)
+		}
+	}
+	return keys
 }
 
 func (l *Log) awaitedHolders() (holders []exchange.Dept) {
@@ -122,17 +134,16 @@ func (l *Log) awaitedHolders() (holders []exchange.Dept) {
 	return holders
 }
 
-// fetch repeats the disposals of which a holder has notes, and then stops awaiting it.
-func (l *Log) fetch(ctx context.Context, holder exchange.Dept) error {
-	var keys [][]byte
+// fetch makes the disposals of which a holder has notes pending again, and then stops awaiting it.
+func (l *Log) fetch(ctx context.Context, holder exchange.Dept) (keys [][]byte, err error) {
 	for request := (message{}); ; {
 		reply, err := l.send(ctx, holder, request)
 		if err != nil && !errors.Is(err, errKeepsNoNotes) {
-			return err
+			return nil, err
 		}
 		adopted, err := l.adopt(holder, reply.Notes)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		keys = append(keys, adopted...)
 		if len(reply.Notes) < maxNotes || len(adopted) == 0 {
@@ -140,10 +151,7 @@ func (l *Log) fetch(ctx context.Context, holder exchange.Dept) error {
 		}
 		request.After = reply.Notes[len(reply.Notes)-1].Entry
 	}
-	if err := l.party.DB.Commit(l.awaited.Unset(awaitedKey(holder))); err != nil {
-		return err
-	}
-	return l.finishAll(keys) // Disposed already hides them, and their certificates finish what fails here
+	return keys, l.party.DB.Commit(l.awaited.Unset(awaitedKey(holder)))
 }
 
 // adopt makes the disposals in this department's own notes pending again, and returns their keys.
