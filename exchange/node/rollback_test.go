@@ -72,6 +72,15 @@ func rollbacks(t *testing.T, n *network) {
 	n.Start(t, demo.Minzheng)
 	r.wantTokenRefused()
 	r.wantNoAbsence(demo.Wife())
+
+	// The holds have not revoked the newer token, although the next loss makes it suspect.
+	n.Stop(t, demo.Minzheng)
+	r.configureNewToken()
+	r.check(os.RemoveAll(r.cfg.Data))
+	_, err = node.Rejoin(r.cfg)
+	r.check(err)
+	n.Start(t, demo.Minzheng)
+	r.wantHolds(certificateHold, depositHold, crlHold)
 }
 
 func (r rollback) check(err error) {
@@ -148,11 +157,15 @@ func (r rollback) wantStillWithdrawn(item exchange.Item) {
 	r.withdrawItem()
 }
 
-func (r rollback) replaceToken() {
+func (r rollback) configureNewToken() {
 	path := r.Site(demo.Minzheng).Config
 	config := regexp.MustCompile(`token_sm3: \S+`).ReplaceAll(mustRead(r.t, path),
 		[]byte("token_sm3: "+strings.Repeat("ab", 32)))
 	r.check(os.WriteFile(path, config, 0o600))
+}
+
+func (r rollback) replaceToken() {
+	r.configureNewToken()
 	_, err := r.Nodes[demo.Minzheng].ReloadSystems(r.t.Context())
 	r.check(err)
 	wait.Until(r.t, "the ledger records the new token", func() bool {

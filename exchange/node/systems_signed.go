@@ -15,7 +15,7 @@ type signedSystems struct{ node *Node }
 
 // draft returns the list to be signed for the configuration file, unless a reload would refuse its systems.
 func (s signedSystems) draft() ([]byte, error) {
-	if holds := s.node.restored.systems.Load().Holds; len(holds) > 0 { // a held system would count as removed again
+	if holds := s.node.restored.systems.Load().Holds; len(holds) > 0 { // a hold must not become a signed decision
 		return nil, fmt.Errorf("%s is on hold since a restore: resolve that first (xinqiao hold list)", holds[0].Name)
 	}
 	h := s.node.host

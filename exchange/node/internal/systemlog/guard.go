@@ -32,6 +32,8 @@ type guardState struct {
 	Unmodified []gm.Digest `cbor:"2,keyasint,omitempty"`
 	Recorded   snapshot    `cbor:"3,keyasint"`           // the ledger's, when the node caught up
 	Tags       [][8]byte   `cbor:"4,keyasint,omitempty"` // of all systems that it had recorded by then
+	// Standing names the recorded systems that have waited on a hold ever since. Nothing has replaced their records.
+	Standing []string `cbor:"5,keyasint,omitempty"`
 }
 
 const guardKey = "systems"
@@ -96,6 +98,10 @@ func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 		version = previous
 	}
 	state.Unmodified = nil
+	state.Standing = nil
+	for _, s := range state.Recorded.Systems {
+		state.Standing = append(state.Standing, s.Name)
+	}
 	return g.table.Put([]byte(guardKey), state)
 }
 
@@ -108,6 +114,9 @@ type Filtered struct {
 	Signed  admin.SystemListStatus
 
 	narrowing narrowing
+	// standing are the ledger's records of systems that wait on a hold. They stay recorded, because a hold is no
+	// decision: a later restore would otherwise take their current credentials for revoked.
+	standing []system
 }
 
 // Filter returns the systems that may call. confirmed names a hold to end, or is empty.
@@ -116,7 +125,7 @@ func (g Guard) Filter(systems []api.System, confirmed string) (out Filtered, err
 	if err != nil {
 		return out, fmt.Errorf("read the restored systems: %w", err)
 	}
-	suspects := len(state.Suspect)
+	suspects, standing := len(state.Suspect), len(state.Standing)
 	for _, s := range systems {
 		credentials := g.credentials(s)
 		own := func(c gm.Digest) bool { return slices.Contains(credentials, c) }
@@ -141,10 +150,24 @@ func (g Guard) Filter(systems []api.System, confirmed string) (out Filtered, err
 		}
 		out.Holds = append(out.Holds, admin.RestoreHold{Name: HoldPrefix + s.Name, Reason: reason})
 	}
-	if len(state.Suspect) < suspects {
+	out.standing = state.keepStanding(out.Waiting)
+	if len(state.Suspect) < suspects || len(state.Standing) < standing {
 		err = g.table.Put([]byte(guardKey), state)
 	}
 	return out, err
+}
+
+// keepStanding returns the records that still stand, and forgets those of systems that no longer wait.
+func (g *guardState) keepStanding(waiting []api.System) (standing []system) {
+	g.Standing = slices.DeleteFunc(g.Standing, func(name string) bool {
+		return !slices.ContainsFunc(waiting, func(s api.System) bool { return s.Name == name })
+	})
+	for _, s := range g.Recorded.Systems {
+		if slices.Contains(g.Standing, s.Name) {
+			standing = append(standing, s)
+		}
+	}
+	return standing
 }
 
 // judge returns a system within the limits that the ledger has recorded, and why it is held, if it is.

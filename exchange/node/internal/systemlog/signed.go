@@ -86,7 +86,7 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 	if err != nil || c.version == 0 && c.invalid == nil {
 		return in, err
 	}
-	out := Filtered{Holds: in.Holds, Waiting: in.Waiting}
+	out := Filtered{Holds: in.Holds, Waiting: in.Waiting, standing: in.standing}
 	out.Signed.Version = c.version
 	if c.invalid != nil {
 		out.Signed.Invalid = c.invalid.Error()

@@ -35,6 +35,7 @@ type tagFunc func(purpose string, data []byte) (gm.Digest, error)
 
 func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, error) {
 	snap := snapshot{Time: at.UnixMilli()}
+	var list []system
 	for _, s := range systems {
 		one := system{Name: s.Name, Scopes: slices.Sorted(slices.Values(s.Scopes)), Expires: s.Expires.Unix(),
 			Rate: s.Rate, Unit: s.Unit}
@@ -56,10 +57,15 @@ func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, err
 			return snap, err
 		}
 		one.Tag = [8]byte(digest[:8])
-		snap.Systems = append(snap.Systems, one)
+		list = append(list, one)
 	}
-	slices.SortFunc(snap.Systems, func(a, b system) int { return cmp.Compare(a.Name, b.Name) })
+	snap.add(list...)
 	return snap, nil
+}
+
+func (s *snapshot) add(systems ...system) {
+	s.Systems = append(s.Systems, systems...)
+	slices.SortFunc(s.Systems, func(a, b system) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // Size returns the bytes in which the ledger records a list of systems. It has room for ledger.MaxContent.

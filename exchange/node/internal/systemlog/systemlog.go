@@ -55,6 +55,7 @@ func (l *Log) note(systems Filtered) error {
 	if err != nil {
 		return err
 	}
+	snap.add(systems.standing...)
 	snap.Narrowing = systems.narrowing
 	l.mu.Lock()
 	defer l.mu.Unlock()
