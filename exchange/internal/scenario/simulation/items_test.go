@@ -25,6 +25,8 @@ func (s *simulation) withdrawItem(st step) {
 	b := s.register(st, "duty", shortLife)
 	s.epoch++
 	s.submitAs(holder, approver(n/2), "/console/items/withdraw/"+st.item.name, nil)
+	s.unlisted = st.item
+	defer func() { s.unlisted = item{} }()
 	switch n % 3 {
 	case 0:
 		must(call(s.town, holder, admin.PublishCatalogue, admin.None{}))

@@ -124,6 +124,8 @@ func (s *simulation) sendProof(p *proof, r record) {
 	prohibited := checkProof(p, r, s.Now().Unix())
 	got := s.portalOf(r.person).postJSON(recordsPath, form)
 	switch {
+	case r.item == s.unlisted && got.status == http.StatusNotFound:
+		s.observeNone("a refusal", got.body)
 	case prohibited != nil:
 		s.checkRefused(got, prohibited)
 	case got.status == http.StatusOK || !p.doubtful && s.Now().Unix() < p.expires:

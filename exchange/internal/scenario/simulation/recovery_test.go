@@ -4,6 +4,7 @@ package simulation
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,6 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -205,6 +207,7 @@ func (s *simulation) repair(dept string) {
 		s.repairRoster()
 	} else {
 		s.loadContracts(dept)
+		s.repairCatalogue(dept)
 		check(s.publishRules(dept, bothAdministrators()))
 	}
 	for _, v := range s.values {
@@ -220,6 +223,22 @@ func (s *simulation) repair(dept string) {
 	}
 	if symptoms := s.symptoms(dept); len(symptoms) > 0 {
 		check(fmt.Errorf("doctor still finds %+v", symptoms))
+	}
+}
+
+// repairCatalogue repeats in the catalogue file the revisions that a loss of data has undone.
+func (s *simulation) repairCatalogue(dept string) {
+	path := s.config(dept).Catalogue
+	items, _, err := governance.ReadCatalogue(path, exchange.Dept(dept))
+	check(err)
+	for _, published := range must(s.system(dept).Catalogue(s.ctx, "")) {
+		i := slices.IndexFunc(items, func(c exchange.CatalogueItem) bool {
+			return c.Holder == published.Holder && c.Item == published.Item && c.Version < published.Version
+		})
+		if i >= 0 {
+			items[i] = published
+			writeFile(path, must(json.Marshal(items)))
+		}
 	}
 }
 

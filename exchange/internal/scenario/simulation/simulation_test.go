@@ -59,6 +59,7 @@ type simulation struct {
 	proposals    int            // made so far by returnChange
 	turns        map[string]int // see turn
 	otherMatters string         // that the rules name during retireMatter
+	unlisted     item           // that is out of the catalogue during withdrawItem
 	personalKeys map[person]personalKey
 	sessions     map[pair]*session
 	orders       map[*basis]exchange.CourtOrderForm
