@@ -1,5 +1,7 @@
 package admin
 
+import "xinqiao/exchange"
+
 // A RestoreHold is something that a restored node has turned off or limited.
 type RestoreHold struct {
 	Name   string     `json:"name"`
@@ -32,4 +34,9 @@ func ListRestoreHolds() Operation[None, []RestoreHold] {
 // ConfirmRestoreHold ends the hold with a name, and lists the others.
 func ConfirmRestoreHold() Operation[string, []RestoreHold] {
 	return declare[[]RestoreHold]("/restore/confirm", SocketUser, param[string]("name"))
+}
+
+// MissingAfterRestore names the members that have not returned their access details since a restore.
+func MissingAfterRestore() Operation[None, exchange.Missing] {
+	return declare[exchange.Missing]("/restore/missing", SocketUser, noInput())
 }

@@ -16,7 +16,7 @@ import (
 const unrecorded = `/standing /features /status /systems /systems/history /sources /matters /matters/review /replays
 	/corrections /lapsing /disposals /notices /inquiries /archive /flags /flag /review-cases /review-case /recalls
 	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered
-	/systems/signed /vault/check /ledger/search /ledger/index /ledger/entry /ledger/proof`
+	/restore/missing /systems/signed /vault/check /ledger/search /ledger/index /ledger/entry /ledger/proof`
 
 // newAdminServer returns a server without operations that records its acts.
 func newAdminServer(h *host.Host) *admin.Server {
@@ -43,7 +43,8 @@ func openAdminLog(n *Node) (err error) {
 	local := records.NewDB(host.NewRecords(h.Store, h.Store.Update), h.ID.Keys)
 	n.dbs = append(n.dbs, local)
 	spool, err := adminlog.Open(local, store.KindAdminSpool, h.Clock, h.Log)
-	if h.AdminLog = spool; err != nil || n.pair.passive != nil {
+	h.AdminLog = spool
+	if err != nil || n.pair.passive != nil {
 		return err
 	}
 	if h.AdminLog, err = adminlog.Open(n.newDB(), store.KindAdminLog, h.Clock, h.Log); err != nil {

@@ -44,6 +44,9 @@ func RepeatAfterRestore(l lang.Language) (sentences []string, err error) {
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold = maintain.ReasonRestoreHold
 
+// ReasonRestoreAwaits means that a restored node still lacks the access details of another member.
+const ReasonRestoreAwaits = maintain.ReasonRestoreAwaits
+
 // The reasons for findings about the vault and the signed list of systems.
 const (
 	ReasonVault          = maintain.ReasonVault

@@ -42,6 +42,7 @@ func (r *representing) restoredHolder(t *testing.T) {
 	})
 
 	r.searchesNameWeijian(t)
+	r.doctorNamesWeijian(t)
 	accesses := got(r.accesses.List(t.Context(), elder))(t)
 	if !slices.Contains(accesses.Silent, demo.Weijian) || !slices.ContainsFunc(accesses.Accesses,
 		func(a citizen.Access) bool { return a.Index == access.Receipt.Index }) {
@@ -69,6 +70,10 @@ func (r *representing) restoredHolder(t *testing.T) {
 		func(row exchange.LedgerRow) bool { return row.Index == access.Receipt.Index }) {
 		t.Errorf("after its return: %+v", found)
 	}
+	missing := got(admin.MissingAfterRestore().Call(t.Context(), r.Admin(t, demo.Gongan), admin.None{}))(t)
+	if !missing.IsZero() {
+		t.Errorf("after its return, the node awaits %+v", missing)
+	}
 }
 
 func (r *representing) askEldersName(t *testing.T) exchange.Answer {
@@ -88,6 +93,15 @@ func wantWeijian(t *testing.T, what string, m exchange.Missing) {
 	t.Helper()
 	if !slices.Equal(m.Awaited, []exchange.Dept{demo.Weijian}) || len(m.Removed) > 0 {
 		t.Errorf("%s names %+v", what, m)
+	}
+}
+
+func (r *representing) doctorNamesWeijian(t *testing.T) {
+	findings := node.Doctor(t.Context(), r.Site(demo.Gongan).Config, r.Options(demo.Gongan))
+	if !slices.ContainsFunc(findings, func(f node.Finding) bool {
+		return f.Reason == node.ReasonRestoreAwaits && f.Value == string(demo.Weijian)
+	}) {
+		t.Errorf("doctor finds %+v", findings)
 	}
 }
 

@@ -110,7 +110,7 @@ const (
 func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
-		ReasonRestoreHold, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
+		ReasonRestoreHold, ReasonRestoreAwaits, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
 		ReasonBrokenUse, ReasonNearLimit, ReasonForwardedCert,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
@@ -193,6 +193,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.sources(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
+	d.awaitedMembers(ctx)
 	d.vault(ctx)
 	d.signedSystems(ctx)
 	d.published(ctx)

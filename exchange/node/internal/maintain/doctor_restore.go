@@ -11,6 +11,9 @@ import (
 // ReasonRestoreHold means that something is off since a restore.
 const ReasonRestoreHold Reason = "restore-hold"
 
+// ReasonRestoreAwaits means that a restored node still lacks the access details of another member.
+const ReasonRestoreAwaits Reason = "restore-awaits"
+
 // ReasonOutdated means that a signed file is older than the version on the ledger.
 const ReasonOutdated Reason = "signed-outdated"
 
@@ -34,5 +37,14 @@ func (d *doctor) restoreHolds(ctx context.Context) {
 	holds, _ := admin.ListRestoreHolds().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
 	for _, h := range holds {
 		d.add("restore", FindingWarn, ReasonRestoreHold, h.Name)
+	}
+}
+
+// awaitedMembers reports each member that has not returned its access details to a running node since a restore.
+func (d *doctor) awaitedMembers(ctx context.Context) {
+	// Other findings report a node that is stopped or has not reconciled.
+	missing, _ := admin.MissingAfterRestore().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
+	for _, member := range missing.Awaited {
+		d.add("restore", FindingWarn, ReasonRestoreAwaits, string(member))
 	}
 }
