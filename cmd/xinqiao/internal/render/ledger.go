@@ -135,7 +135,8 @@ func LedgerEntry(cmd *cobra.Command, w io.Writer, r exchange.LedgerRow, p exchan
 		line("erasure", cli.Sprintf(cmd, "entry %d erased the detail of entry %d on %s, by %s, reason: %s",
 			x.Entry, x.Access, x.Time.Local().Format(time.RFC3339), x.By, x.Reason))
 	} else if r.Kind == "access" {
-		line("detail", cli.Sprintf(cmd, "unavailable: this node is not a party, or has just started"))
+		line("detail", cli.Sprintf(cmd,
+			"unavailable: this node is not a party, has just started, or has not recovered it since a restore"))
 	}
 	if d := r.Disposed; d != nil {
 		line("disposed", cli.Sprintf(cmd, "%s, certified by entry %d on %s",

@@ -198,7 +198,7 @@ func (tr traffic) why(b *tab) {
 	tr.login(b, demo.Minzheng, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
 	b.wants("个人信息查询告知书", "op-0417、op-0502", "minzheng-marriage-01")
 	tr.login(b, demo.Gongan, exchange.AuditAdmin).open(fmt.Sprint("/console/entries/", tr.consented))
-	b.wants("本部门不是该条目的当事方")
+	b.wants("本节点没有该条目的明细")
 	b.lacks("op-0417", audit.Mask(demo.Wife().ID))
 	for address, rows := range map[string]int{"/console/ledger": 0, "/console/ledger?scope=all": 14} {
 		b.open(address)

@@ -47,7 +47,7 @@ type LossKind string
 
 // The kinds of loss.
 const (
-	LostBasis          LossKind = "legal-basis"     // registered or narrowed, and not used since
+	LostBasis          LossKind = "legal-basis"     // registered or narrowed, and in no access detail since
 	LostLicence        LossKind = "licence"         // issued after the backup; ID is its material's
 	LostLicenceVersion LossKind = "licence-version" // the version that replaced ID
 	LostLicenceReason  LossKind = "licence-reason"  // the ledger has the new status, but not its reason

@@ -81,8 +81,8 @@ func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	switch kind {
 	case "legal-basis":
-		cli.Printf(cmd, w, "%s: not used since it was registered or narrowed; withdraw it and register it again\n",
-			kind)
+		cli.Printf(cmd, w,
+			"%s: it is unused, or all its accesses were erased; withdraw it and register it again\n", kind)
 	case "licence":
 		cli.Printf(cmd, w, "%s: issued after this copy, then revoked, replaced or suspended; it stays so\n", kind)
 	case "licence-version":
