@@ -109,6 +109,10 @@ func (x *example) read(n node, v Vocabulary) {
 		x.gone = true // the department has taken the item over, and no longer asks for it
 		return
 	}
+	if v.Published && x.holder != "" && item.Holder != x.holder {
+		x.gone = true // the rule's provider has withdrawn the item, and only another department lists that name
+		return
+	}
 	x.holder = item.Holder
 	for _, p := range o["views"].pairs() {
 		cf, ok := field(item, exchange.Field(p.key))

@@ -68,3 +68,23 @@ func TestPublishedTextOutlivesCatalogues(t *testing.T) {
 		t.Errorf("%d of %d prohibitions are left", len(left.Forbid), len(whole.Forbid))
 	}
 }
+
+// A department's rule for an item that it has withdrawn must not be judged by another's entry of the same name.
+func TestPublishedRuleIgnoresAnothersEntry(t *testing.T) {
+	t.Parallel()
+	src := readFile(t, "minzheng", "civil-marriage-record.yaml")
+	words, _ := demoVocabulary(t)
+	want, err := rule.ParseRule("r.yaml", src, words)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(words.Items, func(c exchange.CatalogueItem) bool { return c.Item == want.Item })
+	words.Items[i].Holder = "gongan"
+	if _, err := rule.ParseRule("r.yaml", src, words); err == nil {
+		t.Error("a new rule for another department's item was accepted")
+	}
+	words.Published = true
+	if got, err := rule.ParseRule("r.yaml", src, words); err != nil || !cmp.Equal(got, want) {
+		t.Errorf("published, it reads otherwise: %v\n%s", err, cmp.Diff(want, got))
+	}
+}
