@@ -170,6 +170,7 @@ func TestPrivacyFlowBack(t *testing.T) {
 	t.Run("own records", f.ownRecordTests)
 	t.Run("representatives", r.all)
 	t.Run("rolls and hits expire", m.expired)
+	t.Run("a removed member is named, and not awaited", r.removedRecipient)
 }
 
 func (f *flowBack) complete(t *testing.T) {

@@ -32,6 +32,8 @@ type representing struct {
 	firm exchange.Subject
 
 	birthday time.Time
+
+	restoreGongan func(*testing.T) // to the backup that restoredHolder has taken
 }
 
 func registerItems() map[policy.RelationshipKind]exchange.Item {

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/ledger"
 )
 
 // restoredHolder restores gongan while weijian is down. The backup lacks weijian's access to the elder's name, and the
@@ -23,13 +24,13 @@ import (
 func (r *representing) restoredHolder(t *testing.T) {
 	c := correcting{r.selfService, node.OwnCorrections(r.Nodes[demo.Renshe])}
 	elder := r.logIn(t, demo.Elder())
-	restore := r.m.backUp(t, demo.Gongan)
+	r.restoreGongan = r.m.backUp(t, demo.Gongan)
 	period := exchange.RecallForm{Item: demo.HouseholdRecord, From: r.Now(), Reason: "导出有误"}
 	access := r.askEldersName(t)
 	request := citizen.CorrectionForm{Access: r.fetch(t, elder, ownHousehold()).Access, Field: "name", Text: "有误"}
 	lost := got(c.portal.File(t.Context(), elder, request))(t)
 	r.Stop(t, demo.Weijian)
-	restore(t)
+	r.restoreGongan(t)
 
 	again := got(c.portal.File(t.Context(), elder, request))(t)
 	list := got(c.portal.List(t.Context(), elder))(t).Corrections
@@ -74,6 +75,45 @@ func (r *representing) restoredHolder(t *testing.T) {
 	if !missing.IsZero() {
 		t.Errorf("after its return, the node awaits %+v", missing)
 	}
+}
+
+// removedRecipient repeats the restore of restoredHolder, and then removes weijian. It comes last in its cluster.
+func (r *representing) removedRecipient(t *testing.T) {
+	r.Stop(t, demo.Weijian)
+	r.restoreGongan(t)
+	members := reorganisation{r.m.centre, r.signers(t, demo.Zhujian, "../authority").keys["authority"]}
+	members.order(t, members.standing(t, demo.Renshe, admin.StandingQuery{}),
+		ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Weijian), Action: ledger.Withdraw})
+
+	var missing exchange.Missing
+	wait.Until(t, "a search no longer waits for the removed member", func() bool {
+		found, err := r.Clients[demo.Gongan].Once().Find(t.Context(), exchange.LedgerQuery{Subject: demo.Elder().ID})
+		missing = found.Missing
+		return err == nil
+	})
+	weijian := []exchange.Dept{demo.Weijian}
+	if len(missing.Awaited) > 0 || !slices.Equal(missing.Removed, weijian) {
+		t.Errorf("the search names %+v", missing)
+	}
+	page := pageOf(t)(r.auditor(t, demo.Gongan).PostForm(r.Site(demo.Gongan).URL+"/console/ledger",
+		url.Values{"q": {demo.Elder().ID}}))
+	if alert := alertIn(page, "removed"); !strings.Contains(alert, weijianName) {
+		t.Errorf("the console's search warns %q", alert)
+	}
+	list := got(r.accesses.List(t.Context(), r.logIn(t, demo.Elder())))(t)
+	if list.Complete() || !slices.Equal(list.Unreturned, weijian) ||
+		!strings.Contains(list.UnreturnedNames[0].ZH, weijianName) {
+		t.Errorf("the elder's list names %v as %v", list.Unreturned, list.UnreturnedNames)
+	}
+}
+
+const weijianName = "卫健"
+
+// alertIn returns the text of the paragraph with an id.
+func alertIn(page, id string) string {
+	_, rest, _ := strings.Cut(page, `id="`+id+`"`)
+	alert, _, _ := strings.Cut(rest, "</p>")
+	return alert
 }
 
 func (r *representing) askEldersName(t *testing.T) exchange.Answer {
@@ -127,17 +167,16 @@ func (r *representing) searchesNameWeijian(t *testing.T) {
 		}
 	}
 
-	name := "卫健"
 	browser, site := r.auditor(t, demo.Gongan), r.Site(demo.Gongan).URL
 	for _, text := range []string{demo.Elder().ID, "JJ-RESTORED"} {
 		page := pageOf(t)(browser.PostForm(site+"/console/ledger", url.Values{"q": {text}}))
-		_, alert, _ := strings.Cut(page, `id="awaited"`)
-		if alert, _, _ = strings.Cut(alert, "</p>"); !strings.Contains(alert, name) {
+		if alert := alertIn(page, "awaited"); !strings.Contains(alert, weijianName) {
 			t.Errorf("the console's search for %s warns %q", text, alert)
 		}
 	}
 	resp, err := browser.Get(site + "/console/ledger/csv?case=JJ-RESTORED")
-	if page := pageOf(t)(resp, err); resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(page, name) {
+	page := pageOf(t)(resp, err)
+	if resp.StatusCode != http.StatusServiceUnavailable || !strings.Contains(page, weijianName) {
 		t.Errorf("the console's export: status %d: %s", resp.StatusCode, page)
 	}
 }

@@ -39,8 +39,8 @@ type AccessList struct {
 	UnreturnedNames []lang.Text     `json:"-"`
 }
 
-// Complete reports whether every member answered and none left out an access.
-func (l AccessList) Complete() bool { return len(l.Silent)+len(l.Omitting) == 0 }
+// Complete reports whether every member answered, and none left out an access or may have lost one in a restore.
+func (l AccessList) Complete() bool { return len(l.Silent)+len(l.Omitting)+len(l.Unreturned) == 0 }
 
 // An Access is one request about the person. The fields after Erased are empty if no party gave its detail.
 type Access struct {

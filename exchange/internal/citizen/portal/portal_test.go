@@ -269,6 +269,20 @@ func TestListNamesFormerMembers(t *testing.T) {
 	}
 }
 
+func TestListNamesMembersThatLeftBeforeARecovery(t *testing.T) {
+	f := newFixture(t)
+	f.list = func() citizen.AccessList {
+		return citizen.AccessList{Unreturned: []exchange.Dept{"weijian"}, UnreturnedNames: []lang.Text{{ZH: "卫健委"}}}
+	}
+	token := f.login("A")
+	page := f.send(token, "GET /accesses", "")
+	f.expect(page, http.StatusOK, "缺少详情：卫健委")
+	if strings.Contains(page.Body.String(), "没有发现遗漏") {
+		t.Error("the page claims that nothing is missing")
+	}
+	f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusOK, `"complete":false`, `"unreturned":["weijian"]`)
+}
+
 func TestIncompleteList(t *testing.T) {
 	f := newFixture(t)
 	token := f.login("A")
