@@ -173,6 +173,9 @@ func (r *representing) searchesNameWeijian(t *testing.T) {
 		if alert := alertIn(page, "awaited"); !strings.Contains(alert, weijianName) {
 			t.Errorf("the console's search for %s warns %q", text, alert)
 		}
+		if strings.Contains(page, "没有名为") {
+			t.Errorf("the console says that there is no %s", text)
+		}
 	}
 	resp, err := browser.Get(site + "/console/ledger/csv?case=JJ-RESTORED")
 	page := pageOf(t)(resp, err)

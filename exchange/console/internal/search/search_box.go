@@ -73,12 +73,26 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 		v := newSearchView(r, f, d)
 		v.Text = text
 		v.Missing = counts.Missing
+		if !v.Missing.IsZero() && isUnknownName(why) {
+			why = web.Invalid("q", "search.unrecovered", text)
+		}
 		return r.Render("ledger", v, why)
 	}
 	return refuseSearch(r, f, d, text, why)
 }
 
 func refused(err error) bool { return errors.As(err, new(webui.Refusal)) }
+
+const unknownName = "search.unknown"
+
+func isUnknownName(err error) bool {
+	refusal, ok := errors.AsType[webui.Refusal](err)
+	if !ok {
+		return false
+	}
+	_, _, key, _ := refusal.Refusal()
+	return key == unknownName
+}
 
 var (
 	entryNumber    = regexp.MustCompile(`^#\s*0*(\d{1,15})$`)
@@ -166,7 +180,7 @@ func (c *pages) interpret(r *web.Request, text string, f view.Filter, d view.Dir
 	case likeIdentifier.MatchString(strings.ToUpper(strings.Join(strings.Fields(width.Fold.String(text)), ""))):
 		return web.Invalid("q", "person.bad")
 	}
-	return web.Invalid("q", "search.unknown", text)
+	return web.Invalid("q", unknownName, text)
 }
 
 // resolveOperator replaces an operator's name in f with their ID, unless the ledger knows it as somebody's ID.
