@@ -24,9 +24,13 @@ func (s *simulation) fileCorrection(st step) {
 	n := s.turn(st)
 	st = s.aboutRegister(st, n)
 	if n%4 == 1 {
-		st.person = oneOf(s.rand, filter(people(), func(p person) bool {
+		absent := oneOf(s.rand, filter(people(), func(p person) bool {
 			return len(s.valuesOf(record{st.item, p}, "valid")) == 0
 		})...)
+		if absent == st.other { // who must stay a stranger
+			st.other = st.person
+		}
+		st.person = absent
 	}
 	if s.disputed[st.record()] { // a restore may bring back a request that a rollback has lost
 		panic(nothingToDo{})
