@@ -118,6 +118,20 @@ func (p *Party) EntryAt(index uint64) (ledger.Leaf, ledger.Entry, error) {
 	return ledger.DecodeLeaf(raw)
 }
 
+// EachOwnEntry calls fn for each committed entry of this department from a ledger index on, unless it is archived.
+func (p *Party) EachOwnEntry(ctx context.Context, from uint64, fn func(ledger.Leaf, ledger.Entry) error) error {
+	for index := from; index < p.Ledger.Verified() && ctx.Err() == nil; index++ {
+		leaf, e, err := p.EntryAt(index)
+		if err == nil && e.Author == p.Self && leaf.Result == ledger.Committed {
+			err = fn(leaf, e)
+		}
+		if err != nil && !errors.Is(err, ledger.ErrArchived) {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
 // Access returns an access as the ledger has it.
 func (p *Party) Access(holder exchange.Dept, id ledger.ID) (leaf ledger.Leaf, entry ledger.Entry, err error) {
 	index, ok, err := p.Ledger.Lookup(holder, id)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/subtle"
 	"encoding/binary"
-	"errors"
 	"strings"
 
 	"xinqiao/crypto/gm"
@@ -73,22 +72,14 @@ func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecyc
 	if _, restore.AllMarked, err = t.table.Get([]byte(markingKey)); err != nil {
 		return err
 	}
-	for index := restore.Entries; index < p.Ledger.Verified() && ctx.Err() == nil; index++ {
-		leaf, e, err := p.EntryAt(index)
-		if err != nil && !errors.Is(err, ledger.ErrArchived) {
-			return err
-		}
-		if e.Author != p.Self || e.Statement == nil || e.Statement.Type != traceType ||
-			leaf.Result != ledger.Committed {
-			continue
+	return p.EachOwnEntry(ctx, restore.Entries, func(_ ledger.Leaf, e ledger.Entry) error {
+		if e.Statement == nil || e.Statement.Type != traceType {
+			return nil
 		}
 		raw, err := t.mask(e.ID, e.Statement.Commitment)
-		if err != nil {
-			return err
-		}
-		if m := decodeMark(raw); m.Topic != "" {
+		if m := decodeMark(raw); err == nil && m.Topic != "" {
 			restore.Marks = append(restore.Marks, m)
 		}
-	}
-	return ctx.Err()
+		return err
+	})
 }

@@ -2,7 +2,6 @@ package publish
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,19 +55,12 @@ func (w withdrawals) hold(ctx context.Context, restore lifecycle.Restore) (holds
 	return holds, nil
 }
 
-func (w withdrawals) changedSince(ctx context.Context, size uint64) (bool, error) {
-	p := w.broker.Party()
-	for index := size; index < p.Ledger.Verified() && ctx.Err() == nil; index++ {
-		leaf, e, err := p.EntryAt(index)
-		if err != nil && !errors.Is(err, ledger.ErrArchived) {
-			return false, err
-		}
-		isCatalogue := e.Fact != nil && e.Fact.Type == ledger.FactCatalogue
-		if isCatalogue && e.Author == p.Self && leaf.Result == ledger.Committed {
-			return true, nil
-		}
-	}
-	return false, ctx.Err()
+func (w withdrawals) changedSince(ctx context.Context, size uint64) (changed bool, err error) {
+	err = w.broker.Party().EachOwnEntry(ctx, size, func(_ ledger.Leaf, e ledger.Entry) error {
+		changed = changed || e.Fact != nil && e.Fact.Type == ledger.FactCatalogue
+		return nil
+	})
+	return changed, err
 }
 
 // refuse fails if one of the items that are about to be added is on hold.
