@@ -47,6 +47,11 @@ func requesterOwners(b *Broker) []lifecycle.Owner {
 			EN: "A retry of a newer request counts as a new request. If its legal basis has no reads left, it " +
 				"fails with XQ-REQ-LOST.",
 			ZH: "较新请求的重试视为新的请求。其授权依据的查询次数已用完的，返回 XQ-REQ-LOST。"},
+		Repeat: lang.Text{
+			EN: "Have the client systems request again only what they still need. Do not let them retry a newer " +
+				"request whose response was erased or disposed of: it would be a new, recorded access.",
+			ZH: "请业务系统只重新请求仍然需要的数据。响应已删除或已处置的较新请求不要重试，" +
+				"否则会构成一次新的访问并记入台账。"},
 		Expire:         b.expiry.expireKeys,
 		Every:          forgetEvery,
 		ExpiresOffline: true,

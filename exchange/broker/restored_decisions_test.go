@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
+	"xinqiao/policy"
 )
 
 // A backup is a copy of the requester's records, with the marks made since.
@@ -114,6 +115,8 @@ func TestARestoreUndoesNoDecision(t *testing.T) {
 		"a consent that was withdrawn before its registration": earlyWithdrawalAfterRestore,
 		"a retry before the deletion sends nothing":            retryBeforeDeletion,
 		"a retry waits for the holder's notes":                 retryBeforeNotes,
+		"a retried registration revives nothing":               registrationsAfterRestore,
+		"a retry does not queue a cancelled request":           newerCancellation,
 		"a holder cannot make a disposal up":                   forgedDisposal,
 		"notices and their deferrals":                          deferralsAfterRestore,
 		"without marks an officer decides":                     unmarkedDeferrals,
@@ -359,6 +362,40 @@ func refusalsAfterRestore(t *testing.T, w *world) {
 	if until := must[time.Time](t)(requester.Refuse(ctx, "counter", earlier)); !refused(earlier).Equal(until) ||
 		!refused(later).IsZero() {
 		t.Error("a restored decision overrides a newer one")
+	}
+}
+
+func registrationsAfterRestore(t *testing.T, w *world) {
+	b, form := w.backUp(), w.form(5)
+	ids := map[string]string{}
+	for _, key := range []string{"withdrawn", "narrowed", "untouched"} {
+		ids[key] = must[exchange.AuthorityInfo](t)(w.register(key, form)).ID
+	}
+	requester := w.sites[asker].broker
+	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["withdrawn"], atWindow, "moved"))
+	w.narrow(ids["narrowed"], oneField())
+	b.putBack()
+	for key, want := range map[string]policy.AuthorityState{"withdrawn": policy.StateWithdrawn,
+		"narrowed": policy.StateInvalid, "untouched": policy.StateActive} {
+		info := must[exchange.AuthorityInfo](t)(w.register(key, form))
+		if info.State != string(want) || (info.ID == ids[key]) == (key == "untouched") {
+			t.Errorf("a retry of the %s consent %s: %+v", key, ids[key], info)
+		}
+	}
+	if info := must[exchange.AuthorityInfo](t)(w.register("new", form)); info.State != string(policy.StateActive) {
+		t.Errorf("a new consent: %+v", info)
+	}
+}
+
+func newerCancellation(t *testing.T, w *world) {
+	q := question(w.consent(5))
+	b := w.backUp()
+	w.sites[holder].source.fail = errDisk
+	w.ok(w.sites[asker].broker.Cancel(t.Context(), "counter", w.askLater(q)))
+	requester, _ := b.putBack()
+	w.sites[holder].source.fail = nil
+	if a, err := requester.AskLater(t.Context(), "counter", "later", q); !exchange.Is(err, exchange.NotFound) {
+		t.Errorf("a retry of the cancelled request: %+v, %v", a.Outcome, err)
 	}
 }
 

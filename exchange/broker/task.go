@@ -246,14 +246,26 @@ func (b *Broker) cancel(id ledger.ID) (cancelled bool, err error) {
 	if err != nil || t.Question == nil {
 		return false, err
 	}
+	return true, b.keepTask(id, t.cancelled())
+}
+
+func (t task) cancelled() task {
 	t.Question = nil
 	t.Failed = &failed{exchange.NotFound, exchange.CodeNotFound, "the request was cancelled"}
-	return true, b.keepTask(id, t)
+	return t
 }
 
 func (b *Broker) repeatCancellations(_ context.Context, restore lifecycle.Restore) ([]string, error) {
 	return nil, restore.Replay(cancelTopic, func(m lifecycle.Mark) error {
-		_, err := b.cancel(m.ID)
+		_, known, err := b.tables.tasks.Get(m.ID[:])
+		if err != nil {
+			return err
+		}
+		if !known { // it is newer than the backup, and a retry must not queue it again
+			expires := records.Timer{At: b.cfg.Clock().Add(party.KeyLife), Key: m.ID[:]}
+			return b.tables.tasks.Put(m.ID[:], task{}.cancelled(), b.expiry.tasks.Set(expires))
+		}
+		_, err = b.cancel(m.ID)
 		return err
 	})
 }

@@ -77,6 +77,15 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			Msg: "the idempotency key was used for another registration", Hint: "use a new key for each registration"}
 	}
 	if !known {
+		tag, err := m.newRetryTag(name, digest)
+		if err != nil {
+			return exchange.AuthorityInfo{}, err
+		}
+		if decided, err := m.decidedSince(ctx, tag); err != nil {
+			return exchange.AuthorityInfo{}, err
+		} else if decided != "" {
+			return m.Status(ctx, decided)
+		}
 		if opensNewWork(form) {
 			if err := m.checkNotMoved(ctx, op, c); err != nil {
 				return exchange.AuthorityInfo{}, err
@@ -103,6 +112,9 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 			return exchange.AuthorityInfo{}, err
 		}
 		r.Form = digest
+		if r.Entry, err = tag.putInto(r.Entry); err != nil {
+			return exchange.AuthorityInfo{}, err
+		}
 		if err := m.saveRegistered(ctx, name[:], c, r); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}

@@ -29,12 +29,12 @@ func (m *Manager) markRefusals(ctx context.Context, keys [][]byte, until int64) 
 	return nil
 }
 
-func (m *Manager) reconcile(_ context.Context, restore lifecycle.Restore) ([]string, error) {
+func (m *Manager) reconcile(ctx context.Context, restore lifecycle.Restore) ([]string, error) {
 	errRefusals := restore.Replay(refusalTopic, func(mark lifecycle.Mark) error {
 		return m.refusals.Put(markedKey(mark.ID[:]), refusal{Until: mark.Value})
 	})
 	errWithdrawals := restore.Replay(takenBackTopic, func(mark lifecycle.Mark) error {
 		return m.withdrawals.Put(takenBackKey(mark.ID.String()), withdrawal{Reason: signedReason})
 	})
-	return nil, errors.Join(errRefusals, errWithdrawals)
+	return nil, errors.Join(errRefusals, errWithdrawals, m.recoverRegistrations(ctx, restore.Entries))
 }

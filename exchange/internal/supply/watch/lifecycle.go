@@ -18,9 +18,11 @@ func (s *Service) Owner() lifecycle.Owner {
 				"again. Newer ones are lost.",
 			ZH: "启用 watch-checks 功能后，节点逐一向对方部门核对，已取消的会再次结束。较新的丢失。"},
 		Repeat: lang.Text{
-			EN: "Have the client systems create the newer ones again.",
-			ZH: "请业务系统重新创建较新的订阅。"},
-		Reconcile: func(context.Context, lifecycle.Restore) ([]string, error) { return nil, s.MarkRestored() },
+			EN: "Have the client systems create the newer ones again. If this department is the holder, ask the " +
+				"requesters to do so: their nodes still show those watches as active.",
+			ZH: "请业务系统重新创建较新的订阅。本部门是提供部门的，请通知需求部门重新创建：" +
+				"其节点仍显示这些订阅有效。"},
+		Reconcile: s.reconcile,
 		Expire:    s.requestSweep,
 		Every:     sweepEvery,
 	}

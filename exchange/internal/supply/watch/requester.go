@@ -126,6 +126,10 @@ func (s *Service) loadOrSign(ctx context.Context, id ledger.ID, system string, q
 		return own{}, err
 	}
 	w, known, err := s.own.Get([]byte(ownKey(id)))
+	if err == nil && known && w.System == "" { // see cancelAgain
+		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "watch.Create",
+			Msg: "the watch with this idempotency key was cancelled", Hint: "use a new key for a new watch"}
+	}
 	if err == nil && known && w.Question != question {
 		err = &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "watch.Create",
 			Msg: "the idempotency key was used for another watch", Hint: "use a new key for each watch"}
@@ -297,7 +301,7 @@ func (s *Service) Cancel(ctx context.Context, system, id string) (exchange.Watch
 	if err != nil {
 		return exchange.Watch{}, err
 	}
-	s.party.Trace(ctx)
+	s.markCancelled(ctx, w.ID)
 	brief, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	_ = s.sendCancellation(brief, ownKey(w.ID)) // Run retries

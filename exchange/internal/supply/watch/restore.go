@@ -2,13 +2,40 @@ package watch
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/ledger"
 )
 
-// No entry names a cancelled watch, so a restored node asks the other party whether each watch still exists.
+// The holder cannot see on the ledger that a watch was cancelled, so a restored node asks the other party whether each
+// watch still exists. The requester also marks its cancellations.
+const cancelTopic = "unwatch"
+
+// markCancelled only logs a failure, because a cancellation needs no quorum.
+func (s *Service) markCancelled(ctx context.Context, id ledger.ID) {
+	if err := s.party.Mark(ctx, lifecycle.Mark{Topic: cancelTopic, ID: id}); err != nil {
+		s.party.Log.Warn("failed to mark a cancelled watch on the ledger", "watch", id.String(), "err", err)
+		s.party.Trace(ctx)
+	}
+}
+
+func (s *Service) reconcile(_ context.Context, restore lifecycle.Restore) ([]string, error) {
+	return nil, errors.Join(restore.Replay(cancelTopic, s.cancelAgain), s.MarkRestored())
+}
+
+// cancelAgain ends a restored watch. For a lost one it stores a record without a system, which refuses a retry.
+func (s *Service) cancelAgain(mark lifecycle.Mark) error {
+	key := ownKey(mark.ID)
+	if _, known, err := s.own.Get([]byte(key)); err != nil {
+		return err
+	} else if known {
+		return s.end(key, exchange.WatchCancelled)
+	}
+	return s.putOwn(own{ID: mark.ID, State: exchange.WatchCancelled, Ended: s.party.Clock().UnixMilli()}, nil)
+}
 
 // MarkRestored has Run check every watch with its other party before it reports another change.
 func (s *Service) MarkRestored() error {

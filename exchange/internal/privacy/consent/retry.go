@@ -1,0 +1,98 @@
+package consent
+
+import (
+	"context"
+	"slices"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
+)
+
+// A restore loses the idempotency keys of newer registrations. A retry would then register a legal basis again, even
+// one that its subject has withdrawn since. So the ID of a registration's entry ends with a retryTag in place of its
+// random bytes, and a restored node reads the tags back from the ledger.
+
+// A retryTag is a keyed hash of a registration's idempotency key and form. It looks random to other members.
+type retryTag [8]byte
+
+const (
+	retryTagAt = len(ledger.ID{}) - len(retryTag{})
+	// recoverAtOnce is how many registrations share one transaction after a restore.
+	recoverAtOnce = 1000
+)
+
+func (m *Manager) newRetryTag(key, form gm.Digest) (retryTag, error) {
+	digest, err := m.party.Keys.LocalTag("registration entry", slices.Concat(key[:], form[:]))
+	tag := retryTag(digest[:])
+	tag[0] = tag[0]&0x3f | 0x80 // the variant bits of a UUID
+	return tag, err
+}
+
+// key is where the registration stands after a restore.
+func (t retryTag) key() []byte { return append([]byte("restored "), t[:]...) }
+
+// putInto returns an encoded entry whose ID ends with the tag. A registration may have no entry.
+func (t retryTag) putInto(encoded []byte) ([]byte, error) {
+	if len(encoded) == 0 {
+		return nil, nil
+	}
+	entry, err := ledger.DecodeEntry(encoded)
+	if err != nil {
+		return nil, err
+	}
+	copy(entry.ID[retryTagAt:], t[:])
+	return entry.Encode()
+}
+
+// recoverRegistrations stores, by their tags, this department's registrations from a ledger index on.
+func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
+	var changes []records.Change
+	err := m.party.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
+		f := e.Fact
+		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces != 0 ||
+			f.NotAfter <= m.party.Clock().Unix() {
+			return nil
+		}
+		stored, err := m.recoveredRegistration(e)
+		changes = append(changes, stored...)
+		if err == nil && len(changes) >= recoverAtOnce {
+			err = m.party.DB.Commit(changes...)
+			changes = nil
+		}
+		return err
+	})
+	if err != nil || len(changes) == 0 {
+		return err
+	}
+	return m.party.DB.Commit(changes...)
+}
+
+func (m *Manager) recoveredRegistration(e ledger.Entry) ([]records.Change, error) {
+	encoded, err := e.Encode()
+	if err != nil {
+		return nil, err
+	}
+	key := retryTag(e.ID[retryTagAt:]).key()
+	r := registered{Key: e.Fact.Key, Entry: encoded}
+	stored, err := m.registrations.Set(key, r)
+	return []records.Change{stored, m.keyTimers.Set(m.keyTimer(key, r))}, err
+}
+
+// decidedSince returns the legal basis of a registration that a restore has lost, if it has been withdrawn, rejected or
+// narrowed. Otherwise it returns "", and the retry may register it again.
+func (m *Manager) decidedSince(ctx context.Context, tag retryTag) (id string, err error) {
+	r, lost, err := m.registrations.Get(tag.key())
+	if err != nil || !lost {
+		return "", err
+	}
+	f, err := m.fact(ctx, r.Key)
+	if err != nil || f == nil {
+		return "", err
+	}
+	info, err := m.ledgerStatus(ctx, r.Key)
+	if err != nil || !ended(info) && len(f.Wider()) == 0 {
+		return "", err
+	}
+	return r.Key, nil
+}
