@@ -83,7 +83,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 		}
 		r.noteEnding(s.party.Clock())
 	} else {
-		failure = errors.Join(failure, s.releaseNoted(ctx, r))
+		failure = errors.Join(failure, s.releaseNoted(ctx, r), s.markClosed(ctx, r))
 	}
 	due := earlier(r.nextDeadline(), r.nextWarning(s.party.Clock()))
 	if failure != nil || find(r.Needs, func(n *need) bool { return n.Task != "" }) != nil {

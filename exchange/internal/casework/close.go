@@ -63,6 +63,7 @@ func (r *record) close() {
 	for i := range r.Needs {
 		r.Needs[i].Values = nil
 	}
+	r.pending.closed = true
 	r.emit(exchange.EventCaseClosed)
 }
 

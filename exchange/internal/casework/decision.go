@@ -10,7 +10,8 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 )
 
-// A decision is how a case ended. Only the lead's record has it: no message, history link or ledger entry does.
+// A decision is how a case ended. Only the lead's record has it: no message or history link does, and only
+// the lead can read its mark on the ledger.
 type decision struct {
 	Result   string            `cbor:"1,keyasint"`
 	Reason   string            `cbor:"2,keyasint,omitempty"`
@@ -36,6 +37,10 @@ func (s *Service) decide(ctx context.Context, r *record, c cases.Closing) error 
 	case !r.leads():
 		return conflict("report your decision in your step, and omit the result", "only the lead decides a case")
 	case r.Decision != nil && r.Decision.Result == c.Result && r.Decision.Reason == reason:
+		return nil
+	case r.Decision != nil && r.Decision.Result == c.Result && r.Decision.Operator == "": // from a mark
+		r.Decision.Reason = reason
+		r.Decision.Operator = c.Operator
 		return nil
 	case r.State == cases.Closed:
 		return conflict("a decision cannot be added or changed later", "the case is already closed")

@@ -23,6 +23,7 @@ const (
 	counterPrefix  = "c" // a counter, and the inverted id of one of its cases
 	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
 	planPrefix     = "x" // the id of a submitted extension's draft
+	unmarkedPrefix = "u" // the id of a closed case whose closing is not marked on the ledger yet
 	scanPrefix     = "s" // a keyed digest of the hash of a sheet's scan, and the id of a submitted case
 )
 
@@ -161,7 +162,8 @@ func (s *Service) delete(r *record) error {
 
 // deletion returns the changes that delete a case.
 func (s *Service) deletion(r *record) ([]records.Change, error) {
-	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:])}
+	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:]),
+		s.index.Unset(unmarkedKey(r.ID))}
 	if IsCounter(r.System) {
 		changes = append(changes, s.index.Unset(counterKey(r.System, r.ID[:])), s.index.Unset(witnessKey(r.ID)))
 	}

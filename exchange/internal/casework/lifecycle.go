@@ -14,14 +14,19 @@ func (s *Service) Owner() lifecycle.Owner {
 		Restore: lifecycle.Lost,
 		Name:    lang.Text{EN: "Cases and their steps", ZH: "办件及其办理步骤"},
 		After: lang.Text{
-			EN: "As in the backup, but a legal basis that has ended stays ended. Newer cases give status 404, and " +
-				"for 30 days that error mentions the time of the backup.",
-			ZH: "回到备份时的状态，但已终止的授权依据不会恢复。较新的办件返回 404，" +
-				"30 天内该错误会注明备份时间。"},
+			EN: "A case that was closed is closed again, with its result but without the reason. Others are as in " +
+				"the backup, but a legal basis that has ended stays ended. Newer cases give status 404, and for 30 " +
+				"days that error mentions the time of the backup.",
+			ZH: "已办结的办件会再次办结，结果不变，但理由丢失。" +
+				"其余办件回到备份时的状态，但已终止的授权依据不会恢复。" +
+				"较新的办件返回 404，30 天内该错误会注明备份时间。"},
 		Repeat: lang.Text{
-			EN: "Have the client systems submit the newer cases and changes again.",
-			ZH: "请业务系统重新提交较新的办件和变更。"},
-		Expire: s.Expire,
-		Every:  time.Hour,
+			EN: "Have the client systems repeat their changes and closings. For a newer case, the parties must sign " +
+				"a new sheet: do not send the old scan, because they may have withdrawn that consent.",
+			ZH: "请业务系统重做其变更和办结。较新的办件须由当事人重新签署：" +
+				"请勿提交原来的扫描件，因为当事人可能已经撤回同意。"},
+		Reconcile: s.repeatClosings,
+		Expire:    s.Expire,
+		Every:     time.Hour,
 	}
 }

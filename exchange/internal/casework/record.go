@@ -71,6 +71,7 @@ type pending struct {
 	events     []exchange.EventType
 	recipients []exchange.Dept // of new messages
 	linked     bool            // the history has grown
+	closed     bool            // the closing has to be marked
 }
 
 type person struct {

@@ -198,6 +198,9 @@ func (s *Service) commit(r *record, changes ...records.Change) error {
 		changes = append(changes,
 			s.unsent.Enqueue(unsentKey(r.ID, to), records.Stamp{At: s.party.Clock(), Label: string(to)}))
 	}
+	if r.pending.closed {
+		changes = append(changes, s.index.Set(unmarkedKey(r.ID), r.ID[:]))
+	}
 	if r.pending.linked {
 		if _, marked, err := s.unanchored.Get(r.ID[:]); err != nil {
 			return err

@@ -5,7 +5,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -47,6 +49,8 @@ func (c counter) restored(t *testing.T) {
 	due, _, err := c.DueNotices(ctx, exchange.Page{Limit: 1})
 	deferred := must(due, err)(t)[0].ID
 
+	rejected := must(c.SubmitCase(ctx, demo.SignOnPaper(c.alone(t, "ZJ-CASE-92", nil))))(t)
+
 	// The backup has a case that has sent nothing yet. Its system then loses its access.
 	kiosk, remove := c.addKiosk(t)
 	pending := demo.SignOnPaper(kiosk.alone(t, "ZJ-CASE-91", nil))
@@ -84,8 +88,13 @@ func (c counter) restored(t *testing.T) {
 	must(c.Dispose(ctx, disposal))(t)
 	must(c.DeferNotice(ctx, deferred, exchange.Deferral{Reason: exchange.Confidentiality, Until: c.Now().Add(time.Hour),
 		Supervisor: c.supervisor(t)}))(t)
+	rejection := cases.Closing{Operator: handler, Result: cases.Rejected, Reason: "income above the limit"}
+	rejected = must(c.DecideCase(ctx, rejected.ID, rejection))(t)
+	wantWatchRefused := c.cancelWatch(t)
 	c.Stop(t, demo.Shuiwu)
 	restore()
+	c.wantStillClosed(t, rejected, rejection)
+	wantWatchRefused()
 
 	wait.Until(t, "the disposed response is gone", func() bool {
 		_, err := c.Answer(ctx, marriage.ID)
@@ -115,6 +124,35 @@ func (c counter) restored(t *testing.T) {
 	wait.Until(t, "the restored node votes", func() bool {
 		return !replica.Rejoining(filepath.Join(c.Config(t, demo.Zhujian).Data, "raft"))
 	})
+}
+
+// wantStillClosed checks a case whose closing a restore has lost, and repeats the closing to bring its reason back.
+func (c counter) wantStillClosed(t *testing.T, before cases.Case, closing cases.Closing) {
+	got := must(c.Case(t.Context(), before.ID))(t)
+	if got.State != cases.Closed || !reflect.DeepEqual(got.Form, before.Form) || got.Decision == nil ||
+		*got.Decision != (cases.Decision{Result: closing.Result, At: before.Decision.At}) {
+		t.Errorf("the closed case is %s, with the decision %+v and the form %v", got.State, got.Decision, got.Form)
+	}
+	other := cases.Closing{Operator: handler, Result: cases.Withdrawn}
+	if _, err := c.DecideCase(t.Context(), before.ID, other); !exchange.Is(err, exchange.Conflict) {
+		t.Errorf("another decision: %v", err)
+	}
+	if got = must(c.DecideCase(t.Context(), before.ID, closing))(t); *got.Decision != *before.Decision {
+		t.Errorf("after repeating the closing: %+v", got.Decision)
+	}
+}
+
+// cancelWatch creates a watch and cancels it. Its result retries the creation.
+func (c counter) cancelWatch(t *testing.T) (wantRefused func()) {
+	q, _ := eventsWorld{Cluster: c.Cluster, t: t}.consent(c.Client, demo.Renshe, demo.InsuranceRecord, demo.Wife(),
+		"status", true, 5)
+	must(c.CancelWatch(t.Context(), must(c.CreateWatch(t.Context(), "cancelled-watch", q))(t).ID))(t)
+	return func() {
+		_, err := c.CreateWatch(t.Context(), "cancelled-watch", q)
+		if !exchange.Is(err, exchange.Conflict) || !strings.Contains(err.Error(), "cancelled") {
+			t.Errorf("a retry of the cancelled watch: %v", err)
+		}
+	}
 }
 
 func (c counter) supervisor(t *testing.T) exchange.Operator {
