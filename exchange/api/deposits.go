@@ -18,6 +18,13 @@ type Deposits interface {
 // DepositList is what a search for a person's deposits finds.
 type DepositList struct {
 	Deposits []exchange.Deposit `json:"deposits"`
+	// OnHold are the items of which a restore may have lost deposits, so that the list may be incomplete.
+	OnHold []exchange.Item `json:"onHold,omitempty"`
+}
+
+// restorableDeposits are Deposits that can tell what a restore may have lost.
+type restorableDeposits interface {
+	OnHold(ctx context.Context) ([]exchange.Item, error)
 }
 
 func depositRoutes() []route {
@@ -41,8 +48,14 @@ func (s *server) listDeposits(r call, in GivenSearch) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := s.cfg.Deposits.List(r.Context(), r.sys.Name, q)
-	return DepositList{Deposits: list}, err
+	var out DepositList
+	if restorable, ok := s.cfg.Deposits.(restorableDeposits); ok {
+		if out.OnHold, err = restorable.OnHold(r.Context()); err != nil {
+			return nil, err
+		}
+	}
+	out.Deposits, err = s.cfg.Deposits.List(r.Context(), r.sys.Name, q)
+	return out, err
 }
 
 func (s *server) withdrawDeposit(r call) (any, error) {

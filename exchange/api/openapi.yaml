@@ -2491,6 +2491,12 @@ paths:
                 required: [deposits]
                 properties:
                   deposits: {type: array, items: {$ref: '#/components/schemas/Deposit'}}
+                  onHold:
+                    type: array
+                    items: {type: string}
+                    description: >-
+                      The items of which a restore may have lost deposits. While there are any, a search that finds
+                      nothing gives status 503 instead of an empty list.
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/deposits/{id}:
     delete:

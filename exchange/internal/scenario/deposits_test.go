@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
@@ -253,7 +256,8 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	d := must(keeper.Deposit(ctx, "fourth-lease", depositsLease(t, keeper, demo.Wife(), depositsScan)))(t)
 	restore := backUp(t, c, demo.Renshe)
 	access := depositsReuse(t, housing).Receipt.Index
-	must(keeper.WithdrawDeposit(ctx, d.ID))(t)
+	withdrawn := must(keeper.WithdrawDeposit(ctx, d.ID))(t)
+	c.Skew.Add(int64(10 * time.Second))
 	recoverDetails := holdRecovery(t, c)
 	restore()
 	checkSearchAwaitsRecovery(t, keeper, access, recoverDetails)
@@ -262,6 +266,37 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	}
 	if a := depositsReuse(t, housing); a.Outcome != exchange.NoRecord {
 		t.Errorf("%+v", a)
+	}
+	search := exchange.GivenSearch{Subject: demo.Wife(), Channel: "window", Officer: "op-0417"}
+	if got := must(keeper.Deposits(ctx, search))(t)[0]; got.EndedAt.Sub(withdrawn.EndedAt).Abs() > 5*time.Second {
+		t.Errorf("withdrawn at %v, but after the restore at %v", withdrawn.EndedAt, got.EndedAt)
+	}
+
+	must(keeper.Deposit(ctx, "lost-lease", depositsLease(t, keeper, demo.Husband(), depositsScan)))(t)
+	restore()
+	depositsOnHold(t, c, d.Item)
+}
+
+// depositsOnHold searches while a restore has lost the husband's deposit, and then confirms the hold.
+func depositsOnHold(t *testing.T, c *nodetest.Cluster, item exchange.Item) {
+	search := func(who exchange.Subject) (int, string) {
+		form := api.GivenSearch{Subject: api.Subject(who), Channel: "window", Officer: "op-0417"}
+		status, body := c.Call(t, demo.Renshe, "POST", "/api/v1/deposits/search", "", must(json.Marshal(form))(t))
+		return status, string(body)
+	}
+	wait.Until(t, "the node has reconciled", func() bool {
+		status, _ := search(demo.Wife())
+		return status == http.StatusOK
+	})
+	if _, body := search(demo.Wife()); !strings.Contains(body, `"onHold":["`+string(item)+`"]`) {
+		t.Errorf("the remaining deposits: %s", body)
+	}
+	if status, body := search(demo.Husband()); status != http.StatusServiceUnavailable {
+		t.Errorf("a lost deposit: status %d: %s", status, body)
+	}
+	must(admin.ConfirmRestoreHold().Call(t.Context(), c.Admin(t, demo.Renshe), "item:"+string(item)))(t)
+	if status, body := search(demo.Husband()); status != http.StatusOK || strings.Contains(body, "onHold") {
+		t.Errorf("after the confirmation: status %d: %s", status, body)
 	}
 }
 

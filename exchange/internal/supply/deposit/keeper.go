@@ -26,6 +26,8 @@ type Config struct {
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns how long the proof of a consent outlasts a deposit that ended at a time.
 	KeptUntil func(profile.Profile, time.Time) time.Time
+	// CheckHold fails while a restore may have lost deposits of an item.
+	CheckHold func(exchange.Item) error
 	// AdmitGuardian refuses a blocked guardian, and puts any other's consent on both people's lists.
 	AdmitGuardian func(ctx context.Context, subject, guardian exchange.Subject) error
 }

@@ -11,7 +11,8 @@ import (
 )
 
 // List returns a person's deposits, newest first, with those that have ended and whose proof of consent is still kept.
-// It records the read before it returns anything.
+// It records the read before it returns anything. While an item is on hold it still returns what it has, so that the
+// person can withdraw it, but never an empty list.
 func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch) ([]exchange.Deposit, error) {
 	sought := map[string]string{"deposits": q.Channel, "evidence": strings.Join(q.Evidence, " ")}
 	if q.Channel == "window" {
@@ -20,7 +21,10 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 		}
 		sought = map[string]string{"deposits": q.Channel, exchange.LookedBy: string(q.Officer)}
 	}
-	list, err := k.OfPerson(ctx, q.Subject)
+	list, err := k.stored(ctx, q.Subject)
+	if err == nil && len(list) == 0 {
+		err = k.checkComplete(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -31,8 +35,39 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 	return list, nil
 }
 
-// OfPerson is List for a caller that has verified the person and audits the read.
+// OnHold returns the items of which a restore may have lost deposits.
+func (k *Keeper) OnHold(ctx context.Context) (items []exchange.Item, err error) {
+	listed, err := k.cfg.Party.Listed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	isProvenance := func(f exchange.CatalogueField) bool { return f.Name == exchange.DepositProvenance }
+	for _, l := range listed {
+		if l.Holder == k.cfg.Party.Self && slices.ContainsFunc(l.Fields, isProvenance) &&
+			k.cfg.CheckHold(l.Item) != nil {
+			items = append(items, l.Item)
+		}
+	}
+	return items, nil
+}
+
+func (k *Keeper) checkComplete(ctx context.Context) error {
+	items, err := k.OnHold(ctx)
+	if err != nil || len(items) == 0 {
+		return err
+	}
+	return k.cfg.CheckHold(items[0])
+}
+
+// OfPerson is List for a caller that has verified the person and audits the read. It fails while an item is on hold.
 func (k *Keeper) OfPerson(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
+	if err := k.checkComplete(ctx); err != nil {
+		return nil, err
+	}
+	return k.stored(ctx, who)
+}
+
+func (k *Keeper) stored(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
 	key, err := k.taggedKey(subjectKey, party.SubjectKey(who))
 	if err != nil {
 		return nil, err
@@ -66,6 +101,9 @@ func (k *Keeper) current(ctx context.Context, id ledger.ID) (out exchange.Deposi
 			return out, false, nil
 		}
 		if err == nil && l.State == exchange.LicenceRevoked { // as a licence, or since the backup that was restored
+			if d.Ended == 0 {
+				d.Ended = min(l.Since.Unix(), d.Until)
+			}
 			err = k.end(ctx, "node", id, d)
 			out = d.public(id, k.cfg.Party.Clock())
 		}

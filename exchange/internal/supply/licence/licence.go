@@ -61,7 +61,7 @@ func (r *Registry) reconcile(ctx context.Context, l *licence) (agreed bool, err 
 		return true, nil
 	}
 	l.State, l.Reason = said, ""
-	return false, nil
+	return false, r.adoptStatusTime(l)
 }
 
 func (l *licence) stateAt(now time.Time) (exchange.LicenceState, time.Time) {

@@ -2,6 +2,7 @@ package licence
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"xinqiao/exchange/internal/core/lifecycle"
@@ -26,7 +27,7 @@ func (r *Registry) Owner(itemHold, issuingHold string) lifecycle.Owner {
 			if unidentified {
 				holds = append(holds, issuingHold)
 			}
-			return holds, err
+			return holds, errors.Join(err, r.recoverStatusTimes(ctx, restore.Entries))
 		},
 		Expire:         r.Sweep,
 		Every:          time.Minute,

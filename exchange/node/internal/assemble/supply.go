@@ -3,10 +3,12 @@ package assemble
 import (
 	"context"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/deposit"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/internal/supply/manifest"
@@ -36,7 +38,10 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	}
 	licence.TrustSeals(b.Broker.Licences(), b.Host.ID.SealRoots)
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
-		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardian})
+		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardian,
+		CheckHold: func(item exchange.Item) error {
+			return b.Broker.Recovery().CheckHold(recovery.HoldItem + string(item))
+		}})
 	b.Service.OnCopy(deposits.NoteFetched)
 	rolls := broker.RollsOf(b.Broker)
 	matches := match.New(match.Config{Party: p, Index: b.Broker.Deliveries(), Exchange: b.Broker, Gate: rolls,
