@@ -81,12 +81,13 @@ func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	switch kind {
 	case "legal-basis":
-		cli.Printf(cmd, w,
-			"%s: it is unused, or all its accesses were erased; withdraw it and register it again\n", kind)
+		cli.Printf(cmd, w, "%s: no remaining access used its current version; withdraw it, "+
+			"and register again what it now covers\n", kind)
 	case "licence":
 		cli.Printf(cmd, w, "%s: issued after this copy, then revoked, replaced or suspended; it stays so\n", kind)
 	case "licence-version":
-		cli.Printf(cmd, w, "%s: its next version is lost; issue that under a new serial number\n", kind)
+		cli.Printf(cmd, w, "%s: its next version is lost; revoke that, and issue it under a new serial number "+
+			"only if it is still valid\n", kind)
 	case "licence-reason":
 		cli.Printf(cmd, w, "%s: the ledger's newer status applies, but its reason is lost\n", kind)
 	case "correction":
