@@ -60,6 +60,9 @@ func rollbacks(t *testing.T, n *network) {
 	revert = r.snapshot()
 	withdrawn := r.withdrawItem()
 	r.replaceToken()
+	systems := systemList{network: n, t: t, dept: demo.Minzheng}
+	systems.sign(exchange.OwnerAdmin, exchange.SecurityAdmin)
+	r.check(systems.publish())
 	r.check(os.WriteFile(r.cfg.Catalogue, catalogue, 0o600))
 	revert()
 	r.wantStillWithdrawn(withdrawn)
@@ -81,6 +84,10 @@ func rollbacks(t *testing.T, n *network) {
 	r.check(err)
 	n.Start(t, demo.Minzheng)
 	r.wantHolds(certificateHold, depositHold, crlHold)
+	signed := got(admin.SignedSystems().Call(soon(t), n.Admin(t, demo.Minzheng), admin.None{}))(t)
+	if signed.Version == 0 || len(signed.Unsigned) > 0 {
+		t.Errorf("the holds have taken a system off the signed list: %+v", signed)
+	}
 }
 
 func (r rollback) check(err error) {

@@ -92,6 +92,9 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 		out.Signed.Invalid = c.invalid.Error()
 	}
 	granted := map[string]rights{}
+	for _, s := range in.standing { // a hold takes nothing off the signed list
+		granted[s.Name] = c.limit(c.signed[s.Name])
+	}
 	for _, s := range in.Admitted {
 		wanted, err := l.rightsOf(s)
 		if err != nil {
