@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
 )
 
 // This file is the model. It imports only the standard library, so that it shares no mistake with the nodes.
@@ -61,6 +62,8 @@ type value struct {
 	state  string // "valid", "replaced", "excluded", "suspended" or "revoked"
 	stored int    // the step in which its holder stored it
 	lost   bool   // its holder has gone back to before that step
+
+	keepUntil time.Time // of a deposit
 }
 
 type operator struct {

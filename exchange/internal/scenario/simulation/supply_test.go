@@ -107,12 +107,15 @@ func (s *simulation) store(v *value, attempts int) {
 	} else {
 		scan := strings.NewReader("%PDF-1.4\n%" + v.text + "\n%%EOF\n")
 		file := must(system.SendFile(s.ctx, v.person.subject(), name, scan, scan.Size()))
+		if v.keepUntil.IsZero() {
+			v.keepUntil = s.Now().AddDate(1, 0, 0)
+		}
 		form := exchange.DepositForm{Item: name, Subject: v.person.subject(), Provenance: exchange.Submitted,
 			Fields:    append(fields, exchange.LicenceField{Field: "scan", Value: file}),
-			KeepUntil: s.Now().AddDate(1, 0, 0),
+			KeepUntil: v.keepUntil,
 			Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{hashOf(v.text)},
 				Officers: witnesses()}}
-		key := client.NewKey()
+		key := "deposit-" + v.text // the same after a restore, as the manual asks
 		for range attempts {
 			v.id = must(system.Deposit(s.ctx, key, form)).ID
 		}
