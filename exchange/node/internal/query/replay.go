@@ -17,7 +17,17 @@ const replayPage = 200
 // Replay judges a page of past decisions again: the department's own by the draft's rules,
 // those on its people's requests by the draft's restrictions. A draft that does not read,
 // or about which the judges disagree, is an error.
-func (l *Ledger) Replay(ctx context.Context, req admin.ReplayRequest) (page admin.Replayed, err error) {
+func (l *Ledger) Replay(ctx context.Context, req admin.ReplayRequest) (admin.Replayed, error) {
+	return l.replay(ctx, req, false)
+}
+
+// ReplayChecked is Replay for a draft whose changes have been checked. Like the rules in force, it may still have some
+// for items that were withdrawn.
+func (l *Ledger) ReplayChecked(ctx context.Context, req admin.ReplayRequest) (admin.Replayed, error) {
+	return l.replay(ctx, req, true)
+}
+
+func (l *Ledger) replay(ctx context.Context, req admin.ReplayRequest, checked bool) (page admin.Replayed, err error) {
 	if !l.cluster.Current() {
 		return page, cluster.NotCurrent("node.Replay")
 	}
@@ -28,6 +38,7 @@ func (l *Ledger) Replay(ctx context.Context, req admin.ReplayRequest) (page admi
 	if book.Words, err = l.broker.Words(ctx); err != nil {
 		return page, err
 	}
+	book.Words.Published = checked
 	if err := book.Parse(l.host.Config.Department, req.Rules, req.Restrictions); err != nil {
 		return page, err
 	}

@@ -163,7 +163,7 @@ func (e *Editor) Replay(ctx context.Context, c approval.Change, pages int) (r ap
 	r = approval.Replay{Days: days, More: true}
 	for n := 0; n < pages && r.More && err == nil; n++ {
 		var page admin.Replayed
-		page, err = e.Query.Replay(ctx, req)
+		page, err = e.Query.ReplayChecked(ctx, req)
 		req.Cursor, r.More, r.Decisions = page.Next, page.Next != "", r.Decisions+page.Decisions
 		for _, count := range page.Unjudged {
 			r.Skipped += count
