@@ -23,9 +23,10 @@ func (k *Keeper) Owner() lifecycle.Owner {
 			ZH: "已撤回的会再次删除。可能缺少较新留存材料的目录项会列为暂停项，" +
 				"其间当事人的留存材料清单均不视为完整。"},
 		Repeat: lang.Text{
-			EN: "Send the newer ones again with their original idempotency keys. Each then keeps its identifier, " +
-				"so that its withdrawal also reaches the cases that have reused it.",
-			ZH: "请用原来的幂等键重新提交较新的材料。这样其标识不变，撤回时对已复用该材料的办件同样生效。"},
+			EN: "Have the client systems send the newer ones again with their original idempotency keys. A new key " +
+				"makes a new deposit, whose withdrawal does not reach the cases that have reused the lost one.",
+			ZH: "请业务系统用原来的幂等键重新提交较新的材料。使用新的幂等键会产生新的留存材料，" +
+				"其撤回对已复用丢失材料的办件不生效。"},
 		Reconcile: func(ctx context.Context, _ lifecycle.Restore) ([]string, error) { return nil, k.Reconcile(ctx) },
 		Expire:    k.Sweep,
 		Every:     sweepEvery,
