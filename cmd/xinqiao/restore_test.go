@@ -111,7 +111,9 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	narrowedUnused := subsidy(t, c, 0)
 	p.backUpAndLosePortalCertificate()
 	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
-	used, narrowed, withdrawn, unused := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3), subsidy(t, c, 4)
+	used, narrowed, withdrawn := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3)
+	form, unused := noErr[*demo.Population](t)(demo.People()).Subsidy(4)
+	unused.Authority = info(renshe.Register(ctx, "unused", form)).ID
 	first := ask(used, exchange.Allowed)
 	narrow(narrowed)
 	ask(narrowed, exchange.Allowed)
@@ -179,7 +181,10 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 			t.Errorf("after its withdrawal it is %s", got)
 		}
 	}
-	ask(subsidy(t, c, 4), exchange.Allowed)
+	if retried := info(renshe.Register(ctx, "unused", form)); retried.ID != unused.Authority {
+		t.Errorf("its old idempotency key has registered the withdrawn consent again: %+v", retried)
+	}
+	ask(subsidy(t, c, 4), exchange.Allowed) // under a new key
 
 	// The provider gets the details back that the requester has just recovered from it.
 	if r, lost = p.restore(demo.Shuiwu); len(lost) > 0 || r.Losses.ResponsesServed != 6 {

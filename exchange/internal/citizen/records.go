@@ -114,6 +114,8 @@ type Step struct {
 type DepositList struct {
 	Deposits []Deposit       `json:"deposits"` // newest first
 	Silent   []exchange.Dept `json:"silent"`
+	// OnHold are the keepers that were restored from a backup, and may lack newer deposits.
+	OnHold []exchange.Dept `json:"onHold,omitempty"`
 }
 
 // A Deposit describes a deposited material. Its values stay with the keeper.

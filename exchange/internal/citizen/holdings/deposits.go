@@ -3,6 +3,7 @@ package holdings
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
@@ -16,12 +17,32 @@ func (s *Service) Deposits(ctx context.Context, who citizen.Login) (citizen.Depo
 		return citizen.DepositList{}, err
 	}
 	list := []citizen.Deposit{}
-	silent, err := collect(ctx, s.cfg.Network, who, opDeposits, func(keeper exchange.Dept, d citizen.Deposit) {
+	replies, err := s.cfg.Network.CallAll(ctx, who, opDeposits, nil)
+	silent := merge(replies, func(keeper exchange.Dept, d citizen.Deposit) {
 		d.Keeper, d.ItemTitle = keeper, g.Title(keeper, d.Item)
 		list = append(list, d)
 	})
 	slices.SortStableFunc(list, func(a, b citizen.Deposit) int { return b.DepositedAt.Compare(a.DepositedAt) })
-	return citizen.DepositList{Deposits: list, Silent: silent}, err
+	return citizen.DepositList{Deposits: list, Silent: silent, OnHold: s.keepersOnHold(ctx, replies)}, err
+}
+
+// keepersOnHold returns those of the members that have responded whose restore may have lost deposits.
+func (s *Service) keepersOnHold(ctx context.Context, replies []citizen.Reply) (keepers []exchange.Dept) {
+	for _, reply := range replies {
+		if reply.Err != nil {
+			continue
+		}
+		raw, err := s.cfg.Network.Send(ctx, reply.Department, opOnHold, nil)
+		if err == nil && string(raw) == "true" { // version 0.4.0 does not know the operation
+			keepers = append(keepers, reply.Department)
+		}
+	}
+	return keepers
+}
+
+func (s *Service) ownHolds(ctx context.Context, _ exchange.Dept, _ []byte) ([]byte, error) {
+	items, err := s.cfg.Deposits.OnHold(ctx)
+	return strconv.AppendBool(nil, len(items) > 0), err
 }
 
 func (s *Service) ownDeposits(ctx context.Context, who citizen.Login, _ string) (list []citizen.Deposit, err error) {

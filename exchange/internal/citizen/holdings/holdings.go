@@ -22,6 +22,7 @@ const (
 	opWithdraw = citizen.OpWithdraw // the request is the consent's id
 	opCases    = "cases"
 	opDeposits = "deposits"
+	opOnHold   = "deposits-on-hold" // is about no person
 )
 
 // Config is what a Service needs. Every field is required.
@@ -48,6 +49,7 @@ func New(cfg Config) *Service {
 		return cfg.Cases.OfPerson(ctx, who.Subject, citizen.MaxRecords)
 	})
 	handle(cfg.Network, opDeposits, s.ownDeposits)
+	cfg.Network.HandleMember(opOnHold, s.ownHolds)
 	return s
 }
 
@@ -77,6 +79,11 @@ func call[T any](ctx context.Context, n citizen.Network, dept exchange.Dept, who
 func collect[T any](ctx context.Context, n citizen.Network, who citizen.Login, op string,
 	add func(exchange.Dept, T)) ([]exchange.Dept, error) {
 	replies, err := n.CallAll(ctx, who, op, nil)
+	return merge(replies, add), err
+}
+
+// merge is collect for replies that have arrived.
+func merge[T any](replies []citizen.Reply, add func(exchange.Dept, T)) []exchange.Dept {
 	silent := []exchange.Dept{}
 	for _, reply := range replies {
 		var list []T
@@ -88,7 +95,7 @@ func collect[T any](ctx context.Context, n citizen.Network, who citizen.Login, o
 			add(reply.Department, v)
 		}
 	}
-	return silent, err
+	return silent
 }
 
 func notFound(what string) error {

@@ -21,7 +21,7 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 		}
 		sought = map[string]string{"deposits": q.Channel, exchange.LookedBy: string(q.Officer)}
 	}
-	list, err := k.stored(ctx, q.Subject)
+	list, err := k.OfPerson(ctx, q.Subject)
 	if err == nil && len(list) == 0 {
 		err = k.checkComplete(ctx)
 	}
@@ -59,15 +59,8 @@ func (k *Keeper) checkComplete(ctx context.Context) error {
 	return k.cfg.CheckHold(items[0])
 }
 
-// OfPerson is List for a caller that has verified the person and audits the read. It fails while an item is on hold.
+// OfPerson is List for a caller that has verified the person, audits the read, and asks OnHold itself.
 func (k *Keeper) OfPerson(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
-	if err := k.checkComplete(ctx); err != nil {
-		return nil, err
-	}
-	return k.stored(ctx, who)
-}
-
-func (k *Keeper) stored(ctx context.Context, who exchange.Subject) ([]exchange.Deposit, error) {
 	key, err := k.taggedKey(subjectKey, party.SubjectKey(who))
 	if err != nil {
 		return nil, err
