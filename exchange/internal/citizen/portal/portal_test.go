@@ -283,6 +283,17 @@ func TestListNamesMembersThatLeftBeforeARecovery(t *testing.T) {
 	f.expect(f.send(token, "GET /api/v1/accesses", ""), http.StatusOK, `"complete":false`, `"unreturned":["weijian"]`)
 }
 
+func (f *fixture) Deposits(context.Context, citizen.Login) (citizen.DepositList, error) {
+	return citizen.DepositList{OnHold: []exchange.Dept{"gongan"}}, nil
+}
+
+func TestDepositsNameARestoredKeeper(t *testing.T) {
+	f := newFixture(t)
+	token := f.login("A")
+	f.expect(f.send(token, "GET /deposits", ""), http.StatusOK, "可能没有列出：公安局")
+	f.expect(f.send(token, "GET /api/v1/deposits", ""), http.StatusOK, `"onHold":["gongan"]`)
+}
+
 func TestIncompleteList(t *testing.T) {
 	f := newFixture(t)
 	token := f.login("A")
