@@ -113,7 +113,7 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
 	used, narrowed, withdrawn := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3)
 	form, unused := noErr[*demo.Population](t)(demo.People()).Subsidy(4)
-	unused.Authority = info(renshe.Register(ctx, "unused", form)).ID
+	unused.Authority = info(renshe.Register(ctx, "unused-consent", form)).ID
 	first := ask(used, exchange.Allowed)
 	narrow(narrowed)
 	ask(narrowed, exchange.Allowed)
@@ -181,7 +181,7 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 			t.Errorf("after its withdrawal it is %s", got)
 		}
 	}
-	if retried := info(renshe.Register(ctx, "unused", form)); retried.ID != unused.Authority {
+	if retried := info(renshe.Register(ctx, "unused-consent", form)); retried.ID != unused.Authority {
 		t.Errorf("its old idempotency key has registered the withdrawn consent again: %+v", retried)
 	}
 	ask(subsidy(t, c, 4), exchange.Allowed) // under a new key
