@@ -369,6 +369,7 @@ func (s *simulation) setUp(paired string) {
 	}
 	check(s.site(requester).SignMatters(s.standing(requester), s.Now()))
 	must(call(s.town, requester, admin.PublishMatters, admin.None{}))
+	s.setUpConsents()
 	s.addStandby(paired)
 	for _, dept := range s.singleHosts() {
 		s.saveBackup(dept)

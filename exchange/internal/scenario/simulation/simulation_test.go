@@ -26,6 +26,7 @@ var (
 	stepsFlag   = flag.Int("simulation.steps", fixedSteps, "the number of steps")
 	replaysFlag = flag.Int("simulation.replays", 0, "the most replays that shorten a failure")
 	untilFlag   = flag.String("simulation.until", "", "stop at the first violation of this invariant")
+	onlyFlag    = flag.String("simulation.only", "", "draw only the actions whose names match this regular expression")
 	traceFlag   = flag.Bool("simulation.trace", false, "print every step")
 )
 
@@ -35,7 +36,7 @@ func TestSimulation(t *testing.T) {
 	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor; %d values seen, %d accesses, %d prohibited requests",
 		*seedFlag, len(steps), s.idle, s.excused, s.seen, len(s.accesses), s.prohibited)
 	if len(s.violations) == 0 {
-		if *seedFlag == fixedSeed && *stepsFlag == fixedSteps && !t.Failed() {
+		if *seedFlag == fixedSeed && *stepsFlag == fixedSteps && *onlyFlag == "" && !t.Failed() {
 			checkDriven(t, s.town)
 		}
 		return
@@ -51,6 +52,8 @@ func TestSimulation(t *testing.T) {
 type simulation struct {
 	model
 	*town
+	consentState
+	jointState
 
 	current      step
 	rand         *rand.Rand   // of the current step

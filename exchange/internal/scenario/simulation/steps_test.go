@@ -5,6 +5,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +21,7 @@ type action struct {
 
 func actions() []action {
 	type s = simulation
-	return append([]action{
+	return slices.Concat([]action{
 		{"request", 16, (*s).request, []string{"other person", "twice", "one officer"}},
 		{"reuse a basis", 10, (*s).reuseBasis, []string{"other person", "twice"}},
 		{"read a response", 6, (*s).readResponse, nil},
@@ -89,7 +90,7 @@ func actions() []action {
 		{"restart", 1, (*s).restart, nil},
 		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"repair", 3, (*s).repairAll, nil},
-	}, outageActions()...)
+	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), outageActions())
 }
 
 // outageActions may run while a member is down. Any other action first starts that member.
@@ -130,10 +131,14 @@ func drawOutage(r *rand.Rand) []action {
 
 // drawRound returns each action as often as its weight says, and an outage, in any order.
 func drawRound(r *rand.Rand) (round []action) {
-	for _, a := range actions() {
+	only := regexp.MustCompile(*onlyFlag)
+	for _, a := range filter(actions(), func(a action) bool { return only.MatchString(a.name) }) {
 		round = append(round, slices.Repeat([]action{a}, a.weight)...)
 	}
 	r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
+	if *onlyFlag != "" {
+		return round
+	}
 	return slices.Insert(round, r.IntN(len(round)), drawOutage(r)...)
 }
 

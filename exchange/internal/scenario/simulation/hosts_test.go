@@ -1,0 +1,5 @@
+//go:build long && !race
+
+package simulation
+
+func hostActions() []action { return nil }
