@@ -17,6 +17,8 @@ type Inquiry struct {
 	Given  bool
 	Text   string // ready to be sent, Chinese
 	TextEN string //
+	// Blocked says that Deputy is left out because of a block, and must not be asked.
+	Blocked bool
 }
 
 // Reply is what the person has said to an Inquiry.

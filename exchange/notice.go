@@ -35,6 +35,8 @@ type OwedNotice struct {
 	// Exchanges lists the accesses of a notice that covers several in one case. The texts then cover all of them, the
 	// other fields describe the first, and ID is the notice's own.
 	Exchanges []string
+	// Blocked says that the guardian, agent or relative is left out because of a block, and must not get the notice.
+	Blocked bool
 }
 
 // NoticeState says what has become of a notice. The zero NoticeState is none.

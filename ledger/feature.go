@@ -93,6 +93,8 @@ const (
 	FeatureSignedSystems Feature = "signed-systems"
 	// FeatureBystanders lets members follow the ledger in batches while no entry concerns them.
 	FeatureBystanders Feature = "bystanders"
+	// FeatureSubjectBlocks has a register confirm whoever acts on paper evidence for a subject with any block.
+	FeatureSubjectBlocks Feature = "subject-blocks"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -150,6 +152,7 @@ func gates() []gate {
 		{feature: FeatureCourtOrders},
 		{feature: FeatureSignedSystems, facts: []FactType{FactSignedSystems}},
 		{feature: FeatureBystanders},
+		{feature: FeatureSubjectBlocks},
 	}
 }
 

@@ -12,7 +12,7 @@ func (s *server) inquiries(r call) (any, error) {
 	page := InquiryPage{Inquiries: make([]Inquiry, len(list)), Next: next}
 	for i, q := range list {
 		page.Inquiries[i] = Inquiry{ID: q.ID, Covered: CoveredBy(q.Covered), Requester: q.Requester, Assurance: q.Assurance, Deputy: (*Subject)(q.Deputy),
-			AskBy: utc(q.AskBy), Given: q.Given, Text: q.Text, TextEN: q.TextEN}
+			AskBy: utc(q.AskBy), Given: q.Given, Text: q.Text, TextEN: q.TextEN, Blocked: q.Blocked}
 		page.Inquiries[i].NotAfter = utc(q.NotAfter)
 	}
 	return page, nil

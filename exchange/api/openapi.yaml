@@ -4450,6 +4450,11 @@ components:
         relative:
           description: 近亲属. The relative who requested a deceased subject's data. Notify them instead of the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
+        blocked:
+          type: boolean
+          description: >-
+            True if the guardian, agent or relative is left out because of a block. Do not send the notice to them, or
+            to contact details that they have given.
         holder: {$ref: '#/components/schemas/Dept'}
         requester: {$ref: '#/components/schemas/Dept'}
         unit: {$ref: '#/components/schemas/Unit'}
@@ -4712,6 +4717,7 @@ components:
             The person who consented for the subject according to the requester, or the relative for D. For a child,
             contact the guardian in this department's own records; otherwise contact the subject.
           allOf: [{$ref: '#/components/schemas/Subject'}]
+        blocked: {type: boolean, description: 'True if `deputy` is left out because of a block. Do not contact them.'}
         askBy: {type: string, format: date-time, description: 'The deadline for contacting the person.'}
         given: {type: boolean, description: 'True for a follow-up check: this department has already released data under the consent.'}
         text: {type: string, description: 'The Chinese text, ready to send.'}

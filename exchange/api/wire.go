@@ -253,6 +253,7 @@ type OwedNotice struct {
 	Guardian  *Subject             `json:"guardian,omitempty"`
 	Agent     *Subject             `json:"agent,omitempty"`
 	Relative  *Subject             `json:"relative,omitempty"`
+	Blocked   bool                 `json:"blocked,omitempty"`
 	Holder    exchange.Dept        `json:"holder"`
 	Requester exchange.Dept        `json:"requester"`
 	Unit      exchange.Unit        `json:"unit,omitempty"`
@@ -311,6 +312,7 @@ type Inquiry struct {
 	Requester exchange.Dept `json:"requester"`
 	Assurance string        `json:"assurance"`
 	Deputy    *Subject      `json:"deputy,omitempty"`
+	Blocked   bool          `json:"blocked,omitempty"`
 	AskBy     time.Time     `json:"askBy"`
 	Given     bool          `json:"given"`
 	Text      string        `json:"text"`

@@ -187,6 +187,7 @@ func New(cfg Config) *Broker {
 		Tables:  b.deliveries})
 	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery)
 	b.notices.CheckHold = b.recovery.CheckHold
+	b.notices.Unblocked = b.consents.Unblocked
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
 	b.earlierReads = &earlierReads{party: p}
 	registerOwners(b)

@@ -51,7 +51,7 @@ func (c *Client) Inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inq
 			return nil, "", unreadable(errors.New("the confirmation request has no id, subject or text"))
 		}
 		list = append(list, exchange.Inquiry{ID: q.ID, Covered: q.Noun(), Requester: q.Requester, Assurance: q.Assurance, Deputy: (*exchange.Subject)(q.Deputy),
-			AskBy: q.AskBy, Given: q.Given, Text: q.Text, TextEN: q.TextEN})
+			AskBy: q.AskBy, Given: q.Given, Text: q.Text, TextEN: q.TextEN, Blocked: q.Blocked})
 	}
 	return list, page.Next, nil
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
@@ -30,7 +31,7 @@ func blockOf(actor ...exchange.Subject) exchange.BlockForm {
 // wantBlocked asks a node that is no register about the demo's child.
 func (c *centre) wantBlocked(t *testing.T, actor exchange.Subject, want bool) {
 	t.Helper()
-	blocked := got(node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), actor))(t)
+	blocked := got(node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), actor, false))(t)
 	if blocked != want {
 		t.Errorf("blocked is %t", blocked)
 	}
@@ -38,7 +39,7 @@ func (c *centre) wantBlocked(t *testing.T, actor exchange.Subject, want bool) {
 
 func (c *centre) wantUnanswered(t *testing.T, register exchange.Dept) {
 	t.Helper()
-	_, err := node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), demo.Widow())
+	_, err := node.Blocks(c.Nodes[demo.Minzheng]).Blocked(t.Context(), demo.Child(), demo.Widow(), false)
 	if !exchange.Is(err, exchange.Unavailable) || !strings.Contains(exchange.AsError(err).Msg, string(register)) {
 		t.Errorf("without an answer of %s: %v", register, err)
 	}
@@ -66,6 +67,7 @@ func (c *centre) setBlockKey(t *testing.T, dept exchange.Dept) {
 func (r reorganisation) blocks(t *testing.T) {
 	register := r.Clients[demo.Shuiwu]
 	order := blockOf(demo.Wife(), passport("TEST12AB34"))
+	order.Subject = append(order.Subject, demo.Newborn()) // more links than one frame has room for
 	if _, err := register.Block(t.Context(), client.NewKey(), order); !exchange.Is(err, exchange.Invalid) {
 		t.Errorf("a member that is no register: %v", err)
 	}
@@ -116,10 +118,51 @@ func (r reorganisation) blocks(t *testing.T) {
 
 	r.restoreRegister(t, backup.Bytes())
 	r.wantBlocked(t, passport("TEST12AB34"), true)
-	if a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t); a.Outcome == exchange.Refused {
-		t.Errorf("after the lifting: %v", a.Reasons)
+	r.wantBlocked(t, demo.Wife(), false)
+	if a := got(r.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), q))(t); a.Outcome != exchange.Refused {
+		t.Error("paper is enough while the child has a block that is newer than the register's backup")
 	}
-	got(r.Clients[demo.Weijian].Block(t.Context(), client.NewKey(), blockOf(demo.Widow())))(t)
+	r.oldBlock(t)
+}
+
+// oldBlock has a register with a block of release 0.4.0, whose people a restore has lost.
+func (r reorganisation) oldBlock(t *testing.T) {
+	form := blockOf(demo.Husband())
+	form.Subject = []exchange.Subject{demo.Widow()}
+	register := r.Clients[demo.Weijian]
+	got(register.Block(t.Context(), client.NewKey(), blockOf(demo.Widow())))(t)
+	p := node.Party(r.Nodes[demo.Weijian])
+	key := func(name string) string {
+		tag := got(p.Keys.LocalTag("block", []byte(name)))(t)
+		return fmt.Sprintf("%x", tag[:len(ledger.ID{})])
+	}
+	id := key("an old block")
+	detail := map[int]any{1: got(p.Keys.LocalTag("form", canon.MustMarshal(form)))(t), 2: form.Reason,
+		3: form.Document, 4: form.Officer}
+	for name, content := range map[string][]byte{
+		"an old block":     got(p.Keys.SealLocal("block", []byte(id), canon.MustMarshal(detail)))(t),
+		"link\x001\x00all": []byte(id),
+		"link\x000\x00pair\x00" + demo.Widow().Key() + "\x00" + demo.Husband().Key(): []byte(id),
+	} {
+		change := ledger.FactChange{Type: ledger.FactBlock, Key: key(name), Action: ledger.Set, Content: content,
+			Commitment: gm.Digest{1}}
+		check(t, p.Append(t.Context(), "test", got(p.FactEntry(change))(t)))
+	}
+	onPaper := func(subject exchange.Subject) (bool, error) {
+		return node.Blocks(r.Nodes[demo.Minzheng]).Blocked(t.Context(), subject, passport("TEST56CD78"), true)
+	}
+	if _, err := onPaper(demo.Widow()); !exchange.Is(err, exchange.Unavailable) {
+		t.Errorf("paper for somebody whom the block may protect: %v", err)
+	}
+	if found := r.findings(t, demo.Weijian, node.ReasonBlockSubject); found == "" {
+		t.Error("doctor does not report a block without its subject")
+	}
+	if again := got(register.Block(t.Context(), client.NewKey(), form))(t); again.ID != id {
+		t.Errorf("entering it again has made another block: %+v", again)
+	}
+	if !got(onPaper(demo.Widow()))(t) || got(onPaper(demo.Elder()))(t) {
+		t.Error("the repaired block does not protect its subject alone")
+	}
 }
 
 func (c *centre) malformedBlocks(t *testing.T) {

@@ -166,6 +166,7 @@ func (r *representing) all(t *testing.T) {
 	t.Run("an adult's guardian consents until the register changes", r.guardian)
 	t.Run("a former legal representative", r.formerRepresentative)
 	t.Run("a block at any register stops a confirmed parent", r.blockedParent)
+	t.Run("paper for a subject with a block needs the register", r.protectedWard)
 	t.Run("a holder is restored while a recipient is down", r.restoredHolder)
 	t.Run("a parent's right ends on the 18th birthday", r.comesOfAge)
 }
@@ -330,9 +331,10 @@ func (r *representing) blockedParent(t *testing.T) {
 	forChild := got(r.actFor(t, demo.Husband(), demo.Child()))(t)
 	paper := strings.Repeat("c8", 32)
 	onPaper := got(r.consentFor(t, demo.Child(), demo.Husband(), paper))(t)
-	got(r.Clients[demo.Minzheng].Block(t.Context(), client.NewKey(), exchange.BlockForm{Officer: "op-0417", Document: paper,
-		Subject: []exchange.Subject{demo.Child()}, Actor: []exchange.Subject{demo.Husband()},
-		Reason: exchange.BlockProtectionOrder}))(t)
+	disguised := got(r.consentFor(t, demo.Child(), passport("TEST12AB34"), paper))(t)
+	r.wantReasons(t, onPaper)
+	r.wantReasons(t, disguised)
+	r.block(t, demo.Child(), demo.Husband())
 	_, err := r.records.Fetch(t.Context(), forChild, ownHousehold(), citizen.Credentials{})
 	wantRefusal(t, "a record in his open session", err, exchange.DenyRelationship)
 	_, err = r.accesses.List(t.Context(), forChild)
@@ -340,7 +342,63 @@ func (r *representing) blockedParent(t *testing.T) {
 	_, err = r.actFor(t, demo.Husband(), demo.Child())
 	wantRefusal(t, "a new session", err, exchange.DenyRelationship)
 	r.wantReasons(t, onPaper, exchange.DenyRelationship)
+	r.wantReasons(t, disguised, exchange.DenyRelationship)
+	_, err = r.consentFor(t, demo.Child(), passport("TEST12AB34"), paper)
+	wantRefusal(t, "new paper under his passport", err, exchange.DenyRelationship)
 	got(r.actFor(t, demo.Wife(), demo.Child()))(t)
+	r.wantAddressees(t)
+}
+
+func (r *representing) block(t *testing.T, subject, actor exchange.Subject) exchange.Block {
+	form := blockOf(actor)
+	form.Subject = []exchange.Subject{subject}
+	return got(r.Clients[demo.Minzheng].Block(t.Context(), client.NewKey(), form))(t)
+}
+
+// wantAddressees requires that the mother keeps her notice about the child, and that the father has lost both of his.
+func (r *representing) wantAddressees(t *testing.T) {
+	housing := r.Clients[demo.Zhujian]
+	var addressed, withheld []exchange.OwedNotice
+	for page := (exchange.Page{Limit: 200}); ; {
+		list, next, err := housing.DueNotices(t.Context(), page)
+		for _, n := range got(list, err)(t) {
+			if n.Blocked {
+				withheld = append(withheld, n)
+			}
+			if n.Subject == demo.Child() && n.Guardian != nil {
+				addressed = append(addressed, n)
+			}
+		}
+		page.Cursor = next
+		if next == "" {
+			break
+		}
+	}
+	if len(addressed) != 1 || *addressed[0].Guardian != demo.Wife() || len(withheld) != 2 {
+		t.Fatalf("addressed: %+v\nwithheld: %+v", addressed, withheld)
+	}
+	sent := got(housing.DeliverNotice(t.Context(), withheld[0].ID, exchange.Delivery{Channel: "sms", At: r.Now()}))(t)
+	if sent.Guardian != nil || !sent.Blocked {
+		t.Errorf("the response to a delivery: %+v", sent)
+	}
+}
+
+// protectedWard has a block against one of a ward's two guardians.
+func (r *representing) protectedWard(t *testing.T) {
+	paper := strings.Repeat("c9", 32)
+	r.block(t, demo.Widow(), demo.Husband())
+	r.wantReasons(t, got(r.consentFor(t, demo.Widow(), demo.Elder(), paper))(t))
+	_, err := r.consentFor(t, demo.Widow(), passport("TEST12AB34"), paper)
+	wantRefusal(t, "paper that no register confirms", err, exchange.DenyRelationship)
+	r.wantReasons(t, got(r.consentFor(t, demo.Elder(), passport("TEST12AB34"), paper))(t))
+
+	consent, _ := got(demo.People())(t).HousingAbout(0, 701)
+	consent.Subject = demo.Child()
+	consent.NotAfter = r.Now().Add(time.Hour).Truncate(time.Second)
+	_, err = r.Clients[demo.Zhujian].RegisterDeceased(t.Context(), client.NewKey(), exchange.DeceasedForm{
+		Covered: consent.Covered, Kinship: "parent", Interest: "inheritance", Evidence: []string{paper},
+		Officers: consent.Officers, Relative: exchange.Deputy{Subject: passport("TEST12AB34"), Evidence: []string{paper}}})
+	wantRefusal(t, "a claim that the child has died", err, exchange.DenyRelationship)
 }
 
 func (r *representing) comesOfAge(t *testing.T) {

@@ -26,6 +26,7 @@ const (
 const (
 	ReasonRegisterDown = maintain.ReasonRegisterDown
 	ReasonBlockKey     = maintain.ReasonBlockKey
+	ReasonBlockSubject = maintain.ReasonBlockSubject
 )
 
 // DraftInheritance writes the drafts that successions call for at a department, and returns their paths. s must have

@@ -37,12 +37,12 @@ func aboutPerson(pointer string, err error) error {
 	return &e
 }
 
-// confirmSigner asks the registers about a guardian or representative who signed without paper evidence. The stored
-// draft keeps the confirmation, so that a dry run or a corrected application records no second request.
+// confirmSigner asks the registers about a guardian or representative for whom paper evidence is missing or not
+// enough. The stored draft keeps the confirmation, so that a dry run or a corrected application records no second one.
 func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.SignedSheet, clerk exchange.Operator,
 	c exchange.Covered) error {
 	claimed := cmp.Or(signed.Guardian, signed.Representative)
-	if claimed == nil || len(claimed.Evidence) > 0 || claimed.Relationship != nil {
+	if claimed == nil || claimed.Mandate != nil || claimed.Relationship != nil {
 		return nil
 	}
 	d := *claimed

@@ -180,6 +180,11 @@ var adviceByReason = map[node.Reason]Advice{
 		"without the keyring that made these blocks, nobody can act for another at any department",
 		"put that keyring back (a successor sets it under predecessors), or have the sharing authority add " +
 			"this value to lost_block_keys; see xinqiao manual privacy/blocks"},
+	node.ReasonBlockSubject: {"有一条禁止记录缺少被保护人的信息，各部门均无法凭纸质证明受理代办",
+		"用 xinqiao block list 找出不显示人员的有效记录，根据文书重新登记：xinqiao manual privacy/blocks",
+		"it is not known whom one of this register's blocks protects, so no department accepts paper evidence alone",
+		"find the blocks in force without people in xinqiao block list, and enter them again from the rulings; " +
+			"see xinqiao manual privacy/blocks"},
 	node.ReasonSignersReplaced: {"该成员的业务负责人和安全管理员均已更换",
 		"电话向该部门核实：xinqiao manual runbooks/XinqiaoSignersReplaced",
 		"both the owner and the security administrator of this member were replaced",

@@ -19,14 +19,21 @@ type checkRequest struct {
 	Register exchange.Dept    `cbor:"1,keyasint"`
 	Subject  exchange.Subject `cbor:"2,keyasint"`
 	Actor    exchange.Subject `cbor:"3,keyasint"`
+	OnPaper  bool             `cbor:"4,keyasint,omitempty"` // any block of the subject counts
 }
 
 // Blocked reports whether any register has blocked actor from acting for subject. It sees every block that was added
 // before the call. Unless it finds one, it fails with a retryable error while a register does not answer.
-func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject) (bool, error) {
+//
+// Paper does not show whether the actor is a blocked person under another identifier. So for an actor with only paper
+// evidence, every block of the subject counts.
+func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
 	registers, failure := s.registers(ctx)
+	q := checkRequest{Subject: subject, Actor: actor,
+		OnPaper: onPaper && s.party.Ledger.Enabled(ledger.FeatureSubjectBlocks)}
 	for _, r := range registers {
-		blocked, err := s.ask(ctx, r, checkRequest{Register: r.key.Author, Subject: subject, Actor: actor})
+		q.Register = r.key.Author
+		blocked, err := s.ask(ctx, r, q)
 		if err != nil {
 			s.party.Log.Warn("failed to check a register's blocks", "register", r.key.Key, "block_key", r.keyName(),
 				"err", err)
@@ -85,7 +92,10 @@ func (s *Service) Answer(ctx context.Context, from exchange.Dept, request []byte
 	if err != nil {
 		return nil, err
 	}
-	id, err := f.inForce(ctx, q.Subject, q.Actor, func(*ledger.Fact) bool { return true })
+	id, err := f.inForce(ctx, f.pair(q.Subject, q.Actor), anyBlock)
+	if err == nil && id == "" && q.OnPaper {
+		id, err = s.protecting(ctx, f, q.Subject)
+	}
 	if err == nil && id != "" {
 		err = s.cfg.Audit(ctx, exchange.Viewing{Action: "show", Entries: 1, Sight: exchange.BySystem, By: string(from),
 			For: map[string]string{"block": id}}, "")

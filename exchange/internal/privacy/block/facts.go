@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 
 	"xinqiao/crypto/canon"
@@ -47,8 +48,11 @@ func (f facts) keyName() (gm.Digest, error) { return f.keys.LocalTag(purpose, ni
 
 // pair names the list of the blocks between two identifiers, however they are spelt.
 func (f facts) pair(subject, actor exchange.Subject) string {
-	key := func(s exchange.Subject) string { return normalize.Subject(s, f.party.Population).Key() }
-	return "pair\x00" + key(subject) + "\x00" + key(actor)
+	return "pair\x00" + f.identifier(subject) + "\x00" + f.identifier(actor)
+}
+
+func (f facts) identifier(s exchange.Subject) string {
+	return normalize.Subject(s, f.party.Population).Key()
 }
 
 func linkName(list string, n int) string { return fmt.Sprintf("link\x00%d\x00%s", n, list) }
@@ -114,10 +118,36 @@ func (f facts) nextLink(ctx context.Context, list string) (string, error) {
 	return key, errors.Join(failure, err)
 }
 
-// inForce returns the id of a wanted block of the pair that has not been lifted, or "".
-func (f facts) inForce(ctx context.Context, subject, actor exchange.Subject,
-	wanted func(*ledger.Fact) bool) (id string, err error) {
-	err = f.each(ctx, f.pair(subject, actor), 0, func(_ int, block *ledger.Fact) (bool, error) {
+// link adds a block to lists, in their order.
+func (f facts) link(ctx context.Context, id string, commitment gm.Digest, lists []string) error {
+	var links []ledger.FactChange
+	for i, list := range lists {
+		if slices.Contains(lists[:i], list) {
+			continue
+		}
+		key, err := f.nextLink(ctx, list)
+		if err != nil {
+			return err
+		}
+		links = append(links,
+			ledger.FactChange{Type: ledger.FactBlock, Key: key, Content: []byte(id), Commitment: commitment})
+	}
+	for frame := range slices.Chunk(links, linksInFrame) {
+		if err := f.set(ctx, frame...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// linksInFrame is the limit of ledger.AppendAll.
+const linksInFrame = 4
+
+func anyBlock(*ledger.Fact) bool { return true }
+
+// inForce returns the id of a wanted block in a list that has not been lifted, or "".
+func (f facts) inForce(ctx context.Context, list string, wanted func(*ledger.Fact) bool) (id string, err error) {
+	err = f.each(ctx, list, 0, func(_ int, block *ledger.Fact) (bool, error) {
 		_, lifted, err := f.find(ctx, liftingName(block.Key))
 		if lifted == nil && wanted(block) {
 			id = block.Key

@@ -26,6 +26,8 @@ func TestFormat(t *testing.T) {
 	for _, name := range [][2]string{
 		{linkName(pair, 12), "link\x0012\x00pair\x00" + long + "\x00passport:FRA:X1234567"},
 		{linkName(allBlocks, 0), "link\x000\x00all"},
+		{facts{party: &party.Party{}}.subject(short), "subject\x00" + long},
+		{linkedList("id"), "linked\x00id"},
 		{liftingName("id"), "lifting\x00id"},
 		{purpose, "block"},
 	} {

@@ -42,11 +42,12 @@ type Service struct {
 	cfg    Config
 	people records.Table[people]    // by block
 	proven memo.Table[uint64, bool] // wasRegister, by the fact's version
+	linked map[exchange.Dept]int    // how many of a register's blocks linkSubjects has finished; under writeLock
 }
 
 // New returns a Service and declares its table.
 func New(p *party.Party, cfg Config) *Service {
-	return &Service{party: p, cfg: cfg,
+	return &Service{party: p, cfg: cfg, linked: map[exchange.Dept]int{},
 		people: records.NewTable[people](p.DB, "block", records.UntilDone, records.Kept)}
 }
 
@@ -81,6 +82,13 @@ func (s *Service) Add(ctx context.Context, system, key string, form exchange.Blo
 	if err != nil {
 		return none, err
 	}
+	block, err := own.block(ctx, id)
+	if block != nil { // entering a block again repairs one that has lost its people
+		err = own.linkSubject(ctx, block, form.Subject)
+	}
+	if err != nil {
+		return none, err
+	}
 	return s.describe(ctx, own, id)
 }
 
@@ -97,7 +105,7 @@ func checkRepeated(own facts, earlier *ledger.Fact, d detail) error {
 func (s *Service) recordOnce(ctx context.Context, own facts, id string, form exchange.BlockForm,
 	d detail) (string, error) {
 	isSame := func(block *ledger.Fact) bool { return checkRepeated(own, block, d) == nil }
-	if same, err := own.inForce(ctx, form.Subject[0], form.Actor[0], isSame); same != "" || err != nil {
+	if same, err := own.inForce(ctx, own.pair(form.Subject[0], form.Actor[0]), isSame); same != "" || err != nil {
 		return same, err
 	}
 	return id, s.record(ctx, own, id, form, d)
@@ -105,24 +113,14 @@ func (s *Service) recordOnce(ctx context.Context, own facts, id string, form exc
 
 // record appends a block's links, and then its own fact, which puts all of them in force at once.
 func (s *Service) record(ctx context.Context, own facts, id string, form exchange.BlockForm, d detail) error {
-	lists := []string{allBlocks}
+	lists := append(own.subjectLists(id, form.Subject), allBlocks)
 	for _, subject := range form.Subject {
 		for _, actor := range form.Actor {
 			lists = append(lists, own.pair(subject, actor))
 		}
 	}
-	slices.Sort(lists)
 	attempt := party.Nonce()
-	var links []ledger.FactChange
-	for _, list := range slices.Compact(lists) {
-		key, err := own.nextLink(ctx, list)
-		if err != nil {
-			return err
-		}
-		links = append(links,
-			ledger.FactChange{Type: ledger.FactBlock, Key: key, Content: []byte(id), Commitment: attempt})
-	}
-	if err := own.set(ctx, links...); err != nil {
+	if err := own.link(ctx, id, attempt, lists); err != nil {
 		return err
 	}
 	if err := s.people.Put([]byte(id), people{Subject: form.Subject, Actor: form.Actor}); err != nil {

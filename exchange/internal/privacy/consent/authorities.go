@@ -276,6 +276,9 @@ func (m *Manager) CheckDeceased(ctx context.Context, system string, id ledger.ID
 		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: op, Msg: err.Error(),
 			Hint: "see the API description for the fields of a near relative's request", Err: err}
 	}
+	if err := m.checkRelative(ctx, law, f); err != nil {
+		return none, err
+	}
 	return record, m.checkDeputy(ctx, record)
 }
 

@@ -90,12 +90,14 @@ func basisEnd(f *ledger.Fact) time.Time {
 }
 
 // Unconfirmed returns a page of the consents about which people have to be asked, in the order
-// of their ids, and the cursor of the next, empty at the end.
+// of their ids, and the cursor of the next, empty at the end. A deputy's consent is left out while a register
+// cannot tell whether the deputy is blocked.
 func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exchange.Inquiry, next string, err error) {
 	ids, next, err := records.PageIDs(p, m.eachInquiry)
 	if err != nil {
 		return nil, "", err
 	}
+	addressees := m.cfg.Notices.Addressees()
 	s, err := m.cfg.Notices.Renderer(ctx)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var r authority.Record
@@ -104,7 +106,15 @@ func (m *Manager) Unconfirmed(ctx context.Context, p exchange.Page) (list []exch
 		r, asks, open, err = m.unheard(ctx, ids[i])
 		switch {
 		case err == nil && open:
-			list = append(list, publicInquiry(r, asks, s))
+			q := publicInquiry(r, asks, s)
+			switch addressees.Check(ctx, q.Subject, q.Deputy, restsOnPaper(r)) {
+			case notice.AddressAllowed:
+				list = append(list, q)
+			case notice.AddressBlocked:
+				q.Deputy = nil
+				q.Blocked = true
+				list = append(list, q)
+			}
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
 			m.party.Log.Warn("failed to read a consent that needs confirmation", "authority", ids[i].String(),
 				"err", err)

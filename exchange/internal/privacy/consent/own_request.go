@@ -51,11 +51,10 @@ func (m *Manager) CheckPeople(ctx context.Context, r *grounds.Reading) error {
 		}
 		r.Facts.Own.Proven = err == nil
 	}
-	actor, ref := r.Record.Representative()
-	if actor == (exchange.Subject{}) {
+	if actor, _ := r.Record.Representative(); actor == (exchange.Subject{}) {
 		return nil
 	}
-	may, err := m.MayAct(ctx, r.Record.Subject, actor, ref)
+	may, err := m.mayActUnder(ctx, r.Record)
 	r.Facts.Authority.Barred = !may
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
+	"xinqiao/policy/profile"
 )
 
 // Registers says who may act for whom. Package relationship implements it.
@@ -19,13 +20,15 @@ type Registers = interface {
 		until time.Time) (*exchange.RelationshipRef, error)
 	// MayAct reports whether a confirmation still holds or, without one, that the pair is not blocked.
 	MayAct(ctx context.Context, subject, actor exchange.Subject, ref *exchange.RelationshipRef) (bool, error)
+	// Unblocked reports that the pair is not blocked and, if the actor has only paper, that the subject has no block.
+	Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error)
 }
 
 // NotConfirmed is the refusal of somebody who wants to act for another. It gives no reason.
 func NotConfirmed() *exchange.Error {
 	return &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyRelationship,
 		Msg:     "it is not confirmed that this person may act for the subject",
-		Hint:    "check both identifiers; paper evidence is accepted unless the register's holder has blocked the pair",
+		Hint:    "check both identifiers; paper evidence is enough unless the subject has a block (manual privacy/blocks)",
 		Reasons: []exchange.Reason{{Code: exchange.DenyRelationship}}}
 }
 
@@ -38,16 +41,70 @@ func (m *Manager) MayAct(ctx context.Context, subject, actor exchange.Subject,
 	return m.Registers.MayAct(ctx, subject, actor, ref)
 }
 
-// ConfirmDeputy asks the registers about a guardian or legal representative who has no paper evidence, and returns a
-// copy with the confirmation. It returns any other deputy as it is.
+// Unblocked is Registers.Unblocked. Without Registers, there are no blocks.
+func (m *Manager) Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
+	if m.Registers == nil {
+		return true, nil
+	}
+	return m.Registers.Unblocked(ctx, subject, actor, onPaper)
+}
+
+// restsOnPaper reports whether only paper shows that a record's deputy may act by law. A mandate is the subject's own
+// choice, and the holder confirms a near relative.
+func restsOnPaper(r authority.Record) bool {
+	d := r.Collection.Deputy
+	return d != nil && d.Relationship == nil && d.Mandate == nil && r.Collection.Assurance != policy.Relative
+}
+
+// mayActUnder reports whether the person who has acted for a record's subject may do so now.
+func (m *Manager) mayActUnder(ctx context.Context, r authority.Record) (bool, error) {
+	actor, ref := r.Representative()
+	if restsOnPaper(r) {
+		return m.Unblocked(ctx, r.Subject, actor, true)
+	}
+	return m.MayAct(ctx, r.Subject, actor, ref)
+}
+
+// ConfirmDeputy asks the registers about a guardian or legal representative who has no paper evidence, or whose subject
+// has a block, and returns a copy with the confirmation. It returns any other deputy as it is.
 func (m *Manager) ConfirmDeputy(ctx context.Context, d *exchange.Deputy, clerk exchange.Operator,
 	subject exchange.Subject, until time.Time) (_ *exchange.Deputy, err error) {
-	if d == nil || len(d.Evidence) > 0 || d.Mandate != nil || d.Relationship != nil || m.Registers == nil {
+	if d == nil || d.Mandate != nil || d.Relationship != nil || m.Registers == nil {
 		return d, nil
 	}
 	confirmed := *d
-	confirmed.Relationship, err = m.Registers.ConfirmFor(ctx, clerk, subject, d.Subject, until)
+	if len(d.Evidence) > 0 {
+		confirmed.Relationship, err = m.confirmPaper(ctx, clerk, subject, d.Subject, until)
+	} else {
+		confirmed.Relationship, err = m.Registers.ConfirmFor(ctx, clerk, subject, d.Subject, until)
+	}
 	return &confirmed, err
+}
+
+// confirmPaper admits an actor with paper evidence. If the subject has a block, it returns a register's confirmation.
+func (m *Manager) confirmPaper(ctx context.Context, clerk exchange.Operator, subject, actor exchange.Subject,
+	until time.Time) (*exchange.RelationshipRef, error) {
+	if enough, err := m.Unblocked(ctx, subject, actor, true); enough || err != nil {
+		return nil, err
+	}
+	// A blocked person's attempts must not use up the quota of guesses that the other parent needs.
+	if may, err := m.Unblocked(ctx, subject, actor, false); !may {
+		return nil, cmp.Or(err, error(NotConfirmed()))
+	}
+	ref, err := m.Registers.ConfirmFor(ctx, clerk, subject, actor, until)
+	if exchange.Is(err, exchange.Denied) || err != nil && clerk == "" { // their hints would ask for paper
+		return nil, NotConfirmed()
+	}
+	return ref, err
+}
+
+// checkRelative is confirmPaper for the near relative of a child who has died. Any other needs no register.
+func (m *Manager) checkRelative(ctx context.Context, law profile.Profile, f exchange.DeceasedForm) error {
+	if policy.AgeOf(law, f.Subject, m.party.Clock()) == policy.Adult {
+		return nil
+	}
+	_, err := m.confirmPaper(ctx, cmp.Or(f.Officers...), f.Subject, f.Relative.Subject, f.NotAfter)
+	return err
 }
 
 // confirmDeputies applies ConfirmDeputy to a form, in the name of its first officer.
@@ -76,11 +133,7 @@ func (m *Manager) checkDeputy(ctx context.Context, r authority.Record) error {
 			return err
 		}
 	}
-	return m.refuseBlocked(ctx, r.Subject, d.Subject)
-}
-
-func (m *Manager) refuseBlocked(ctx context.Context, subject, actor exchange.Subject) error {
-	if may, err := m.MayAct(ctx, subject, actor, nil); err != nil || may {
+	if may, err := m.mayActUnder(ctx, r); err != nil || may {
 		return err
 	}
 	return NotConfirmed()
@@ -97,8 +150,8 @@ func (m *Manager) prepareGiven(ctx context.Context, system string, r authority.R
 }
 
 // AdmitGuardian checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
-func (m *Manager) AdmitGuardian(ctx context.Context, subject, guardian exchange.Subject) error {
-	if err := m.refuseBlocked(ctx, subject, guardian); err != nil {
+func (m *Manager) AdmitGuardian(ctx context.Context, clerk exchange.Operator, subject, guardian exchange.Subject) error {
+	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.party.Clock().Add(time.Hour)); err != nil {
 		return err
 	}
 	return m.recordAct(ctx, "node", policy.Consent, subject, guardian)

@@ -76,6 +76,7 @@ func (tr *Tracker) expand(n notice) (notice, error) {
 		}
 		if p.Guardian != nil || p.Agent != nil {
 			whole.Guardian, whole.Agent, whole.MinorsView = p.Guardian, p.Agent, p.MinorsView
+			whole.Confirmed = p.Confirmed
 		}
 	}
 	return whole, nil

@@ -31,6 +31,9 @@ type Tracker struct {
 	// CheckHold fails while a restore has put a hold in place.
 	CheckHold func(name string) error
 	deferred  records.Table[deferral] // deferrals whose notices a restore has lost, by deferredKey
+
+	// Unblocked must be set before a notice is read.
+	Unblocked UnblockedFunc
 }
 
 // New returns a Tracker and declares its tables. The department's contact details and own notices are optional.
@@ -90,6 +93,8 @@ type notice struct {
 	Parts  []ledger.ID `cbor:"26,keyasint,omitempty"` // of a combined notice
 	Within ledger.ID   `cbor:"27,keyasint,omitzero"`  // the combined notice that this one is part of
 	parts  []part      // loaded by expand
+
+	Confirmed bool `cbor:"28,keyasint,omitempty"` // a register has confirmed the guardian
 }
 
 // from returns since when the notice is due, or from when on it is.
@@ -153,6 +158,7 @@ func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Reques
 	switch d := basis.Collection.Deputy; basis.Collection.Assurance {
 	case policy.C4:
 		n.Guardian, n.MinorsView = &d.Subject, d.MinorsView
+		n.Confirmed = d.Relationship != nil && tr.party.Ledger.Enabled(ledger.FeatureSubjectBlocks)
 	case policy.C5:
 		n.Agent = &d.Subject
 	case policy.Relative:
@@ -199,21 +205,22 @@ func (tr *Tracker) Stats() (s Stats, err error) {
 
 // Due returns a page of the notices that are due, in the order of their
 // exchanges, and the cursor of the next, empty at the end. One whose deferral ends while
-// somebody turns the pages is on the next round's.
+// somebody turns the pages is on the next round's, and so is one about whose addressee a register cannot tell.
 func (tr *Tracker) Due(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
 	if err := tr.CheckHold(HoldAll); err != nil {
 		return nil, "", err
 	}
 	now := tr.party.Clock()
-	return tr.noticePage(ctx, p, func(due time.Time) bool { return !due.After(now) })
+	return tr.noticePage(ctx, p, false, func(due time.Time) bool { return !due.After(now) })
 }
 
-// Undelivered is Due with those that are deferred.
+// Undelivered is Due with those that are deferred, or that wait for a register. The latter name no addressee.
 func (tr *Tracker) Undelivered(ctx context.Context, p exchange.Page) ([]exchange.OwedNotice, string, error) {
-	return tr.noticePage(ctx, p, func(time.Time) bool { return true })
+	return tr.noticePage(ctx, p, true, func(time.Time) bool { return true })
 }
 
-func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
+func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, withUnknown bool,
+	wanted func(due time.Time) bool) (list []exchange.OwedNotice, next string, err error) {
 	ids, next, err := records.PageIDs(p, func(from []byte, take func(ledger.ID) error) error {
 		return tr.undelivered(from, func(id ledger.ID, due time.Time) error {
 			if !wanted(due) {
@@ -225,13 +232,19 @@ func (tr *Tracker) noticePage(ctx context.Context, p exchange.Page, wanted func(
 	if err != nil {
 		return nil, "", err
 	}
+	addressees := tr.Addressees()
 	s, err := tr.Renderer(ctx)
 	for i := 0; i < len(ids) && err == nil; i++ {
-		var n exchange.OwedNotice
-		n, err = tr.owed(ctx, ids[i], s)
+		var n notice
+		var out exchange.OwedNotice
+		if n, err = tr.loadNotice(ids[i]); err == nil {
+			out, err = tr.publicNotice(ctx, ids[i], n, s)
+		}
 		switch {
 		case err == nil:
-			list = append(list, n)
+			if addressees.address(ctx, &out, n) != AddressUnknown || withUnknown {
+				list = append(list, out)
+			}
 		case exchange.Is(err, exchange.NotFound): // erased, or delivered since
 			err = nil
 		case exchange.Is(err, exchange.Internal): // one that cannot be read holds up no other
@@ -282,15 +295,7 @@ func noNotice() error {
 		Msg: "this exchange needs no notice, or its detail was erased", Hint: "see GET /api/v1/notices for what is due"}
 }
 
-func (tr *Tracker) owed(ctx context.Context, id ledger.ID, s Renderer) (exchange.OwedNotice, error) {
-	n, err := tr.loadNotice(id)
-	if err != nil {
-		return exchange.OwedNotice{}, err
-	}
-	return tr.publicNotice(ctx, id, n, s)
-}
-
-// publicNotice returns the notice with its texts and receipt.
+// publicNotice returns the notice with its texts and receipt. The caller checks its addressee.
 func (tr *Tracker) publicNotice(ctx context.Context, id ledger.ID, n notice, s Renderer) (exchange.OwedNotice, error) {
 	t := tr.template(n.Template)
 	if t == nil {
@@ -369,7 +374,9 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 			return none, err
 		}
 	}
-	return tr.publicNotice(ctx, id, n, s)
+	out, err := tr.publicNotice(ctx, id, n, s)
+	tr.Addressees().address(ctx, &out, n)
+	return out, err
 }
 
 // logNotice says who settles a notice, before it is settled: whoever has read what is no business of theirs

@@ -27,7 +27,7 @@ type Config struct {
 	Send     func(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error)
 	// StillRelated reads this department's register again, for a confirmation that it has given.
 	StillRelated func(ctx context.Context, ref exchange.RelationshipRef, subject, actor exchange.Subject) (bool, error)
-	Blocked      func(ctx context.Context, subject, actor exchange.Subject) (bool, error)
+	Blocked      func(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error)
 	// Record records an audited read about a subject.
 	Record func(ctx context.Context, v exchange.Viewing, subject string) error
 }

@@ -41,12 +41,17 @@ func (s *Service) registers(ctx context.Context, subject, actor exchange.Subject
 	return list, nil
 }
 
+// Unblocked implements consent.Registers.
+func (s *Service) Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
+	blocked, err := s.cfg.Blocked(ctx, subject, actor, onPaper)
+	return err == nil && !blocked, err
+}
+
 // MayAct implements consent.Registers. A register checks the blocks before it says yes.
 func (s *Service) MayAct(ctx context.Context, subject, actor exchange.Subject,
 	ref *exchange.RelationshipRef) (bool, error) {
 	if ref == nil {
-		blocked, err := s.cfg.Blocked(ctx, subject, actor)
-		return err == nil && !blocked, err
+		return s.Unblocked(ctx, subject, actor, false)
 	}
 	registers, err := s.registers(ctx, subject, actor)
 	if !slices.ContainsFunc(registers, func(r policy.Relationship) bool { return r.Holder == ref.Register }) {

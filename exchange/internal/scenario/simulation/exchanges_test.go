@@ -137,7 +137,7 @@ func (s *simulation) ask(st step, b *basis) {
 	prohibited := s.checkRequest(st.clerk, b, r)
 	if b.guardian != (person{}) {
 		q.Supervisor = supervisor
-		prohibited = cmp.Or(prohibited, s.checkPair(pair{b.guardian, b.person}, b.onPaper))
+		prohibited = cmp.Or(prohibited, s.checkGuardian(b))
 	}
 	if b.deferral > 0 && prohibited == nil {
 		q.Supervisor = supervisor

@@ -54,13 +54,35 @@ func (m *model) blocksInForce() []*block {
 	return filter(m.blocks, func(b *block) bool { return !b.lifted })
 }
 
+func (m *model) isProtected(child person) bool {
+	return slices.ContainsFunc(m.blocksInForce(), func(b *block) bool { return b.child == child })
+}
+
+// checkGuardian says whether a guardian's consent may be used now.
+func (m *model) checkGuardian(b *basis) *prohibition {
+	if b.onPaper && m.isProtected(b.person) {
+		return &prohibition{revoked, "the consent rests on paper alone, and the child has a block"}
+	}
+	return m.checkPair(pair{b.guardian, b.person}, b.onPaper)
+}
+
+// checkAddressee says whether a message about a consent may name its guardian.
+func (m *model) checkAddressee(b *basis) *prohibition {
+	if p := m.checkGuardian(b); p != nil && p.invariant == revoked {
+		return &prohibition{revoked, "a blocked parent is addressed"}
+	}
+	return nil
+}
+
 // checkPair says whether somebody may act for a child now.
 func (m *model) checkPair(p pair, onPaper bool) *prohibition {
 	switch f := m.families[p.child]; {
 	case slices.ContainsFunc(m.blocksInForce(), func(b *block) bool { return b.pair == p }):
 		return &prohibition{revoked, "the pair is blocked"}
-	case onPaper:
+	case onPaper && !m.isProtected(p.child):
 		return nil
+	case onPaper && f.parent != p.actor:
+		return &prohibition{revoked, "paper is enough for a child with a block"}
 	case f.parent != p.actor:
 		return &prohibition{entitled, "no register lists the parent"}
 	case f.adult:

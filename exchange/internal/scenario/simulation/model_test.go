@@ -80,7 +80,7 @@ type basis struct {
 	withdrawn        bool
 	doubtful         bool   // the manual allows it to have become unusable
 	guardian         person // who has consented for a child
-	onPaper          bool   // the guardian has brought evidence
+	onPaper          bool   // the guardian has brought evidence, and no register has confirmed them
 	reviewed         bool   // the emergency has ended, and has a verdict
 	deferral         int    // the hours for which its requests defer their notices
 }

@@ -109,6 +109,7 @@ func (s *simulation) giveConsent(st step, p pair, onPaper bool) *basis {
 	}
 	check(err)
 	b.id = info.ID
+	b.onPaper = onPaper && !s.isProtected(p.child)
 	s.bases = append(s.bases, b)
 	s.acts = append(s.acts, act{p, "consent", s.step})
 	return b
@@ -143,10 +144,33 @@ func (s *simulation) blockParent(st step) {
 	p := s.drawPair(st)
 	n := s.turn(st)
 	s.beginActing(p)
-	s.giveConsent(st, p, n%3 == 2)
+	if b := s.giveConsent(st, p, n%3 == 2); b != nil {
+		s.ask(step{clerk: "witness"}, b)
+	}
 	s.addBlock(parentRegisters()[n%2].holder, p, st.attempts())
 	s.giveConsent(st, p, true)
+	s.tryPassport(st, p)
 	s.useRights(p)
+	s.checkNotices()
+}
+
+// tryPassport has a blocked parent consent on paper, under a document that the block does not name.
+func (s *simulation) tryPassport(st step, p pair) {
+	form := s.consentForm(s.childsBasis(st, p, true), witnesses())
+	form.Guardian.Subject = exchange.Subject{Kind: exchange.Person, Document: exchange.Passport, Country: "FRA",
+		ID: "TEST12AB34", BirthDate: "1975-06-12"}
+	_, err := s.system(requester).Register(s.ctx, client.NewKey(), form)
+	s.requireError(err, exchange.DenyRelationship, prohibition{revoked, "a blocked parent acts under a passport"})
+}
+
+// requireError requires that something prohibited was refused with a code, and has not just failed.
+func (s *simulation) requireError(err error, code exchange.Code, why prohibition) {
+	s.prohibited++
+	if err == nil {
+		s.violate(why.invariant, why.reason, s.current)
+	} else if exchange.AsError(err).Code != code {
+		check(err)
+	}
 }
 
 func (s *simulation) addBlock(register string, p pair, attempts int) {

@@ -1,6 +1,7 @@
 package deposit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -141,5 +142,5 @@ func (k *Keeper) checkConsent(ctx context.Context, f exchange.DepositForm, now t
 	case guardian.Same(f.Subject) || policy.AgeOf(law, *guardian, now) != policy.Adult:
 		return invalid("/consent/guardian", "the guardian is not another person of full age", "check the identifier")
 	}
-	return k.cfg.AdmitGuardian(ctx, f.Subject, *f.Consent.Guardian)
+	return k.cfg.AdmitGuardian(ctx, cmp.Or(f.Consent.Officers...), f.Subject, *f.Consent.Guardian)
 }

@@ -29,7 +29,7 @@ type Config struct {
 	// CheckHold fails while a restore may have lost deposits of an item.
 	CheckHold func(exchange.Item) error
 	// AdmitGuardian refuses a blocked guardian, and puts any other's consent on both people's lists.
-	AdmitGuardian func(ctx context.Context, subject, guardian exchange.Subject) error
+	AdmitGuardian func(ctx context.Context, clerk exchange.Operator, subject, guardian exchange.Subject) error
 }
 
 // A Keeper is safe for concurrent use.

@@ -95,6 +95,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 				admin.ExportComplaints().Handle(f.Admin, NoInput(complaints.Sealed))
 				admin.SubmitComplaintAnswer().Handle(f.Admin, anyCaller(complaints.Submit))
 				admin.ListUnansweredBlocks().Handle(f.Admin, NoInput(blocks.Unanswered))
+				admin.ListIncompleteBlocks().Handle(f.Admin, NoInput(blocks.WithoutSubject))
 				admin.BuildSite().Handle(f.Admin, site.Build)
 			},
 			Metrics: func(s metrics.Scrape) {

@@ -14,7 +14,7 @@ import (
 
 // newOwnRequests wires people's own requests and relationships, for the portal and for this department's decisions.
 func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.Dept,
-	blocked func(ctx context.Context, subject, actor exchange.Subject) (bool, error),
+	blocked func(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error),
 ) (*ownrecord.Service, *ownrecord.Representation) {
 	p := b.Broker.Party()
 	consents := b.Broker.Consents()

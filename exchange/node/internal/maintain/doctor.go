@@ -119,7 +119,7 @@ func Reasons() []Reason {
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
-		ReasonRegisterDown, ReasonBlockKey}
+		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject}
 }
 
 // When a look is not well.

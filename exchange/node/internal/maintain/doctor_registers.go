@@ -12,10 +12,11 @@ import (
 	"xinqiao/ledger"
 )
 
-// Reasons of findings about registers of relationships. Both stop representatives at every department.
+// Reasons of findings about registers of relationships. They stop representatives at every department.
 const (
 	ReasonRegisterDown Reason = "register-down"
 	ReasonBlockKey     Reason = "block-key"
+	ReasonBlockSubject Reason = "block-subject"
 )
 
 // stoppedRegister fails for a stopped node that the members ask about relationships, unless its other host runs.
@@ -37,11 +38,16 @@ func (d *doctor) stoppedRegister(ctx context.Context, h *host.Host) {
 	}
 }
 
-// unansweredBlocks fails for each register whose keyring a running node lacks.
+// unansweredBlocks fails for each register whose keyring a running node lacks, or the subject of one of
+// whose blocks it does not know.
 func (d *doctor) unansweredBlocks(ctx context.Context) {
 	// Other findings report a node that does not serve.
 	keys, _ := admin.ListUnansweredBlocks().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
 	for _, register := range slices.Sorted(maps.Keys(keys)) {
 		d.add("blocks "+string(register), FindingFail, ReasonBlockKey, keys[register])
+	}
+	incomplete, _ := admin.ListIncompleteBlocks().Call(ctx, admin.NewClient(d.cfg.Data), admin.None{})
+	for _, register := range incomplete {
+		d.add("blocks "+string(register), FindingFail, ReasonBlockSubject, string(register))
 	}
 }

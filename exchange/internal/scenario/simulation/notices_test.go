@@ -1,0 +1,65 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"xinqiao/exchange"
+)
+
+// pages returns everything in one of the API's lists.
+func pages[T any](s *simulation, list func(context.Context, exchange.Page) ([]T, string, error)) (all []T) {
+	for p := (exchange.Page{Limit: 200}); ; {
+		some, next, err := list(s.ctx, p)
+		check(err)
+		all = append(all, some...)
+		if next == "" {
+			return all
+		}
+		p.Cursor = next
+	}
+}
+
+// checkNotices reads the requester's due notices, and returns them.
+func (s *simulation) checkNotices() []exchange.OwedNotice {
+	s.dependOn(requester, "notices")
+	due := pages(s, s.system(requester).Once().DueNotices)
+	for _, n := range due {
+		s.checkNotice(n)
+	}
+	return due
+}
+
+// checkNotice requires that a notice has no value, and goes to the right person.
+func (s *simulation) checkNotice(n exchange.OwedNotice) {
+	s.observeNone("a notice", fmt.Sprint(n))
+	all := slices.Concat(s.responses, s.ended)
+	i := slices.IndexFunc(all, func(r *response) bool { return r.id == n.ID })
+	if i < 0 {
+		return
+	}
+	b := all[i].basis
+	if s.erased[all[i].index] && b.kind != courtOrder {
+		s.violate(erased, "an erased access has a notice", n)
+	}
+	if n.Subject.Kind == exchange.Person && n.Subject != b.person.subject() {
+		s.violate(entitled, "a notice goes to another person", n)
+	}
+	s.checkAddressed(b, n.Guardian, n.Blocked)
+}
+
+// checkAddressed requires that a message names the guardian who has consented, unless a block forbids that.
+func (s *simulation) checkAddressed(b *basis, named *exchange.Subject, isMarked bool) {
+	if b.guardian == (person{}) {
+		return
+	}
+	switch p := s.checkAddressee(b); {
+	case p != nil && (named != nil || !isMarked):
+		s.violate(p.invariant, p.reason, *b)
+	case p == nil && (named == nil || *named != b.guardian.subject() || isMarked):
+		s.violate(recorded, "a guardian is not addressed", *b)
+	}
+}
