@@ -20,6 +20,11 @@ func (x *incoming) resend(ctx context.Context) (reply []byte, done bool, err err
 		return nil, true, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeReplay, Op: opAnswer,
 			Msg: "the request's id was used for another request", Hint: "choose a new id for each request"}
 	}
+	if p.Denial == nil { // its entry may be committed already, and then nothing else would reveal a withdrawal
+		if err := x.cfg.CatchUp(ctx); err != nil {
+			return nil, true, err
+		}
+	}
 	if reply, err = x.recordAndRelease(ctx, p); errors.Is(err, errStale) {
 		return nil, false, nil
 	}

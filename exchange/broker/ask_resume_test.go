@@ -1,11 +1,13 @@
 package broker
 
 import (
+	"context"
 	"io"
 	"testing"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger/store"
 )
@@ -63,4 +65,27 @@ func TestNoPieceAfterNarrowing(t *testing.T) {
 func writeWithoutHolder(w *world, file *Copy) error {
 	w.ok(w.sites[holder].store.Delete(store.KindNamed, party.BodyKey(holder, file.answer.Entry)))
 	return file.WriteFrom(w.t.Context(), io.Discard, 0)
+}
+
+// A repeated response and a chunk get no entry of their own, so a holder that is cut off could miss a withdrawal.
+func TestHolderCatchesUpBeforeItReleasesAgain(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		a, _, part := w.withScan()
+		_, key, err := w.sites[asker].broker.party.Signer("test")
+		w.ok(err)
+		msg := must[[]byte](t)(party.Sign(key, grounds.DomainRequest, w.request(question(w.consent(5)))))
+		b := w.sites[holder].broker
+		w.ok(second(b.Answer(t.Context(), asker, msg)))
+		w.ok(second(b.Answer(t.Context(), asker, msg)))
+		b.cfg.CatchUp = func(context.Context) error { return &exchange.Error{Kind: exchange.Unavailable} }
+		for name, err := range map[string]error{
+			"response": second(b.Answer(t.Context(), asker, msg)),
+			"chunk":    second(b.Piece(t.Context(), asker, w.pieceOf(a, part, 1))),
+		} {
+			if !exchange.Is(err, exchange.Unavailable) {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	})
 }

@@ -157,6 +157,9 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if err != nil {
 		return nil, err
 	}
+	if err := b.cfg.CatchUp(ctx); err != nil { // a chunk has no entry of its own that would reveal a withdrawal
+		return nil, err
+	}
 	if err := b.checkStillOffered(ctx, req); err != nil {
 		return nil, err
 	}

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +27,7 @@ import (
 // recorder is an Applier that keeps what it was given. It stands for the
 // durable ledger, so it outlives a replica.
 type recorder struct {
+	slow    sync.Mutex // a test holds it to delay ApplyBatch
 	mu      sync.Mutex
 	index   uint64
 	indices []uint64
@@ -34,6 +37,8 @@ type recorder struct {
 }
 
 func (a *recorder) ApplyBatch(index uint64, cmd []byte) error {
+	a.slow.Lock()
+	defer a.slow.Unlock()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var b ledger.Batch
@@ -131,6 +136,7 @@ type cluster struct {
 	voters  []Peer
 	behind  map[exchange.Dept]bool // who has not shown that it is caught up
 	crash   func(d exchange.Dept, point string)
+	cutOff  atomic.Value // the department that can neither send nor receive
 	keepLog uint64
 	fetched map[exchange.Dept]int // how often d's node was to fetch the ledger
 	offline int                   // how many of those find nobody
@@ -245,10 +251,33 @@ func (c *cluster) config(n *node) Config {
 		PeerOf: peerOf, Clock: time.Now, Log: slog.New(slog.DiscardHandler)}
 }
 
+// link is a connection that a partition breaks.
+type link struct {
+	net.Conn
+	broken func() bool
+}
+
+func (l link) Write(b []byte) (int, error) {
+	if l.broken() {
+		return 0, net.ErrClosed
+	}
+	return l.Conn.Write(b)
+}
+
+func (c *cluster) dialer(from exchange.Dept) Dial {
+	return func(ctx context.Context, addr string, to exchange.Dept) (net.Conn, error) {
+		conn, err := dialAs(c.name, from)(ctx, addr, to)
+		if err != nil {
+			return nil, err
+		}
+		return link{conn, func() bool { return c.cutOff.Load() == from || c.cutOff.Load() == to }}, nil
+	}
+}
+
 func (c *cluster) start(d exchange.Dept) {
 	c.t.Helper()
 	n := c.nodes[d]
-	r, err := Open(c.config(n), n.applier, c, listen(c.t, c.name, d, n.addr), dialAs(c.name, d))
+	r, err := Open(c.config(n), n.applier, c, listen(c.t, c.name, d, n.addr), c.dialer(d))
 	if err != nil {
 		c.t.Fatalf("open %s: %v", d, err)
 	}

@@ -42,6 +42,7 @@ type fsm struct {
 	// below it nothing may be taken back.
 	delivered atomic.Uint64
 	finished  atomic.Uint64 // the position last applied since the start
+	reached   atomic.Uint64 // like finished, but it also counts configurations and this node's barriers
 	applying  atomic.Bool
 	done      <-chan struct{} // closed when the replica ends
 }
@@ -71,6 +72,7 @@ func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
 		}
 		m.finished.Store(l.Index)
 	}
+	m.reached.Store(logs[len(logs)-1].Index)
 	return responses
 }
 

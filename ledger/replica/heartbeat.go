@@ -33,7 +33,7 @@ func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 		return errResigned
 	}
 	if len(args.Entries) > 0 || args.PrevLogEntry > 0 || args.LeaderCommitIndex > 0 {
-		return n.NetworkTransport.AppendEntries(id, target, args, resp)
+		return n.appendEntries(id, target, args, resp)
 	}
 	f := n.follower(id)
 	for pause := n.heartbeatPause(id, f); pause > 0; pause = n.heartbeatPause(id, f) {
@@ -43,7 +43,7 @@ func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 			return raft.ErrTransportShutdown
 		}
 	}
-	err := n.NetworkTransport.AppendEntries(id, target, args, resp)
+	err := n.appendEntries(id, target, args, resp)
 	f.responded.Store(new(time.Now()))
 	f.alive.Store(err == nil)
 	return err

@@ -82,10 +82,14 @@ func (r *Replica) lead(ctx context.Context) {
 
 // prepare reports whether the ledger is ready for frames.
 func (r *Replica) prepare() bool {
-	if err := r.await(r.raft.Barrier(changeWithin)); err != nil {
+	term := r.raft.CurrentTerm()
+	barrier := r.raft.Barrier(changeWithin)
+	if err := r.await(barrier); err != nil {
 		r.cfg.Log.Warn("leader is not ready", "err", err)
 		return false
 	}
+	r.fsm.reached.Store(barrier.(raft.IndexFuture).Index()) // Raft shows the FSM no barrier
+	r.preparedTerm.Store(term)
 	if r.applier.AppliedIndex() > 0 || len(r.cfg.Genesis) == 0 {
 		return r.recovered()
 	}

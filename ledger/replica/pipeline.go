@@ -18,7 +18,7 @@ func (n *network) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddr
 	}
 	p := &pipeline{AppendPipeline: to, answers: make(chan raft.AppendFuture), over: make(chan struct{}),
 		follower: n.follower(id), silentIn: n.silentIn, advanced: make(chan struct{}, 1),
-		dept: departmentOf(exchange.Dept(id))}
+		dept: departmentOf(exchange.Dept(id)), id: id, lease: &n.lease}
 	p.holdTime = func() time.Duration { return n.holdTime(id, p.follower) }
 	go p.pass()
 	n.mu.Lock()
@@ -63,6 +63,8 @@ type pipeline struct {
 	follower *follower
 	silentIn func(term uint64) bool
 	dept     exchange.Dept
+	id       raft.ServerID
+	lease    *lease
 	holdTime func() time.Duration
 
 	newest   atomic.Uint64 // position that is known to be committed
@@ -157,6 +159,7 @@ func (p *pipeline) pass() {
 	for {
 		select {
 		case answer := <-p.AppendPipeline.Consumer():
+			p.lease.confirm(p.id, answer.Request(), answer.Response(), answer.Start())
 			last := !answer.Response().Success || answer.Response().Term > answer.Request().Term
 			select {
 			case p.answers <- answer:

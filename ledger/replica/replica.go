@@ -169,6 +169,8 @@ type Replica struct {
 	fetching atomic.Bool // the ledger is being fetched up to a snapshot
 	yielded  time.Time   // when this node last handed over for its disk; the leader's duties alone use it
 
+	preparedTerm atomic.Uint64 // the newest term in which this node led and had applied all earlier terms
+
 	mu      sync.Mutex
 	started atomic.Bool
 	leading atomic.Bool // this node leads and the ledger has its genesis; written under mu
@@ -260,7 +262,7 @@ func raftConfig(cfg Config, logger hclog.Logger, notify chan<- bool) *raft.Confi
 	c.LocalID = raft.ServerID(cfg.Self)
 	c.HeartbeatTimeout = cfg.Heartbeat
 	c.ElectionTimeout = cfg.Heartbeat
-	c.LeaderLeaseTimeout = cfg.Heartbeat / 2
+	c.LeaderLeaseTimeout = leaseTime(cfg.Heartbeat)
 	c.CommitTimeout = 500 * time.Millisecond // each follower gets a message that often, work or no work; of commits it hears at once
 	c.MaxAppendEntries = 32                  // entries are batches: see DESIGN.md
 	c.BatchApplyCh = true

@@ -17,10 +17,16 @@ func TestLeaderResignsDuringAHungWrite(t *testing.T) {
 	thawed := make(chan struct{})
 	thaw := sync.OnceFunc(func() { close(thawed) })
 	defer thaw()
+	var frozen atomic.Value // its writes hang until the test ends
+	var stuck atomic.Bool
 	c.crash = func(d exchange.Dept, point string) {
 		if point == "log-before-write" && hung.Load() == d {
 			blocked.Store(true)
 			<-thawed
+		}
+		if point == "log-before-write" && frozen.Load() == d {
+			stuck.Store(true)
+			<-t.Context().Done()
 		}
 	}
 	// Only aa stands, so that the test knows the leader.
@@ -74,8 +80,19 @@ func TestLeaderResignsDuringAHungWrite(t *testing.T) {
 	}
 	c.propose("aa", "last")
 	c.wantSame([]string{"last"}, "aa", "bb", "cc")
-	c.kill(c.leader())
+	killed := c.leader()
+	c.kill(killed)
 	if c.leader() == "aa" { // the election needs its vote
 		t.Error("a node that abstains was elected")
 	}
+
+	c.start(killed)
+	sick.Abstain(false)
+	c.propose("aa", "again")
+	c.wantSame([]string{"again"}, "aa", "bb", "cc")
+	checkLeaseEndsInAPartition(t, c, func(n *node) {
+		frozen.Store(n.dept)
+		go func() { _ = n.Propose(t.Context(), []byte("hangs")) }()
+		wait.Until(t, "the write hangs", stuck.Load)
+	})
 }

@@ -65,6 +65,8 @@ type network struct {
 
 	silentBelow atomic.Uint64 // no entries or heartbeats of earlier terms are sent; see Replica.Resign
 	abstaining  atomic.Bool
+	lease       lease
+	opened      time.Time
 
 	mu        sync.Mutex
 	peers     map[exchange.Dept]*inbound
@@ -84,7 +86,7 @@ func newNetwork(cfg netConfig) *network {
 		cfg.Mute = &mute{}
 	}
 	n := &network{cfg: cfg, rpc: make(chan raft.RPC), done: make(chan struct{}), peers: map[exchange.Dept]*inbound{},
-		pipelines: map[*pipeline]bool{}, followers: map[raft.ServerID]*follower{}}
+		pipelines: map[*pipeline]bool{}, followers: map[raft.ServerID]*follower{}, opened: time.Now()}
 	dial := newOpening(cfg.Dial, cfg.Stopping).open
 	n.NetworkTransport = n.transport(&stream{addr: cfg.Addr, dial: dial, done: make(chan struct{})})
 	n.wg.Go(n.acceptLoop)
@@ -235,14 +237,17 @@ func (n *network) relay(dept exchange.Dept, p *inbound) {
 	}
 }
 
-// checkElection refuses election messages if this node may have lost its votes or acknowledged entries.
+// checkElection refuses election messages if this node may have lost its votes or acknowledged entries, and protects
+// the leader's lease from them.
 func (n *network) checkElection(from exchange.Dept, command any) error {
-	if !election(command) {
-		return nil
+	if err := n.lease.checkSender(command); err != nil || !election(command) {
+		return err
 	}
 	if _, transfer := command.(*raft.TimeoutNowRequest); transfer {
 		return n.checkCandidacy()
 	}
+	// Raft forgets its leader in a restart, and would vote while a lease that this node has confirmed still runs.
+	time.Sleep(leaseTime(n.cfg.Heartbeat) - time.Since(n.opened))
 	if n.cfg.BeforeVote != nil {
 		if err := n.cfg.BeforeVote(from); err != nil {
 			return err

@@ -194,11 +194,16 @@ func ForgottenError(err error) error {
 		Hint: "find the cause, run xinqiao rejoin --config FILE and start the node; it votes again after catching up"}
 }
 
-// status is what this node tells another about itself.
+// statusWithin is how long a leader's status waits for committed entries to be applied.
+const statusWithin = 250 * time.Millisecond
+
+// status is what this node tells another about itself. Others take a leader's size for all there is, so it names itself
+// as the leader only under its lease.
 func (c *Cluster) status() peer.Status {
-	// Elected, it may still lack what the leader before has acknowledged; others take a leader's size for all there is.
+	ctx, cancel := context.WithTimeout(context.Background(), statusWithin)
+	defer cancel()
 	leader := c.Replica.Leader()
-	if leader == c.host.Config.Department && !c.Replica.IsLeader() {
+	if leader == c.host.Config.Department && c.Replica.AwaitLease(ctx) != nil {
 		leader = ""
 	}
 	s := c.host.Ledger.Stats()

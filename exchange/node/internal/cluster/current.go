@@ -103,15 +103,20 @@ func (c *Cluster) AwaitCurrent(ctx context.Context) {
 }
 
 func (c *Cluster) hearLeader(ctx context.Context) error {
-	if c.Replica.IsLeader() { // it leads only with all that was committed before
-		return c.host.Ledger.AwaitVerified(ctx, c.host.Ledger.Size())
+	asking, cancel := context.WithTimeout(ctx, host.PeerTimeout)
+	defer cancel()
+	leads := c.Replica.IsLeader()
+	size, err := c.leadersSize(asking) // a deposed leader's checkpoint may not be the newest
+	if err != nil {
+		return err
+	}
+	if leads {
+		return c.host.Ledger.AwaitVerified(ctx, size)
 	}
 	leader, err := c.otherLeader()
 	if err != nil {
 		return err
 	}
-	asking, cancel := context.WithTimeout(ctx, host.PeerTimeout)
-	defer cancel()
 	notes, err := c.host.Peers.Notes(asking, leader)
 	for _, note := range notes { // none where too few members run to have ever cosigned one
 		if head, malformed := checkpoint.Parse(note); malformed == nil && c.host.Mode == host.Passive {
@@ -126,8 +131,8 @@ func (c *Cluster) hearLeader(ctx context.Context) error {
 // levelWithin is how long a caller waits for SyncWithLeader: longer than an election takes.
 const levelWithin = 8 * time.Second
 
-// SyncWithLeader returns once this node has verified what the leader has applied by now. A leader that
-// is cut off takes itself for one until its lease is over, half a second.
+// SyncWithLeader returns once this node has verified every entry that was committed before the call. The leader
+// answers for that only under its lease.
 func (c *Cluster) SyncWithLeader(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, levelWithin)
 	defer cancel()
@@ -164,9 +169,11 @@ func (c *Cluster) Refresh(ctx context.Context) {
 	}
 }
 
+// leadersSize returns a ledger size that covers every entry that was committed before the call.
 func (c *Cluster) leadersSize(ctx context.Context) (uint64, error) {
 	if c.Replica.IsLeader() {
-		return c.host.Ledger.Size(), nil
+		err := c.Replica.AwaitLease(ctx)
+		return c.host.Ledger.Size(), err
 	}
 	leader, err := c.otherLeader()
 	if err != nil {
