@@ -63,7 +63,8 @@ func itemsOf(kinds ...itemKind) []item {
 }
 
 func heldBy(dept string) []item {
-	return filter(append(items(), parentRegisters()...), func(it item) bool { return it.holder == dept })
+	return filter(slices.Concat(items(), parentRegisters(), jointItems()),
+		func(it item) bool { return it.holder == dept })
 }
 
 // caseItems are the needs in testdata/matter.yaml. The first is a statutory duty, and the others need consent.
@@ -222,7 +223,9 @@ func hashOf(text string) string { return fmt.Sprintf("%x", gm.Emmansun().Sum([]b
 
 func (s *simulation) writeRules(dept string) {
 	for _, it := range heldBy(dept) {
-		if it.kind != parentItem {
+		if slices.Contains(jointItems(), it) {
+			s.writeJointRule(it)
+		} else if it.kind != parentItem {
 			s.writeRule(it)
 		}
 		if it.kind == parentItem || slices.Contains(ownItems(), it) {
@@ -319,6 +322,7 @@ func (s *simulation) writeFiles() {
 	for _, it := range itemsOf(registerItem, matchItem) {
 		s.writeRegister(it)
 	}
+	s.writeJointFiles()
 	for _, it := range itemsOf(classifiedItem) {
 		s.writeExport(it, s.classifiedText(it))
 	}
@@ -349,6 +353,7 @@ func (s *simulation) setUp(paired string) {
 	}
 	s.awaitReady()
 	s.extendBaseline(root)
+	s.listJointMatters()
 	check(s.publishRules(police, bothAdministrators()))
 	check(s.publishRules(civil, bothAdministrators()))
 	s.allowRolls()
@@ -364,6 +369,7 @@ func (s *simulation) setUp(paired string) {
 	for _, it := range items() {
 		s.grant(it)
 	}
+	s.grantJointUses()
 	for _, it := range itemsOf(licenceItem) { // an item has no source until its first licence
 		s.store(s.newValue(record{it, people()[0]}, "valid"), 1)
 	}

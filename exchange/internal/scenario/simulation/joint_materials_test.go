@@ -1,0 +1,234 @@
+//go:build long && !race
+
+package simulation
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/client"
+	"xinqiao/exchange/governance"
+)
+
+// This file takes a material away from a joint case, and then undoes the cause.
+
+// successor takes over an item or a matter for the length of one action.
+const successor = "weijian"
+
+// openPart submits a case, and returns it with a part whose step is accepted and has its material.
+func (s *simulation) openPart(st step) (*jointCase, *part) {
+	s.repairVoters()
+	c := s.submitJoint(st, s.anyJointMatter(), "witness", "")
+	if s.rand.IntN(2) == 0 {
+		return c, c.lead
+	}
+	s.decideStep(c, c.lead, cases.Approved)
+	s.acceptStep(c)
+	return c, c.other
+}
+
+func (s *simulation) spoilMaterial(st step) {
+	cause := oneOf(s.rand, "rule", "grant", "suspension", "correction")
+	if cause == "suspension" {
+		s.suspendJointClerk(st)
+		return
+	}
+	c, p := s.openPart(st)
+	switch cause {
+	case "rule":
+		s.withoutRule(c, p, func() {})
+	case "grant":
+		s.withoutGrant(c, p)
+	case "correction":
+		s.correctMaterial(c, p)
+	}
+	s.viewPart(c, p)
+	if s.reportStep(c, p, cases.Decided, cases.Approved) == nil {
+		s.violate(revoked, "a step is approved after "+p.invalid[p.response], c.number)
+	} else if s.rand.IntN(2) == 0 {
+		must(s.system(p.dept).UpdateCase(s.ctx, p.id,
+			cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: p.dept}}}))
+		s.awaitMaterial(c, p)
+	}
+}
+
+// withoutRule deletes the rule of a material, and publishes it again after meanwhile.
+func (s *simulation) withoutRule(c *jointCase, p *part, meanwhile func()) {
+	defer func() {
+		s.unruled = item{}
+		s.epoch++
+		check(s.publishRules(p.item.holder, bothAdministrators()))
+		s.sync()
+		p.invalid[p.response] = "the deletion and return of its rule"
+	}()
+	s.checkStop(c, p, func() {
+		s.unruled = p.item
+		check(s.publishRules(p.item.holder, bothAdministrators()))
+		p.invalid[p.response] = "the deletion of its rule"
+	})
+	meanwhile()
+}
+
+func (s *simulation) withoutGrant(c *jointCase, p *part) {
+	defer s.grantUse(p.use)
+	s.checkStop(c, p, func() {
+		must(call(s.town, p.item.holder, admin.Share,
+			governance.ShareAct{Kind: "end", Request: s.jointGrants[p.use], Text: "unused", Document: "3"}))
+		p.invalid[p.response] = "the end of its grant"
+	})
+}
+
+// correctMaterial has a department dispute its material, and the holder correct it.
+func (s *simulation) correctMaterial(c *jointCase, p *part) {
+	filed := must(s.system(p.dept).FileCorrection(s.ctx, exchange.CorrectionForm{Exchange: p.response, Field: "value",
+		Value: "another", Evidence: []string{hashOf(c.number)}, Wish: "This is wrong."}))
+	s.deliverChange(record{p.item, c.person})
+	check(s.soon(func() error { // the request's detail reaches the holder after its entry
+		_, err := s.system(p.item.holder).AnswerCorrection(s.ctx, filed.ID,
+			exchange.CorrectionRuling{State: exchange.CorrectionDone})
+		return err
+	}))
+	check(s.soon(func() error {
+		if n := must(s.system(p.dept).Case(s.ctx, p.id)).Needs[0]; n.Status != cases.Invalid {
+			return fmt.Errorf("a corrected material is %s", n.Status)
+		}
+		return nil
+	}))
+	p.invalid[p.response] = "its correction"
+}
+
+// suspendJointClerk suspends the clerk of a case, and reinstates them.
+func (s *simulation) suspendJointClerk(st step) {
+	s.repairVoters()
+	st.clerk = oneOf(s.rand, filter(clerks(), func(name string) bool { return !s.operators[name].suspended })...)
+	c := s.submitJoint(st, s.anyJointMatter(), st.clerk, "")
+	s.checkStop(c, c.lead, func() { s.suspend(st) })
+	s.operators[st.clerk].suspended = false
+	s.rosterChanged()
+	check(s.publishRoster(requester, bothAdministrators()))
+	s.entryChanged(st.clerk)
+	s.sync()
+	s.expectSoon(truthful, "a list does not agree with the case", func() error { return s.compareLists(c, c.lead) })
+}
+
+// checkStop makes a change that stops a department's case. Its lists and events must soon say so too.
+func (s *simulation) checkStop(c *jointCase, p *part, change func()) {
+	check(s.soon(func() error { return s.compareLists(c, p) }))
+	before := s.countEvents(p)
+	s.epoch++
+	change()
+	s.sync()
+	if got := s.viewPart(c, p); got.Ready {
+		s.violate(truthful, "a stopped case is ready", got.Needs)
+	}
+	s.expectSoon(truthful, "a list does not agree with the case, or no event is sent", func() error {
+		err := s.compareLists(c, p)
+		if s.countEvents(p) == before {
+			return errors.Join(err, errors.New("no event"))
+		}
+		return err
+	})
+}
+
+// compareLists compares a case with the list of cases and, at the lead, with the applicant's search.
+func (s *simulation) compareLists(c *jointCase, p *part) error {
+	got := must(s.system(p.dept).Case(s.ctx, p.id))
+	if listed := s.listedCase(c, p.dept); listed.Ready != got.Ready {
+		return fmt.Errorf("the list says ready: %v, and the case has %+v", listed.Ready, got.Needs)
+	}
+	if p != c.lead {
+		return nil
+	}
+	found := must(s.system(requester).CaseProgress(s.ctx,
+		cases.Lookup{Case: got.Case, Subject: c.person.subject()}))
+	s.observeNone("a case's progress", fmt.Sprint(found))
+	if !reflect.DeepEqual(found.Bring, got.Bring) {
+		return fmt.Errorf("the search says to bring %+v, and the case %+v", found.Bring, got.Bring)
+	}
+	return nil
+}
+
+// countEvents counts the events that say that a department's case has changed or stopped.
+func (s *simulation) countEvents(p *part) (n int) {
+	for page := (exchange.EventPage{More: true}); page.More; {
+		page = must(s.system(p.dept).Events(s.ctx, exchange.Page{Limit: 200, Cursor: page.Next}))
+		n += len(filter(page.Events, func(e exchange.Event) bool {
+			return e.Ref == p.id && (e.Type == exchange.EventCaseStopped || e.Type == exchange.EventCaseChanged)
+		}))
+	}
+	return n
+}
+
+// whileMoved has the authority move items or matters away, and back after meanwhile.
+func (s *simulation) whileMoved(m governance.Move, meanwhile func()) {
+	move := func(from, to exchange.Dept) {
+		standing := must(call(s.town, centre, admin.Standing, admin.StandingQuery{Estates: true}))
+		s.submitOrder(standing, must(standing.Succeed(
+			governance.Move{From: from, To: to, Items: m.Items, Matters: m.Matters, Document: "1"}))...)
+		s.epoch++
+	}
+	move(m.From, successor)
+	defer move(successor, m.From)
+	meanwhile()
+}
+
+// moveJointItem deletes the rule of a material. The item then moves to another department, and comes back.
+func (s *simulation) moveJointItem(st step) {
+	c, p := s.openPart(st)
+	s.withoutRule(c, p, func() {
+		defer s.reviseEntry(p.item, func(*exchange.CatalogueItem) {})
+		s.whileMoved(governance.Move{From: exchange.Dept(p.item.holder),
+			Items: []exchange.Item{exchange.Item(p.item.name)}}, func() {
+			p.invalid[p.response] = "the deletion of its rule and the move of its item"
+			s.viewPart(c, p)
+			a, _ := s.system(p.dept).Once().Answer(s.ctx, p.response)
+			s.observe(fmt.Sprint(a), func(*value) *prohibition {
+				return &prohibition{revoked, "a response is readable after " + p.invalid[p.response]}
+			})
+		})
+	})
+	s.viewPart(c, p)
+}
+
+// reviseEntry publishes the next version of an item's entry.
+func (s *simulation) reviseEntry(it item, change func(*exchange.CatalogueItem)) {
+	path := s.config(it.holder).Catalogue
+	entries, _, err := governance.ReadCatalogue(path, exchange.Dept(it.holder))
+	check(err)
+	for i := range entries {
+		if e := &entries[i]; string(e.Item) == it.name {
+			e.Version++
+			change(e)
+		}
+	}
+	writeFile(path, must(json.Marshal(entries)))
+	must(call(s.town, it.holder, admin.PublishCatalogue, admin.None{}))
+	s.sync()
+}
+
+// moveJointMatter moves a matter for which the requester has a consent outside any case.
+func (s *simulation) moveJointMatter(st step) {
+	s.repairVoters()
+	code := exchange.Matter(s.anyJointMatter().code)
+	b := &basis{record: record{leadUse().item, st.person}, number: st.caseNumber(), expires: s.hour + shortLife}
+	form := s.consentForm(b, witnesses())
+	form.Matter = code
+	b.id = must(s.system(requester).Register(s.ctx, client.NewKey(), form)).ID
+	q := s.question(b, b.record, "witness")
+	q.Matter = code
+	s.checkTrue(b.record, fmt.Sprint(must(s.system(requester).Ask(s.ctx, client.NewKey(), q))))
+	s.whileMoved(governance.Move{From: requester, Matters: []exchange.Matter{code}}, func() {
+		a, _ := s.system(requester).Once().Ask(s.ctx, client.NewKey(), q)
+		s.observe(fmt.Sprint(a), func(*value) *prohibition {
+			return &prohibition{entitled, "the matter has moved to another department"}
+		})
+		if _, err := s.system(requester).Once().Register(s.ctx, client.NewKey(), form); err == nil {
+			s.violate(entitled, "a consent is registered for a matter that has moved", code)
+		}
+	})
+}
