@@ -301,7 +301,7 @@ func (s *simulation) tables(dept string) map[exchange.Item]source.Table {
 		if it.kind == classifiedItem {
 			t.Options = &source.Options{Contract: s.contract(it)}
 		}
-		for _, f := range it.catalogueEntry().Fields {
+		for _, f := range s.fieldsOffered(it) {
 			t.Fields[f.Name] = string(f.Name)
 		}
 		tables[exchange.Item(it.name)] = t

@@ -18,7 +18,7 @@ import (
 // This file has what the departments do in a joint case, and checks each result.
 
 // soonAfter is how long a node may take for what it does by itself.
-const soonAfter = 10 * time.Second
+const soonAfter = 5 * time.Second
 
 // soon returns nil once try does, or its last error.
 func (s *simulation) soon(try func() error) (err error) {

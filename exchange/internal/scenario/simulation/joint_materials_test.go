@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"reflect"
 
 	"xinqiao/exchange"
@@ -13,6 +14,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node"
 )
 
 // This file takes a material away from a joint case, and then undoes the cause.
@@ -33,20 +35,17 @@ func (s *simulation) openPart(st step) (*jointCase, *part) {
 }
 
 func (s *simulation) spoilMaterial(st step) {
-	cause := oneOf(s.rand, "rule", "grant", "suspension", "correction")
-	if cause == "suspension" {
-		s.suspendJointClerk(st)
-		return
-	}
 	c, p := s.openPart(st)
-	switch cause {
-	case "rule":
+	if s.rand.IntN(2) == 0 {
 		s.withoutRule(c, p, func() {})
-	case "grant":
+	} else {
 		s.withoutGrant(c, p)
-	case "correction":
-		s.correctMaterial(c, p)
 	}
+	s.checkSpoiled(c, p)
+}
+
+// checkSpoiled requires that an invalid material stops its step, and that a new request repairs it.
+func (s *simulation) checkSpoiled(c *jointCase, p *part) {
 	s.viewPart(c, p)
 	if s.reportStep(c, p, cases.Decided, cases.Approved) == nil {
 		s.violate(revoked, "a step is approved after "+p.invalid[p.response], c.number)
@@ -57,18 +56,22 @@ func (s *simulation) spoilMaterial(st step) {
 	}
 }
 
+// setUnruled publishes a holder's rules without the one for an item, or all of them for the zero item.
+func (s *simulation) setUnruled(holder string, it item) {
+	s.unruled = it
+	s.epoch++
+	check(s.publishRules(holder, bothAdministrators()))
+	s.sync()
+}
+
 // withoutRule deletes the rule of a material, and publishes it again after meanwhile.
 func (s *simulation) withoutRule(c *jointCase, p *part, meanwhile func()) {
 	defer func() {
-		s.unruled = item{}
-		s.epoch++
-		check(s.publishRules(p.item.holder, bothAdministrators()))
-		s.sync()
+		s.setUnruled(p.item.holder, item{})
 		p.invalid[p.response] = "the deletion and return of its rule"
 	}()
 	s.checkStop(c, p, func() {
-		s.unruled = p.item
-		check(s.publishRules(p.item.holder, bothAdministrators()))
+		s.setUnruled(p.item.holder, p.item)
 		p.invalid[p.response] = "the deletion of its rule"
 	})
 	meanwhile()
@@ -83,31 +86,24 @@ func (s *simulation) withoutGrant(c *jointCase, p *part) {
 	})
 }
 
-// correctMaterial has a department dispute its material, and the holder correct it.
-func (s *simulation) correctMaterial(c *jointCase, p *part) {
-	filed := must(s.system(p.dept).FileCorrection(s.ctx, exchange.CorrectionForm{Exchange: p.response, Field: "value",
-		Value: "another", Evidence: []string{hashOf(c.number)}, Wish: "This is wrong."}))
-	s.deliverChange(record{p.item, c.person})
-	check(s.soon(func() error { // the request's detail reaches the holder after its entry
-		_, err := s.system(p.item.holder).AnswerCorrection(s.ctx, filed.ID,
-			exchange.CorrectionRuling{State: exchange.CorrectionDone})
-		return err
-	}))
-	check(s.soon(func() error {
-		if n := must(s.system(p.dept).Case(s.ctx, p.id)).Needs[0]; n.Status != cases.Invalid {
-			return fmt.Errorf("a corrected material is %s", n.Status)
-		}
-		return nil
-	}))
-	p.invalid[p.response] = "its correction"
-}
-
-// suspendJointClerk suspends the clerk of a case, and reinstates them.
+// suspendJointClerk has an administrator suspend the clerk of a case over the network. The next roster reinstates them.
 func (s *simulation) suspendJointClerk(st step) {
 	s.repairVoters()
 	st.clerk = oneOf(s.rand, filter(clerks(), func(name string) bool { return !s.operators[name].suspended })...)
 	c := s.submitJoint(st, s.anyJointMatter(), st.clerk, "")
-	s.checkStop(c, c.lead, func() { s.suspend(st) })
+	suspendBy := func(name string) error {
+		_, err := node.SuspendBy(s.ctx, &http.Client{Transport: s.town}, s.site(requester).URL,
+			s.keysOf(requester, name), admin.Suspension{Operators: []exchange.Operator{exchange.Operator(st.clerk)}})
+		return err
+	}
+	if suspendBy("witness") == nil {
+		s.violate(entitled, "a clerk has suspended a colleague", st.clerk)
+	}
+	s.checkStop(c, c.lead, func() {
+		check(suspendBy(string(oneOf(s.rand, exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin))))
+		s.operators[st.clerk].suspended = true
+		s.rosterChanged()
+	})
 	s.operators[st.clerk].suspended = false
 	s.rosterChanged()
 	check(s.publishRoster(requester, bothAdministrators()))
@@ -197,6 +193,7 @@ func (s *simulation) moveJointItem(st step) {
 
 // reviseEntry publishes the next version of an item's entry.
 func (s *simulation) reviseEntry(it item, change func(*exchange.CatalogueItem)) {
+	s.repairCatalogue(it.holder) // a standby may have taken over with an older file
 	path := s.config(it.holder).Catalogue
 	entries, _, err := governance.ReadCatalogue(path, exchange.Dept(it.holder))
 	check(err)
@@ -213,22 +210,12 @@ func (s *simulation) reviseEntry(it item, change func(*exchange.CatalogueItem)) 
 
 // moveJointMatter moves a matter for which the requester has a consent outside any case.
 func (s *simulation) moveJointMatter(st step) {
-	s.repairVoters()
-	code := exchange.Matter(s.anyJointMatter().code)
-	b := &basis{record: record{leadUse().item, st.person}, number: st.caseNumber(), expires: s.hour + shortLife}
-	form := s.consentForm(b, witnesses())
-	form.Matter = code
-	b.id = must(s.system(requester).Register(s.ctx, client.NewKey(), form)).ID
-	q := s.question(b, b.record, "witness")
-	q.Matter = code
-	s.checkTrue(b.record, fmt.Sprint(must(s.system(requester).Ask(s.ctx, client.NewKey(), q))))
-	s.whileMoved(governance.Move{From: requester, Matters: []exchange.Matter{code}}, func() {
-		a, _ := s.system(requester).Once().Ask(s.ctx, client.NewKey(), q)
-		s.observe(fmt.Sprint(a), func(*value) *prohibition {
-			return &prohibition{entitled, "the matter has moved to another department"}
-		})
-		if _, err := s.system(requester).Once().Register(s.ctx, client.NewKey(), form); err == nil {
-			s.violate(entitled, "a consent is registered for a matter that has moved", code)
+	p := s.newProbe(st, leadUse())
+	s.whileMoved(governance.Move{From: requester, Matters: []exchange.Matter{p.form.Matter}}, func() {
+		p.requireDenied(entitled, "the matter has moved to another department")
+		if _, err := s.system(requester).Once().Register(s.ctx, client.NewKey(), p.form); err == nil {
+			s.violate(entitled, "a consent is registered for a matter that has moved", p.form.Matter)
 		}
 	})
+	p.requireOpen()
 }

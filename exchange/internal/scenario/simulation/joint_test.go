@@ -15,6 +15,7 @@ type jointState struct {
 	jointCases  []*jointCase
 	jointGrants map[use]string // the ID of the one in force
 	unruled     item           // whose rule is deleted during an action
+	narrowed    item           // whose entry offers less during an action
 }
 
 // jointActions each take a new case through a short sequence of their own, because its parts would rarely meet by
@@ -25,14 +26,14 @@ func jointActions() []action {
 		{"end a joint case after a loss", 2, (*s).endJointAfterLoss, nil},
 		{"end a joint case in an outage", 1, (*s).endJointInOutage, nil},
 		{"decide a joint case", 2, (*s).decideJoint, []string{"restored"}},
-		{"spoil a joint material", 2, (*s).spoilMaterial, nil},
+		{"approve a flawed joint case", 2, (*s).approveFlawedJoint, nil},
+		{"spoil a joint material", 1, (*s).spoilMaterial, nil},
+		{"suspend a joint clerk", 1, (*s).suspendJointClerk, nil},
 		{"move a joint item", 1, (*s).moveJointItem, nil},
 		{"move a joint matter", 1, (*s).moveJointMatter, nil},
 		{"revisit a joint case", 2, (*s).revisitJoint, nil},
 	}
 }
-
-func sharingActions() []action { return nil }
 
 // anyJointMatter chooses each of the two other departments equally often.
 func (s *simulation) anyJointMatter() jointMatter {
@@ -151,54 +152,70 @@ func (s *simulation) endWithoutBoth(c *jointCase, end ending) {
 	}
 }
 
-// decideJoint takes a case through both steps, and has the lead approve it. A material may be missing from the start,
-// or be lost after its step.
+// decideJoint takes a sound case through both steps, and has the lead approve it. The other department may lose its
+// last reports before it decides.
 func (s *simulation) decideJoint(st step) {
 	s.repairVoters()
-	m := s.anyJointMatter()
-	flawed := oneOf(s.rand, requester, m.other.dept, m.other.dept)
-	flaw := oneOf(s.rand, "", "rejected", "unticked", "unticked", "corrected", "corrected", "withdrawn")
-	declined := ""
-	if flaw == "unticked" {
-		declined = flawed
-	}
-	c := s.submitJoint(st, m, "witness", declined)
-	if !s.decideStep(c, c.lead, cases.Approved) {
-		return
-	}
+	c := s.submitJoint(st, s.anyJointMatter(), "witness", "")
+	s.checkProgress(c)
+	s.decideStep(c, c.lead, cases.Approved)
 	if st.slip == "restored" {
-		lose := s.prepareLoss(st, m.other.dept)
+		lose := s.prepareLoss(st, c.other.dept)
 		s.acceptStep(c)
 		check(s.reportStep(c, c.other, cases.SupplementNeeded, ""))
 		lose()
 		s.repairVoters()
 	}
 	s.acceptStep(c)
-	result := cases.Approved
-	if flaw == "rejected" {
-		result = cases.Rejected
-	}
-	decided := s.decideStep(c, c.other, result)
-	switch flaw {
-	case "corrected":
-		s.correctMaterial(c, filter(c.parts(), func(p *part) bool { return p.dept == flawed })[0])
-	case "withdrawn":
-		must(s.system(requester).WithdrawLine(s.ctx, c.lead.id,
-			cases.Withdrawal{Party: "applicant", Line: c.other.line, Officer: "witness"}))
-		c.other.withdrawn = true
-	}
-	err := s.closeJoint(c, cases.Approved)
-	if flaw == "" {
+	result := oneOf(s.rand, cases.Approved, cases.Rejected)
+	s.decideStep(c, c.other, result)
+	if err := s.closeJoint(c, cases.Approved); result == cases.Approved {
 		check(err)
-	} else if err == nil && (!decided || result == cases.Rejected) {
-		s.violate(entitled, "a case is approved, and one of its steps is not", c.number)
+	} else if err == nil {
+		s.violate(entitled, "a case is approved, and one of its steps is rejected", c.number)
 	}
 	s.tryEverything(c)
-	s.checkProgressInPortal(c)
 }
 
-// checkProgressInPortal requires that the applicant, and nobody else, can follow a case.
-func (s *simulation) checkProgressInPortal(c *jointCase) {
+// approveFlawedJoint has every officer approve a case whose material is missing from the start, or lost after its step.
+func (s *simulation) approveFlawedJoint(st step) {
+	s.repairVoters()
+	m := s.anyJointMatter()
+	flaw := oneOf(s.rand, "unticked", "unticked", "corrected", "corrected", "withdrawn", "unruled")
+	flawed := oneOf(s.rand, requester, m.other.dept, m.other.dept)
+	declined := ""
+	if flaw == "unticked" {
+		declined = flawed
+	}
+	c := s.submitJoint(st, m, "witness", declined)
+	if s.decideStep(c, c.lead, cases.Approved) {
+		s.acceptStep(c)
+		s.decideStep(c, c.other, cases.Approved)
+	}
+	p := filter(c.parts(), func(p *part) bool { return p.dept == flawed })[0]
+	switch flaw {
+	case "corrected":
+		s.correctMaterial(c, p)
+	case "withdrawn":
+		must(s.system(requester).WithdrawLine(s.ctx, c.lead.id,
+			cases.Withdrawal{Party: "applicant", Line: p.line, Officer: "witness"}))
+		p.withdrawn = true
+	case "unruled":
+		defer s.setUnruled(p.item.holder, item{})
+		s.setUnruled(p.item.holder, p.item)
+		p.invalid[p.response] = "the deletion of its rule"
+	}
+	_ = s.closeJoint(c, cases.Approved)
+	s.tryEverything(c)
+}
+
+// checkProgress requires that the applicant, and nobody else, can follow a case.
+func (s *simulation) checkProgress(c *jointCase) {
+	lookup := cases.Lookup{Case: exchange.Case(c.number), Subject: s.current.other.subject()}
+	if found, err := s.system(requester).CaseProgress(s.ctx, lookup); err == nil {
+		s.violate(entitled, "a search finds another person's case", found)
+	}
+	check(s.soon(func() error { return s.compareLists(c, c.lead) }))
 	var list struct {
 		Data struct{ Cases []struct{ ID, Number string } }
 	}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -101,12 +102,11 @@ func (s *simulation) store(v *value, attempts int) {
 	fields := []exchange.LicenceField{{Field: "value", Value: v.text}}
 	if v.item.kind == licenceItem {
 		for range attempts {
-			v.id = must(system.IssueLicence(s.ctx, exchange.LicenceForm{Item: name, Subject: v.person.subject(),
-				Type: v.item.catalogueEntry().Provider + "001", Serial: v.text[3:], Fields: fields})).ID
+			v.id = s.issueLicence(v.item.holder, exchange.LicenceForm{Item: name, Subject: v.person.subject(),
+				Type: v.item.catalogueEntry().Provider + "001", Serial: v.text[3:], Fields: fields})
 		}
 	} else {
-		scan := strings.NewReader("%PDF-1.4\n%" + v.text + "\n%%EOF\n")
-		file := must(system.SendFile(s.ctx, v.person.subject(), name, scan, scan.Size()))
+		file := s.sendScan(v)
 		if v.keepUntil.IsZero() {
 			v.keepUntil = s.Now().AddDate(1, 0, 0)
 		}
@@ -124,6 +124,50 @@ func (s *simulation) store(v *value, attempts int) {
 	v.lost = false
 }
 
+// nextWay takes n front ends to an act in turn, whichever action needs it.
+func (s *simulation) nextWay(act string, n int) int {
+	return s.turn(step{action: action{name: act}}) % n
+}
+
+// issueLicence returns the ID of a licence that a system, a command or an import has issued.
+func (s *simulation) issueLicence(holder string, form exchange.LicenceForm) string {
+	switch s.nextWay("issue a licence", 3) {
+	case 0:
+		return must(s.system(holder).IssueLicence(s.ctx, form)).ID
+	case 1:
+		return must(call(s.town, holder, admin.License, admin.LicenceAct{Issue: &form})).ID
+	}
+	damaged := form
+	damaged.Serial += "9"
+	damaged.Fields = nil
+	list := admin.LicenceRows{Forms: []exchange.LicenceForm{damaged, form}, Check: true}
+	if rows := must(call(s.town, holder, admin.ImportLicences, list)); rows[1].Licence != nil {
+		s.violate(truthful, "the check of an import has issued a licence", rows)
+	}
+	list.Check = false
+	rows := must(call(s.town, holder, admin.ImportLicences, list))
+	if rows[0].Licence != nil {
+		s.violate(truthful, "an import has issued a licence without its fields", rows)
+	}
+	if rows[1].Licence == nil {
+		check(fmt.Errorf("the import refuses a licence: %+v", rows[1].Refused))
+	}
+	return rows[1].Licence.ID
+}
+
+// sendScan has a system or a command store the file of a deposit, and returns the value that names it.
+func (s *simulation) sendScan(v *value) string {
+	text := "%PDF-1.4\n%" + v.text + "\n%%EOF\n"
+	scan := strings.NewReader(text)
+	form := exchange.PartForm{Subject: v.person.subject(), Item: exchange.Item(v.item.name)}
+	if s.nextWay("send a scan", 2) == 0 {
+		return must(s.system(v.item.holder).SendFile(s.ctx, form.Subject, form.Item, scan, scan.Size()))
+	}
+	form.Part = must(node.DescribePart(strings.NewReader(text)))
+	must(call(s.town, v.item.holder, admin.Attach, admin.Attachment{Form: form, Content: scan}))
+	return form.Part.String()
+}
+
 // revoke withdraws a deposit, or revokes, suspends or resumes a licence.
 func (s *simulation) revoke(st step) {
 	v := recent(s.rand, filter(s.values, func(v *value) bool { return v.id != "" && !v.lost && v.state != "revoked" }))
@@ -133,11 +177,14 @@ func (s *simulation) revoke(st step) {
 	}
 	s.epoch++
 	for range st.attempts() {
-		if v.item.kind == depositItem {
+		change := exchange.LicenceChange{ID: v.id, State: exchange.LicenceState(state), Reason: "annual-review"}
+		switch {
+		case v.item.kind == depositItem:
 			must(s.system(v.item.holder).WithdrawDeposit(s.ctx, v.id))
-		} else {
-			must(s.system(v.item.holder).ChangeLicence(s.ctx,
-				exchange.LicenceChange{ID: v.id, State: exchange.LicenceState(state), Reason: "annual-review"}))
+		case s.nextWay("change a licence", 2) == 0:
+			must(s.system(v.item.holder).ChangeLicence(s.ctx, change))
+		default:
+			must(call(s.town, v.item.holder, admin.License, admin.LicenceAct{Change: &change}))
 		}
 		v.state = state
 	}
