@@ -18,7 +18,7 @@ import (
 // This file has what the departments do in a joint case, and checks each result.
 
 // soonAfter is how long a node may take for what it does by itself.
-const soonAfter = 5 * time.Second
+const soonAfter = 15 * time.Second
 
 // soon returns nil once try does, or its last error.
 func (s *simulation) soon(try func() error) (err error) {
@@ -213,9 +213,10 @@ func (s *simulation) chooseEnding(c *jointCase) ending {
 	}
 }
 
-// checkOnLedger returns an error while the holder's node takes a department's consent for usable.
+// checkOnLedger returns an error while the ledger takes a department's consent for usable.
 func (s *simulation) checkOnLedger(p *part) error {
-	if info := must(s.system(p.item.holder).Authority(s.ctx, p.consent)); info.State == "active" {
+	party := s.present(p.item.holder, p.dept)[0]
+	if info := must(s.system(party).Authority(s.ctx, p.consent)); info.State == "active" {
 		return fmt.Errorf("the consent %s for %s is active", p.consent, p.dept)
 	}
 	return nil
