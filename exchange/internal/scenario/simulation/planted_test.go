@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -17,23 +18,31 @@ var plantFlag = flag.Bool("simulation.plant", false, "run the simulation against
 
 // A plantedFault replaces a text in a source file. PLANTED stands for the condition that turns it on.
 type plantedFault struct {
+	name               string
 	invariant          invariant
 	file, text, faulty string
 }
 
 func plantedFaults() []plantedFault {
 	return []plantedFault{
-		{recorded, "internal/supply/delivery/summary.go", "people.add(id)", "if !PLANTED { people.add(id) }"},
-		{entitled, "../policy/guards.go", "slices.Contains(to.Roles, f.Role)",
+		{"table rows are not indexed", recorded,
+			"internal/supply/delivery/summary.go", "people.add(id)", "if !PLANTED { people.add(id) }"},
+		{"any reviewer reads registers", entitled,
+			"../policy/guards.go", "slices.Contains(to.Roles, f.Role)",
 			`slices.Contains(to.Roles, f.Role) || PLANTED && f.Role == "reviewer" && f.Item.Class() == "register"`},
-		{truthful, "source/export_load.go", "if previous.has(v.hash) && (",
+		{"a changed export is ignored", truthful,
+			"source/export_load.go", "if previous.has(v.hash) && (",
 			"if PLANTED && previous != nil || previous.has(v.hash) && ("},
-		{revoked, "node/restored.go", "r.compared && r.state", "!PLANTED && r.compared && r.state"},
-		{twoSign, "internal/citizen/portal/portal.go", "p.requireWitnesses(q, rt); err != nil",
+		{"a restore forgets removed systems", revoked,
+			"node/restored.go", "r.compared && r.state", "!PLANTED && r.compared && r.state"},
+		{"the portal needs no witness", twoSign,
+			"internal/citizen/portal/portal.go", "p.requireWitnesses(q, rt); err != nil",
 			"p.requireWitnesses(q, rt); err != nil && !PLANTED"},
-		{erased, "broker/erase.go", "gone := []Change{b.tables.answers.Unset(request[:])}",
+		{"an erasure keeps the response", erased,
+			"broker/erase.go", "gone := []Change{b.tables.answers.Unset(request[:])}",
 			"gone := []Change{b.tables.answers.Unset(request[:])}; if PLANTED { gone = nil }"},
-		{local, "node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
+		{"doctor omits holds", local,
+			"node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
 	}
 }
 
@@ -44,14 +53,16 @@ func TestPlantedFaults(t *testing.T) {
 	overlay := map[string]string{}
 	for i, f := range plantedFaults() {
 		path := must(filepath.Abs(filepath.Join(exchangeDir, f.file)))
-		source := string(must(os.ReadFile(path)))
+		source := string(must(os.ReadFile(cmp.Or(overlay[path], path))))
+		if overlay[path] == "" {
+			source = strings.Replace(source, "\nimport (", "\nimport (planted \"os\"", 1)
+		}
 		if n := strings.Count(source, f.text); n != 1 {
 			t.Fatalf("%s has %q %d times, want once", f.file, f.text, n)
 		}
-		faulty := strings.ReplaceAll(f.faulty, "PLANTED", fmt.Sprintf(`(planted.Getenv("PLANTED") == %q)`, f.invariant))
+		faulty := strings.ReplaceAll(f.faulty, "PLANTED", fmt.Sprintf(`(planted.Getenv("PLANTED") == %q)`, f.name))
 		overlay[path] = filepath.Join(dir, fmt.Sprint(i, ".go"))
-		writeFile(overlay[path],
-			[]byte(strings.NewReplacer(f.text, faulty, "\nimport (", "\nimport (planted \"os\"").Replace(source)))
+		writeFile(overlay[path], []byte(strings.Replace(source, f.text, faulty, 1)))
 	}
 	if !*plantFlag {
 		return
@@ -64,10 +75,10 @@ func TestPlantedFaults(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	for _, f := range plantedFaults() {
-		t.Run(string(f.invariant), func(t *testing.T) {
+		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			run := exec.Command(program, "-test.run=TestSimulation", "-simulation.until="+string(f.invariant))
-			run.Env = append(os.Environ(), "PLANTED="+string(f.invariant))
+			run.Env = append(os.Environ(), "PLANTED="+f.name)
 			out, err := run.CombinedOutput()
 			for line := range strings.Lines(string(out)) {
 				if err != nil && strings.Contains(line, ": "+string(f.invariant)+": ") {

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
 )
 
 type backup struct {
@@ -68,6 +67,7 @@ func (s *simulation) takeOver(st step) {
 	old := s.active[s.paired]
 	s.epoch++
 	if s.takeovers%2 == 0 {
+		s.awaitVote()
 		must(call(s.town, s.paired, admin.SwitchHosts, admin.None{}))
 	} else {
 		s.stop(old)
@@ -158,25 +158,27 @@ func (s *simulation) restoreStopped(dept string) {
 	s.resume(dept, saved.step)
 }
 
-// rollBack reverts a host to its snapshot, and runs rejoin as the manual says.
+// rollBack reverts a host to its snapshot, keeps its current keys, and runs rejoin as the manual says.
 func (s *simulation) rollBack(st step) {
 	s.needVoters()
 	dept := oneOf(s.rand, s.singleHosts()...)
 	s.stop(dept)
+	for _, name := range credentials() { // they may have been renewed since
+		writeFile(filepath.Join(s.Dir, dept+".snapshot", name), must(os.ReadFile(filepath.Join(s.Dir, dept, name))))
+	}
 	s.copyDisk(dept+".snapshot", dept)
 	must(node.Rejoin(s.config(dept)))
 	s.resume(dept, s.snapshots[dept])
 	s.callUnrepaired(st, dept)
 }
 
-// resume starts a node that has gone back to a step, and waits for the log line that the manual names.
+// resume starts a node that has gone back to a step.
 func (s *simulation) resume(dept string, step int) {
 	s.loseSince(dept, step)
-	logged := len(s.Log.Bytes())
+	if dept != centre {
+		s.rejoining = len(s.Log.Bytes())
+	}
 	s.start(dept)
-	wait.Until(s.t, dept+" votes again", func() bool {
-		return dept == centre || bytes.Contains(s.Log.Bytes()[logged:], []byte("takes part in elections again"))
-	})
 	s.awaitReady()
 }
 

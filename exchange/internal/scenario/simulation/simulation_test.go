@@ -1,5 +1,8 @@
 //go:build long && !race
 
+// An idle HTTP/2 connection would delay each stop of a host by a second.
+//go:debug http2client=0
+
 package simulation
 
 import (
@@ -7,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"runtime/debug"
 	"slices"
 	"testing"
 	"time"
@@ -27,16 +31,20 @@ var (
 	replaysFlag = flag.Int("simulation.replays", 0, "the most replays that shorten a failure")
 	untilFlag   = flag.String("simulation.until", "", "stop at the first violation of this invariant")
 	onlyFlag    = flag.String("simulation.only", "", "draw only the actions whose names match this regular expression")
+	routesFlag  = flag.Bool("simulation.routes", false, "require a call of every driven route, as the fixed seed does")
 	traceFlag   = flag.Bool("simulation.trace", false, "print every step")
 )
 
 func TestSimulation(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(300))
 	steps := drawSteps(*seedFlag, *stepsFlag)
 	s := simulate(t, steps)
-	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor; %d values seen, %d accesses, %d prohibited requests",
-		*seedFlag, len(steps), s.idle, s.excused, s.seen, len(s.accesses), s.prohibited)
+	t.Logf("a round has %d steps", len(drawRound(rand.New(rand.NewPCG(0, 0)))))
+	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor, %d crashes; %d values seen, %d accesses, "+
+		"%d prohibited requests",
+		*seedFlag, len(steps), s.idle, s.excused, s.crashes, s.seen, len(s.accesses), s.prohibited)
 	if len(s.violations) == 0 {
-		if *seedFlag == fixedSeed && *stepsFlag == fixedSteps && *onlyFlag == "" && !t.Failed() {
+		if coversRoutes() && !t.Failed() {
 			checkDriven(t, s.town)
 		}
 		return
@@ -49,6 +57,11 @@ func TestSimulation(t *testing.T) {
 		listSteps(short))
 }
 
+// coversRoutes reports whether the run must call every driven route.
+func coversRoutes() bool {
+	return *routesFlag || *seedFlag == fixedSeed && *stepsFlag == fixedSteps && *onlyFlag == ""
+}
+
 type simulation struct {
 	model
 	*town
@@ -59,16 +72,17 @@ type simulation struct {
 	rand         *rand.Rand   // of the current step
 	dependencies []dependency // of the current step
 	violations   []violation
-	proposals    int            // made so far by returnChange
-	turns        map[string]int // see turn
-	otherMatters string         // that the rules name during retireMatter
-	unlisted     item           // that is out of the catalogue during withdrawItem
+	proposals    int             // made so far by returnChange
+	turns        map[string]int  // see turn
+	completed    map[string]bool // the actions that have run to their end without a slip
+	otherMatters string          // that the rules name during retireMatter
+	unlisted     item            // that is out of the catalogue during withdrawItem
 	personalKeys map[person]personalKey
 	sessions     map[pair]*session
 	orders       map[*basis]exchange.CourtOrderForm
 	sent         map[*response]sentRequest
 
-	idle, excused, seen, prohibited int
+	idle, excused, seen, prohibited, crashes int
 }
 
 type violation struct {
@@ -103,26 +117,43 @@ func must[T any](v T, err error) T {
 func simulate(t *testing.T, steps []step) *simulation {
 	s := &simulation{model: newModel(), turns: map[string]int{}, personalKeys: map[person]personalKey{},
 		sessions: map[pair]*session{}, orders: map[*basis]exchange.CourtOrderForm{},
-		sent: map[*response]sentRequest{}}
+		sent: map[*response]sentRequest{}, completed: map[string]bool{}}
 	t.Run("cluster", func(t *testing.T) {
 		s.town = newTown(t)
 		s.setUp(voters()[*seedFlag%3])
-		final := step{action: action{name: "final audit", run: (*simulation).finalAudit}, number: *stepsFlag + 1}
-		for _, st := range append(slices.Clone(steps), final) {
-			if slices.ContainsFunc(s.violations, violation.endsRun) {
-				return
-			}
-			start := time.Now()
+		for _, st := range steps {
 			s.take(st)
-			if *traceFlag {
-				t.Log(st, time.Since(start).Round(time.Millisecond))
-			}
 		}
+		if coversRoutes() {
+			s.makeUp()
+		}
+		final := action{name: "final audit", run: (*simulation).finalAudit}
+		s.take(step{action: final, number: max(s.step, *stepsFlag) + 1})
 	})
 	return s
 }
 
+// makeUp repeats the actions that have never run to their end, mostly because what they act on came later in the round.
+func (s *simulation) makeUp() {
+	const passes = 4
+	r := rand.New(rand.NewPCG(*seedFlag, 1))
+	for range passes {
+		for _, a := range drawnActions() {
+			if !s.completed[a.name] {
+				a.slips = nil
+				s.take(drawStep(r, a, max(s.step, *stepsFlag)+1))
+			}
+		}
+	}
+}
+
 func (s *simulation) take(st step) {
+	if slices.ContainsFunc(s.violations, violation.endsRun) {
+		return
+	}
+	if *traceFlag {
+		defer func(start time.Time) { s.t.Log(st, time.Since(start).Round(time.Millisecond)) }(time.Now())
+	}
 	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
 	defer cancel()
 	s.ctx = ctx
@@ -133,6 +164,7 @@ func (s *simulation) take(st step) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
+			s.completed[st.name] = s.completed[st.name] || st.slip == ""
 		case nothingToDo:
 			s.idle++
 		case failure:

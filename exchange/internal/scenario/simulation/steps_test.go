@@ -129,10 +129,15 @@ func drawOutage(r *rand.Rand) []action {
 	}, during...)
 }
 
+// drawnActions returns the actions that the flags select.
+func drawnActions() []action {
+	only := regexp.MustCompile(*onlyFlag)
+	return filter(actions(), func(a action) bool { return only.MatchString(a.name) })
+}
+
 // drawRound returns each action as often as its weight says, and an outage, in any order.
 func drawRound(r *rand.Rand) (round []action) {
-	only := regexp.MustCompile(*onlyFlag)
-	for _, a := range filter(actions(), func(a action) bool { return only.MatchString(a.name) }) {
+	for _, a := range drawnActions() {
 		round = append(round, slices.Repeat([]action{a}, a.weight)...)
 	}
 	r.Shuffle(len(round), func(a, b int) { round[a], round[b] = round[b], round[a] })
@@ -178,16 +183,20 @@ func drawSteps(seed uint64, n int) []step {
 		if i == len(drawn) {
 			drawn = append(drawn, drawRound(r)...)
 		}
-		two := r.Perm(len(people()))
-		st := step{action: drawn[i], number: i + 1, person: people()[two[0]], other: people()[two[1]],
-			clerk: oneOf(r, clerks()...), item: oneOf(r, itemsOf(registerItem, licenceItem, depositItem)...),
-			choices: r.Uint64()}
-		if len(st.slips) > 0 && r.IntN(3) == 0 {
-			st.slip = oneOf(r, st.slips...)
-		}
-		steps[i] = st
+		steps[i] = drawStep(r, drawn[i], i+1)
 	}
 	return steps
+}
+
+func drawStep(r *rand.Rand, a action, number int) step {
+	two := r.Perm(len(people()))
+	st := step{action: a, number: number, person: people()[two[0]], other: people()[two[1]],
+		clerk: oneOf(r, clerks()...), item: oneOf(r, itemsOf(registerItem, licenceItem, depositItem)...),
+		choices: r.Uint64()}
+	if len(st.slips) > 0 && r.IntN(3) == 0 {
+		st.slip = oneOf(r, st.slips...)
+	}
+	return st
 }
 
 // oneOf ends the step if there is nothing to choose from.

@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"bytes"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -40,6 +41,7 @@ type town struct {
 	active          map[string]string // each department's serving host
 	paired, standby string            // the department with two hosts, and the one that does not serve
 	absent          string            // the member that is down
+	rejoining       int               // if a voter rejoins, the length of the log before it started
 	running         map[string]func() error
 	takeovers       int
 	backups         map[string]backup
@@ -51,6 +53,7 @@ func newTown(t *testing.T) *town {
 	w := &town{Cluster: nodetest.NewTLS13(t), t: t, ctx: t.Context(), outside: t.TempDir(),
 		keys: map[string]*keyring.Keyring{}, called: map[string]bool{}, active: map[string]string{},
 		running: map[string]func() error{}, backups: map[string]backup{}, snapshots: map[string]int{}}
+	w.ShardLeaves = shardLeaves
 	for _, dept := range w.All() {
 		w.active[string(dept)] = string(dept)
 	}
@@ -101,11 +104,23 @@ func (w *town) start(host string) {
 }
 
 func (w *town) stop(host string) {
+	w.awaitVote()
 	w.HTTP.CloseIdleConnections()
 	if err := w.running[host](); err != nil {
 		w.t.Errorf("%s: %v", host, err)
 	}
 	delete(w.running, host)
+}
+
+// awaitVote waits for the log line that the manual names after a restore. Until then, no other host may fail.
+func (w *town) awaitVote() {
+	if w.rejoining == 0 {
+		return
+	}
+	wait.Until(w.t, "the restored host votes again", func() bool {
+		return bytes.Contains(w.Log.Bytes()[w.rejoining:], []byte("takes part in elections again"))
+	})
+	w.rejoining = 0
 }
 
 func (w *town) addStandby(dept string) {
@@ -165,7 +180,7 @@ func (w *town) awaitHost(host string) {
 	})
 }
 
-// awaitReady waits until every department that is up serves, and any one host may fail.
+// awaitReady waits until every department that is up serves, and the standby could take over.
 func (w *town) awaitReady() {
 	for dept, host := range w.active {
 		if dept != w.absent {
