@@ -43,9 +43,11 @@ func (s *simulation) renew(st step) {
 	defer keys.Close()
 	root := must(cert.DecodePEM(must(os.ReadFile(filepath.Join(s.Dir, "ca", "root.pem")))))
 	ca := must(cert.OpenCA(root, s.keysOf("ca", "").TLSSigner()))
+	sign := must(keys.AddSign(s.Now()))
+	enc := must(keys.AddEnc(s.Now()))
 	for name, r := range map[string]cert.Request{
-		"sign.pem": {Usage: cert.Signing, Key: must(keys.AddSign(s.Now()))},
-		"enc.pem":  {Usage: cert.Encryption, Key: must(keys.AddEnc(s.Now()))},
+		"sign.pem": {Usage: cert.Signing, Key: sign},
+		"enc.pem":  {Usage: cert.Encryption, Key: enc},
 	} {
 		r.Dept = dept
 		r.Hosts = []string{"127.0.0.1"}
@@ -55,6 +57,8 @@ func (s *simulation) renew(st step) {
 	if renewed := must(call(s.town, dept, admin.Renew, false)); !renewed.Changed {
 		s.violate(recorded, "the ledger lacks the new certificates", renewed)
 	}
+	check(s.keysOf(dept, "").Reload())
+	check(s.keysOf(dept, "").Use(sign, enc))
 	s.sync()
 	for _, r := range filter(s.responses, func(r *response) bool { return r.basis == b }) {
 		must(s.system(requester).Answer(s.ctx, r.id))

@@ -43,10 +43,10 @@ func TestSimulation(t *testing.T) {
 	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor, %d crashes; %d values seen, %d accesses, "+
 		"%d prohibited requests",
 		*seedFlag, len(steps), s.idle, s.excused, s.crashes, s.seen, len(s.accesses), s.prohibited)
+	if coversRoutes() && *untilFlag == "" && s.town != nil {
+		checkDriven(t, s.town)
+	}
 	if len(s.violations) == 0 {
-		if coversRoutes() && !t.Failed() {
-			checkDriven(t, s.town)
-		}
 		return
 	}
 	first := s.violations[0]
@@ -139,7 +139,11 @@ func (s *simulation) makeUp() {
 	r := rand.New(rand.NewPCG(*seedFlag, 1))
 	for range passes {
 		for _, a := range drawnActions() {
-			if !s.completed[a.name] {
+			if s.completed[a.name] || a.isOneOf(recoveries()) { // those are slow, and never idle before their act
+				continue
+			}
+			first := filter(actions(), func(other action) bool { return other.name == prerequisites()[a.name] })
+			for _, a := range append(first, a) {
 				a.slips = nil
 				s.take(drawStep(r, a, max(s.step, *stepsFlag)+1))
 			}
@@ -173,7 +177,7 @@ func (s *simulation) take(st step) {
 			panic(p)
 		}
 	}()
-	if !slices.ContainsFunc(outageActions(), func(a action) bool { return a.name == st.name }) {
+	if !st.isOneOf(outageActions()) {
 		s.endOutage()
 	}
 	st.run(s, st)

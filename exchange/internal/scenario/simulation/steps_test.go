@@ -19,6 +19,10 @@ type action struct {
 	slips  []string
 }
 
+func (a action) isOneOf(list []action) bool {
+	return slices.ContainsFunc(list, func(other action) bool { return other.name == a.name })
+}
+
 func actions() []action {
 	type s = simulation
 	return slices.Concat([]action{
@@ -91,6 +95,18 @@ func actions() []action {
 		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"repair", 3, (*s).repairAll, nil},
 	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), outageActions())
+}
+
+// prerequisites names, for an action that can be idle, the one that creates what it acts on.
+func prerequisites() map[string]string {
+	return map[string]string{
+		"update a case": "submit a case", "extend a case": "submit a case", "end a case": "submit a case",
+		"use a proof": "sign a proof", "answer a correction": "file a correction", "lift a block": "block",
+		"read on an order": "register an order", "replay an order": "register an order",
+		"sign a match": "prepare a match", "cancel a match": "prepare a match", "read the hits": "sign a match",
+		"confirm the hits": "sign a match", "cancel a watch": "watch", "revoke": "issue",
+		"erase an access": "request", "dispose": "request", "review": "request",
+	}
 }
 
 // outageActions may run while a member is down. Any other action first starts that member.
@@ -229,9 +245,7 @@ func shorten(steps []step, limit int, fails func([]step) bool) []step {
 	tryWithout(func(step) bool { return true })
 	tryWithout(func(st step) bool { return st.person != last.person })
 	for group := range slices.Chunk(actions(), 7) {
-		tryWithout(func(st step) bool {
-			return slices.ContainsFunc(group, func(a action) bool { return a.name == st.name })
-		})
+		tryWithout(func(st step) bool { return st.isOneOf(group) })
 	}
 	for size := len(steps) / 2; size > 0; size /= 2 {
 		for run := range slices.Chunk(steps, size) {
