@@ -84,7 +84,7 @@ func actions() []action {
 		{"edit the matter", 2, (*s).editMatter, []string{"one officer"}},
 		{"retire a matter", 1, (*s).retireMatter, nil},
 		{"reorganise", 1, (*s).reorganise, nil},
-		{"return a change", 2, (*s).returnChange, nil},
+		{"return a change", 3, (*s).returnChange, nil},
 		{"suspend", 1, (*s).suspend, nil},
 		{"replace a token", 3, (*s).replaceToken, nil},
 		{"sign the systems", 2, (*s).signSystems, []string{"one officer"}},
