@@ -89,6 +89,15 @@ steps:
 	_, err = c.SubmitCase(ctx, spare)
 	wantError(t, err, exchange.DenyRelationship, "/sheets/0/guardian")
 
+	onPaper := signed("ZJ-SIGNER-3", demo.Child())
+	onPaper.Supervisor = supervisor
+	onPaper.Sheets[0].Guardian = &exchange.Deputy{Subject: demo.Elder(), Evidence: proof(), MinorsView: "agrees"}
+	_, err = c.SubmitCase(ctx, onPaper) // the child has a block, and no register lists this guardian
+	wantError(t, err, exchange.DenyRelationship, "/sheets/0/guardian")
+	onPaper.Sheets[0].Guardian.Subject = demo.Husband()
+	must(c.SubmitCase(ctx, onPaper))(t)
+	c.awaitStatus(t, onPaper.Plan, "applicant", "early", cases.Fetched)
+
 	c.Stop(t, demo.Weijian)
 	status, reply := c.Call(t, demo.Zhujian, http.MethodPost, "/api/v1/cases", "", fmt.Appendf(nil,
 		`{"plan": %q, "operator": "op-0417", "sheets": [{"party": "applicant", "root": %q, "agreed": [1],

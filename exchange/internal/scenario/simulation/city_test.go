@@ -237,7 +237,7 @@ func (s *simulation) writeRules(dept string) {
 func (s *simulation) writeRule(it item) {
 	views := it.views(it.fields(), ": ")
 	terms := map[itemKind]string{
-		registerItem:   "basis: [consent, statutory_duty, emergency, legal_claim]\nwatch: allowed",
+		registerItem:   "basis: [consent, statutory_duty, emergency, legal_claim, deceased]\nwatch: allowed",
 		licenceItem:    "basis: [consent, statutory_duty, legal_claim]",
 		depositItem:    "basis: [consent, statutory_duty, legal_claim]",
 		classifiedItem: "basis: [consent, statutory_duty]",

@@ -76,7 +76,16 @@ func (s *simulation) register(st step, kind string, life int) *basis {
 	system := s.system(requester)
 	switch kind {
 	case "consent":
-		info, err = system.Register(s.ctx, client.NewKey(), s.consentForm(b, st.officers()))
+		form := s.consentForm(b, st.officers())
+		info, err = s.keepForRetry(b, func(key string) (exchange.AuthorityInfo, error) {
+			return s.system(requester).Register(s.ctx, key, form)
+		})
+	case deceased:
+		b.unconfirmed = true
+		form := s.deceasedForm(st, b)
+		info, err = s.keepForRetry(b, func(key string) (exchange.AuthorityInfo, error) {
+			return s.system(requester).RegisterDeceased(s.ctx, key, form)
+		})
 	case courtOrder:
 		s.orders[b] = s.signOrder(st, b)
 		info, err = system.RegisterCourtOrder(s.ctx, client.NewKey(), s.orders[b])
@@ -142,6 +151,9 @@ func (s *simulation) ask(st step, b *basis) {
 	if b.deferral > 0 && prohibited == nil {
 		q.Supervisor = supervisor
 		q.Deferral = &exchange.RequestDeferral{Reason: exchange.ObstructsDuty, Until: s.inHours(b.deferral)}
+	}
+	if b.kind == signedConsent {
+		s.dependOn(b.item.holder, "person_crl")
 	}
 	key := client.NewKey()
 	a, err := s.send(key, q)
@@ -223,15 +235,20 @@ func (s *simulation) readResponse(step) {
 	r := recent(s.rand, s.responses)
 	s.dependOnRoster()
 	a, err := s.system(requester).Answer(s.ctx, r.id)
-	s.observe(fmt.Sprint(a, err), func(v *value) *prohibition {
+	s.observeStored(r, fmt.Sprint(a, err))
+	if r.epoch == s.epoch && !r.basis.withdrawn {
+		check(err)
+	}
+}
+
+// observeStored checks what a calling system gets of a response that it has had before.
+func (s *simulation) observeStored(r *response, shown string) {
+	s.observe(shown, func(v *value) *prohibition {
 		if v.state == "revoked" {
 			return &prohibition{revoked, "the licence or deposit is revoked"}
 		}
 		return s.checkRequest(r.operator, r.basis, v.record)
 	})
-	if r.epoch == s.epoch && !r.basis.withdrawn {
-		check(err)
-	}
 }
 
 func (s *simulation) withdrawBasis(st step) {

@@ -91,6 +91,28 @@ func (m *model) checkPair(p pair, onPaper bool) *prohibition {
 	return nil
 }
 
+// keyLife is the number of hours for which a node knows an idempotency key.
+const keyLife = 14 * 24
+
+// narrow notes that a consent has lost its fields with a value or, otherwise, most of its time.
+func (m *model) narrow(b *basis, byField bool) {
+	m.epoch++
+	b.stored = m.step
+	b.narrowed = byField
+	if !byField {
+		b.expires = m.hour + shortLife
+	}
+}
+
+// noteReply notes what a holder has recorded about an application.
+func (m *model) noteReply(b *basis, given bool) {
+	b.unconfirmed = !given
+	if !given {
+		b.withdrawn = true
+		m.disowned[b.record] = true
+	}
+}
+
 // checkProof says whether a proof opens a record at a time.
 func checkProof(p *proof, r record, now int64) *prohibition {
 	switch {

@@ -82,6 +82,8 @@ type basis struct {
 	guardian         person // who has consented for a child
 	onPaper          bool   // the guardian has brought evidence, and no register has confirmed them
 	reviewed         bool   // the emergency has ended, and has a verdict
+	narrowed         bool   // it no longer covers the fields that have a value
+	unconfirmed      bool   // it waits for its holder's confirmation
 	deferral         int    // the hours for which its requests defer their notices
 }
 
@@ -190,6 +192,8 @@ type model struct {
 	families    map[person]*family // by child
 	unconfirmed map[person]int
 	disputed    map[record]bool
+	refused     map[person]bool // who have refused to consent
+	disowned    map[record]bool // whose holder has recorded a "no", and does not ask about them for a while
 	blocks      []*block
 	acts        []act
 	proofs      []*proof
@@ -232,6 +236,10 @@ func (m *model) checkRequest(name string, b *basis, r record) *prohibition {
 		return &prohibition{entitled, "the legal basis is for another person or item"}
 	case b.withdrawn:
 		return &prohibition{revoked, "the legal basis is withdrawn"}
+	case b.narrowed:
+		return &prohibition{revoked, "the consent no longer covers the field"}
+	case b.unconfirmed:
+		return &prohibition{entitled, "the holder has not confirmed the application"}
 	case m.hour >= b.expires:
 		return &prohibition{entitled, "the legal basis has expired"}
 	}

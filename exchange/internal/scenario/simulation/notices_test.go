@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 )
 
 // pages returns everything in one of the API's lists.
@@ -31,6 +32,29 @@ func (s *simulation) checkNotices() []exchange.OwedNotice {
 		s.checkNotice(n)
 	}
 	return due
+}
+
+// deliverNotice has the messaging system notify a person of a new access, and an officer look at what is still owed.
+func (s *simulation) deliverNotice(st step) {
+	r := s.newAccess(st)
+	isOwed := func(n exchange.OwedNotice) bool { return n.ID == r.id }
+	if !slices.ContainsFunc(s.checkNotices(), isOwed) {
+		s.violate(recorded, "an access has no notice", *r)
+	}
+	s.observeMasked("the officer's notices", fmt.Sprint(must(call(s.town, requester, admin.ListNotices, ""))))
+	holder := r.basis.item.holder
+	s.checkConfirmations(holder)
+	s.observeMasked("the officer's confirmations", fmt.Sprint(must(call(s.town, holder, admin.ListInquiries, ""))))
+	s.observeMasked("the expiring licences", fmt.Sprint(must(call(s.town, holder, admin.ListExpiring, admin.None{}))))
+	delivery := exchange.Delivery{Channel: "sms", At: s.Now()}
+	_, err := s.system(holder).DeliverNotice(s.ctx, r.id, delivery)
+	s.requireError(err, exchange.CodeNotFound, prohibition{entitled, "another department has settled a notice"})
+	for range st.attempts() {
+		s.checkNotice(must(s.system(requester).DeliverNotice(s.ctx, r.id, delivery)))
+	}
+	if slices.ContainsFunc(s.checkNotices(), isOwed) {
+		s.violate(truthful, "a delivered notice is still due", *r)
+	}
 }
 
 // checkNotice requires that a notice has no value, and goes to the right person.

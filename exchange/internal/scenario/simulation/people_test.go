@@ -104,17 +104,21 @@ func (s *simulation) certifyPeople() []byte {
 
 func (s *simulation) hasKey(p person) bool { return s.personalKeys[p].private != nil }
 
-// extendBaseline names the people's CA and the registers of parents, and makes the requester a court.
+// extendBaseline names the people's CA, their issuer and the registers of parents, and makes the requester a court.
 func (s *simulation) extendBaseline(root []byte) {
 	registers := "relationships:\n"
 	for _, it := range parentRegisters() {
 		registers += fmt.Sprintf("  - {kind: parent, holder: %s, item: %s, fields: [parent_no]}\n", it.holder, it.name)
 	}
+	s.startIssuer()
+	issuers := fmt.Sprintf("issuers: [{code: city, zh: 市民通, en: City ID, issuer: %q, client_id: portal, claim: 'no'}]",
+		s.issuer.url)
 	text := must(rule.DecodeBundle(s.standing(centre).Rules.Baseline))[rule.BaselineFile]
 	for pattern, replacement := range map[string]string{
 		`relationships:\n( .*\n)+`: registers,
 		`root: \w+`:                "root: " + hashOf(string(root)),
-		`bases: \[`:                "courts: [" + requester + "]\nbases: [legal_claim, ",
+		`bases: \[`:                "courts: [" + requester + "]\nbases: [legal_claim, deceased, ",
+		`demo_login: true`:         "demo_login: true, " + issuers,
 	} {
 		text = regexp.MustCompile(pattern).ReplaceAll(text, []byte(replacement))
 	}

@@ -149,18 +149,28 @@ func (s *simulation) blockParent(st step) {
 	}
 	s.addBlock(parentRegisters()[n%2].holder, p, st.attempts())
 	s.giveConsent(st, p, true)
-	s.tryPassport(st, p)
 	s.useRights(p)
 	s.checkNotices()
+	s.checkConfirmations(parentRegisters()[n%2].holder)
+	s.tryPassport(st, p)
 }
 
-// tryPassport has a blocked parent consent on paper, under a document that the block does not name.
+// tryPassport has a blocked parent consent on paper and to a deposit, under a document that the block does not name.
 func (s *simulation) tryPassport(st step, p pair) {
+	why := prohibition{revoked, "a blocked parent acts under a passport"}
 	form := s.consentForm(s.childsBasis(st, p, true), witnesses())
 	form.Guardian.Subject = exchange.Subject{Kind: exchange.Person, Document: exchange.Passport, Country: "FRA",
 		ID: "TEST12AB34", BirthDate: "1975-06-12"}
 	_, err := s.system(requester).Register(s.ctx, client.NewKey(), form)
-	s.requireError(err, exchange.DenyRelationship, prohibition{revoked, "a blocked parent acts under a passport"})
+	s.requireError(err, exchange.DenyRelationship, why)
+
+	it := oneOf(s.rand, filter(itemsOf(depositItem), func(it item) bool { return !s.unrepaired[it.holder] })...)
+	_, err = s.system(it.holder).Deposit(s.ctx, client.NewKey(), exchange.DepositForm{Item: exchange.Item(it.name),
+		Subject: form.Subject, Provenance: exchange.Submitted, KeepUntil: s.Now().AddDate(1, 0, 0),
+		Fields: []exchange.LicenceField{{Field: "value", Value: "a letter"}},
+		Consent: exchange.KeepConsent{Channel: "window", Evidence: form.Evidence, Officers: witnesses(),
+			Guardian: &form.Guardian.Subject}})
+	s.requireError(err, exchange.DenyRelationship, why)
 }
 
 // requireError requires that something prohibited was refused with a code, and has not just failed.
@@ -230,6 +240,7 @@ func (s *simulation) checkStoppedRegister(st step, dept string) {
 	} else if !strings.Contains(cause, dept) {
 		check(fmt.Errorf("no retryable error names %s: %w", dept, err))
 	}
+	s.checkNotices()
 }
 
 type listedAct struct{ Kind, By, For string }
