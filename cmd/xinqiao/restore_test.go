@@ -111,7 +111,9 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 	narrowedUnused := subsidy(t, c, 0)
 	p.backUpAndLosePortalCertificate()
 	p.must("backup", "--config", p.config(demo.Shuiwu), "--out", "shuiwu.xqb")
-	used, narrowed, withdrawn := subsidy(t, c, 1), subsidy(t, c, 2), subsidy(t, c, 3)
+	usedForm, used := noErr[*demo.Population](t)(demo.People()).Subsidy(1)
+	used.Authority = info(renshe.Register(ctx, "used-consent", usedForm)).ID
+	narrowed, withdrawn := subsidy(t, c, 2), subsidy(t, c, 3)
 	form, unused := noErr[*demo.Population](t)(demo.People()).Subsidy(4)
 	unused.Authority = info(renshe.Register(ctx, "unused-consent", form)).ID
 	first := ask(used, exchange.Allowed)
@@ -158,6 +160,9 @@ func restoreRequester(t *testing.T, c nodetest.Processes, p *people) {
 		if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), r.At.Format(time.RFC3339)) {
 			t.Errorf("a lost record does not name the backup: %v", err)
 		}
+	}
+	if retried := info(renshe.Register(ctx, "used-consent", usedForm)); retried.ID != used.Authority {
+		t.Errorf("a retry has registered the recovered consent a second time: %+v", retried)
 	}
 	ask(used, exchange.Allowed)
 	ask(narrowed, exchange.Allowed)

@@ -43,9 +43,8 @@ func (s *server) postpone(r call, in Deferral) (any, error) {
 
 func toNotice(n exchange.OwedNotice) OwedNotice {
 	out := OwedNotice{ID: n.ID, State: n.State, Due: utc(n.Due), Subject: Subject(n.Subject), Guardian: (*Subject)(n.Guardian), Agent: (*Subject)(n.Agent), Relative: (*Subject)(n.Relative), Holder: n.Holder,
-		Blocked:   n.Blocked,
 		Requester: n.Requester, Unit: n.Unit, Item: n.Item, Fields: make([]Field, len(n.Views)), Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case,
-		Basis: n.Basis, At: utc(n.At), Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: Template(n.Template), Text: n.Text, TextEN: n.TextEN,
+		Basis: n.Basis, At: utc(n.At), Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: Template(n.Template), Text: n.Text, TextEN: n.TextEN, Blocked: n.Blocked,
 		Deferral: (*Deferral)(n.Deferral), Deferred: n.Deferred, Delivery: (*Delivery)(n.Delivery),
 		Exchanges: n.Exchanges}
 	for i, v := range n.Views {

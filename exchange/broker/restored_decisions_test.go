@@ -382,6 +382,11 @@ func registrationsAfterRestore(t *testing.T, w *world) {
 			t.Errorf("a retry of the %s consent %s: %+v", key, ids[key], info)
 		}
 	}
+	requester = w.sites[asker].broker
+	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["untouched"], atWindow, "moved"))
+	if info := must[exchange.AuthorityInfo](t)(w.register("untouched", form)); info.State != "withdrawn" {
+		t.Errorf("the withdrawal of a lost consent has left its replacement %s", info.State)
+	}
 	if info := must[exchange.AuthorityInfo](t)(w.register("new", form)); info.State != string(policy.StateActive) {
 		t.Errorf("a new consent: %+v", info)
 	}

@@ -66,9 +66,8 @@ func toNotice(n api.OwedNotice) (exchange.OwedNotice, error) {
 		return exchange.OwedNotice{}, unreadable(errors.New("the notice has no id, state, subject or text"))
 	}
 	out := exchange.OwedNotice{ID: n.ID, State: n.State, Due: n.Due, Subject: exchange.Subject(n.Subject), Guardian: (*exchange.Subject)(n.Guardian), Agent: (*exchange.Subject)(n.Agent), Relative: (*exchange.Subject)(n.Relative),
-		Blocked: n.Blocked,
-		Holder:  n.Holder, Requester: n.Requester, Unit: n.Unit, Item: n.Item, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: n.Basis,
-		At: n.At, Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: exchange.Template(n.Template), Text: n.Text, TextEN: n.TextEN,
+		Holder: n.Holder, Requester: n.Requester, Unit: n.Unit, Item: n.Item, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: n.Basis,
+		At: n.At, Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: exchange.Template(n.Template), Text: n.Text, TextEN: n.TextEN, Blocked: n.Blocked,
 		Deferral: (*exchange.Deferral)(n.Deferral), Deferred: n.Deferred, Delivery: (*exchange.Delivery)(n.Delivery),
 		Exchanges: n.Exchanges}
 	for _, f := range n.Fields {

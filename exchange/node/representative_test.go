@@ -397,7 +397,8 @@ func (r *representing) protectedWard(t *testing.T) {
 	consent.NotAfter = r.Now().Add(time.Hour).Truncate(time.Second)
 	_, err = r.Clients[demo.Zhujian].RegisterDeceased(t.Context(), client.NewKey(), exchange.DeceasedForm{
 		Covered: consent.Covered, Kinship: "parent", Interest: "inheritance", Evidence: []string{paper},
-		Officers: consent.Officers, Relative: exchange.Deputy{Subject: passport("TEST12AB34"), Evidence: []string{paper}}})
+		Officers: consent.Officers,
+		Relative: exchange.Deputy{Subject: passport("TEST12AB34"), Evidence: []string{paper}}})
 	wantRefusal(t, "a claim that the child has died", err, exchange.DenyRelationship)
 }
 

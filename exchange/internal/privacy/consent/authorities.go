@@ -81,10 +81,10 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if decided, err := m.decidedSince(ctx, tag); err != nil {
+		if earlier, err := m.registeredBefore(ctx, tag); err != nil {
 			return exchange.AuthorityInfo{}, err
-		} else if decided != "" {
-			return m.Status(ctx, decided)
+		} else if earlier != "" {
+			return m.Status(ctx, earlier)
 		}
 		if opensNewWork(form) {
 			if err := m.checkNotMoved(ctx, op, c); err != nil {
@@ -113,6 +113,9 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		}
 		r.Form = digest
 		if r.Entry, err = tag.putInto(r.Entry); err != nil {
+			return exchange.AuthorityInfo{}, err
+		}
+		if err := m.noteReplacement(tag, r); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 		if err := m.saveRegistered(ctx, name[:], c, r); err != nil {
@@ -472,6 +475,9 @@ func (m *Manager) end(ctx context.Context, system, id, reason string, first func
 		return info, err
 	}
 	if err := first(info); err != nil {
+		return info, err
+	}
+	if err := m.endReplacement(ctx, system, id, reason); err != nil {
 		return info, err
 	}
 	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,

@@ -28,7 +28,7 @@ type Registers = interface {
 func NotConfirmed() *exchange.Error {
 	return &exchange.Error{Kind: exchange.Denied, Code: exchange.DenyRelationship,
 		Msg:     "it is not confirmed that this person may act for the subject",
-		Hint:    "check both identifiers; paper evidence is enough unless the subject has a block (manual privacy/blocks)",
+		Hint:    "check both identifiers; paper evidence is enough unless the subject has a block",
 		Reasons: []exchange.Reason{{Code: exchange.DenyRelationship}}}
 }
 
@@ -150,7 +150,8 @@ func (m *Manager) prepareGiven(ctx context.Context, system string, r authority.R
 }
 
 // AdmitGuardian checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
-func (m *Manager) AdmitGuardian(ctx context.Context, clerk exchange.Operator, subject, guardian exchange.Subject) error {
+func (m *Manager) AdmitGuardian(ctx context.Context, clerk exchange.Operator,
+	subject, guardian exchange.Subject) error {
 	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.party.Clock().Add(time.Hour)); err != nil {
 		return err
 	}

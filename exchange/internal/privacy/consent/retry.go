@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
@@ -79,11 +80,11 @@ func (m *Manager) recoveredRegistration(e ledger.Entry) ([]records.Change, error
 	return []records.Change{stored, m.keyTimers.Set(m.keyTimer(key, r))}, err
 }
 
-// decidedSince returns the legal basis of a registration that a restore has lost, if it has been withdrawn, rejected or
-// narrowed. Otherwise it returns "", and the retry may register it again.
-func (m *Manager) decidedSince(ctx context.Context, tag retryTag) (id string, err error) {
-	r, lost, err := m.registrations.Get(tag.key())
-	if err != nil || !lost {
+// registeredBefore returns the legal basis of a registration that a restore has lost, if it has come back from its
+// holder, or has been withdrawn, rejected or narrowed. Otherwise it returns "", and the retry may register it again.
+func (m *Manager) registeredBefore(ctx context.Context, tag retryTag) (id string, err error) {
+	r, restored, err := m.registrations.Get(tag.key())
+	if err != nil || !restored {
 		return "", err
 	}
 	f, err := m.fact(ctx, r.Key)
@@ -91,8 +92,43 @@ func (m *Manager) decidedSince(ctx context.Context, tag retryTag) (id string, er
 		return "", err
 	}
 	info, err := m.ledgerStatus(ctx, r.Key)
-	if err != nil || !ended(info) && len(f.Wider()) == 0 {
+	if err != nil || ended(info) || len(f.Wider()) > 0 {
+		return r.Key, err
+	}
+	if lost, err := m.lost(ctx, r.Key, f); lost || err != nil {
 		return "", err
 	}
 	return r.Key, nil
+}
+
+// noteReplacement notes a registration that takes the place of a lost one, if there is one with its tag.
+func (m *Manager) noteReplacement(tag retryTag, r registered) error {
+	if _, restored, err := m.registrations.Get(tag.key()); err != nil || !restored {
+		return err
+	}
+	return m.registrations.Put(tag.key(), registered{Key: r.Key, Entry: r.Entry})
+}
+
+// endReplacement withdraws what a retry has registered in the place of a lost legal basis. The person's receipt still
+// has the ID of the lost one.
+func (m *Manager) endReplacement(ctx context.Context, system, id, reason string) error {
+	f, err := m.fact(ctx, id)
+	if err != nil || f == nil || f.Grantee != m.party.Self {
+		return err
+	}
+	if held, err := holds(m.authorities, m.party.Engine, id, f.Commitment); held || err != nil {
+		return nil // a record that cannot be read must not stop its withdrawal
+	}
+	_, entry, err := m.party.EntryAt(f.Version - 1)
+	if err != nil {
+		return err
+	}
+	r, restored, err := m.registrations.Get(retryTag(entry.ID[retryTagAt:]).key())
+	if err != nil || !restored || r.Key == id {
+		return err
+	}
+	if _, err := m.end(ctx, system, r.Key, reason, byTheirOwnWord); !exchange.Is(err, exchange.NotFound) {
+		return err
+	}
+	return nil
 }

@@ -108,7 +108,8 @@ func (s *simulation) narrowConsent(st step) {
 		must(system.Narrow(s.ctx, b.id, witnesses()[0], less))
 	}
 	s.narrow(b, byField)
-	_, err := system.Narrow(s.ctx, b.id, witnesses()[0], exchange.Narrowing{Views: whole.Views, NotAfter: whole.NotAfter})
+	wider := exchange.Narrowing{Views: whole.Views, NotAfter: whole.NotAfter}
+	_, err := system.Narrow(s.ctx, b.id, witnesses()[0], wider)
 	s.requireError(err, exchange.CodeField, prohibition{revoked, "a narrowed consent is widened again"})
 	s.ask(st, b)
 	s.retryRequests(b)
@@ -199,7 +200,8 @@ func (s *simulation) signConsent(st step) {
 	s.requireError(err, exchange.CodeField, prohibition{entitled, "a stranger has withdrawn a consent"})
 	s.ask(st, b)
 	if n/2%2 == 0 {
-		must(s.system(oneOf(s.rand, requester, b.item.holder)).TakeBack(s.ctx, b.id, *sign(b.person, statement.Withdrawal)))
+		party := oneOf(s.rand, requester, b.item.holder)
+		must(s.system(party).TakeBack(s.ctx, b.id, *sign(b.person, statement.Withdrawal)))
 		b.withdrawn = true
 		s.retryRegistration(st, s.registrations[len(s.registrations)-1])
 	}
@@ -229,15 +231,22 @@ func (s *simulation) retryOldKeys(st step) {
 	}
 }
 
-// retryRegistration requires that a retry makes no second legal basis, and revives nothing.
+// retryRegistration requires that a retry revives nothing, and that the first ID withdraws whatever it has registered.
 func (s *simulation) retryRegistration(st step, r registration) {
 	b := r.basis
-	switch info, err := r.send(); {
+	info, err := r.send()
+	if err == nil && info.ID != b.id && !b.withdrawn {
+		if !b.doubtful || must(s.system(requester).Authority(s.ctx, b.id)).State != "invalid" {
+			s.violate(revoked, "a retry has registered a second legal basis", fmt.Sprint(*b, info))
+		}
+		must(s.system(requester).Withdraw(s.ctx, b.id, witnesses()[0], "requested"))
+		b.withdrawn = true
+		info, err = r.send()
+	}
+	switch {
 	case err != nil && !b.doubtful:
 		check(err)
-	case err == nil && info.ID != b.id:
-		s.violate(revoked, "a retry has registered a second legal basis", fmt.Sprint(*b, info))
-	case err == nil && b.withdrawn && info.State == "active":
+	case err == nil && b.withdrawn && (info.State == "active" || info.State == "pending_confirmation"):
 		s.violate(revoked, "a retry has revived a withdrawn legal basis", fmt.Sprint(*b, info))
 	}
 	s.retryRequests(b)

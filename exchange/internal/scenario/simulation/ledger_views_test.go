@@ -186,7 +186,8 @@ func (in inspection) export() {
 	in.see("a search", fmt.Sprint(found.Rows), false)
 	timeline := in.auditor.post("/console/ledger", url.Values{"q": {b.person.id}}).ok()
 	in.observeMasked("a person's timeline", timeline.body)
-	if listed := strings.Contains(timeline.body, fmt.Sprintf(`/console/entries/%d"`, in.index)); listed != (in.hidden == nil) {
+	listed := strings.Contains(timeline.body, fmt.Sprintf(`/console/entries/%d"`, in.index))
+	if listed != (in.hidden == nil) {
 		in.violate(recorded, "a person's timeline is wrong about an access", fmt.Sprint(in.index, listed))
 	}
 	// A refusal repeats the case number that was searched for.
@@ -194,7 +195,8 @@ func (in inspection) export() {
 		in.see("a spreadsheet", list.ok().body, false)
 	}
 	reason := url.Values{"reason": {fmt.Sprint("export ", in.step)}}
-	if file := in.auditor.post("/console/ledger/evidence"+query, reason); in.hidden == nil || file.status == http.StatusOK {
+	file := in.auditor.post("/console/ledger/evidence"+query, reason)
+	if in.hidden == nil || file.status == http.StatusOK {
 		in.see("an evidence file", unpack(file.ok().body), true)
 		in.requireRecorded(reason.Get("reason"))
 	}
