@@ -167,6 +167,11 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 		}
 	}
 	before := len(access(t, c.Client(demo.Zhujian), exchange.Undecided))
+	listed := make(chan error, 1)
+	go func() {
+		_, _, err := c.Client(demo.Zhujian).Once().Corrections(ctx, exchange.Page{})
+		listed <- err
+	}()
 	for _, key := range []string{"question-a", "question-b"} {
 		try, cancel := context.WithTimeout(ctx, 25*time.Second)
 		a, err := c.Client(demo.Renshe).Once().Ask(try, key, q)
@@ -175,6 +180,9 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 		if err == nil || !slices.Contains([]exchange.Code{exchange.CodeNoQuorum, exchange.CodeUnknownResult}, code) {
 			t.Errorf("without a quorum: answer %v, error %v; want %s or %s", a.Outcome, err, exchange.CodeNoQuorum, exchange.CodeUnknownResult)
 		}
+	}
+	if err := <-listed; err == nil || exchange.AsError(err).Code != exchange.CodeNoQuorum {
+		t.Errorf("corrections have values that may have been erased, and without a quorum their list gives %v", err)
 	}
 	if status, _, err := c.Get(ctx, demo.Zhujian, "/livez"); err != nil || status != http.StatusOK {
 		t.Errorf("livez without a quorum: %d, %v", status, err)

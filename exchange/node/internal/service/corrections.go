@@ -14,6 +14,14 @@ type corrections struct{ service *Service }
 
 // Corrections returns a page of the corrections to which this department is a party.
 func (c corrections) Corrections(ctx context.Context, p exchange.Page) ([]exchange.Correction, string, error) {
+	if err := c.service.cluster.SyncWithLeader(ctx); err != nil { // they have values, which may have been erased
+		return nil, "", err
+	}
+	return c.stored(ctx, p)
+}
+
+// stored is Corrections without the leader, for a caller that shows no values.
+func (c corrections) stored(ctx context.Context, p exchange.Page) ([]exchange.Correction, string, error) {
 	if !c.service.cluster.Current() {
 		return nil, "", cluster.NotCurrent("node.Corrections")
 	}
@@ -41,6 +49,9 @@ func (c corrections) Correction(ctx context.Context, id string) (exchange.Correc
 	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.Correction")
 	}
+	if err := c.service.cluster.SyncWithLeader(ctx); err != nil {
+		return exchange.Correction{}, err
+	}
 	return c.service.broker.Correction(ctx, id)
 }
 
@@ -58,7 +69,7 @@ func (s *Service) Corrections(ctx context.Context) ([]exchange.Correction, error
 	// Each page reads all of the department's corrections, so pages are large.
 	for p, first := (exchange.Page{Limit: 1 << 14}), true; first || p.Cursor != ""; first = false {
 		var own []exchange.Correction
-		if own, p.Cursor, err = (corrections{s}).Corrections(ctx, p); err != nil {
+		if own, p.Cursor, err = (corrections{s}).stored(ctx, p); err != nil {
 			return nil, err
 		}
 		for _, c := range own {
