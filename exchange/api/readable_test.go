@@ -3,6 +3,7 @@ package api_test
 import (
 	"context"
 	"net/http"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange"
@@ -44,5 +45,8 @@ func TestReadableFile(t *testing.T) {
 		if w.Code != http.StatusOK || w.Body.String() != "archive" || atOnce != 4 {
 			t.Errorf("%d %q, with %d at once", w.Code, w.Body, atOnce)
 		}
+	}
+	if !strings.Contains(r.log.String(), `"status":200`) {
+		t.Errorf("the log lacks the status of a download: %s", r.log)
 	}
 }

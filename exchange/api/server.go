@@ -208,6 +208,13 @@ func (w *recorder) WriteHeader(status int) {
 	w.ResponseWriter.WriteHeader(status)
 }
 
+func (w *recorder) Write(p []byte) (int, error) {
+	if w.info.status == 0 {
+		w.info.status = http.StatusOK
+	}
+	return w.ResponseWriter.Write(p)
+}
+
 // serve wraps every request: trace id, bound on concurrency, recovery and the
 // one log line.
 func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request) {
