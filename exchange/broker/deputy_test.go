@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -46,5 +47,38 @@ func TestDeputies(t *testing.T) {
 		if a := must[exchange.Answer](t)(w.askWith("b", q)); a.Outcome != exchange.NoRecord || len(w.due()) != 1 {
 			t.Errorf("by a handler: %v %v, %d notices", a.Outcome, a.Reasons, len(w.due()))
 		}
+		f = w.form(5)
+		f.Agent = by()
+		w.strict()
+		w.refused(must[exchange.AuthorityInfo](t)(b.Register(t.Context(), "counter", "unconfirmed", f)).ID)
+		blockedDeputy(t, w)
 	})
+}
+
+// blockedDeputy has an agent who is named in one notice and one confirmation.
+func blockedDeputy(t *testing.T, w *world) {
+	registersSay := func(unblocked bool, err error) {
+		say := func(context.Context, exchange.Subject, exchange.Subject, bool) (bool, error) { return unblocked, err }
+		for _, site := range w.sites {
+			site.broker.notices.Unblocked = say
+		}
+	}
+	if list := w.inquiries(holder); len(list) != 1 || list[0].Deputy == nil || list[0].Blocked {
+		t.Errorf("without a block: %+v", list)
+	}
+	registersSay(false, errDisk)
+	if due, list := w.due(), w.inquiries(holder); len(due)+len(list) > 0 {
+		t.Errorf("while a register cannot tell: %+v, %+v", due, list)
+	}
+	owed, _, err := w.sites[asker].broker.UndeliveredNotices(t.Context(), exchange.Page{})
+	if err != nil || len(owed) != 1 || owed[0].Agent != nil || owed[0].Blocked {
+		t.Errorf("owed meanwhile: %+v, %v", owed, err)
+	}
+	registersSay(false, nil)
+	if due := w.due(); len(due) != 1 || due[0].Agent != nil || !due[0].Blocked {
+		t.Errorf("the notice after a block: %+v", due)
+	}
+	if list := w.inquiries(holder); len(list) != 1 || list[0].Deputy != nil || !list[0].Blocked {
+		t.Errorf("the confirmation after a block: %+v", list)
+	}
 }

@@ -137,8 +137,8 @@ func (in inspection) byProgram() {
 	}
 	in.see("an evidence file", evidence, true)
 	in.hidden = &prohibition{entitled, " shows a detail"} // proofs are for anybody
-	in.see("a proof", fmt.Sprintf("%s", must(call(w, in.dept, admin.ProveEntry, in.index)).Leaf), false)
-	in.see("a proof", fmt.Sprintf("%s", must(in.system(in.dept).Proof(in.ctx, in.index)).Frame), false)
+	in.see("a proof", string(must(call(w, in.dept, admin.ProveEntry, in.index)).Leaf), false)
+	in.see("a proof", string(must(in.system(in.dept).Proof(in.ctx, in.index)).Frame), false)
 	in.see("a checkpoint", must(in.system(in.dept).Checkpoint(in.ctx)), false)
 }
 
