@@ -95,6 +95,8 @@ const (
 	FeatureBystanders Feature = "bystanders"
 	// FeatureSubjectBlocks has a register confirm whoever acts on paper evidence for a subject with any block.
 	FeatureSubjectBlocks Feature = "subject-blocks"
+	// FeatureMovedMatters has holders deny a department's new cases in a matter that has moved away from it.
+	FeatureMovedMatters Feature = "moved-matters"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -153,6 +155,7 @@ func gates() []gate {
 		{feature: FeatureSignedSystems, facts: []FactType{FactSignedSystems}},
 		{feature: FeatureBystanders},
 		{feature: FeatureSubjectBlocks},
+		{feature: FeatureMovedMatters},
 	}
 }
 

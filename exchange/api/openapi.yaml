@@ -3902,6 +3902,7 @@ components:
         recipient: {$ref: '#/components/schemas/Dept'}
         optional: {type: boolean, description: The line covers no required need.}
         state: {type: string, enum: [unticked, agreed, declined, withdrawn]}
+        withdrawalPending: {type: boolean, description: 'The line was withdrawn, but the ledger does not show that yet, so its state is still agreed.'}
         authority: {$ref: '#/components/schemas/ID'}
         agree:
           allOf: [{$ref: '#/components/schemas/Hash'}]
@@ -3998,6 +3999,7 @@ components:
         daysLate: {type: integer, minimum: 0, description: 'The delay in working days.'}
         overdueReason: {type: string}
         undelivered: {type: boolean, description: 'A message about the step is pending delivery to the other department.'}
+        withdrawalPending: {type: boolean, description: "A withdrawal or the closing is not in effect yet at the step's department."}
     HistoryLink:
       type: object
       additionalProperties: false

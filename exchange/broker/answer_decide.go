@@ -46,6 +46,9 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 		in, err = x.readInputs(ctx, x.req)
 		verdict = policy.Decide(in.Facts)
 	}
+	if err == nil && verdict.Allow {
+		verdict, err = x.unlessMoved(ctx, in, verdict)
+	}
 	switch {
 	case exchange.Is(err, exchange.Unavailable):
 		return d, err
@@ -64,6 +67,17 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 		}
 	}
 	return d, nil
+}
+
+// unlessMoved turns a permit into a denial if the matter is no longer the requester's. Successions are not among the
+// inputs that an entry names, so a replay shows such a denial as the holder's own.
+func (x *incoming) unlessMoved(ctx context.Context, in inputs, permit policy.Decision) (policy.Decision, error) {
+	lead, err := x.consents.MovedMatter(ctx, in.Reading)
+	if err != nil || lead == "" {
+		return permit, err
+	}
+	why := exchange.Reason{Code: exchange.DenyMatter, Detail: "moved to " + string(lead)}
+	return policy.Decision{Rule: permit.Rule, Reasons: []exchange.Reason{why}}, nil
 }
 
 // readInputs reads the facts from one consistent view of the ledger, and adds this holder's quota counters.

@@ -88,9 +88,16 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 			return exchange.Answer{}, missing
 		}
 	}
-	err = b.checkStillPermitted(ctx, entry, a, &out)
+	q, err := sentRequest(b.party, entry)
+	if err != nil {
+		return exchange.Answer{}, err
+	}
+	err = b.checkStillPermitted(ctx, entry, q, a, &out)
 	if exchange.Is(err, exchange.Denied) {
-		err = checkDelivered(ctx, b, entry, a, &out, err)
+		err = checkDelivered(ctx, b, entry, q, a, &out, err)
+	}
+	if err == nil {
+		err = b.withdrawals.check(ctx, entry.Access, receipt.Index, q, a.Answer.Retain)
 	}
 	if err != nil {
 		return exchange.Answer{}, err
@@ -100,8 +107,8 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 
 // checkDelivered returns denial, unless the response is a material that an open case may still read, or its item has
 // moved to another holder.
-func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, stored storedAnswer, out *exchange.Answer,
-	denial error) error {
+func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, q request, stored storedAnswer,
+	out *exchange.Answer, denial error) error {
 	moved, err := b.party.Successions(ctx)
 	inCase := false
 	if err == nil && b.consents.Custody != nil {
@@ -109,10 +116,6 @@ func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, stored s
 	}
 	if err != nil || !inCase && moved.Holder(out.Holder, out.Item) == out.Holder {
 		return cmp.Or(err, denial)
-	}
-	q, err := sentRequest(b.party, entry)
-	if err != nil {
-		return err
 	}
 	if err := b.revalidator.delivered(ctx, entry.Access, q, stored.Answer.Retain, inCase); err != nil {
 		return err
@@ -122,12 +125,8 @@ func checkDelivered(ctx context.Context, b *Broker, entry ledger.Entry, stored s
 
 // checkStillPermitted refuses a stored response once the facts or the catalogue no longer permit it, or its retention
 // period has ended. It updates the ledger position of the licences in out.
-func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, stored storedAnswer,
+func (b *Broker) checkStillPermitted(ctx context.Context, entry ledger.Entry, q request, stored storedAnswer,
 	out *exchange.Answer) error {
-	q, err := sentRequest(b.party, entry)
-	if err != nil {
-		return err
-	}
 	a := stored.Answer
 	slot, ok, err := b.revalidator.current(ctx, *entry.Access, q, responseTerms{Retain: a.Retain})
 	if err != nil {

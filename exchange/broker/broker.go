@@ -138,6 +138,7 @@ type Broker struct {
 	rolls       *match.Holder
 
 	revalidator  revalidator
+	withdrawals  *pastWithdrawals
 	earlierReads *earlierReads
 
 	erased chan struct{} // wakes EraseLoop
@@ -189,6 +190,7 @@ func New(cfg Config) *Broker {
 	b.notices.CheckHold = b.recovery.CheckHold
 	b.notices.Unblocked = b.consents.Unblocked
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}
+	b.withdrawals = &pastWithdrawals{party: p}
 	b.earlierReads = &earlierReads{party: p}
 	registerOwners(b)
 	return b

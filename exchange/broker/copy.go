@@ -206,7 +206,11 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	if err := c.b.party.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
 		return nil, err
 	}
-	if err := c.b.checkStillPermitted(ctx, c.entry, c.answer, &exchange.Answer{}); err != nil {
+	q, err := sentRequest(c.b.party, c.entry)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.b.checkStillPermitted(ctx, c.entry, q, c.answer, &exchange.Answer{}); err != nil {
 		return nil, err
 	}
 	asked, err := canon.Marshal(pieceAsked{Entry: c.answer.Entry, Hash: c.file.Hash, Number: uint32(n)})

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
@@ -158,4 +159,99 @@ func TestCaseEndsWithDeliberateWithdrawal(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Nobody reads the response between the two changes, so the node can only know of the first from the ledger.
+func TestWithdrawalOutlastsLaterChanges(t *testing.T) {
+	t.Parallel()
+	c := newCast(t)
+	restrict := func(w *world, version uint64, roles string) {
+		text := strings.Replace(restrictionsText(asker), "[case_handler]", roles, 1)
+		w.publish(asker, w.bundle(w.t, asker, version, rule.RestrictionsFile, text))
+	}
+	for name, test := range map[string]struct {
+		changes  func(*world)
+		readable bool
+	}{
+		"the rule returns":    {changes: func(w *world) { w.publishRule(noSpouse...); w.publishRule() }},
+		"the item is removed": {changes: func(w *world) { w.publishRule(noSpouse...); w.list(holder, 0) }},
+		"the holder leaves": {changes: func(w *world) {
+			w.publishRule("dept: zhujian", "dept: shuiwu")
+			w.withdrawFact(ledger.FactMember, holder)
+		}},
+		"new administrators": {changes: func(w *world) { w.publishRule(noSpouse...); w.replaceAdministrators(holder) }},
+		"the catalogue offers the value again": {changes: func(w *world) {
+			w.editItem(func(c *exchange.CatalogueItem) { c.Fields[1].Modes = []exchange.Mode{exchange.Exists} })
+			w.editItem(func(*exchange.CatalogueItem) {})
+		}},
+		"a restriction is lifted": {changes: func(w *world) {
+			restrict(w, 2, "[case_handler], never: [spouse_name]")
+			restrict(w, 3, "[case_handler]")
+		}},
+		"harmless rules": {readable: true, changes: func(w *world) { w.publishRule("P30D", "P1Y"); w.publishRule() }},
+		"the item returns": {readable: true, changes: func(w *world) {
+			w.list(holder, 0)
+			w.editItem(func(*exchange.CatalogueItem) {})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.play(t, func(t *testing.T, w *world) {
+				b := w.sites[asker].broker
+				first := must[exchange.Answer](t)(w.askWith("first", question(w.consent(5))))
+				test.changes(w)
+				for _, custody := range []consent.Custody{nil, inOpenCase{}} {
+					b.consents.Custody = custody
+					_, err := b.Answered(t.Context(), "counter", first.ID)
+					if test.readable && err != nil || !test.readable && !exchange.Is(err, exchange.Denied) {
+						t.Errorf("in a case: %t: %v", custody != nil, err)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestHolderDeniesMovedMatter(t *testing.T) {
+	t.Parallel()
+	upgradedCast(t).play(t, func(t *testing.T, w *world) {
+		enable := func(f ledger.Feature) {
+			w.decree(f.Enable())
+			w.delivered()
+		}
+		// A case registers its duties without asking whether the matter has moved.
+		ask := func(number exchange.Case, want ...exchange.Code) {
+			t.Helper()
+			form := exchange.DutyForm{Covered: w.form(1).Covered,
+				Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}
+			form.Case = number
+			planned := must[ledger.ID](t)(ledger.NewID())
+			_, err := w.sites[asker].broker.consents.RegisterCaseDuty(t.Context(), "counter", planned, form)
+			w.ok(err)
+			q := question(planned.String())
+			q.Case = number
+			w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith(rand.Text(), q)).Reasons), want...)
+		}
+		move := func(matters ...exchange.Matter) {
+			moved := ledger.Succession{Document: "1", Matters: map[exchange.Matter]exchange.Dept{}}
+			for _, m := range matters {
+				moved.Matters[m] = other
+			}
+			w.decree(ledger.FactChange{Type: ledger.FactSuccession, Key: string(asker), Action: ledger.Set,
+				Content: canon.MustMarshal(moved), Replaces: w.factRef(ledger.FactSuccession, string(asker)).Version})
+		}
+		enable(ledger.FeatureSuccessions)
+		ask("BEFORE")
+		move(testMatter)
+		ask("AFTER")
+		enable(ledger.FeatureMovedMatters)
+		move(testMatter, "000000000001")
+		ask("BEFORE")
+		ask("AFTER", exchange.DenyMatter)
+		ask("NEW", exchange.DenyMatter)
+		w.sites[holder].broker.consents.HasStep = func(context.Context, exchange.Matter, exchange.Dept) (bool, error) {
+			return true, nil
+		}
+		ask("A-STEP")
+	})
 }

@@ -127,6 +127,8 @@ type Line struct {
 	Optional bool `json:"optional,omitempty"`
 	// State is unticked in a draft, then agreed, declined or withdrawn.
 	State string `json:"state"`
+	// WithdrawalPending is true if the line was withdrawn, and the ledger does not show that yet. State is then agreed.
+	WithdrawalPending bool `json:"withdrawalPending,omitempty"`
 	// Authority is the id of the consent that the line is part of.
 	Authority string `json:"authority,omitempty"`
 	// Agree and Decline stand for the two answers in a digital signature, and Nonce names the consent in a signed

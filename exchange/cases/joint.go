@@ -50,6 +50,8 @@ type Step struct {
 	OverdueReason string `json:"overdueReason,omitempty"`
 	// Undelivered is true while a message about the step has not reached the other department.
 	Undelivered bool `json:"undelivered,omitempty"`
+	// WithdrawalPending is true while a withdrawal or the closing is not in effect at the step's department.
+	WithdrawalPending bool `json:"withdrawalPending,omitempty"`
 }
 
 // A Link is one change in the history of a joint case.

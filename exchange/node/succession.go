@@ -39,3 +39,6 @@ func DraftInheritance(c Config, s governance.Standing, requests string, now time
 func OpenDepartmentKeys(c Config, signCert []byte) (*keyring.Keyring, error) {
 	return host.OpenCertified(c, gm.Emmansun(), signCert)
 }
+
+// ReasonWithdrawalPending means that a withdrawal or closing of a joint case has long been pending at a department.
+const ReasonWithdrawalPending = maintain.ReasonWithdrawalPending

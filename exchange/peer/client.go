@@ -216,6 +216,12 @@ func (c *Client) Joint(ctx context.Context, dept exchange.Dept, message []byte) 
 	return err
 }
 
+// JointCall asks a department to act at once in a joint case. Versions up to 0.4.0 respond with NotFound.
+func (c *Client) JointCall(ctx context.Context, dept exchange.Dept, call []byte) error {
+	_, err := c.call(ctx, "peer.JointCall", dept, pathJointCall, call)
+	return err
+}
+
 // Citizen sends a request of the citizen portal or the public site. The route needs ledger.FeatureCitizens.
 func (c *Client) Citizen(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Citizen", dept, pathCitizen, message)

@@ -101,9 +101,11 @@ type ServerConfig struct {
 	Roll func(ctx context.Context, from exchange.Dept, chunk []byte) ([]byte, error)
 	// Disposals stores or returns a requester's notes of the responses that it has disposed of.
 	Disposals func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
+	// JointCall answers a call about a joint case.
+	JointCall func(ctx context.Context, from exchange.Dept, call []byte) error
 	// Services, if set, supplies Asked, Corrector, Files, Details, Emergencies, Joint, Watches, Verdict, Batch,
-	// Citizen, Roll and Disposals for each call, or the reason why they are not ready. So a node can replicate the
-	// ledger while it starts.
+	// Citizen, Roll, Disposals and JointCall for each call, or the reason why they are not ready. So a node can
+	// replicate the ledger while it starts.
 	Services func() (*ServerConfig, error)
 	// Standby answers a replication message. Only the department Self may send one.
 	Standby func(ctx context.Context, message []byte) ([]byte, error)
@@ -353,6 +355,8 @@ func (c *ServerConfig) call(ctx context.Context, from exchange.Dept, path string
 		return c.Details.Details(ctx, from, body)
 	case path == pathJoint && c.Joint != nil:
 		return nil, c.Joint.Receive(ctx, from, body)
+	case path == pathJointCall && c.JointCall != nil:
+		return nil, c.JointCall(ctx, from, body)
 	case path == pathVerdict && c.Verdict != nil:
 		return nil, c.Verdict(ctx, from, body)
 	case path == pathBatch && c.Batch != nil:

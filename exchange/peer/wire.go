@@ -30,6 +30,7 @@ const (
 	pathVerdict    = "/peer/v1/verdict"
 	pathBatch      = "/peer/v1/batch"
 	pathJoint      = "/peer/v1/joint"
+	pathJointCall  = "/peer/v1/joint-call"
 	pathWatch      = "/peer/v1/watch"
 	pathCitizen    = "/peer/v1/citizen"
 	pathRound      = "/peer/v1/round"
@@ -87,7 +88,7 @@ func limitsOf(path string) (l limits, ok bool) {
 		return limits{maxSmall, maxPiece, 30 * time.Second}, true
 	case pathRoll:
 		return limits{maxPiece, maxSmall, 30 * time.Second}, true
-	case pathJoint, pathVerdict, pathBatch:
+	case pathJoint, pathJointCall, pathVerdict, pathBatch:
 		return limits{maxAsk, maxSmall, 20 * time.Second}, true
 	case pathEmergency:
 		return limits{maxSmall, maxReply, 6 * time.Second}, true

@@ -73,10 +73,11 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout) // its own, since a silent holder uses up that of pursue
 	defer cancel()
 	unread := s.reread(ctx, r, got)
-	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.noteOverdue(r))
+	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.joint.noteOverdue(r))
 	if r.State == cases.Open {
-		s.forwardNames(r)
-		s.reportMismatches(r)
+		failure = errors.Join(failure, s.joint.markLines(ctx, r))
+		s.joint.forwardNames(r)
+		s.joint.reportMismatches(r)
 		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
 			r.noteReady(got)
@@ -192,10 +193,10 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	case b.Consent != nil:
 		err = s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
 	case slices.ContainsFunc(needs, takenOn):
-		var info exchange.AuthorityInfo
-		info, err = s.cfg.Consents.RegisterCaseDuty(ctx, r.System,
-			"case\x00"+b.ID, exchange.DutyForm{Statutes: r.scope(b).Statute, Covered: r.covered(b)})
-		b.Authority = info.ID
+		err = s.registerDuty(ctx, r, b)
+	case r.leads() && r.State == cases.Open && slices.ContainsFunc(needs, r.awaitsStep):
+		// If the matter moves meanwhile, this shows the holder that the case is older.
+		return s.cfg.Consents.OpenCase(ctx, r.Number, b.Provider, r.person(b.Party).Subject)
 	default:
 		return nil
 	}
@@ -210,6 +211,19 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	if b.Ended {
 		return nil
 	}
+	return err
+}
+
+func (r *record) awaitsStep(n *need) bool { return n.requested() && !r.stepEnded(n) }
+
+func (s *Service) registerDuty(ctx context.Context, r *record, b *basis) error {
+	planned, err := ledger.ParseID(b.ID)
+	if err != nil {
+		return invalid("", "", "the id of a legal basis is malformed")
+	}
+	form := exchange.DutyForm{Statutes: r.scope(b).Statute, Covered: r.covered(b)}
+	info, err := s.cfg.Consents.RegisterCaseDuty(ctx, r.System, planned, form)
+	b.Authority = info.ID
 	return err
 }
 
@@ -309,13 +323,19 @@ func (r *record) noteChanges(before []need) {
 	}
 }
 
-// noteReady emits an event when the case becomes ready.
+// noteReady emits an event when the case becomes ready or ceases to be, and when a suspension starts or ends.
 func (r *record) noteReady(got *answers) {
 	ready := r.ready(got)
 	if ready && !r.Ready {
 		r.emit(exchange.EventCaseReady)
 	}
+	locked := len(r.locked) > 0
+	stopped := slices.Contains(r.pending.events, exchange.EventCaseStopped)
+	if r.Ready && !ready && !stopped || locked != r.Locked {
+		r.emit(exchange.EventCaseChanged)
+	}
 	r.Ready = ready
+	r.Locked = locked
 }
 
 // resumeDue continues the cases whose next attempt is due.
@@ -348,9 +368,9 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 	}
 	defer s.lock(id)()
 	r, err := s.load(id)
-	if exchange.Is(err, exchange.NotFound) || err == nil && r.State != cases.Open {
+	if exchange.Is(err, exchange.NotFound) {
 		return nil
-	} else if err != nil {
+	} else if err != nil || r.State != cases.Open && (e.Type != exchange.EventExchangeCorrected || !r.awaitsLead()) {
 		return err
 	}
 	switch e.Type {

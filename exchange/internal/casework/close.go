@@ -13,8 +13,20 @@ import (
 )
 
 // Close ends a case: its legal bases and case facts are withdrawn, its responses can no longer be read, and the values
-// that were entered are deleted. The lead's closing cancels unfinished steps. Closing a draft deletes it.
+// that were entered are deleted. The lead's closing cancels unfinished steps, and succeeds only once the other
+// departments' legal bases have ended too. Closing a draft deletes it.
 func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases.Closing) (cases.Case, error) {
+	closed, err := s.closeHere(ctx, by, id, c)
+	if err == nil {
+		closed, err = s.joint.confirmAll(ctx, by, closed)
+	}
+	if st := find(closed.Steps, func(st *cases.Step) bool { return st.WithdrawalPending }); err == nil && st != nil {
+		err = errPending("closing", st.Department)
+	}
+	return closed, err
+}
+
+func (s *Service) closeHere(ctx context.Context, by cases.Caller, id string, c cases.Closing) (cases.Case, error) {
 	return s.change(ctx, by, id, func(r *record) (cases.Case, error) {
 		if _, err := s.party.ActiveTicket(ctx, "casework.Close", "/operator", c.Operator, false); err != nil {
 			return cases.Case{}, err
@@ -33,8 +45,13 @@ func (s *Service) Close(ctx context.Context, by cases.Caller, id string, c cases
 			return cases.Case{}, conflict("decide the step first; only the lead can cancel it",
 				"the step %s is not decided", st.ID)
 		}
+		if r.State == cases.Open && !r.leads() { // the lead will ask what the materials were worth at this point
+			if err := s.reread(ctx, r, &answers{}); err != nil {
+				return cases.Case{}, err
+			}
+		}
 		if r.State == cases.Open {
-			if err := s.closeJoint(r); err != nil {
+			if err := s.joint.closeJoint(r); err != nil {
 				return cases.Case{}, err
 			}
 			r.close()
@@ -127,7 +144,6 @@ func (s *Service) dropUnwanted(ctx context.Context, r *record, b *basis) error {
 
 // Withdraw takes back one line of a sheet. When it returns without an error, no node releases anything on that line.
 func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w cases.Withdrawal) (cases.Case, error) {
-	var other exchange.Dept // the recipient, if that is another department
 	c, err := s.change(ctx, by, id, func(r *record) (cases.Case, error) {
 		if err := r.requireOpen(); err != nil {
 			return cases.Case{}, err
@@ -143,42 +159,42 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 				"the sheet has no such line")
 		}
 		l := p.Sheet.Lines[w.Line-1]
-		if l.Recipient != r.Self {
-			other = l.Recipient
-		}
 		if l.State == agreed {
 			heard := exchange.Heard{By: w.Officer, LoggedIn: by.Portal}
 			if err := s.withdrawLine(ctx, r, l, heard); err != nil {
 				return cases.Case{}, err
 			}
 		}
-		return s.saveAndAdvance(ctx, r, by)
+		c, err := s.saveAndAdvance(ctx, r, by)
+		if err == nil && len(r.Unmarked) > 0 {
+			err = errPending("withdrawal", l.Recipient)
+		}
+		return c, err
 	})
-	if err == nil && slices.ContainsFunc(c.Steps,
-		func(st cases.Step) bool { return st.Department == other && st.Undelivered }) {
-		err = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown,
-			Msg:  "the withdrawal is not in effect yet: it has not reached " + string(other),
-			Hint: "the node retries by itself; repeat the request to see when it is done"}
+	if err == nil {
+		c, err = s.joint.confirmAll(ctx, by, c)
 	}
-	return c, err
+	if err != nil {
+		return c, err
+	}
+	lines := find(c.Parties, func(p *cases.Party) bool { return p.Party == w.Party }).Sheet.Lines
+	if l := find(lines, func(l *cases.Line) bool { return l.Number == w.Line && l.WithdrawalPending }); l != nil {
+		return c, errPending("withdrawal", l.Recipient)
+	}
+	return c, nil
 }
 
 func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exchange.Heard) error {
-	b := r.basis(l.Basis)
 	if l.Recipient == r.Self {
-		return s.endConsent(ctx, r, b, l.Kind, heard)
+		return s.endConsent(ctx, r, r.basis(l.Basis), l.Kind, heard)
 	}
 	if heard.By != "" || !heard.LoggedIn {
 		if err := s.party.RequireOfficer(ctx, "casework.Withdraw", heard.By); err != nil {
 			return err
 		}
 	}
-	if l.Kind == cases.ReferralLine {
-		return s.recall(r, l.Recipient)
-	}
-	r.withdrawBasis(b, l.Kind)
-	r.send(l.Recipient, message{Withdraw: &lineRef{Basis: b.ID, Kind: l.Kind}})
-	return nil
+	r.Unmarked = append(r.Unmarked, l)
+	return s.joint.withdrawLine(r, l)
 }
 
 // endConsent withdraws a consent of this department, or narrows it to the fields that are not sensitive.

@@ -37,10 +37,6 @@ func (s *Service) markClosed(ctx context.Context, r *record) error {
 	return s.cfg.DB.Commit(s.index.Unset(unmarkedKey(r.ID)))
 }
 
-func (s *Service) repeatClosings(_ context.Context, restore lifecycle.Restore) ([]string, error) {
-	return nil, restore.Replay(closedTopic, s.closeAgain)
-}
-
 // closeAgain closes a case that a restore has reopened, or deletes the draft that it was made from.
 func (s *Service) closeAgain(mark lifecycle.Mark) error {
 	defer s.lock(mark.ID)()
@@ -57,7 +53,7 @@ func (s *Service) closeAgain(mark lifecycle.Mark) error {
 	if i := int(mark.Value & (1<<resultBits - 1)); i > 0 && i < len(results) {
 		r.Decision = &decision{Result: results[i], At: mark.Value >> resultBits}
 	}
-	if err := s.closeJoint(r); err != nil {
+	if err := s.joint.closeJoint(r); err != nil {
 		return err
 	}
 	r.close()

@@ -50,12 +50,11 @@ func (s *Service) decide(ctx context.Context, r *record, c cases.Closing) error 
 			return conflict("every step must have ended, and every required one must be approved",
 				"the step %s is not approved", st.ID)
 		}
-		if err := s.checkApproval(ctx, r); err != nil {
+		if err := s.checkApproval(ctx, r, ""); err != nil {
 			return err
 		}
-		if n := find(r.Needs, r.lacks); n != nil {
-			return conflict("retry that need or take paper for it, with POST /api/v1/cases/{id}/updates",
-				"the required material %s/%s is missing", n.Party, n.ID)
+		if err := s.joint.checkMaterials(ctx, r); err != nil {
+			return err
 		}
 	}
 	r.Decision = &decision{Result: c.Result, Reason: reason, At: s.party.Clock().Unix(), Operator: c.Operator}

@@ -181,15 +181,15 @@ func (r *record) withdrawReplaced(dept exchange.Dept) {
 }
 
 // receiveExtension checks the lead's extension as it would a referral, and applies it.
-func (s *Service) receiveExtension(ctx context.Context, r *record, f *referral) error {
-	if err := s.party.Sync(ctx); err != nil { // a definition that is not found would refuse the message for good
+func (j *Joint) receiveExtension(ctx context.Context, r *record, f *referral) error {
+	if err := j.party.Sync(ctx); err != nil { // a definition that is not found would refuse the message for good
 		return err
 	}
-	def, err := s.cfg.Matters.DefinitionAt(ctx, r.Matter.Matter, r.Matter.Lead, f.Version)
+	def, err := j.cfg.Matters.DefinitionAt(ctx, r.Matter.Matter, r.Matter.Lead, f.Version)
 	if err != nil {
 		return err
 	}
-	next := &record{Self: r.Self, Number: r.Number, Created: f.Created, NotAfter: f.NotAfter}
+	next := &record{ID: r.ID, Self: r.Self, Number: r.Number, Created: f.Created, NotAfter: f.NotAfter}
 	next.inherit(r, def)
 	if err := next.adoptNeeds(f); err != nil {
 		return err
@@ -198,12 +198,12 @@ func (s *Service) receiveExtension(ctx context.Context, r *record, f *referral) 
 		find(next.Bases, func(b *basis) bool { return r.basis(b.ID) != nil }) != nil {
 		return badReferral("the extension has a new need, or no new legal basis")
 	}
-	if err := s.checkReferredConsents(ctx, next, f.Witnesses); err != nil {
+	if err := j.checkReferredConsents(ctx, next, f.Witnesses); err != nil {
 		return err
 	}
 	next.Needs = slices.DeleteFunc(next.Needs, func(n need) bool { // its officers have accepted the step without it
 		spec := r.spec(n.ID)
 		return spec.Basis == policy.StatutoryDuty && r.need(n.ref()).Basis == "" && r.step(spec.Step).accepted()
 	})
-	return s.renew(ctx, r, next)
+	return j.service.renew(ctx, r, next)
 }

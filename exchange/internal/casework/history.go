@@ -45,15 +45,15 @@ type anchor struct {
 	Path     []gm.Digest `cbor:"5,keyasint,omitempty"`
 }
 
-func (s *Service) appendLink(r *record, l link) error {
+func (j *Joint) appendLink(r *record, l link) error {
 	if reported := l.Reason != "" || l.State == string(cases.Accepted); reported && len(r.History) >= maxLinks {
 		return invalid("", "close the case", "the history has reached its limit of %d entries", maxLinks)
 	}
-	l.Previous, l.At, l.Case = party.Nonce(), s.party.Clock().UnixMilli(), r.Number
+	l.Previous, l.At, l.Case = party.Nonce(), j.party.Clock().UnixMilli(), r.Number
 	if len(r.History) > 0 {
-		l.Previous = s.head(r)
+		l.Previous = j.head(r)
 	}
-	signed, err := s.sign(domainLink, l)
+	signed, err := j.sign(domainLink, l)
 	if err != nil {
 		return err
 	}
@@ -62,15 +62,15 @@ func (s *Service) appendLink(r *record, l link) error {
 	return nil
 }
 
-func (s *Service) head(r *record) gm.Digest { return s.party.Engine.Sum(r.History[len(r.History)-1]) }
+func (j *Joint) head(r *record) gm.Digest { return j.party.Engine.Sum(r.History[len(r.History)-1]) }
 
-func (s *Service) reportHistory(r *record) (list []cases.Link, proof *cases.Anchor, err error) {
+func (j *Joint) reportHistory(r *record) (list []cases.Link, proof *cases.Anchor, err error) {
 	for _, signed := range r.History {
 		var l link
 		if _, err := grounds.ReadSigned(signed, &l); err != nil {
 			return nil, nil, err
 		}
-		hash := s.party.Engine.Sum(signed)
+		hash := j.party.Engine.Sum(signed)
 		list = append(list, cases.Link{At: party.FromMillis(l.At), Step: l.Step, State: l.State, Result: l.Result,
 			Reason: l.Reason, By: l.By, Hash: hex.EncodeToString(hash[:]), Signed: signed})
 	}
@@ -85,10 +85,10 @@ func (s *Service) reportHistory(r *record) (list []cases.Link, proof *cases.Anch
 
 // Anchor records one statement that commits to every history that changed before today. After that, the lead cannot
 // rewrite or backdate those links unnoticed.
-func (s *Service) Anchor(ctx context.Context) error {
+func (j *Joint) Anchor(ctx context.Context) error {
 	var ids []ledger.ID
-	today := midnight(s.party.Clock())
-	err := s.unanchored.EachSince(time.Time{}, func(key []byte, since time.Time) error {
+	today := midnight(j.party.Clock())
+	err := j.unanchored.EachSince(time.Time{}, func(key []byte, since time.Time) error {
 		if !since.Before(today) {
 			return records.ErrStop
 		}
@@ -100,21 +100,21 @@ func (s *Service) Anchor(ctx context.Context) error {
 	if err != nil || len(ids) == 0 {
 		return err
 	}
-	tree, lengths := merkle.New(s.party.Engine), make([]int, len(ids))
+	tree, lengths := merkle.New(j.party.Engine), make([]int, len(ids))
 	for i, id := range ids {
-		r, err := s.load(id)
+		r, err := j.service.load(id)
 		if err != nil {
 			return err
 		}
-		head := s.head(r)
-		tree.Append(merkle.LeafHash(s.party.Engine, head[:]))
+		head := j.head(r)
+		tree.Append(merkle.LeafHash(j.party.Engine, head[:]))
 		lengths[i] = len(r.History)
 	}
 	root, err := tree.RootAt(tree.Size())
 	if err != nil {
 		return err
 	}
-	index, err := s.recordProgress(ctx, root)
+	index, err := j.recordProgress(ctx, root)
 	if err != nil {
 		return err
 	}
@@ -122,37 +122,37 @@ func (s *Service) Anchor(ctx context.Context) error {
 	for i, id := range ids {
 		a := anchor{Links: lengths[i], Index: index, Position: uint64(i), Size: tree.Size()}
 		if a.Path, err = tree.Inclusion(a.Position, a.Size); err == nil {
-			err = s.keepAnchor(id, a)
+			err = j.keepAnchor(id, a)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-func (s *Service) recordProgress(ctx context.Context, root gm.Digest) (index uint64, err error) {
+func (j *Joint) recordProgress(ctx context.Context, root gm.Digest) (index uint64, err error) {
 	id, err := ledger.NewID()
 	if err != nil {
 		return 0, err
 	}
-	err = s.party.Append(ctx, "casework.Anchor", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
-		Author: s.party.Self, Origin: s.party.Clock().UnixMilli(),
+	err = j.party.Append(ctx, "casework.Anchor", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+		Author: j.party.Self, Origin: j.party.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: typeProgress, Commitment: root}})
 	if err != nil {
 		return 0, err
 	}
-	receipt, _, err := s.party.Receipt(ctx, s.party.Self, id)
+	receipt, _, err := j.party.Receipt(ctx, j.party.Self, id)
 	return receipt.Index, err
 }
 
-func (s *Service) keepAnchor(id ledger.ID, a anchor) error {
-	defer s.lock(id)()
-	r, err := s.load(id)
+func (j *Joint) keepAnchor(id ledger.ID, a anchor) error {
+	defer j.service.lock(id)()
+	r, err := j.service.load(id)
 	if err != nil {
 		return err
 	}
 	r.Anchor = &a
 	if len(r.History) > a.Links {
-		return s.commit(r, s.unanchored.Set(id[:], s.party.Clock()))
+		return j.service.commit(r, j.unanchored.Set(id[:], j.party.Clock()))
 	}
-	return s.commit(r, s.unanchored.Unset(id[:]))
+	return j.service.commit(r, j.unanchored.Unset(id[:]))
 }

@@ -24,6 +24,7 @@ const (
 	witnessPrefix  = "w" // the id of a counter's case; the value is the sealed statement of its witness
 	planPrefix     = "x" // the id of a submitted extension's draft
 	unmarkedPrefix = "u" // the id of a closed case whose closing is not marked on the ledger yet
+	partnerPrefix  = "m" // a department, a zero byte, and the id of an unfinished joint case with it
 	scanPrefix     = "s" // a keyed digest of the hash of a sheet's scan, and the id of a submitted case
 )
 
@@ -52,6 +53,11 @@ func (s *Service) scan(prefix, from []byte, limit int) (ids []ledger.ID, err err
 	return ids, err
 }
 
+// openIDs returns at most limit open cases, oldest first.
+func (s *Service) openIDs(limit int) ([]ledger.ID, error) {
+	return s.scan([]byte(openPrefix), []byte(openPrefix), limit)
+}
+
 // reindex returns the changes that bring the index up to date with a case, and notes its keys in the case.
 func (s *Service) reindex(r *record) (changes []records.Change) {
 	var keys [][]byte
@@ -71,12 +77,17 @@ func (s *Service) reindex(r *record) (changes []records.Change) {
 			add(referralPrefix, p.Referral.String())
 		}
 	}
-	if r.State == cases.Open {
-		add(openPrefix, string(r.ID[:]))
+	if r.State == cases.Open || r.awaitsLead() {
+		for _, p := range r.Peers {
+			add(partnerPrefix, string(p.Dept)+"\x00"+string(r.ID[:]))
+		}
 		for _, n := range r.Needs {
 			add(refPrefix, n.Exchange)
 			add(refPrefix, n.Task)
 		}
+	}
+	if r.State == cases.Open {
+		add(openPrefix, string(r.ID[:]))
 		for _, b := range r.Bases {
 			add(refPrefix, b.Authority)
 		}
@@ -114,7 +125,7 @@ func (s *Service) derive(r record) ([]records.Change, error) {
 
 // Open returns a page of the caller's open cases and of the referrals that no system has accepted, oldest first.
 // A page may be short although there is a next one.
-func (s *Service) Open(_ context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
+func (s *Service) Open(ctx context.Context, by cases.Caller, p exchange.Page) ([]cases.Summary, string, error) {
 	ids, next, err := records.PageIDs(p, func(from []byte, take func(ledger.ID) error) error {
 		return s.index.EachFrom(append([]byte(openPrefix), from...), func(key, id []byte) error {
 			if !bytes.HasPrefix(key, []byte(openPrefix)) {
@@ -129,13 +140,18 @@ func (s *Service) Open(_ context.Context, by cases.Caller, p exchange.Page) ([]c
 	if err != nil {
 		return nil, "", err
 	}
-	list := []cases.Summary{}
+	var page []*record
 	for _, id := range ids {
 		if r, err := s.owned(by, id); err == nil {
-			list = append(list, r.summary(s.party.Clock(), by.Language))
+			page = append(page, r)
 		} else if !exchange.Is(err, exchange.NotFound) {
 			return nil, "", err
 		}
+	}
+	s.rechecks.refresh(ctx, page)
+	list := []cases.Summary{}
+	for _, r := range page {
+		list = append(list, r.summary(s.party.Clock(), by.Language))
 	}
 	return list, next, nil
 }
@@ -162,8 +178,7 @@ func (s *Service) delete(r *record) error {
 
 // deletion returns the changes that delete a case.
 func (s *Service) deletion(r *record) ([]records.Change, error) {
-	changes := []records.Change{s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.unanchored.Unset(r.ID[:]),
-		s.index.Unset(unmarkedKey(r.ID))}
+	changes := append(s.joint.deletion(r), s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.index.Unset(unmarkedKey(r.ID)))
 	if IsCounter(r.System) {
 		changes = append(changes, s.index.Unset(counterKey(r.System, r.ID[:])), s.index.Unset(witnessKey(r.ID)))
 	}
@@ -183,9 +198,6 @@ func (s *Service) deletion(r *record) ([]records.Change, error) {
 	}
 	for fact := range noted {
 		changes = append(changes, s.index.Unset(factKey(r.ID, fact)))
-	}
-	for _, p := range r.Peers {
-		changes = append(changes, s.unsent.Done(unsentKey(r.ID, p.Dept)))
 	}
 	return changes, nil
 }

@@ -1,6 +1,8 @@
 package casework
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"xinqiao/exchange/internal/core/lifecycle"
@@ -16,17 +18,23 @@ func (s *Service) Owner() lifecycle.Owner {
 		After: lang.Text{
 			EN: "A case that was closed is closed again, with its result but without the reason. Others are as in " +
 				"the backup, but a legal basis that has ended stays ended. Newer cases give status 404, and for 30 " +
-				"days that error mentions the time of the backup.",
+				"days that error mentions the time of the backup. In joint cases, the other departments send their " +
+				"referrals and reports again, and close their parts of a case that the lead has lost.",
 			ZH: "已办结的办件会再次办结，结果不变，但理由丢失。" +
 				"其余办件回到备份时的状态，但已终止的授权依据不会恢复。" +
-				"较新的办件返回 404，30 天内该错误会注明备份时间。"},
+				"较新的办件返回 404，30 天内该错误会注明备份时间。" +
+				"联办办件由其他部门重新发送转交和报告；牵头部门丢失的办件，其他部门自动办结各自的部分。"},
 		Repeat: lang.Text{
 			EN: "Have the client systems repeat their changes and closings. For a newer case, the parties must sign " +
 				"a new sheet: do not send the old scan, because they may have withdrawn that consent.",
 			ZH: "请业务系统重做其变更和办结。较新的办件须由当事人重新签署：" +
 				"请勿提交原来的扫描件，因为当事人可能已经撤回同意。"},
-		Reconcile: s.repeatClosings,
+		Reconcile: s.reconcile,
 		Expire:    s.Expire,
 		Every:     time.Hour,
 	}
+}
+
+func (s *Service) reconcile(ctx context.Context, restore lifecycle.Restore) (holds []string, err error) {
+	return nil, errors.Join(restore.Replay(closedTopic, s.closeAgain), s.joint.reconcile(ctx, restore))
 }

@@ -118,7 +118,7 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 			return err
 		case exchange.AsError(err).Code == exchange.DenyMaterial:
 			n.set(cases.Invalid, revoked)
-		case r.stepEnded(n): // its consent may expire, and its response be disposed of
+		case r.stepEnded(n) && !r.withdrawnAfterApproval(n, err, s.party.Clock()):
 		default:
 			n.set(cases.Invalid, unavailable)
 		}
@@ -127,6 +127,12 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 	err = errors.Join(err, s.dropRecalled(ctx, r, got))
 	maps.DeleteFunc(got.byNeed, func(ref cases.Ref, _ *exchange.Answer) bool { return r.heldBack(r.need(ref)) })
 	return err
+}
+
+// withdrawnAfterApproval reports whether somebody has ended access to a material on which a step was approved. That its
+// consent expires, or its response is disposed of, changes nothing about the approval.
+func (r *record) withdrawnAfterApproval(n *need, refusal error, now time.Time) bool {
+	return r.approvedOn(n) && exchange.Is(refusal, exchange.Denied) && now.Before(r.basisEnd(r.basis(n.Basis)))
 }
 
 // whyAwaited returns an error if the last call of reread has left out a response.

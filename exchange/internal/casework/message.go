@@ -3,17 +3,16 @@ package casework
 import (
 	"context"
 	"crypto/rand"
-	"errors"
+	"encoding/binary"
 	"slices"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -33,7 +32,12 @@ type peer struct {
 	Referral  ledger.ID `cbor:"2,keyasint"`
 	Statement []byte    `cbor:"3,keyasint,omitempty"`
 	Sent      uint32    `cbor:"4,keyasint,omitempty"` // number of the last message
-	Received  uint32    `cbor:"5,keyasint,omitempty"`
+	Received  uint32    `cbor:"5,keyasint,omitempty"` // only versions up to 0.4.0 use it
+
+	Seen         []uint64 `cbor:"6,keyasint,omitempty"` // the fingerprints of the messages that were applied
+	Finished     bool     `cbor:"7,keyasint,omitempty"` // the lead needs no more messages
+	PendingSince int64    `cbor:"8,keyasint,omitempty"` // when the oldest pending withdrawal was made
+	NotFound     uint32   `cbor:"9,keyasint,omitempty"` // the last message for which the case was sent again
 }
 
 // A message is signed and sealed. Messages between two departments about one case are numbered, and delivered in order.
@@ -73,88 +77,96 @@ func (r *record) peer(dept exchange.Dept) *peer {
 // have not arrived, so that nobody's data is sent after the case has ended.
 func (r *record) send(to exchange.Dept, m message) {
 	if m.Close {
-		r.Outbox = slices.DeleteFunc(r.Outbox, func(old message) bool { return old.To == to })
+		r.forgetMessages(to)
 	}
-	p := r.peer(to)
-	p.Sent++
-	m.Suite, m.To, m.Referral, m.Number = gm.Suite, to, p.Referral, p.Sent
+	m.Suite = gm.Suite
+	m.To = to
+	m.Referral = r.peer(to).Referral
 	r.Outbox = append(r.Outbox, m)
 	r.pending.recipients = union(r.pending.recipients, to)
 }
 
-func unsentKey(id ledger.ID, to exchange.Dept) []byte { return append(id[:], to...) }
+func (r *record) forgetMessages(to exchange.Dept) {
+	r.Outbox = slices.DeleteFunc(r.Outbox, func(m message) bool { return m.To == to })
+	r.Delivered = slices.DeleteFunc(r.Delivered, func(m message) bool { return m.To == to })
+}
+
+// numberMessages numbers the new messages. A number is at least the Unix time, so that a restore does not rewind it:
+// versions up to 0.4.0 drop a message unless its number is their highest yet.
+func (r *record) numberMessages(now time.Time) {
+	for i := range r.Outbox {
+		if m := &r.Outbox[i]; m.Number == 0 {
+			p := r.peer(m.To)
+			p.Sent = max(p.Sent+1, uint32(now.Unix()))
+			m.Number = p.Sent
+		}
+	}
+}
+
+// isNew reports whether a message has not been applied yet, and notes it. Its content counts as well as its number,
+// which a restored sender may use again. Messages with higher numbers are forgotten: they have overtaken one that is
+// being repeated, and must be applied again after it.
+func (p *peer) isNew(e gm.Engine, m message) bool {
+	sum := e.Sum(canon.MustMarshal(m))
+	fingerprint := uint64(m.Number)<<32 | uint64(binary.BigEndian.Uint32(sum[:]))
+	if slices.Contains(p.Seen, fingerprint) {
+		return false
+	}
+	p.Seen = slices.DeleteFunc(p.Seen, func(seen uint64) bool { return seen>>32 > uint64(m.Number) })
+	p.Seen = append(p.Seen, fingerprint)
+	return true
+}
 
 func sealContext(from, to exchange.Dept) []byte {
 	return gm.Preimage(domainMessage, []byte(string(from)+"\x00"+string(to)))
 }
 
 // flush tries to deliver a case's messages now, and returns its steps as they are then. What fails stays queued.
-func (s *Service) flush(ctx context.Context, r *record, l lang.Language) ([]cases.Step, error) {
-	if err := concurrently(r.Peers, func(p peer) error { return s.deliver(ctx, r.ID, p.Dept) }); err != nil {
-		s.party.Log.Debug("joint case messages stay queued", "id", r.ID.String(), "err", err)
+func (j *Joint) flush(ctx context.Context, r *record, l lang.Language) ([]cases.Step, error) {
+	if err := concurrently(r.Peers, func(p peer) error { return j.deliver(ctx, r.ID, p.Dept) }); err != nil {
+		j.party.Log.Debug("joint case messages stay queued", "id", r.ID.String(), "err", err)
 	}
-	r, err := s.load(r.ID)
+	r, err := j.service.load(r.ID)
 	if err != nil {
 		return nil, err
 	}
-	return s.reportSteps(ctx, r, l)
+	return j.service.reportSteps(ctx, r, l)
 }
 
-// deliverDue delivers queued messages. It gives up on a department for this run as soon as that one is unreachable.
-func (s *Service) deliverDue(ctx context.Context) error {
-	return s.unsent.RunBatches(ctx, func(ctx context.Context, batch []jobs.Job[records.Stamp]) error {
-		var errs []error
-		for i, job := range batch {
-			err := s.deliver(ctx, ledger.ID(job.Key), exchange.Dept(job.Value.Label))
-			if err == nil {
-				continue
-			}
-			failed := batch[i : i+1]
-			if party.IsTransient(err) {
-				failed = batch[i:]
-			}
-			var later []records.Change
-			for _, job := range failed {
-				job.Value.At = s.party.Clock().Add(resendAfter)
-				later = append(later, s.unsent.Enqueue(job.Key, job.Value))
-			}
-			if errs = append(errs, err, s.cfg.DB.Commit(later...)); party.IsTransient(err) {
-				break
-			}
-		}
-		return errors.Join(errs...)
-	})
+// lockDelivery keeps a case's messages to a department in order.
+func (j *Joint) lockDelivery(id ledger.ID, to exchange.Dept) (unlock func()) {
+	return j.cfg.DB.Lock("case delivery\x00" + string(jobKey(id, to, sendMessages)))
 }
 
 // deliver sends a case's messages for one department, in order, until none is left.
-func (s *Service) deliver(ctx context.Context, id ledger.ID, to exchange.Dept) error {
+func (j *Joint) deliver(ctx context.Context, id ledger.ID, to exchange.Dept) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	defer s.cfg.DB.Lock("case delivery\x00" + string(unsentKey(id, to)))()
+	defer j.lockDelivery(id, to)()
 	for {
-		m, statement, err := s.nextMessage(id, to)
+		m, statement, err := j.nextMessage(id, to)
 		if err != nil || m == nil {
 			return err
 		}
 		if m.Refer != nil {
 			entry, err := ledger.DecodeEntry(statement)
 			if err == nil {
-				err = s.party.Append(ctx, "casework.refer", entry)
+				err = j.party.Append(ctx, "casework.refer", entry)
 			}
 			if err != nil {
 				return err
 			}
 		}
-		sealed, err := s.seal(ctx, *m)
+		sealed, err := j.seal(ctx, *m)
 		if err != nil {
 			return err
 		}
-		refusal := s.cfg.Send(ctx, to, sealed)
+		refusal := j.cfg.Send(ctx, to, sealed)
 		if refusal != nil && !exchange.Is(refusal, exchange.Invalid) && !exchange.Is(refusal, exchange.NotFound) {
 			return refusal
 		}
-		s.party.Crash("joint-after-send")
-		if err := s.delivered(id, *m, refusal); err != nil {
+		j.party.Crash("joint-after-send")
+		if err := j.delivered(id, *m, refusal); err != nil {
 			return err
 		}
 	}
@@ -162,56 +174,74 @@ func (s *Service) deliver(ctx context.Context, id ledger.ID, to exchange.Dept) e
 
 // nextMessage returns the oldest message for a department, with the statement of its referral. If there is none, it
 // removes the job.
-func (s *Service) nextMessage(id ledger.ID, to exchange.Dept) (*message, []byte, error) {
-	defer s.lock(id)()
-	r, _, err := s.cases.Get(id[:])
+func (j *Joint) nextMessage(id ledger.ID, to exchange.Dept) (*message, []byte, error) {
+	defer j.service.lock(id)()
+	r, _, err := j.service.cases.Get(id[:])
 	if err != nil {
 		return nil, nil, err
 	}
 	if m := find(r.Outbox, func(m *message) bool { return m.To == to }); m != nil {
 		return m, r.peer(to).Statement, nil
 	}
-	return nil, nil, s.cfg.DB.Commit(s.unsent.Done(unsentKey(id, to)))
+	return nil, nil, j.cfg.DB.Commit(j.unsent.Done(jobKey(id, to, sendMessages)))
 }
 
-// delivered removes a message that was accepted, or refused for good. A refused referral cancels its steps.
-func (s *Service) delivered(id ledger.ID, sent message, refusal error) error {
-	defer s.lock(id)()
-	r, err := s.load(id)
+// delivered takes a message off the queue that was accepted, or refused for good.
+func (j *Joint) delivered(id ledger.ID, sent message, refusal error) error {
+	defer j.service.lock(id)()
+	r, err := j.service.load(id)
 	if err != nil {
 		return err
 	}
-	r.Outbox = slices.DeleteFunc(r.Outbox, func(m message) bool { return m.To == sent.To && m.Number == sent.Number })
-	if refusal == nil || sent.Close && exchange.Is(refusal, exchange.NotFound) { // it has replaced the referral
-		return s.commit(r)
+	i := slices.IndexFunc(r.Outbox, func(m message) bool { return m.To == sent.To && m.Number == sent.Number })
+	if i < 0 { // a closing has replaced it meanwhile
+		return nil
 	}
-	s.party.Log.Warn("a joint case message was refused", "id", id.String(), "to", string(sent.To), "err", refusal)
+	r.Outbox = slices.Delete(r.Outbox, i, i+1)
+	if refusal == nil {
+		r.Delivered = append(r.Delivered, sent)
+		return j.service.commit(r)
+	}
+	lost := exchange.Is(refusal, exchange.NotFound)
+	switch {
+	case lost && sent.Close: // confirm checks the ledger for what the department had registered
+	case lost && sent.Refer == nil && sent.Number != r.peer(sent.To).NotFound:
+		err = j.caseNotFound(r, sent)
+	default:
+		err = j.refused(r, sent, refusal)
+	}
+	if err != nil {
+		return err
+	}
+	return j.service.save(r, j.party.Clock()) // this department's later steps may be cancelled too
+}
+
+// refused handles a final refusal. That of a referral cancels its steps.
+func (j *Joint) refused(r *record, sent message, refusal error) error {
+	j.party.Log.Warn("a joint case message was refused", "id", r.ID.String(), "to", string(sent.To), "err", refusal)
 	if sent.Extend != nil {
 		r.withdrawReplaced(sent.To)
 	}
 	if sent.Refer == nil {
-		return s.commit(r)
+		return nil
 	}
-	if err := s.cancelSteps(r, sent.To, "referral-refused"); err != nil {
-		return err
-	}
-	return s.save(r, s.party.Clock()) // this department's later steps are cancelled too
+	return j.cancelSteps(r, sent.To, "referral-refused")
 }
 
-func (s *Service) seal(ctx context.Context, m message) ([]byte, error) {
-	recipient, err := s.party.ActiveRecipient(ctx, "casework.send", m.To)
+func (j *Joint) seal(ctx context.Context, m message) ([]byte, error) {
+	recipient, err := j.party.ActiveRecipient(ctx, "casework.send", m.To)
 	if err != nil {
 		return nil, err
 	}
-	signed, err := s.sign(domainMessage, m)
+	signed, err := j.sign(domainMessage, m)
 	if err != nil {
 		return nil, err
 	}
-	return envelope.Seal(s.party.Engine, rand.Reader, sealContext(s.party.Self, m.To), signed, recipient)
+	return envelope.Seal(j.party.Engine, rand.Reader, sealContext(j.party.Self, m.To), signed, recipient)
 }
 
-func (s *Service) sign(domain string, v any) ([]byte, error) {
-	_, key, err := s.party.Signer("casework.sign")
+func (j *Joint) sign(domain string, v any) ([]byte, error) {
+	_, key, err := j.party.Signer("casework.sign")
 	if err != nil {
 		return nil, err
 	}

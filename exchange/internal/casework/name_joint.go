@@ -11,8 +11,8 @@ import (
 )
 
 // namesFor returns the lead's results for the parties that another department knows.
-func (s *Service) namesFor(r *record, dept exchange.Dept) map[string]nameResult {
-	if !s.party.Ledger.Enabled(ledger.FeatureNameChecks) {
+func (j *Joint) namesFor(r *record, dept exchange.Dept) map[string]nameResult {
+	if !j.party.Ledger.Enabled(ledger.FeatureNameChecks) {
 		return nil
 	}
 	names := map[string]nameResult{}
@@ -36,13 +36,13 @@ func (r *record) markNamesSent() (changed bool) {
 }
 
 // forwardNames sends changed results to the departments that still have work in a joint case.
-func (s *Service) forwardNames(r *record) {
+func (j *Joint) forwardNames(r *record) {
 	if !r.leads() || len(r.Peers) == 0 || !r.markNamesSent() {
 		return
 	}
 	for _, p := range r.Peers {
 		atWork := slices.ContainsFunc(r.stepsOf(p.Dept), func(st *step) bool { return !st.State.Ended() })
-		if names := s.namesFor(r, p.Dept); atWork && len(names) > 0 {
+		if names := j.namesFor(r, p.Dept); atWork && len(names) > 0 {
 			r.send(p.Dept, message{Names: names})
 		}
 	}
@@ -50,8 +50,8 @@ func (s *Service) forwardNames(r *record) {
 
 // receiveNames applies the lead's results. A confirmation turns this department's own comparisons off, so it counts
 // only if two people on the lead's roster have made it.
-func (s *Service) receiveNames(ctx context.Context, r *record, names map[string]nameResult) error {
-	if err := s.planNameChecks(ctx, r); err != nil {
+func (j *Joint) receiveNames(ctx context.Context, r *record, names map[string]nameResult) error {
+	if err := j.service.planNameChecks(ctx, r); err != nil {
 		return err
 	}
 	for party, name := range names {
@@ -64,9 +64,9 @@ func (s *Service) receiveNames(ctx context.Context, r *record, names map[string]
 			continue
 		}
 		pair := authority.Collection{Officer: name.Officers[0].Operator, Second: name.Officers[1].Operator}
-		witnessed, err := s.witnessedByLead(ctx, r.Matter.Lead, pair, name.Officers)
+		witnessed, err := j.witnessedByLead(ctx, r.Matter.Lead, pair, name.Officers)
 		if err == nil && witnessed {
-			err = s.confirm(ctx, r, party, name)
+			err = j.service.confirm(ctx, r, party, name)
 		}
 		if err != nil {
 			return err
@@ -76,8 +76,8 @@ func (s *Service) receiveNames(ctx context.Context, r *record, names map[string]
 }
 
 // reportMismatches tells the lead, once, about each name that differs at this department.
-func (s *Service) reportMismatches(r *record) {
-	if r.leads() || !s.party.Ledger.Enabled(ledger.FeatureNameChecks) {
+func (j *Joint) reportMismatches(r *record) {
+	if r.leads() || !j.party.Ledger.Enabled(ledger.FeatureNameChecks) {
 		return
 	}
 	for i := range r.Names {
@@ -89,9 +89,9 @@ func (s *Service) reportMismatches(r *record) {
 }
 
 // receiveMismatches makes another department's mismatches the lead's own, which only its officers can confirm.
-func (s *Service) receiveMismatches(ctx context.Context, r *record, from exchange.Dept,
+func (j *Joint) receiveMismatches(ctx context.Context, r *record, from exchange.Dept,
 	holders map[string]exchange.Dept) error {
-	if err := s.planNameChecks(ctx, r); err != nil {
+	if err := j.service.planNameChecks(ctx, r); err != nil {
 		return err
 	}
 	for party, holder := range holders {

@@ -53,7 +53,7 @@ func (s *Service) Report(ctx context.Context, by cases.Caller, id string, in cas
 				"only the acceptance of a referred step takes signatures")
 		}
 		if r.leads() {
-			err = s.applyNews(ctx, r, st, n, nil)
+			err = s.joint.applyNews(ctx, r, st, n, nil)
 		} else {
 			st.apply(n, s.party.Clock())
 			r.emit(exchange.EventCaseProgress)
@@ -126,7 +126,7 @@ func (st *step) apply(n news, now time.Time) {
 	switch {
 	case n.State == cases.Overdue:
 		st.OverdueReason = n.Reason
-	case n.State == st.State: // a new reason must not move the start of a pause
+	case n.State == st.State && n.Result == st.Result: // a new reason must not move the start of a pause
 		st.Reason = n.Reason
 	default:
 		st.State, st.Result, st.Reason, st.Changed = n.State, n.Result, n.Reason, now.Unix()
@@ -157,59 +157,35 @@ func (s *Service) checkReport(ctx context.Context, by cases.Caller, r *record, s
 		n.Result != cases.Approved {
 		return err
 	}
-	return s.checkApproval(ctx, r)
-}
-
-// checkApproval refuses to approve a step or a case while the case is stopped.
-func (s *Service) checkApproval(ctx context.Context, r *record) error {
-	if p := r.doubtedParty(); p != nil {
-		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
-			p.Party)
-	}
-	probe := *r
-	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event
-	if err := s.reread(ctx, &probe, &answers{}); err != nil {
-		return err
-	}
-	if err := probe.whyAwaited(); err != nil {
-		return err
-	}
-	if len(probe.locked) > 0 {
-		return conflict("have a colleague take it over: send operator to POST /api/v1/cases/{id}/updates",
-			"the case is stopped: its clerk is suspended")
-	}
-	if bad := find(probe.Needs, func(n *need) bool { return n.Status == cases.Invalid }); bad != nil {
-		return conflict("retry that need or take paper for it, with POST /api/v1/cases/{id}/updates",
-			"the case is stopped: the material %s/%s is no longer valid", bad.Party, bad.ID)
-	}
-	return nil
+	return s.checkApproval(ctx, r, st.ID)
 }
 
 // applyNews records a report at the lead, and starts or cancels the steps that waited for it. signed is the other
 // department's message, if there is one.
-func (s *Service) applyNews(ctx context.Context, r *record, st *step, n news, signed []byte) error {
-	days, err := s.workdays(ctx)
+func (j *Joint) applyNews(ctx context.Context, r *record, st *step, n news, signed []byte) error {
+	days, err := j.service.workdays(ctx)
 	if err != nil {
 		return err
 	}
-	now, before, dept := s.party.Clock(), slices.Clone(r.Steps), r.stepSpec(st.ID).Department
+	now, before, dept := j.party.Clock(), slices.Clone(r.Steps), r.stepSpec(st.ID).Department
 	paused, due := time.Unix(st.Changed, 0), time.Unix(st.Due, 0)
 	if st.State == cases.SupplementNeeded && n.State != cases.SupplementNeeded && n.State != cases.Overdue &&
 		paused.Before(due) {
 		st.Due = max(st.Due, days.After(now, days.Left(calendar.Deadline{End: due}, paused)).End.Unix())
 	}
 	st.apply(n, now)
-	err = s.appendLink(r,
+	st.Begun = st.Begun || n.State != cases.Overdue
+	err = j.appendLink(r,
 		link{Step: st.ID, State: string(n.State), Result: n.Result, Reason: n.Reason, By: dept, Report: signed})
 	if err == nil {
-		err = s.settleSteps(r, days)
+		err = j.settleSteps(r, days)
 	}
 	r.announce(before)
 	return err
 }
 
 // settleSteps refers each pending step whose earlier steps are all approved, and cancels one that can never start.
-func (s *Service) settleSteps(r *record, days calendar.Calendar) error {
+func (j *Joint) settleSteps(r *record, days calendar.Calendar) error {
 	for _, spec := range r.Matter.Steps {
 		st := r.step(spec.ID)
 		if st.State != cases.Pending {
@@ -219,10 +195,10 @@ func (s *Service) settleSteps(r *record, days calendar.Calendar) error {
 		failed := func(id string) bool { return !open(id) && r.step(id).Result != cases.Approved }
 		var err error
 		if slices.ContainsFunc(spec.After, failed) {
-			err = s.setStep(r, st, cases.Cancelled, "")
+			err = j.setStep(r, st, cases.Cancelled, "")
 		} else if !slices.ContainsFunc(spec.After, open) {
-			st.Due = days.After(s.party.Clock(), spec.WorkingDays).End.Unix()
-			err = s.setStep(r, st, cases.Referred, "")
+			st.Due = days.After(j.party.Clock(), spec.WorkingDays).End.Unix()
+			err = j.setStep(r, st, cases.Referred, "")
 		}
 		if err != nil {
 			return err
@@ -232,9 +208,9 @@ func (s *Service) settleSteps(r *record, days calendar.Calendar) error {
 }
 
 // setStep is a change that the lead makes by itself.
-func (s *Service) setStep(r *record, st *step, state cases.StepState, reason string) error {
-	st.State, st.Reason, st.Changed = state, reason, s.party.Clock().Unix()
-	return s.appendLink(r, link{Step: st.ID, State: string(state), Reason: reason, By: r.Self})
+func (j *Joint) setStep(r *record, st *step, state cases.StepState, reason string) error {
+	st.State, st.Reason, st.Changed = state, reason, j.party.Clock().Unix()
+	return j.appendLink(r, link{Step: st.ID, State: string(state), Reason: reason, By: r.Self})
 }
 
 // announce tells each department what the lead has changed in its steps: their start, due date or cancellation.
@@ -256,22 +232,32 @@ func (r *record) announce(before []step) {
 }
 
 // cancelSteps cancels the unfinished steps of a department, and those that wait for them.
-func (s *Service) cancelSteps(r *record, dept exchange.Dept, reason string) error {
+func (j *Joint) cancelSteps(r *record, dept exchange.Dept, reason string) error {
 	before := slices.Clone(r.Steps)
 	for _, st := range r.stepsOf(dept) {
 		if !st.State.Ended() {
-			if err := s.setStep(r, st, cases.Cancelled, reason); err != nil {
+			if err := j.setStep(r, st, cases.Cancelled, reason); err != nil {
 				return err
 			}
 		}
 	}
-	err := s.settleSteps(r, calendar.Shipped()) // it refers nothing, so it needs no due date
+	err := j.settleSteps(r, calendar.Shipped()) // it refers nothing, so it needs no due date
 	r.announce(before)
 	return err
 }
 
+// withdrawLine notes the withdrawal of a line for another department, and tells that department.
+func (j *Joint) withdrawLine(r *record, l line) error {
+	if l.Kind == cases.ReferralLine {
+		return j.recall(r, l.Recipient)
+	}
+	r.withdrawBasis(r.basis(l.Basis), l.Kind)
+	r.send(l.Recipient, message{Withdraw: &lineRef{Basis: l.Basis, Kind: l.Kind}})
+	return nil
+}
+
 // recall withdraws everything that people have agreed to for another department.
-func (s *Service) recall(r *record, dept exchange.Dept) error {
+func (j *Joint) recall(r *record, dept exchange.Dept) error {
 	for _, p := range r.People {
 		for i := 0; p.Sheet != nil && i < len(p.Sheet.Lines); i++ {
 			if l := &p.Sheet.Lines[i]; l.Recipient == dept && l.State == agreed {
@@ -279,19 +265,20 @@ func (s *Service) recall(r *record, dept exchange.Dept) error {
 			}
 		}
 	}
-	err := s.cancelSteps(r, dept, "")
+	err := j.cancelSteps(r, dept, "")
 	r.send(dept, message{Close: true})
 	return err
 }
 
-// closeJoint cancels what is unfinished in a joint case that this department leads, and ends its history.
-func (s *Service) closeJoint(r *record) error {
+// closeJoint cancels what is unfinished in a joint case. The lead also ends its history.
+func (j *Joint) closeJoint(r *record) error {
 	if !r.leads() || len(r.Steps) == 0 {
+		r.cancelOwnSteps("", j.party.Clock())
 		return nil
 	}
 	for i := range r.Steps {
 		if st := &r.Steps[i]; !st.State.Ended() {
-			if err := s.setStep(r, st, cases.Cancelled, ""); err != nil {
+			if err := j.setStep(r, st, cases.Cancelled, ""); err != nil {
 				return err
 			}
 		}
@@ -299,5 +286,5 @@ func (s *Service) closeJoint(r *record) error {
 	for _, p := range r.Peers {
 		r.send(p.Dept, message{Close: true})
 	}
-	return s.appendLink(r, link{State: string(cases.Closed), By: r.Self})
+	return j.appendLink(r, link{State: string(cases.Closed), By: r.Self})
 }

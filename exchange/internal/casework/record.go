@@ -59,6 +59,10 @@ type record struct {
 	Extensions []extension `cbor:"45,keyasint,omitempty"`
 	Warned     int64       `cbor:"46,keyasint,omitempty"` // the end that the last warning was about
 
+	Locked    bool      `cbor:"47,keyasint,omitempty"` // locked was not empty when the case was last advanced
+	Delivered []message `cbor:"48,keyasint,omitempty"` // kept for a department that loses them in a restore
+	Unmarked  []line    `cbor:"49,keyasint,omitempty"` // withdrawn, and not yet marked on the ledger
+
 	pending pending
 	// locked lists the needs whose clerk is suspended, so that the calling system may not read them. See reread.
 	locked []cases.Ref
@@ -126,7 +130,10 @@ type basis struct {
 	Consent    *authority.Record `cbor:"7,keyasint,omitempty"`
 	Authority  string            `cbor:"8,keyasint,omitempty"` // its id on the ledger
 	Registered bool              `cbor:"9,keyasint,omitempty"`
-	Ended      bool              `cbor:"10,keyasint,omitempty"` // it was refused, or closed with the case
+	// Ended is set if it was refused, or closed with the case. For another department's basis, Ended and Narrowed say
+	// that the lead has seen a withdrawal take effect.
+	Ended    bool `cbor:"10,keyasint,omitempty"`
+	Narrowed bool `cbor:"12,keyasint,omitempty"`
 	// NotAfter is the end of a basis that an extension has not replaced. Otherwise the case's NotAfter applies.
 	NotAfter int64 `cbor:"11,keyasint,omitempty"`
 }

@@ -2,6 +2,7 @@ package casework
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -76,32 +77,32 @@ func (r *record) referralTitles(dept exchange.Dept, p *person) (steps, fields []
 
 // startJoint starts the first steps of a case that is being opened, and queues a referral for each other department.
 // All of them get it at once, so that every consent is on the ledger, and can be withdrawn, from the first day.
-func (s *Service) startJoint(ctx context.Context, r *record) error {
+func (j *Joint) startJoint(ctx context.Context, r *record) error {
 	if len(r.Steps) == 0 {
 		return nil
 	}
-	days, err := s.workdays(ctx)
+	days, err := j.service.workdays(ctx)
 	if err == nil {
-		err = s.appendLink(r, link{State: string(cases.Open), By: r.Self})
+		err = j.appendLink(r, link{State: string(cases.Open), By: r.Self})
 	}
 	if err == nil {
-		err = s.settleSteps(r, days)
+		err = j.settleSteps(r, days)
 	}
 	for _, st := range r.stepsOf(r.Self) {
 		if err == nil && st.State == cases.Referred {
-			st.Staff, err = r.Staff, s.setStep(r, st, cases.Accepted, "")
+			st.Staff, err = r.Staff, j.setStep(r, st, cases.Accepted, "")
 		}
 	}
 	r.markNamesSent()
 	for _, dept := range r.departments()[1:] {
 		if err == nil {
-			err = s.refer(r, dept)
+			err = j.refer(r, dept)
 		}
 	}
 	return err
 }
 
-func (s *Service) refer(r *record, to exchange.Dept) error {
+func (j *Joint) refer(r *record, to exchange.Dept) error {
 	f := &referral{Salt: party.Nonce(), Matter: r.Matter.Matter, Version: r.Matter.Version, Number: r.Number,
 		Lang:    r.Lang,
 		Created: r.Created, NotAfter: r.NotAfter, Form: r.formFor(to)}
@@ -124,11 +125,11 @@ func (s *Service) refer(r *record, to exchange.Dept) error {
 		return err
 	}
 	statement, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id, Author: r.Self,
-		Origin:    s.party.Clock().UnixMilli(),
-		Statement: &ledger.Statement{Type: typeReferral, Commitment: f.commitment(s.party.Engine), Content: []byte(to)},
+		Origin:    j.party.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: typeReferral, Commitment: f.commitment(j.party.Engine), Content: []byte(to)},
 	}.Encode()
 	r.Peers = append(r.Peers, peer{Dept: to, Referral: id, Statement: statement})
-	r.send(to, message{Refer: f, Names: s.namesFor(r, to)})
+	r.send(to, message{Refer: f, Names: j.namesFor(r, to)})
 	return err
 }
 
@@ -169,35 +170,40 @@ func badReferral(format string, args ...any) error {
 	return invalid("", "notify the operators of both nodes", "the referral was refused: "+format, args...)
 }
 
+// refersTo reports whether an entry is the statement of a referral to a department.
+func refersTo(entry ledger.Entry, dept exchange.Dept) bool {
+	st := entry.Statement
+	return st != nil && st.Type == typeReferral && string(st.Content) == string(dept)
+}
+
 // acceptReferral checks a referral against the ledger and returns the case that it opens here. What this department
 // requests, and why, comes from the published definition and not from the lead's message.
-func (s *Service) acceptReferral(ctx context.Context, lead exchange.Dept, id ledger.ID, f *referral) (*record, error) {
-	_, entry, err := s.party.Receipt(ctx, lead, id)
+func (j *Joint) acceptReferral(ctx context.Context, lead exchange.Dept, id ledger.ID, f *referral) (*record, error) {
+	_, entry, err := j.party.Receipt(ctx, lead, id)
 	if err != nil {
 		return nil, err
 	}
-	if st := entry.Statement; st == nil || st.Type != typeReferral || string(st.Content) != string(s.party.Self) ||
-		st.Commitment != f.commitment(s.party.Engine) {
+	if !refersTo(entry, j.party.Self) || entry.Statement.Commitment != f.commitment(j.party.Engine) {
 		return nil, badReferral("it is not the one that the ledger records")
 	}
-	def, err := s.cfg.Matters.DefinitionAt(ctx, f.Matter, lead, f.Version)
+	def, err := j.cfg.Matters.DefinitionAt(ctx, f.Matter, lead, f.Version)
 	if err != nil {
 		return nil, err
 	}
-	law, err := s.party.Law(ctx)
+	law, err := j.party.Law(ctx)
 	if err != nil {
 		return nil, err
 	}
-	r := &record{ID: id, State: cases.Open, Self: s.party.Self, Matter: def, Number: f.Number, Lang: f.Lang,
-		Created: f.Created, NotAfter: f.NotAfter, Expires: s.cfg.KeptUntil(law, s.party.Clock()).Unix(),
+	r := &record{ID: id, State: cases.Open, Self: j.party.Self, Matter: def, Number: f.Number, Lang: f.Lang,
+		Created: f.Created, NotAfter: f.NotAfter, Expires: j.cfg.KeptUntil(law, j.party.Clock()).Unix(),
 		Peers: []peer{{Dept: lead, Referral: id}}}
-	if err := r.adopt(f, s.party.PopulationOf); err != nil {
+	if err := r.adopt(f, j.party.PopulationOf); err != nil {
 		return nil, err
 	}
 	if err := r.enterForwarded(f.Form); err != nil {
 		return nil, err
 	}
-	if err := s.checkReferredConsents(ctx, r, f.Witnesses); err != nil {
+	if err := j.checkReferredConsents(ctx, r, f.Witnesses); err != nil {
 		return nil, err
 	}
 	if find(r.Steps, func(st *step) bool { return st.State == cases.Referred }) != nil {
@@ -267,9 +273,9 @@ func (r *record) fits(n *need) bool {
 		b.Kind == spec.Basis && b.Party == n.Party && b.Provider == n.Holder && n.Cause != revoked
 }
 
-func (s *Service) checkReferredConsents(ctx context.Context, r *record, witnesses []authority.Ticket) error {
+func (j *Joint) checkReferredConsents(ctx context.Context, r *record, witnesses []authority.Ticket) error {
 	for i := range r.Bases {
-		if err := s.checkReferredConsent(ctx, r, &r.Bases[i], witnesses); err != nil {
+		if err := j.checkReferredConsent(ctx, r, &r.Bases[i], witnesses); err != nil {
 			return err
 		}
 	}
@@ -279,31 +285,29 @@ func (s *Service) checkReferredConsents(ctx context.Context, r *record, witnesse
 
 // checkReferredConsent checks a consent before this department registers it in its own name. One that has expired on
 // the way, or whose witnesses no longer serve, is dropped, and its materials have to be brought.
-func (s *Service) checkReferredConsent(ctx context.Context, r *record, b *basis, witnesses []authority.Ticket) error {
+func (j *Joint) checkReferredConsent(ctx context.Context, r *record, b *basis, witnesses []authority.Ticket) error {
 	c := b.Consent
 	if c == nil {
 		return nil
 	}
 	if b.Kind != policy.Consent || c.Basis != policy.Consent || c.Sheet == nil || c.Grantee != r.Self ||
 		c.Provider != b.Provider || c.Subject != r.person(b.Party).Subject || c.Matter != r.Matter.Matter ||
-		c.Case != r.Number || time.Unix(c.NotBefore, 0).After(s.party.Clock().Add(exchange.SignedAhead)) {
+		c.Case != r.Number || time.Unix(c.NotBefore, 0).After(j.party.Clock().Add(exchange.SignedAhead)) {
 		return badReferral("a consent belongs to another case")
 	}
 	b.Authority = ledger.ID(c.ID).String()
-	if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
-		return party.LedgerError("casework.Receive", err)
-	} else if f != nil {
-		return badReferral("a consent is already registered")
+	if err := j.checkUnused(ctx, r, b); err != nil {
+		return err
 	}
-	witnessed, err := s.witnessedByLead(ctx, r.Matter.Lead, c.Collection, witnesses)
+	witnessed, err := j.witnessedByLead(ctx, r.Matter.Lead, c.Collection, witnesses)
 	if err == nil {
-		err = s.cfg.Consents.CheckSheet(ctx, *c)
+		err = j.cfg.Consents.CheckSheet(ctx, *c)
 	}
 	if err != nil && !final(err) {
 		return err
 	}
 	if err != nil || !witnessed {
-		s.party.Log.Warn("rejected a referred consent", "lead", string(r.Matter.Lead), "witnessed", witnessed,
+		j.party.Log.Warn("rejected a referred consent", "lead", string(r.Matter.Lead), "witnessed", witnessed,
 			"err", err)
 		b.Consent, b.Authority = nil, ""
 		why := badConsent
@@ -317,10 +321,28 @@ func (s *Service) checkReferredConsent(ctx context.Context, r *record, b *basis,
 	return nil
 }
 
+// checkUnused refuses a consent that is on the ledger already, unless this department has registered it for the same
+// referral, and has then lost the case in a restore.
+func (j *Joint) checkUnused(ctx context.Context, r *record, b *basis) error {
+	f, err := j.party.Fact(ctx, ledger.FactAuthority, b.Authority)
+	if err != nil || f == nil {
+		return party.LedgerError("casework.Receive", err)
+	}
+	referred, _, errEntry := j.party.Ledger.Lookup(r.Matter.Lead, r.ID)
+	_, used, errIndex := j.service.lookUp([]byte(refPrefix + b.Authority))
+	if err := errors.Join(errEntry, errIndex); err != nil {
+		return err
+	}
+	if used || f.Grantee != r.Self || f.Provider != b.Provider || f.Version <= referred {
+		return badReferral("a consent is already registered")
+	}
+	return nil
+}
+
 // witnessedByLead reports whether the officers of a consent are different people on the lead's roster.
-func (s *Service) witnessedByLead(ctx context.Context, lead exchange.Dept, c authority.Collection,
+func (j *Joint) witnessedByLead(ctx context.Context, lead exchange.Dept, c authority.Collection,
 	tickets []authority.Ticket) (ok bool, err error) {
-	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+	err = j.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		var seen []authority.Ticket
 		ok = true
 		for _, officer := range []exchange.Operator{c.Officer, c.Second} {
@@ -329,7 +351,7 @@ func (s *Service) witnessedByLead(ctx context.Context, lead exchange.Dept, c aut
 				ok = ok && officer == ""
 				continue
 			}
-			serves, _ := s.party.Reader.Serves(v, lead, *t)
+			serves, _ := j.party.Reader.Serves(v, lead, *t)
 			ok, seen = ok && serves && !slices.ContainsFunc(seen, t.SamePerson), append(seen, *t)
 		}
 		return nil

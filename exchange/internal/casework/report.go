@@ -133,7 +133,7 @@ func (s *Service) report(ctx context.Context, r *record, got *answers, l lang.La
 	if c.Parties, err = s.reportParties(ctx, r, l); err != nil {
 		return c, err
 	}
-	if c.History, c.Anchor, err = s.reportHistory(r); err != nil {
+	if c.History, c.Anchor, err = s.joint.reportHistory(r); err != nil {
 		return c, err
 	}
 	if c.ToSign, err = s.reportBatches(r); err != nil {
@@ -157,25 +157,39 @@ func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language)
 		return list, nil
 	}
 	indexes := map[string]uint64{}
+	ended := map[string]bool{}
 	for _, b := range r.Bases {
 		if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
 			return nil, err
 		} else if f != nil {
 			indexes[b.Authority] = f.Version - 1
+			ended[b.Authority] = !f.Active && b.Grantee != r.Self
 		}
 	}
 	w, err := s.sheetWriter(ctx, r)
 	for i := range list {
 		if p := &list[i]; err == nil && p.Sheet != nil {
+			showEnded(p.Sheet, ended)
 			p.Receipt = w.Receipt(*p.Sheet, indexes)
 		}
 	}
 	return list, err
 }
 
+// showEnded shows the lines of ended consents as withdrawn. The lead gets no event when another department's ends.
+func showEnded(sh *cases.Sheet, ended map[string]bool) {
+	for i := range sh.Lines {
+		if l := &sh.Lines[i]; ended[l.Authority] {
+			l.State = withdrawn
+			l.WithdrawalPending = false
+		}
+	}
+}
+
 // dropped reports whether a need's step ended without it, so that nothing more will happen to it.
 func (r *record) dropped(n *need) bool {
-	return r.stepEnded(n) && !n.Status.Satisfied() && n.Status != cases.Invalid && n.Cause != consentWithdrawn
+	return r.stepEnded(n) && !n.Status.Satisfied() && n.Status != cases.Invalid && n.Cause != consentWithdrawn &&
+		!r.lacks(n)
 }
 
 // toBring lists what people have to hand in. For another department's needs, it is what was known at the application.
@@ -186,7 +200,7 @@ func (r *record) toBring(l lang.Language) []cases.Bring {
 		spec := r.spec(n.ID)
 		// A corrected value is requested again; nobody has to bring it.
 		if r.State != cases.Closed && !n.Status.Satisfied() && n.Status != cases.Waiting && n.Cause != corrected &&
-			n.Cause != nameConfirmed && !r.stepEnded(n) {
+			n.Cause != nameConfirmed && (!r.stepEnded(n) || r.lacks(n)) {
 			list = append(list, cases.Bring{Ref: n.ref(), Title: title(spec.Title, l), Required: !spec.Optional,
 				Department: r.obtainer(n.ID)})
 		}
@@ -202,7 +216,8 @@ func (r *record) current(id string) bool {
 
 // lacks reports whether this department requires a material now, and does not have it.
 func (r *record) lacks(n *need) bool {
-	return r.current(n.ID) && !r.spec(n.ID).Optional && !n.Status.Satisfied()
+	wanted := r.current(n.ID) || r.obtainer(n.ID) == r.Self && r.approvedOn(n)
+	return wanted && !r.spec(n.ID).Optional && !n.Status.Satisfied()
 }
 
 // ready reports whether this department can decide.

@@ -30,6 +30,7 @@ type Exchanges interface {
 
 // Matters looks up published definitions.
 type Matters interface {
+	Definitions(ctx context.Context) ([]matter.Definition, error)
 	Definition(ctx context.Context, m exchange.Matter) (matter.Definition, error)
 	DefinitionAt(ctx context.Context, m exchange.Matter, lead exchange.Dept, version uint32) (matter.Definition, error)
 }
@@ -44,6 +45,8 @@ type Config struct {
 	Journal   *event.Journal
 	// Send carries a sealed message about a joint case to another department's node.
 	Send func(ctx context.Context, to exchange.Dept, message []byte) error
+	// Call carries a call about a joint case to another department's node.
+	Call func(ctx context.Context, to exchange.Dept, call []byte) error
 	// Recalled reports whether its holder has recalled a response.
 	Recalled func(context.Context, exchange.Answer) (bool, error)
 	// Audit records a clerk's read, or an officer's confirmation of a name.
@@ -62,12 +65,13 @@ type Service struct {
 	party *party.Party
 	plans party.DailyQuota // by system
 
-	cases      records.Timed[record] // with the time at which it is deleted
-	index      records.Plain[[]byte] // case ids, by the keys in index.go
-	unanchored records.Ordered[time.Time]
-	dueAt      records.Plain[time.Time]
-	due        *jobs.Queue[time.Time]     // by case
-	unsent     *jobs.Queue[records.Stamp] // by case and recipient
+	cases records.Timed[record] // with the time at which it is deleted
+	index records.Plain[[]byte] // case ids, by the keys in index.go
+	dueAt records.Plain[time.Time]
+	due   *jobs.Queue[time.Time] // by case
+
+	joint    *Joint
+	rechecks *rechecker
 }
 
 const (
@@ -82,43 +86,43 @@ const (
 func New(cfg Config) *Service {
 	s := &Service{
 		cfg: cfg, party: cfg.Party, plans: party.DailyQuota{Limit: maxDailyPlans},
-		cases:      records.NewTimed[record](cfg.DB, "case", records.UntilExpired, records.Kept),
-		index:      records.NewPlain(cfg.DB, "caseindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
-		unanchored: records.ByTime(records.NewPlain(cfg.DB, "joint", records.Times(), records.UntilDone, records.Kept)),
-		dueAt:      records.NewPlain(cfg.DB, "casedue", records.Times(), records.UntilDone, records.Kept),
+		cases: records.NewTimed[record](cfg.DB, "case", records.UntilExpired, records.Kept),
+		index: records.NewPlain(cfg.DB, "caseindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
+		dueAt: records.NewPlain(cfg.DB, "casedue", records.Times(), records.UntilDone, records.Kept),
 	}
+	s.joint = newJoint(s)
+	s.rechecks = &rechecker{service: s}
 	s.cases.Derive("case-people", s.indexPeople)
 	s.cases.Derive("case-numbers", s.indexNumber)
 	s.cases.Derive("case-scans", s.indexScans)
 	s.cases.Derive("case-warnings", s.scheduleWarning)
+	s.cases.Derive("case-withdrawals", s.joint.scheduleWithdrawals)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{
 		Valid:   func(j jobs.Job[time.Time]) bool { return len(j.Key) == len(ledger.ID{}) },
 		Due:     func(j jobs.Job[time.Time]) time.Time { return j.Value },
 		Workers: workers, Quiet: party.IsTransient,
 	})
-	unsent := records.NewPlain(cfg.DB, "jointdue", records.Stamps(), records.UntilDone, records.Kept)
-	s.unsent = jobs.NewQueue(unsent, s.party.Clock, jobs.Options[records.Stamp]{
-		Valid:   func(j jobs.Job[records.Stamp]) bool { return len(j.Key) > len(ledger.ID{}) },
-		Due:     func(j jobs.Job[records.Stamp]) time.Time { return j.Value.At },
-		Group:   func(j jobs.Job[records.Stamp]) string { return j.Value.Label },
-		Workers: workers, Quiet: party.IsTransient,
-	})
 	return s
 }
+
+// Joint returns the part that deals with other departments.
+func (s *Service) Joint() *Joint { return s.joint }
 
 // Run resumes unfinished cases, delivers messages and follows events, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	log := s.party.Log
 	wg.Go(func() { s.due.Every(ctx, log, time.Second, "failed to continue cases", s.resumeDue) })
-	wg.Go(func() { s.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", s.deliverDue) })
-	wg.Go(func() { jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", s.Anchor) })
+	wg.Go(func() { jobs.Every(ctx, log, time.Second, "failed to recheck cases", s.rechecks.step) })
+	wg.Go(func() { s.joint.run(ctx) })
 	s.cfg.Journal.Consume(ctx, Consumer, s.follow)
 	wg.Wait()
 }
 
 // QueueStats describes the service's queues.
-func (s *Service) QueueStats() []jobs.Stats { return []jobs.Stats{s.due.Stats(), s.unsent.Stats()} }
+func (s *Service) QueueStats() []jobs.Stats {
+	return []jobs.Stats{s.due.Stats(), s.joint.unsent.Stats()}
+}
 
 func lockName(id []byte) string { return "case\x00" + string(id) }
 
@@ -167,7 +171,7 @@ func (s *Service) change(ctx context.Context, by cases.Caller, id string,
 	c, err := fn(r)
 	unlock()
 	if err == nil && len(r.Outbox) > 0 {
-		c.Steps, err = s.flush(ctx, r, by.Language)
+		c.Steps, err = s.joint.flush(ctx, r, by.Language)
 	}
 	return c, err
 }
@@ -194,19 +198,13 @@ func (s *Service) commit(r *record, changes ...records.Change) error {
 		changes = append(changes, s.index.Set(counterKey(r.System, r.ID[:]), r.ID[:]))
 	}
 	changes = append(changes, s.reindex(r)...)
-	for _, to := range r.pending.recipients {
-		changes = append(changes,
-			s.unsent.Enqueue(unsentKey(r.ID, to), records.Stamp{At: s.party.Clock(), Label: string(to)}))
+	queued, err := s.joint.prepare(r)
+	if err != nil {
+		return err
 	}
+	changes = append(changes, queued...)
 	if r.pending.closed {
 		changes = append(changes, s.index.Set(unmarkedKey(r.ID), r.ID[:]))
-	}
-	if r.pending.linked {
-		if _, marked, err := s.unanchored.Get(r.ID[:]); err != nil {
-			return err
-		} else if !marked {
-			changes = append(changes, s.unanchored.Set(r.ID[:], s.party.Clock()))
-		}
 	}
 	stored, err := s.cases.Set(r.ID[:], r.expiry(), *r)
 	if err != nil {

@@ -135,6 +135,10 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 	out := &cases.Sheet{Root: sh.Root, Ledger: s.party.Ledger.Origin()}
 	for i, l := range sh.Lines {
 		shown := cases.Line{Number: i + 1, Kind: l.Kind, Provider: l.Provider, Recipient: l.Recipient, State: l.State}
+		if r.isPending(l) {
+			shown.State = agreed
+			shown.WithdrawalPending = true
+		}
 		if b := r.basis(l.Basis); b != nil {
 			if shown.Optional = r.optional(b); l.State != declined {
 				shown.Authority = b.Authority

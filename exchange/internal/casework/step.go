@@ -23,7 +23,8 @@ type step struct {
 	Due           int64           `cbor:"6,keyasint,omitempty"`
 	Overdue       bool            `cbor:"7,keyasint,omitempty"` // the event was emitted
 	OverdueReason string          `cbor:"8,keyasint,omitempty"`
-	Staff         staff           `cbor:"9,keyasint"` // only at the step's department
+	Staff         staff           `cbor:"9,keyasint"`            // only at the step's department
+	Begun         bool            `cbor:"10,keyasint,omitempty"` // only at the lead: it has been accepted
 }
 
 // running reports whether a step's time counts.
@@ -150,7 +151,8 @@ func (s *Service) reportSteps(ctx context.Context, r *record, l lang.Language) (
 			State: st.State, Result: st.Result, Reason: st.Reason, Changed: time.Unix(st.Changed, 0).UTC(),
 			OverdueReason: st.OverdueReason,
 			Undelivered: slices.ContainsFunc(r.Outbox,
-				func(m message) bool { return m.To == spec.Department || !r.leads() })}
+				func(m message) bool { return m.To == spec.Department || !r.leads() }),
+			WithdrawalPending: len(r.withdrawals(spec.Department)) > 0}
 		if st.Due != 0 && st.State != cases.Cancelled {
 			at := out.Changed
 			if st.running() {
@@ -182,14 +184,14 @@ func (r *record) nextDeadline() (next time.Time) {
 }
 
 // noteOverdue records the steps that have passed their due date.
-func (s *Service) noteOverdue(r *record) error {
+func (j *Joint) noteOverdue(r *record) error {
 	for i := range r.Steps {
 		st := &r.Steps[i]
-		if !r.awaitsDue(st) || s.party.Clock().Unix() < st.Due {
+		if !r.awaitsDue(st) || j.party.Clock().Unix() < st.Due {
 			continue
 		}
 		if r.leads() {
-			if err := s.appendLink(r, link{Step: st.ID, State: string(cases.Overdue), By: r.Self}); err != nil {
+			if err := j.appendLink(r, link{Step: st.ID, State: string(cases.Overdue), By: r.Self}); err != nil {
 				return err
 			}
 		}

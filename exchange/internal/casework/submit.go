@@ -121,7 +121,7 @@ func (s *Service) open(ctx context.Context, by cases.Caller, r *record, law prof
 		return err
 	}
 	r.State, r.Staff, r.Expires = cases.Open, staff(a.Staff), s.cfg.KeptUntil(law, s.party.Clock()).Unix()
-	if err := s.startJoint(ctx, r); err != nil {
+	if err := s.joint.startJoint(ctx, r); err != nil {
 		return err
 	}
 	if err := s.save(r, s.party.Clock().Add(firstPause)); err != nil {

@@ -18,7 +18,7 @@ func (s *Service) CountOpen(ctx context.Context, uses []impact.Use) error {
 	if !slices.ContainsFunc(uses, func(u impact.Use) bool { return u.Kind == impact.Matter }) {
 		return nil
 	}
-	ids, err := s.scan([]byte(openPrefix), []byte(openPrefix), maxCounted)
+	ids, err := s.openIDs(maxCounted)
 	if err != nil {
 		return err
 	}

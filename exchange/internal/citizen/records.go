@@ -2,6 +2,7 @@ package citizen
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"xinqiao/exchange"
@@ -108,6 +109,8 @@ type Step struct {
 	Changed time.Time `json:"changed"`
 	Due     time.Time `json:"due,omitzero"` // the first instant that is too late
 	Overdue bool      `json:"overdue"`
+	// WithdrawalPending is true while a withdrawal or the closing is not in effect at the department.
+	WithdrawalPending bool `json:"withdrawalPending,omitempty"`
 }
 
 // A DepositList has the materials that departments keep, or have kept, for reuse.
@@ -128,4 +131,14 @@ type Deposit struct {
 	Provenance  exchange.Provenance   `json:"provenance"`
 	DepositedAt time.Time             `json:"depositedAt"`
 	KeepUntil   time.Time             `json:"keepUntil"`
+}
+
+// PendingAt lists the departments at which a withdrawal or the closing is not in effect yet.
+func (c Case) PendingAt() (list []exchange.Dept) {
+	for _, st := range c.Steps {
+		if st.WithdrawalPending && !slices.Contains(list, st.Department) {
+			list = append(list, st.Department)
+		}
+	}
+	return list
 }

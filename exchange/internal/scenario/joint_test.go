@@ -44,6 +44,8 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("a register confirms the signer once, fails, and blocks her", housing.registeredSigner)
 	t.Run("an heir", housing.heir)
 	t.Run("a wrong name holds every department", lead.jointName)
+	t.Run("another department is down, and restored", lead.otherRestored)
+	t.Run("the lead is restored", lead.leadRestored)
 	draft := must(lead.PlanCase(t.Context(), birthPlan("WJ-CASE-9")))(t)
 	t.Run("a cancelled step and an ended consent", lead.cancelledStep)
 	t.Run("AT-9 progress", lead.progress)

@@ -181,7 +181,8 @@ func (c signingCounter) signedStep(t *testing.T) {
 	lead := counter{c.Cluster, c.Clients[demo.Renshe]}
 	draft := must(lead.PlanCase(t.Context(), cases.Plan{Matter: demo.RetirementMatter, Case: "RS-SIGNED-1",
 		Parties: []cases.Person{{Role: "applicant", Name: demo.WifeName,
-			Subject: demo.Wife()}}, Without: []string{"award"}}))(t)
+			Subject: demo.Wife()}}, Without: []string{"award"},
+		Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "contributions"}}}}))(t)
 	if requests := draft.ToSign[0].Requests; len(requests) != 1 || requests[0].Need != "household" {
 		t.Errorf("the lead's officer is to sign %+v", requests)
 	}

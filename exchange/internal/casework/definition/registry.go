@@ -110,6 +110,14 @@ func (r *Registry) Definition(ctx context.Context, m exchange.Matter) (matter.De
 		Hint: "one of them must remove its definition and run xinqiao matter publish"}
 }
 
+// HasStep reports whether a definition in force gives a department a step in a matter.
+func (r *Registry) HasStep(ctx context.Context, m exchange.Matter, dept exchange.Dept) (bool, error) {
+	all, err := r.Definitions(ctx)
+	return slices.ContainsFunc(all, func(d matter.Definition) bool {
+		return d.Matter == m && slices.ContainsFunc(d.Steps, func(st matter.Step) bool { return st.Department == dept })
+	}), err
+}
+
 // undefined returns the error for a matter without a definition in force. It names the successor, if there is one.
 func (r *Registry) undefined(ctx context.Context, m exchange.Matter) error {
 	var moved ledger.Successions

@@ -56,7 +56,7 @@ func caseOf(lead exchange.Dept, c casework.PartyCase) citizen.Case {
 	for _, st := range c.Steps {
 		out.Steps = append(out.Steps, citizen.Step{ID: st.ID, Title: glossary.Names(c.StepTitles).Of(st.ID),
 			Department: st.Department, State: string(st.State), Result: st.Result, Reason: st.Reason,
-			Changed: st.Changed, Due: st.Due, Overdue: st.Overdue})
+			Changed: st.Changed, Due: st.Due, Overdue: st.Overdue, WithdrawalPending: st.WithdrawalPending})
 	}
 	return out
 }

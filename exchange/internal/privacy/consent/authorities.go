@@ -1,6 +1,7 @@
 package consent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -206,11 +207,22 @@ func (m *Manager) RegisterDuty(ctx context.Context, system, key string, f exchan
 		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
 }
 
-// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work.
-func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
+// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work. The duty gets the id that
+// the case has planned for it unless that is taken, so that the lead of a joint case can find it on the ledger.
+func (m *Manager) RegisterCaseDuty(ctx context.Context, system string, planned ledger.ID,
 	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
-	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, caseDuty(f), f.Covered,
-		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
+	key := "duty\x00" + system + "\x00case\x00" + planned.String()
+	return m.register(ctx, "broker.RegisterDuty", key, caseDuty(f), f.Covered, func(id ledger.ID) (registered, error) {
+		fact, errFact := m.fact(ctx, planned.String())
+		_, stored, errRecord := m.authorities.Get([]byte(planned.String()))
+		if err := cmp.Or(errFact, errRecord); err != nil {
+			return registered{}, err
+		}
+		if fact == nil && !stored {
+			id = planned
+		}
+		return m.newDuty(ctx, id, f)
+	})
 }
 
 func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm) (registered, error) {
@@ -346,9 +358,12 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 	}
 	rec := authorityRecord{Opening: authority.Opening{Record: raw, Salt: party.Nonce()}}
 	if record.Collection.Own != nil || record.Order != nil {
-		if rec.Salt, err = m.ownSalt(id, raw); err != nil {
-			return registered{}, err
-		}
+		rec.Salt, err = m.ownSalt(id, raw)
+	} else if record.Sheet != nil {
+		rec.Salt, err = m.sheetSalt(id)
+	}
+	if err != nil {
+		return registered{}, err
 	}
 	commitment, err := record.Commitment(m.party.Engine, rec.Salt[:])
 	if err != nil {

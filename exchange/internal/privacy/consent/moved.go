@@ -5,6 +5,10 @@ import (
 	"fmt"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+	"xinqiao/policy"
 )
 
 // checkNotMoved refuses a legal basis that names an item's old holder, or a matter that this department has given up.
@@ -34,4 +38,43 @@ func opensNewWork(form any) bool {
 		return true
 	}
 	return false
+}
+
+// MovedMatter is the holder's side of checkNotMoved. It returns the department that a permitted request's matter has
+// moved to, or "" if the requester may still use the matter: in a case that it had opened before the move, in a step
+// that the new lead has given it, or in an emergency.
+func (m *Manager) MovedMatter(ctx context.Context, r grounds.Reading) (exchange.Dept, error) {
+	const op = "consent.MovedMatter"
+	f := r.Facts
+	if !m.party.Ledger.Enabled(ledger.FeatureMovedMatters) || f.Own.Present || f.Authority.Basis == policy.Emergency {
+		return "", nil
+	}
+	succession, err := m.party.Fact(ctx, ledger.FactSuccession, string(f.Requester))
+	if err != nil || !givesUp(succession, f.Matter) {
+		return "", party.LedgerError(op, err)
+	}
+	opened := r.Basis.At(ledger.SlotCase).Version
+	versions, err := m.party.Ledger.Versions(succession, opened)
+	if err != nil {
+		return "", party.LedgerError(op, err)
+	}
+	if then := versions[len(versions)-1]; !givesUp(then, f.Matter) {
+		return "", nil
+	}
+	if m.HasStep != nil {
+		if has, err := m.HasStep(ctx, f.Matter, f.Requester); has || err != nil {
+			return "", party.LedgerError(op, err)
+		}
+	}
+	moved, err := m.party.Successions(ctx)
+	return moved.Lead(f.Requester, f.Matter), err
+}
+
+// givesUp reports whether a department's succession, which may be nil, has moved a matter away.
+func givesUp(succession *ledger.Fact, matter exchange.Matter) bool {
+	if succession == nil {
+		return false
+	}
+	s, _ := ledger.DecodeSuccession(exchange.Dept(succession.Key), succession.Content) // the ledger has checked it
+	return s.Matters[matter] != ""
 }

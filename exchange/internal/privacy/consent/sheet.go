@@ -2,8 +2,10 @@ package consent
 
 import (
 	"context"
+	"errors"
 	"math"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
@@ -68,6 +70,9 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 	if own := r.Collection.Own; own != nil {
 		defer m.party.DB.Lock(ownLock(ledger.ID(own.Nonce).String()))()
 	}
+	if err := m.regainSheet(ctx, r); err != nil {
+		return err
+	}
 	_, err := m.register(ctx, "consent.RegisterSheet",
 		"sheet\x00"+id.String(), r, c, func(ledger.ID) (registered, error) {
 			if err := m.notTakenBack(id.String()); err != nil {
@@ -82,4 +87,37 @@ func (m *Manager) RegisterSheet(ctx context.Context, system string, unit exchang
 			return m.prepareGiven(ctx, system, r)
 		})
 	return err
+}
+
+// sheetSalt derives a consent's salt from this department's keys, so that the consent alone restores its record.
+func (m *Manager) sheetSalt(id ledger.ID) (gm.Digest, error) {
+	return m.party.Keys.LocalTag("sheet-salt", id[:])
+}
+
+// regainSheet stores a consent again that is on the ledger, and whose record a restore has lost. It opens a new
+// case fact, because the old one was lost too.
+func (m *Manager) regainSheet(ctx context.Context, r authority.Record) error {
+	id := ledger.ID(r.ID)
+	key := []byte(id.String())
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id.String())
+	if err != nil || f == nil || !f.Active {
+		return party.LedgerError("consent.RegisterSheet", err)
+	}
+	defer m.party.DB.Lock("withdraw\x00" + id.String())()
+	_, known, errStored := m.authorities.Get(key)
+	raw, errRecord := r.Encode()
+	salt, errSalt := m.sheetSalt(id)
+	opening := authority.Opening{Record: raw, Salt: salt}
+	if err := errors.Join(errStored, errRecord, errSalt); err != nil || known ||
+		opening.Commitment(m.party.Engine) != f.Commitment {
+		return err
+	}
+	if err := m.OpenCase(ctx, r.Case, r.Provider, r.Subject); err != nil {
+		return err
+	}
+	stored, err := m.authorities.Set(key, authorityRecord{Opening: opening})
+	if err != nil {
+		return err
+	}
+	return m.keepGiven(id, r, stored)
 }

@@ -31,9 +31,10 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
+		Call: b.Host.Peers.JointCall, MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
 	b.Broker.Consents().Custody = service
+	b.Broker.Consents().HasStep = matters.HasStep
 	return Casework{Cases: service, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},
 		Jobs:    []Job{service.Run},
@@ -41,7 +42,9 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
 			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches}
-			f.Peer.Joint = service
+			f.Peer.Joint = service.Joint()
+			f.Peer.JointCall = service.Joint().Answer
+			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
 			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
 			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
 			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))

@@ -119,7 +119,7 @@ func Reasons() []Reason {
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
-		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject}
+		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending}
 }
 
 // When a look is not well.
@@ -194,6 +194,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
 	d.awaitedMembers(ctx)
+	d.pendingWithdrawals(ctx)
 	d.vault(ctx)
 	d.signedSystems(ctx)
 	d.published(ctx)

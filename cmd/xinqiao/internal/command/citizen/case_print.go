@@ -85,6 +85,9 @@ func printRemaining(cmd *cobra.Command, w io.Writer, steps []cases.Step, bring [
 		}
 		cli.Row(w, s.ID, s.Department, cmp.Or(s.Result, string(s.State)), due,
 			cli.Dash(cli.OneCell(cmp.Or(s.Reason, s.OverdueReason))))
+		if s.WithdrawalPending {
+			cli.Notef(cmd, "A withdrawal has not taken effect at %s yet. The node keeps trying.\n", s.Department)
+		}
 	}
 	if len(bring) > 0 {
 		cli.NextHeader(cmd, w, "TO BRING\tDEPARTMENT\tREQUIRED\tTITLE")

@@ -1,0 +1,164 @@
+package casework
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
+)
+
+// Joint is the part of a Service that deals with the other departments of its joint cases. It is safe for concurrent
+// use.
+type Joint struct {
+	cfg     Config
+	party   *party.Party
+	service *Service
+
+	unanchored records.Ordered[time.Time]
+	unsent     *jobs.Queue[records.Stamp] // by case and label
+}
+
+// A task is what a job has to do towards a department. A job's label is the department followed by its task.
+type task string
+
+const (
+	sendMessages       task = ""
+	confirmWithdrawals task = " withdrawals"
+	// These two concern all cases with the department. Their jobs have the zero id.
+	announceRestore task = " restore"
+	resendMessages  task = " resend"
+)
+
+// jobsPerRun keeps a backlog for one department from delaying the messages for the others.
+const jobsPerRun = 200
+
+func newJoint(s *Service) *Joint {
+	db := s.cfg.DB
+	unsent := records.NewPlain(db, "jointdue", records.Stamps(), records.UntilDone, records.Kept)
+	return &Joint{cfg: s.cfg, party: s.party, service: s,
+		unanchored: records.ByTime(records.NewPlain(db, "joint", records.Times(), records.UntilDone, records.Kept)),
+		unsent: jobs.NewQueue(unsent, s.party.Clock, jobs.Options[records.Stamp]{
+			Valid:   func(j jobs.Job[records.Stamp]) bool { return len(j.Key) > len(ledger.ID{}) },
+			Due:     func(j jobs.Job[records.Stamp]) time.Time { return j.Value.At },
+			Group:   func(j jobs.Job[records.Stamp]) string { return j.Value.Label },
+			Workers: workers, PerGroup: jobsPerRun,
+			// A restored lead returns a conflict for a report until it has caught up with the earlier steps.
+			Quiet: func(err error) bool { return party.IsTransient(err) || exchange.Is(err, exchange.Conflict) },
+		}),
+	}
+}
+
+func (j *Joint) run(ctx context.Context) {
+	var wg sync.WaitGroup
+	log := j.party.Log
+	wg.Go(func() { j.unsent.Every(ctx, log, time.Second/2, "failed to deliver joint case messages", j.runDue) })
+	jobs.Every(ctx, log, 5*time.Second, "failed to record the progress of joint cases", j.Anchor)
+	wg.Wait()
+}
+
+func jobKey(id ledger.ID, dept exchange.Dept, t task) []byte {
+	return append(id[:], string(dept)+string(t)...)
+}
+
+func parseLabel(label string) (exchange.Dept, task) {
+	dept, _, _ := strings.Cut(label, " ")
+	return exchange.Dept(dept), task(label[len(dept):])
+}
+
+// schedule returns the change that adds a job, or moves it to another time.
+func (j *Joint) schedule(id ledger.ID, dept exchange.Dept, t task, after time.Duration) records.Change {
+	stamp := records.Stamp{At: j.party.Clock().Add(after), Label: string(dept) + string(t)}
+	return j.unsent.Enqueue(jobKey(id, dept, t), stamp)
+}
+
+// runDue runs the jobs that are due. When a department is unreachable, its other jobs of the same task wait too.
+func (j *Joint) runDue(ctx context.Context) error {
+	return j.unsent.RunBatches(ctx, func(ctx context.Context, batch []jobs.Job[records.Stamp]) error {
+		dept, t := parseLabel(batch[0].Value.Label)
+		var errs []error
+		for i, job := range batch {
+			err := j.do(ctx, ledger.ID(job.Key), dept, t)
+			if err == nil {
+				continue
+			}
+			failed := batch[i : i+1]
+			if party.IsTransient(err) && t == sendMessages { // the next withdrawal may have another holder
+				failed = batch[i:]
+			}
+			var later []records.Change
+			for _, job := range failed {
+				later = append(later, j.schedule(ledger.ID(job.Key), dept, t, resendAfter))
+			}
+			errs = append(errs, err, j.cfg.DB.Commit(later...))
+			if party.IsTransient(err) {
+				break
+			}
+		}
+		return errors.Join(errs...)
+	})
+}
+
+func (j *Joint) do(ctx context.Context, id ledger.ID, dept exchange.Dept, t task) error {
+	switch t {
+	case confirmWithdrawals:
+		return j.confirm(ctx, id, dept)
+	case announceRestore, resendMessages:
+		return j.resync(ctx, dept, t)
+	}
+	return j.deliver(ctx, id, dept)
+}
+
+// prepare numbers the new messages of a case that is about to be stored, and returns its new jobs.
+func (j *Joint) prepare(r *record) ([]records.Change, error) {
+	r.numberMessages(j.party.Clock())
+	var changes []records.Change
+	for _, to := range r.pending.recipients {
+		changes = append(changes, j.schedule(r.ID, to, sendMessages, 0))
+	}
+	for i := range r.Peers {
+		if p := &r.Peers[i]; p.PendingSince == 0 && len(r.withdrawals(p.Dept)) > 0 {
+			p.PendingSince = j.party.Clock().Unix()
+			changes = append(changes, j.schedule(r.ID, p.Dept, confirmWithdrawals, resendAfter)) // the caller tries first
+		}
+	}
+	if !r.pending.linked {
+		return changes, nil
+	}
+	_, marked, err := j.unanchored.Get(r.ID[:])
+	if !marked {
+		changes = append(changes, j.unanchored.Set(r.ID[:], j.party.Clock()))
+	}
+	return changes, err
+}
+
+// deletion returns the changes that remove the jobs of a case.
+func (j *Joint) deletion(r *record) []records.Change {
+	changes := []records.Change{j.unanchored.Unset(r.ID[:])}
+	for _, p := range r.Peers {
+		changes = append(changes, j.unsent.Done(jobKey(r.ID, p.Dept, sendMessages)),
+			j.unsent.Done(jobKey(r.ID, p.Dept, confirmWithdrawals)))
+	}
+	return changes
+}
+
+// hasLeft reports whether a department is no longer a member. Nothing is released to it, and it will never respond.
+func (j *Joint) hasLeft(ctx context.Context, dept exchange.Dept) (bool, error) {
+	member, err := j.party.Fact(ctx, ledger.FactMember, string(dept))
+	return member != nil && !member.Active, party.LedgerError("casework.member", err)
+}
+
+// awaitsLead reports whether the lead may still rely on this department's part, even if that is closed.
+func (r *record) awaitsLead() bool { return !r.leads() && len(r.Peers) > 0 && !r.Peers[0].Finished }
+
+// hasUnsent reports whether a message has not reached a department yet.
+func (r *record) hasUnsent(dept exchange.Dept) bool {
+	return slices.ContainsFunc(r.Outbox, func(m message) bool { return m.To == dept })
+}

@@ -1,0 +1,74 @@
+package casework
+
+import (
+	"context"
+
+	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/ledger"
+)
+
+// A call asks another node to check or do something at once. Unlike a message it is not stored, has no personal data,
+// and is authenticated by the connection alone. Its response is only an error. Versions up to 0.4.0 lack the route and
+// respond with NotFound, so no handler uses that kind.
+type call struct {
+	Kind      string    `cbor:"1,keyasint"`
+	Referral  ledger.ID `cbor:"2,keyasint"`
+	Authority string    `cbor:"3,keyasint,omitempty"`
+}
+
+// The kinds of call.
+const (
+	callWithdraw  = "withdraw"  // from the lead, to a party to the legal basis
+	callMaterials = "materials" // from the lead, before it approves the case
+	callOpen      = "open"      // to the lead: does it still have the case, and is it open?
+	callRestored  = "restored"  // the caller has lost records
+)
+
+func (j *Joint) call(ctx context.Context, to exchange.Dept, c call) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	body := canon.MustMarshal(c)
+	if to == j.party.Self {
+		return j.Answer(ctx, to, body)
+	}
+	return j.cfg.Call(ctx, to, body)
+}
+
+// Answer handles another department's call.
+func (j *Joint) Answer(ctx context.Context, from exchange.Dept, body []byte) error {
+	var c call
+	if err := canon.Unmarshal(body, &c); err != nil {
+		return invalid("", "", "the call about a joint case is malformed")
+	}
+	switch c.Kind {
+	case callWithdraw:
+		return j.withdrawForLead(ctx, from, c)
+	case callMaterials:
+		return j.checkOwnMaterials(ctx, from, c.Referral)
+	case callOpen:
+		return j.checkOpen(from, c.Referral)
+	case callRestored:
+		return j.cfg.DB.Commit(j.schedule(ledger.ID{}, from, resendMessages, 0))
+	}
+	return invalid("", "the nodes' versions may differ", "the call about a joint case is of an unknown kind")
+}
+
+// referred returns the id of the case in which this department has made a referral, or the zero id.
+func (j *Joint) referred(referral ledger.ID) (ledger.ID, error) {
+	id, _, err := j.service.lookUp([]byte(referralPrefix + referral.String()))
+	return id, err
+}
+
+func (j *Joint) checkOpen(from exchange.Dept, referral ledger.ID) error {
+	id, err := j.referred(referral)
+	if err != nil {
+		return err
+	}
+	r, known, err := j.service.cases.Get(id[:])
+	if err == nil && (!known || r.State != cases.Open || r.peer(from) == nil) {
+		return conflict("", "the lead has no such open case")
+	}
+	return err
+}

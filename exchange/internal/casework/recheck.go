@@ -1,0 +1,128 @@
+package casework
+
+import (
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"sync/atomic"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// A rechecker advances the open cases that a change of rights has affected. No event of the journal announces a
+// suspension, a rule or the end of a grant, so without it only a case that somebody reads would show them.
+type rechecker struct {
+	service *Service
+	checked atomic.Pointer[rights] // with which all open cases agree; nil after a start
+}
+
+// rights has a number for each department that changes with the facts on which materials from that department depend.
+// The number of this department itself concerns all materials.
+type rights map[exchange.Dept]uint64
+
+func readRights(ctx context.Context, p *party.Party) (now rights, err error) {
+	err = p.Ledger.Read(ctx, func(v *ledger.View) error {
+		now = rights{}
+		add := func(dept exchange.Dept, facts ...*ledger.Fact) {
+			for _, f := range facts {
+				now[dept] += 2 * f.Ref().Version
+				if f.In(v.Now()) {
+					now[dept]++
+				}
+			}
+		}
+		for _, member := range v.All(ledger.FactMember) {
+			dept := exchange.Dept(member.Key)
+			add(dept, member, v.Fact(ledger.FactCert, member.Key), v.Fact(ledger.FactRules, member.Key),
+				v.Fact(ledger.FactCatalogueReview, member.Key))
+			add(dept, v.Parts(ledger.FactCatalogue, dept)...)
+		}
+		for _, grant := range v.Of(ledger.FactGrant, p.Self) {
+			add(grant.Provider, grant)
+		}
+		add(p.Self, v.Fact(ledger.FactRoster, string(p.Self)), v.Fact(ledger.FactRestrictions, string(p.Self)),
+			v.Fact(ledger.FactBaseline, string(exchange.Authority)))
+		return nil
+	})
+	return now, party.LedgerError("casework.recheck", err)
+}
+
+// changed returns a test for the cases that may disagree with the present rights, or nil if none does.
+func (c *rechecker) changed(now rights) func(*record) bool {
+	before := c.checked.Load()
+	if before != nil && maps.Equal(*before, now) {
+		return nil
+	}
+	differs := func(dept exchange.Dept) bool { return before == nil || (*before)[dept] != now[dept] }
+	return func(r *record) bool {
+		return r.State == cases.Open &&
+			(differs(r.Self) || slices.ContainsFunc(r.Needs, func(n need) bool { return differs(n.Holder) }))
+	}
+}
+
+// step brings the open cases up to date with the ledger.
+func (c *rechecker) step(ctx context.Context) error {
+	s := c.service
+	if first, err := s.openIDs(1); err != nil || len(first) == 0 {
+		return err
+	}
+	now, err := readRights(ctx, s.party)
+	affected := c.changed(now)
+	if err != nil || affected == nil {
+		return err
+	}
+	ids, err := s.openIDs(math.MaxInt)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		err := c.recheck(ctx, id, affected)
+		if party.IsTransient(err) || ctx.Err() != nil {
+			return nil // the next step starts again
+		} else if err != nil {
+			s.party.Log.Warn("failed to continue a case", "id", id.String(), "err", err)
+		}
+	}
+	c.checked.Store(&now)
+	return nil
+}
+
+// recheck advances a case if it reads differently than it is stored.
+func (c *rechecker) recheck(ctx context.Context, id ledger.ID, affected func(*record) bool) error {
+	s := c.service
+	stored, _, err := s.cases.Get(id[:])
+	if err != nil || !affected(&stored) {
+		return err
+	}
+	read := stored
+	read.Needs = slices.Clone(stored.Needs)
+	if _, err := s.read(ctx, &read); err != nil {
+		return err
+	}
+	sameStatus := func(a, b need) bool { return a.Status == b.Status && a.Cause == b.Cause }
+	if read.Ready == stored.Ready && len(read.locked) > 0 == stored.Locked &&
+		slices.EqualFunc(read.Needs, stored.Needs, sameStatus) {
+		return nil
+	}
+	defer s.lock(id)()
+	r, err := s.load(id)
+	if err == nil {
+		_, err = s.advance(ctx, r)
+	}
+	return err
+}
+
+// refresh reads those of the cases that step has not reached yet. Without the ledger they stay as they are stored.
+func (c *rechecker) refresh(ctx context.Context, list []*record) {
+	now, err := readRights(ctx, c.service.party)
+	affected := c.changed(now)
+	for i := 0; err == nil && affected != nil && i < len(list); i++ {
+		if affected(list[i]) {
+			_, err = c.service.read(ctx, list[i])
+		}
+	}
+}

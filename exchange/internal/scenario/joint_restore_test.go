@@ -1,0 +1,154 @@
+package scenario_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/cases"
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// backUp is the function of that name, for a department that confirms its holds after the restore.
+func (c counter) backUp(t *testing.T, dept exchange.Dept) (restore func()) {
+	restoreNode := backUp(t, c.Cluster, dept)
+	return func() {
+		restoreNode()
+		for _, h := range must(admin.ListRestoreHolds().Call(t.Context(), c.Admin(t, dept), admin.None{}))(t) {
+			must(admin.ConfirmRestoreHold().Call(t.Context(), c.Admin(t, dept), h.Name))(t)
+		}
+	}
+}
+
+// registered submits a birth, and approves the steps that come before those of the insurance and the tax office.
+func (c counter) registered(t *testing.T, number exchange.Case) (b birth, taxLine cases.Line) {
+	b, got := c.apply(t, number, nil)
+	b.register(t)
+	return b, lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu)
+}
+
+func (b birth) register(t *testing.T) {
+	b.approve(t, demo.Weijian, "certificate")
+	b.accept(t, demo.Gongan, "registration")
+	b.approve(t, demo.Gongan, "registration")
+}
+
+func (b birth) withdraw(t *testing.T, party string, l cases.Line) (cases.Case, error) {
+	return b.Once().WithdrawLine(t.Context(), b.id, cases.Withdrawal{Party: party, Line: l.Number, Officer: handler})
+}
+
+func (b birth) wantConsent(t *testing.T, l cases.Line, state string) {
+	t.Helper()
+	b.Sync(t, l.Provider)
+	if info := must(b.Clients[l.Provider].Authority(t.Context(), l.Authority))(t); info.State != state {
+		t.Errorf("%s: the consent is %s, want %s", b.number, info.State, state)
+	}
+}
+
+func (b birth) awaitStep(t *testing.T, id string, state cases.StepState, result string) {
+	t.Helper()
+	b.await(t, b.id, "the lead shows the step as "+string(state), func(c cases.Case) bool {
+		return stepOf(c, id).State == state && stepOf(c, id).Result == result
+	})
+}
+
+// otherRestored has the tax office lose one case, and the progress of another, and go down in between.
+func (c counter) otherRestored(t *testing.T) {
+	older, _ := c.apply(t, "WJ-CASE-70", nil)
+	restore := c.backUp(t, demo.Shuiwu)
+	older.register(t)
+	older.accept(t, demo.Shuiwu, "deduction")
+	older.approve(t, demo.Shuiwu, "deduction")
+	lost, got := c.apply(t, "WJ-CASE-71", nil)
+	unused := lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu)
+	withdrawn, withdrawnLine := c.registered(t, "WJ-CASE-72")
+	closed, got := c.apply(t, "WJ-CASE-73", nil)
+
+	c.Stop(t, demo.Shuiwu)
+	shown := must(withdrawn.withdraw(t, "child", withdrawnLine))(t)
+	if l := shown.Parties[1].Sheet.Lines[withdrawnLine.Number-1]; l.State != "withdrawn" || l.WithdrawalPending {
+		t.Errorf("the line that the holder has withdrawn: %+v", l)
+	}
+	withdrawn.wantConsent(t, withdrawnLine, "withdrawn")
+	must(c.Once().DecideCase(t.Context(), closed.id, cases.Closing{Operator: handler}))(t)
+	closed.wantConsent(t, lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu), "withdrawn")
+	older.accept(t, demo.Renshe, "insurance")
+	older.approve(t, demo.Renshe, "insurance")
+	approval := cases.Closing{Operator: handler, Result: cases.Approved}
+	_, err := c.Once().DecideCase(t.Context(), older.id, approval)
+	wantError(t, err, exchange.CodePeerDown, "")
+
+	c.Start(t, demo.Shuiwu)
+	c.Ready(t)
+	restore()
+	_, err = c.DecideCase(t.Context(), older.id, approval)
+	wantError(t, err, exchange.CodeCaseState, "")
+	older.accept(t, demo.Shuiwu, "deduction")
+	must(older.report(t, demo.Shuiwu,
+		cases.Report{Step: "deduction", State: cases.Decided, Result: cases.Rejected, Reason: "材料不全"}))(t)
+	older.awaitStep(t, "deduction", cases.Decided, cases.Rejected)
+
+	wait.Until(t, "the lead has sent the lost case again", func() bool { return lost.at(t, demo.Shuiwu) != "" })
+	lost.register(t)
+	wantNeed(t, lost.accept(t, demo.Shuiwu, "deduction"), "child", "birth-for-deduction", cases.Fetched, "")
+	must(lost.withdraw(t, "child", unused))(t)
+	lost.wantConsent(t, unused, "withdrawn")
+
+	// Its required material is missing now.
+	_, err = lost.report(t, demo.Shuiwu, cases.Report{Step: "deduction", State: cases.Decided, Result: cases.Approved})
+	if !exchange.Is(err, exchange.Conflict) || !strings.Contains(err.Error(), "child/birth-for-deduction") {
+		t.Errorf("approving the step: %v", err)
+	}
+}
+
+// leadRestored has the lead lose one case, and a report and a pending withdrawal of others.
+func (c counter) leadRestored(t *testing.T) {
+	reported, _ := c.registered(t, "WJ-CASE-74")
+	c.Stop(t, demo.Shuiwu)
+	pending, got := c.apply(t, "WJ-CASE-75", nil)
+	restore := c.backUp(t, demo.Weijian)
+	reported.accept(t, demo.Renshe, "insurance")
+	reported.approve(t, demo.Renshe, "insurance")
+	lost, other := c.apply(t, "WJ-CASE-76", nil)
+
+	// No holder can withdraw a consent that its department has yet to register.
+	line := lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu)
+	_, err := pending.withdraw(t, "child", line)
+	wantError(t, err, exchange.CodePeerDown, "")
+	restore()
+	got = must(c.Case(t.Context(), pending.id))(t)
+	if l := got.Parties[1].Sheet.Lines[line.Number-1]; l.State != "agreed" || !l.WithdrawalPending ||
+		!pending.wantStep(t, "deduction", cases.Pending).WithdrawalPending {
+		t.Errorf("the pending withdrawal: %+v", l)
+	}
+	reported.awaitStep(t, "insurance", cases.Decided, cases.Approved)
+	wait.Until(t, "the police close their part of the lost case", func() bool { return lost.at(t, demo.Gongan) == "" })
+	marriage := lineOf(t, other.Parties[0], cases.MainLine, demo.Minzheng, demo.Gongan)
+	wait.Until(t, "its consent is withdrawn", func() bool {
+		return must(c.Clients[demo.Minzheng].Authority(t.Context(), marriage.Authority))(t).State == "withdrawn"
+	})
+
+	waits := func() (found bool) {
+		for _, f := range node.Doctor(t.Context(), c.Site(demo.Weijian).Config, c.Options(demo.Weijian)) {
+			found = found || f.Reason == node.ReasonWithdrawalPending && f.Check == "member shuiwu"
+		}
+		return found
+	}
+	c.Skew.Add(int64(11 * time.Minute))
+	if !waits() {
+		t.Error("doctor does not report the long wait")
+	}
+	c.Start(t, demo.Shuiwu)
+	c.Ready(t)
+	c.await(t, pending.id, "the withdrawal takes effect", func(c cases.Case) bool {
+		return !stepOf(c, "deduction").WithdrawalPending
+	})
+	pending.wantConsent(t, line, "withdrawn")
+	if waits() {
+		t.Error("doctor still reports the wait")
+	}
+}
