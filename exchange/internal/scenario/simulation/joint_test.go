@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/node"
 )
 
 type jointState struct {
@@ -60,13 +59,6 @@ func (s *simulation) prepareLoss(st step, dept string) (lose func()) {
 	}
 	s.saveBackup(dept)
 	return func() { s.replaceDisk(dept) }
-}
-
-func (s *simulation) revertToSnapshot(dept string) {
-	s.stop(dept)
-	s.copyDisk(dept+".snapshot", dept)
-	must(node.Rejoin(s.config(dept)))
-	s.resume(dept, s.snapshots[dept])
 }
 
 // endJointAfterLoss ends a consent after the lead has lost its last message, or the other department the whole case or

@@ -158,10 +158,15 @@ func (s *simulation) restoreStopped(dept string) {
 	s.resume(dept, saved.step)
 }
 
-// rollBack reverts a host to its snapshot, keeps its current keys, and runs rejoin as the manual says.
 func (s *simulation) rollBack(st step) {
 	s.needVoters()
 	dept := oneOf(s.rand, s.singleHosts()...)
+	s.revertToSnapshot(dept)
+	s.callUnrepaired(st, dept)
+}
+
+// revertToSnapshot takes a host back, keeps its current keys, and runs rejoin as the manual says.
+func (s *simulation) revertToSnapshot(dept string) {
 	s.stop(dept)
 	for _, name := range credentials() { // they may have been renewed since
 		writeFile(filepath.Join(s.Dir, dept+".snapshot", name), must(os.ReadFile(filepath.Join(s.Dir, dept, name))))
@@ -169,7 +174,6 @@ func (s *simulation) rollBack(st step) {
 	s.copyDisk(dept+".snapshot", dept)
 	must(node.Rejoin(s.config(dept)))
 	s.resume(dept, s.snapshots[dept])
-	s.callUnrepaired(st, dept)
 }
 
 // resume starts a node that has gone back to a step.

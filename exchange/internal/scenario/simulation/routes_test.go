@@ -46,19 +46,22 @@ func TestModelImportsOnlyTheStandardLibrary(t *testing.T) {
 	}
 }
 
-// checkDriven fails for a route that is listed as driven, and that a run has not called with success.
-func checkDriven(t *testing.T, w *town) {
-	called := slices.Collect(maps.Keys(w.called))
-	for _, m := range apiLogLine.FindAllStringSubmatch(string(w.Log.Bytes()), -1) {
-		called = append(called, m[2]+" "+m[1])
+// uncalledRoutes returns the routes that are listed as driven, and that a run has not called with success.
+func uncalledRoutes(w *town) (routes []string) {
+	log := w.Log.Bytes()
+	for _, m := range apiLogLine.FindAllStringSubmatch(string(log[w.logRead:]), -1) {
+		w.called[m[2]+" "+m[1]] = true
 	}
-	for route, driven := range listedRoutes(t) {
+	w.logRead = len(log)
+	called := slices.Collect(maps.Keys(w.called))
+	for route, driven := range listedRoutes(w.t) {
 		path := strings.NewReplacer("{$}", "", "{item...}", "{class}/{name}").Replace(route)
 		pattern := regexp.MustCompile("^" + wildcard.ReplaceAllString(path, "[^/]+") + "$")
 		if driven && !slices.ContainsFunc(called, pattern.MatchString) {
-			t.Errorf("no step has called %s", route)
+			routes = append(routes, route)
 		}
 	}
+	return routes
 }
 
 // listedRoutes says for each route in routesFile whether it is driven.

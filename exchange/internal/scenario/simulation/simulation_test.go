@@ -44,7 +44,9 @@ func TestSimulation(t *testing.T) {
 		"%d prohibited requests",
 		*seedFlag, len(steps), s.idle, s.excused, s.crashes, s.seen, len(s.accesses), s.prohibited)
 	if coversRoutes() && *untilFlag == "" && s.town != nil {
-		checkDriven(t, s.town)
+		for _, route := range uncalledRoutes(s.town) {
+			t.Errorf("no step has called %s", route)
+		}
 	}
 	if len(s.violations) == 0 {
 		return
@@ -131,24 +133,6 @@ func simulate(t *testing.T, steps []step) *simulation {
 		s.take(step{action: final, number: max(s.step, *stepsFlag) + 1})
 	})
 	return s
-}
-
-// makeUp repeats the actions that have never run to their end, mostly because what they act on came later in the round.
-func (s *simulation) makeUp() {
-	const passes = 4
-	r := rand.New(rand.NewPCG(*seedFlag, 1))
-	for range passes {
-		for _, a := range drawnActions() {
-			if s.completed[a.name] || a.isOneOf(recoveries()) { // those are slow, and never idle before their act
-				continue
-			}
-			first := filter(actions(), func(other action) bool { return other.name == prerequisites()[a.name] })
-			for _, a := range append(first, a) {
-				a.slips = nil
-				s.take(drawStep(r, a, max(s.step, *stepsFlag)+1))
-			}
-		}
-	}
 }
 
 func (s *simulation) take(st step) {

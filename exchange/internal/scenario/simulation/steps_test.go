@@ -97,18 +97,6 @@ func actions() []action {
 	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), outageActions())
 }
 
-// prerequisites names, for an action that can be idle, the one that creates what it acts on.
-func prerequisites() map[string]string {
-	return map[string]string{
-		"update a case": "submit a case", "extend a case": "submit a case", "end a case": "submit a case",
-		"use a proof": "sign a proof", "answer a correction": "file a correction", "lift a block": "block",
-		"read on an order": "register an order", "replay an order": "register an order",
-		"sign a match": "prepare a match", "cancel a match": "prepare a match", "read the hits": "sign a match",
-		"confirm the hits": "sign a match", "cancel a watch": "watch", "revoke": "issue",
-		"erase an access": "request", "dispose": "request", "review": "request",
-	}
-}
-
 // outageActions may run while a member is down. Any other action first starts that member.
 func outageActions() []action { return append(decisions(), recoveries()...) }
 

@@ -37,6 +37,7 @@ type town struct {
 	outside string          // a directory for exports and personal keys
 	keys    map[string]*keyring.Keyring
 	called  map[string]bool // routes and admin operations
+	logRead int             // the bytes of the log whose calls are in called
 
 	active          map[string]string // each department's serving host
 	paired, standby string            // the department with two hosts, and the one that does not serve
