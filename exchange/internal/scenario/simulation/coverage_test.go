@@ -29,8 +29,10 @@ type rareRoute struct {
 func rareRoutes() []rareRoute {
 	return []rareRoute{
 		{"/console/counter/(files|cases)/", []string{"counter case", "view a case", "view a case"}},
-		{"/matches/.*/confirm", []string{"change who is found", "confirm the hits"}},
-		{"/matches", []string{"prepare a match", "sign a match", "read the hits", "prepare a match", "cancel a match"}},
+		{"/matches/.*/confirm",
+			[]string{"prepare a match", "sign a match", "confirm the hits", "confirm the hits"}},
+		{"/matches/",
+			[]string{"prepare a match", "sign a match", "read the hits", "prepare a match", "cancel a match"}},
 		{"/api/v1/cases/", []string{"submit a case", "update a case", "extend a case", "end a case"}},
 	}
 }
@@ -55,10 +57,26 @@ func (s *simulation) makeUp() {
 			}
 		}
 	}
+	if len(uncalledRoutes(s.town)) == 0 {
+		return
+	}
+	s.take(drawStep(r, action{name: "clear the way", run: (*simulation).clearTheWay}, max(s.step, *stepsFlag)+1))
 	for _, rare := range rareRoutes() {
 		matches := regexp.MustCompile(rare.pattern).MatchString
 		for n := 0; n < routePasses && slices.ContainsFunc(uncalledRoutes(s.town), matches); n++ {
 			run(rare.actions...)
 		}
 	}
+}
+
+// clearTheWay removes what earlier steps may have put in the way of a rare route.
+func (s *simulation) clearTheWay(st step) {
+	s.repairVoters()
+	s.epoch++
+	for _, it := range items() {
+		s.roles[it] = []string{handler, reviewer}
+	}
+	check(s.publishRules(police, bothAdministrators()))
+	check(s.publishRules(civil, bothAdministrators()))
+	s.issueOf(st, record{caseItems()[2], st.person})
 }
