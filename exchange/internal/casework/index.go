@@ -178,7 +178,8 @@ func (s *Service) delete(r *record) error {
 
 // deletion returns the changes that delete a case.
 func (s *Service) deletion(r *record) ([]records.Change, error) {
-	changes := append(s.joint.deletion(r), s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]), s.index.Unset(unmarkedKey(r.ID)))
+	changes := append(s.joint.deletion(r), s.cases.Unset(r.ID[:]), s.due.Done(r.ID[:]),
+		s.index.Unset(unmarkedKey(r.ID)))
 	if IsCounter(r.System) {
 		changes = append(changes, s.index.Unset(counterKey(r.System, r.ID[:])), s.index.Unset(witnessKey(r.ID)))
 	}

@@ -51,7 +51,7 @@ func newJoint(s *Service) *Joint {
 			Group:   func(j jobs.Job[records.Stamp]) string { return j.Value.Label },
 			Workers: workers, PerGroup: jobsPerRun,
 			// A restored lead returns a conflict for a report until it has caught up with the earlier steps.
-			Quiet: func(err error) bool { return party.IsTransient(err) || exchange.Is(err, exchange.Conflict) },
+			Quiet: func(err error) bool { return party.IsTransient(err) || isCaseConflict(err) },
 		}),
 	}
 }
@@ -126,7 +126,8 @@ func (j *Joint) prepare(r *record) ([]records.Change, error) {
 	for i := range r.Peers {
 		if p := &r.Peers[i]; p.PendingSince == 0 && len(r.withdrawals(p.Dept)) > 0 {
 			p.PendingSince = j.party.Clock().Unix()
-			changes = append(changes, j.schedule(r.ID, p.Dept, confirmWithdrawals, resendAfter)) // the caller tries first
+			// The caller tries first.
+			changes = append(changes, j.schedule(r.ID, p.Dept, confirmWithdrawals, resendAfter))
 		}
 	}
 	if !r.pending.linked {

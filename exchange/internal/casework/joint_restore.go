@@ -166,7 +166,7 @@ func (j *Joint) resyncCase(ctx context.Context, id ledger.ID, dept exchange.Dept
 	}
 	err = j.call(ctx, dept, call{Kind: callOpen, Referral: id})
 	switch {
-	case exchange.Is(err, exchange.Conflict):
+	case isCaseConflict(err):
 		return j.changeOpen(id, func(r *record) error {
 			r.endPart("", j.party.Clock())
 			return nil

@@ -95,7 +95,8 @@ func (j *Joint) receiveNews(ctx context.Context, r *record, from exchange.Dept, 
 	if st.State == cases.Pending {
 		return conflict("", "the lead has not referred this step again since its restore")
 	}
-	if redecided := st.State == cases.Decided && n.State == cases.Decided; st.shows(n) || st.State.Ended() && !redecided {
+	redecided := st.State == cases.Decided && n.State == cases.Decided
+	if st.shows(n) || st.State.Ended() && !redecided {
 		return nil
 	}
 	return j.applyNews(ctx, r, st, n, signed)

@@ -80,11 +80,15 @@ func (c *rechecker) step(ctx context.Context) error {
 		return err
 	}
 	for _, id := range ids {
-		err := c.recheck(ctx, id, affected)
-		if party.IsTransient(err) || ctx.Err() != nil {
-			return nil // the next step starts again
-		} else if err != nil {
-			s.party.Log.Warn("failed to continue a case", "id", id.String(), "err", err)
+		if c.recheck(ctx, id, affected) == nil {
+			continue
+		}
+		if ctx.Err() != nil || s.party.Sync(ctx) != nil {
+			return nil // no case can be read now, so the next step starts again
+		}
+		// The case's own job reports the failure, and retries.
+		if err := s.cfg.DB.Commit(s.due.Enqueue(id[:], s.party.Clock())); err != nil {
+			return err
 		}
 	}
 	c.checked.Store(&now)

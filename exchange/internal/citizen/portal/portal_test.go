@@ -329,4 +329,9 @@ func TestJointCase(t *testing.T) {
 	f.expect(f.send(token, "GET /cases/1", ""), http.StatusOK, "等您交材料", "照片", "需要补材料", "2026年12月8日",
 		"已超过期限", "未批准", "不符合条件")
 	f.expect(f.send(token, "GET /api/v1/cases/1", ""), http.StatusOK, `"m/photo":"照片"`)
+
+	f.oneCase.Steps[0].Department = "gongan"
+	f.oneCase.Steps[0].WithdrawalPending = true
+	f.expect(f.send(token, "GET /cases/1", ""), http.StatusOK, "撤回尚未在公安局生效")
+	f.expect(f.send(token, "GET /api/v1/cases/1", ""), http.StatusOK, `"withdrawalPending":true`)
 }

@@ -43,6 +43,14 @@ func plantedFaults() []plantedFault {
 			"gone := []Change{b.tables.answers.Unset(request[:])}; if PLANTED { gone = nil }"},
 		{"doctor omits holds", local,
 			"node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
+		{"the lead does not check a withdrawal", revoked,
+			"internal/casework/joint_withdrawal.go", "case f == nil && (delivered",
+			"case PLANTED || f == nil && (delivered"},
+		{"a later change revives a response", revoked,
+			"broker/delivered_since.go", "if newest <= index {", "if PLANTED || newest <= index {"},
+		{"the lead approves without asking", revoked,
+			"internal/casework/approval.go", "return cmp.Or(errs...)",
+			"if PLANTED { return nil }; return cmp.Or(errs...)"},
 	}
 }
 
