@@ -36,16 +36,21 @@ func (s *simulation) openPart(st step) (*jointCase, *part) {
 
 func (s *simulation) spoilMaterial(st step) {
 	c, p := s.openPart(st)
-	if s.rand.IntN(2) == 0 {
-		s.withoutRule(c, p, func() {})
-	} else {
-		s.withoutGrant(c, p)
-	}
-	s.checkSpoiled(c, p)
+	s.spoil(st, c, p, oneOf(s.rand, func() { s.withoutRule(c, p, func() {}) }, func() { s.withoutGrant(c, p) }))
 }
 
-// checkSpoiled requires that an invalid material stops its step, and that a new request repairs it.
-func (s *simulation) checkSpoiled(c *jointCase, p *part) {
+// spoil makes a material invalid. That must stop its step until a new request, also if the department then goes back to
+// a backup in which the material was valid.
+func (s *simulation) spoil(st step, c *jointCase, p *part, invalidate func()) {
+	if st.slip == "restored" {
+		lose := s.prepareLoss(st, p.dept)
+		invalidate()
+		lose()
+		s.repairVoters()
+		p.invalid[p.response] += ", and a restore"
+	} else {
+		invalidate()
+	}
 	s.viewPart(c, p)
 	if s.reportStep(c, p, cases.Decided, cases.Approved) == nil {
 		s.violate(revoked, "a step is approved after "+p.invalid[p.response], c.number)
@@ -208,14 +213,21 @@ func (s *simulation) reviseEntry(it item, change func(*exchange.CatalogueItem)) 
 	s.sync()
 }
 
-// moveJointMatter moves a matter for which the requester has a consent outside any case.
+// moveJointMatter moves a matter away. Its former lead finishes the case that it has, and begins no other.
 func (s *simulation) moveJointMatter(st step) {
 	p := s.newProbe(st, leadUse())
 	s.whileMoved(governance.Move{From: requester, Matters: []exchange.Matter{p.form.Matter}}, func() {
+		p.requireOpen()
+		former := s.system(requester).Once()
+		p.form.Case += "-2"
+		p.question.Case = p.form.Case
 		p.requireDenied(entitled, "the matter has moved to another department")
-		if _, err := s.system(requester).Once().Register(s.ctx, client.NewKey(), p.form); err == nil {
+		if _, err := former.Register(s.ctx, client.NewKey(), p.form); err == nil {
 			s.violate(entitled, "a consent is registered for a matter that has moved", p.form.Matter)
 		}
+		if _, err := former.PlanCase(s.ctx, cases.Plan{Matter: p.form.Matter, Case: p.form.Case,
+			Parties: []cases.Person{{Role: "applicant", Name: st.person.name, Subject: p.form.Subject}}}); err == nil {
+			s.violate(entitled, "a case is planned for a matter that has moved", p.form.Matter)
+		}
 	})
-	p.requireOpen()
 }

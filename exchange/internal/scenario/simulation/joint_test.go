@@ -26,7 +26,7 @@ func jointActions() []action {
 		{"end a joint case in an outage", 1, (*s).endJointInOutage, nil},
 		{"decide a joint case", 2, (*s).decideJoint, []string{"restored"}},
 		{"approve a flawed joint case", 2, (*s).approveFlawedJoint, nil},
-		{"spoil a joint material", 1, (*s).spoilMaterial, nil},
+		{"spoil a joint material", 1, (*s).spoilMaterial, []string{"restored"}},
 		{"suspend a joint clerk", 1, (*s).suspendJointClerk, nil},
 		{"move a joint item", 1, (*s).moveJointItem, nil},
 		{"move a joint matter", 1, (*s).moveJointMatter, nil},

@@ -18,8 +18,7 @@ import (
 
 func (s *simulation) correctOpenMaterial(st step) {
 	c, p := s.openPart(st)
-	s.correctMaterial(c, p)
-	s.checkSpoiled(c, p)
+	s.spoil(st, c, p, func() { s.correctMaterial(c, p) })
 }
 
 // correctMaterial has a department dispute its material, and the holder correct it.
@@ -56,6 +55,7 @@ func (s *simulation) awaitInvalid(c *jointCase, p *part, cause string) {
 func (s *simulation) recallResponses(st step) {
 	from := s.Now()
 	c, p := s.openPart(st)
+	recalled := p.response
 	holder := p.item.holder
 	signed := must(governance.NewRecall(gm.Emmansun(), s.standing(holder).Origin, exchange.Dept(holder),
 		exchange.RecallForm{Item: exchange.Item(p.item.name), From: from, To: s.Now(), Reason: "wrong export"},
@@ -68,20 +68,19 @@ func (s *simulation) recallResponses(st step) {
 	s.sync()
 	id := must(call(s.town, holder, admin.PublishRecall, must(signed.Encode()))).ID
 	s.sync()
-	s.awaitInvalid(c, p, "its recall")
-	s.checkRecall(id, p)
-	s.checkSpoiled(c, p)
+	s.spoil(st, c, p, func() { s.awaitInvalid(c, p, "its recall") })
+	s.checkRecall(id, p.use, recalled)
 }
 
 // checkRecall requires that the recipient finds its response, and that only its own confirmation counts.
-func (s *simulation) checkRecall(id string, p *part) {
+func (s *simulation) checkRecall(id string, p use, response string) {
 	holder := p.item.holder
 	recipient := s.system(p.dept)
 	for _, detail := range []exchange.RecallDetail{must(recipient.Recall(s.ctx, id, exchange.Page{})),
 		must(call(s.town, p.dept, admin.ShowRecall, admin.RecallQuery{ID: id}))} {
 		s.observeNone("a recall", fmt.Sprint(detail))
 		if !slices.ContainsFunc(detail.Exchanges,
-			func(e exchange.RecalledExchange) bool { return e.Exchange == p.response }) {
+			func(e exchange.RecalledExchange) bool { return e.Exchange == response }) {
 			s.violate(recorded, "a recall does not list a response", detail)
 		}
 	}

@@ -24,7 +24,7 @@ func sharingActions() []action {
 		{"share in the console", 1, (*s).shareInConsole, nil},
 		{"write a rule in the console", 1, (*s).writeRuleInConsole, nil},
 		{"revise an item", 1, (*s).reviseItem, nil},
-		{"correct a material", 1, (*s).correctOpenMaterial, nil},
+		{"correct a material", 1, (*s).correctOpenMaterial, []string{"restored"}},
 		{"recall responses", 1, (*s).recallResponses, nil},
 		{"review in the console", 1, (*s).reviewEmergencyInConsole, nil},
 	}
