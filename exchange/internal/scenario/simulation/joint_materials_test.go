@@ -61,6 +61,15 @@ func (s *simulation) spoil(st step, c *jointCase, p *part, invalidate func()) {
 	}
 }
 
+// tryInvalid reads an invalid material in its case, and as a stored response.
+func (s *simulation) tryInvalid(c *jointCase, p *part) {
+	s.viewPart(c, p)
+	a, _ := s.system(p.dept).Once().Answer(s.ctx, p.response)
+	s.observe(fmt.Sprint(a), func(*value) *prohibition {
+		return &prohibition{revoked, "a response is readable after " + p.invalid[p.response]}
+	})
+}
+
 // setUnruled publishes a holder's rules without the one for an item, or all of them for the zero item.
 func (s *simulation) setUnruled(holder string, it item) {
 	s.unruled = it
@@ -74,6 +83,7 @@ func (s *simulation) withoutRule(c *jointCase, p *part, meanwhile func()) {
 	defer func() {
 		s.setUnruled(p.item.holder, item{})
 		p.invalid[p.response] = "the deletion and return of its rule"
+		s.tryInvalid(c, p)
 	}()
 	s.checkStop(c, p, func() {
 		s.setUnruled(p.item.holder, p.item)
@@ -83,6 +93,7 @@ func (s *simulation) withoutRule(c *jointCase, p *part, meanwhile func()) {
 }
 
 func (s *simulation) withoutGrant(c *jointCase, p *part) {
+	defer s.tryInvalid(c, p)
 	defer s.grantUse(p.use)
 	s.checkStop(c, p, func() {
 		must(call(s.town, p.item.holder, admin.Share,
@@ -186,14 +197,9 @@ func (s *simulation) moveJointItem(st step) {
 		s.whileMoved(governance.Move{From: exchange.Dept(p.item.holder),
 			Items: []exchange.Item{exchange.Item(p.item.name)}}, func() {
 			p.invalid[p.response] = "the deletion of its rule and the move of its item"
-			s.viewPart(c, p)
-			a, _ := s.system(p.dept).Once().Answer(s.ctx, p.response)
-			s.observe(fmt.Sprint(a), func(*value) *prohibition {
-				return &prohibition{revoked, "a response is readable after " + p.invalid[p.response]}
-			})
+			s.tryInvalid(c, p)
 		})
 	})
-	s.viewPart(c, p)
 }
 
 // reviseEntry publishes the next version of an item's entry.
