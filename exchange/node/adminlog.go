@@ -16,8 +16,8 @@ import (
 const unrecorded = `/standing /features /status /systems /systems/history /sources /matters /matters/review /replays
 	/corrections /lapsing /disposals /notices /inquiries /archive /flags /flag /review-cases /review-case /recalls
 	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered
-	/cases/withdrawals /restore/missing /systems/signed /vault/check /ledger/search /ledger/index /ledger/entry
-	/ledger/proof`
+	/blocks/incomplete /cases/withdrawals /restore/missing /systems/signed /vault/check
+	/ledger/search /ledger/index /ledger/entry /ledger/proof`
 
 // newAdminServer returns a server without operations that records its acts.
 func newAdminServer(h *host.Host) *admin.Server {

@@ -375,7 +375,7 @@ func (s *Service) follow(_ context.Context, e exchange.Event) error {
 	}
 	switch e.Type {
 	case exchange.EventExchangeCorrected:
-		if n := find(r.Needs, func(n *need) bool { return n.Exchange == e.Ref && n.inUse() }); n != nil {
+		if n := find(r.Needs, func(n *need) bool { return n.Exchange == e.Ref && n.readable() }); n != nil {
 			n.set(cases.Invalid, corrected)
 			r.Ready = false
 			r.emit(exchange.EventCaseStopped)

@@ -325,9 +325,14 @@ func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte
 		return s.takeOwn(ctx, c, w, body)
 	}
 	if w.ID.IsZero() && w.State == exchange.CorrectionDone {
-		return s.takeTold(ctx, c, w, body)
+		err = s.takeTold(ctx, c, w, body)
+	} else {
+		err = s.takeWord(ctx, c, w, body)
 	}
-	return s.takeWord(ctx, c, w, body)
+	if err != nil || w.State != exchange.CorrectionDone {
+		return err
+	}
+	return s.markCorrected(ctx, body)
 }
 
 // takeTold keeps that the holder has corrected a value that this department got. However

@@ -6,6 +6,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/ledger"
 )
 
@@ -105,4 +106,17 @@ func (s *Service) resend(holder exchange.Dept, id ledger.ID) error {
 		c.Heard = false
 		return nil
 	})
+}
+
+// MarkTopic is the topic of the mark for a response that its holder has corrected. The mark's id is the response's. The
+// holder says this only once, and no ledger entry names the response, so a restore would otherwise make it valid again.
+const MarkTopic = "correct"
+
+// markCorrected marks the response of the access with this body.
+func (s *Service) markCorrected(ctx context.Context, body ledger.Body) error {
+	q, err := party.ReadUnverified(body.Request)
+	if err != nil {
+		return err
+	}
+	return s.party.Mark(ctx, lifecycle.Mark{Topic: MarkTopic, ID: q.ID})
 }
