@@ -37,7 +37,9 @@ func (j *Joint) call(ctx context.Context, to exchange.Dept, c call) error {
 }
 
 // isCaseConflict reports whether another node has refused something because of the state of its case.
-func isCaseConflict(err error) bool { return err != nil && exchange.AsError(err).Code == exchange.CodeCaseState }
+func isCaseConflict(err error) bool {
+	return err != nil && exchange.AsError(err).Code == exchange.CodeCaseState
+}
 
 // Answer handles another department's call.
 func (j *Joint) Answer(ctx context.Context, from exchange.Dept, body []byte) error {

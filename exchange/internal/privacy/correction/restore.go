@@ -5,8 +5,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 
