@@ -104,6 +104,13 @@ func (s *simulation) changeRule(st step) {
 	s.epoch++
 	if !s.publish(st, it.holder, func() error { return s.publishRules(it.holder, st.signers()) }) {
 		s.roles[it] = before
+		return
+	}
+	for _, x := range filter(s.matches, func(x *match) bool { return x.duty.item == it && x.hits != nil }) {
+		// The role of a doubtful match's clerk may have changed since its request.
+		if !x.duty.doubtful && !slices.Contains(s.roles[it], s.operators[x.clerk].role) {
+			x.ruledOut = true
+		}
 	}
 }
 

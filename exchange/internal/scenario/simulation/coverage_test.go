@@ -33,6 +33,7 @@ func rareRoutes() []rareRoute {
 			[]string{"prepare a match", "sign a match", "confirm the hits", "confirm the hits"}},
 		{"/matches/",
 			[]string{"prepare a match", "sign a match", "read the hits", "prepare a match", "cancel a match"}},
+		{"/acting/end", []string{"act in the portal"}},
 		{"/deferral", []string{"register an order", "read on an order", "defer the notices"}},
 		{"/api/v1/cases/", []string{"submit a case", "update a case", "extend a case", "end a case"}},
 	}

@@ -152,6 +152,7 @@ type match struct {
 	ended           bool
 	hits            map[person]string // "found" or "unsure"; nil without a result
 	confirmed       bool
+	ruledOut        bool // a rule has excluded its clerk's role since its result
 	stored          int  // the step of its last change
 	lost            bool // the requester has gone back to before that step
 }
@@ -272,6 +273,9 @@ func (m *model) checkCase(name string, c *caseFile, v *value, byConsent bool) *p
 func (m *model) checkHits(x *match) *prohibition {
 	if m.grants[x.duty.item] == "" {
 		return &prohibition{revoked, "the grant has ended"}
+	}
+	if x.ruledOut {
+		return &prohibition{revoked, "an earlier rule has ended access to the result"}
 	}
 	return m.checkRequest(x.clerk, &x.duty, x.duty.record)
 }

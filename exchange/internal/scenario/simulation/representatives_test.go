@@ -34,17 +34,24 @@ func (s *simulation) actInPortal(st step) {
 	p := s.drawPair(st)
 	s.beginActing(p)
 	s.useSession(p)
+	if s.rand.IntN(3) == 0 {
+		s.endActing(p)
+	}
+}
+
+func (s *simulation) endActing(p pair) {
+	if open := s.sessionOf(p); open.acting {
+		open.postJSON("/api/v1/acting/end", struct{}{}).ok()
+		open.acting = false
+	}
 }
 
 func (s *simulation) beginActing(p pair) {
 	if s.unconfirmed[p.actor] >= maxUnconfirmed {
 		return
 	}
+	s.endActing(p)
 	open := s.sessionOf(p)
-	if open.acting {
-		open.postJSON("/api/v1/acting/end", struct{}{}).ok()
-		open.acting = false
-	}
 	got := open.postJSON("/api/v1/acting", map[string]string{"subject": p.child.id})
 	if prohibited := s.checkPair(p, false); prohibited != nil {
 		s.unconfirmed[p.actor]++
