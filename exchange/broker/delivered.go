@@ -69,8 +69,9 @@ func excuseStaff(v *ledger.View, q request, f *policy.Facts) {
 	if q.Supervisor != nil {
 		f.Supervisor = q.Supervisor.Role
 	}
-	own := policy.Restrictions{Dept: q.Requester}
+	own := policy.Restrictions{Dept: q.Requester, Rolls: []exchange.Item{q.Item}}
 	if f.Restrictions != nil {
+		own.Rolls = f.Restrictions.Rolls
 		own.Limit = slices.Clone(f.Restrictions.Limit)
 	}
 	for i := range own.Limit {

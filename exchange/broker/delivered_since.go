@@ -80,30 +80,39 @@ func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Mome
 	if err != nil {
 		return "", err
 	}
-	present.Facts.Signing = q.Signing(p.party.Engine)
+	f := withBasisInForce(present.Facts, q.Signing(p.party.Engine))
 	for _, m := range moments {
-		if withdrawn := p.denialAt(m, uncounted(present.Facts), a, q, retain); withdrawn != "" {
+		reader, _ := p.readers.Get(m.Size, func() (*grounds.Reader, int, error) {
+			return grounds.NewReader(p.party.Engine, p.party.Ledger.Origin(), p.party.Log), readerSize, nil
+		})
+		if withdrawn := deniedUnder(m.View, reader, f, a, q, retain); withdrawn != "" {
 			return withdrawn, nil
 		}
 	}
 	return "", nil
 }
 
-// denialAt evaluates the present facts f under the terms of a moment.
-func (p *pastWithdrawals) denialAt(m ledger.Moment, f policy.Facts, a *ledger.Access, q request, retain string) string {
-	reader, _ := p.readers.Get(m.Size, func() (*grounds.Reader, int, error) {
-		return grounds.NewReader(p.party.Engine, p.party.Ledger.Origin(), p.party.Log), readerSize, nil
-	})
-	then, _ := reader.Read(m.View, q) // it lacks all other facts
-	if then.Facts.Baseline == nil {   // without one, the rules could not be read, and expressed no decision
+// withBasisInForce leaves the legal basis and the case out of an evaluation that is about the terms alone.
+func withBasisInForce(f policy.Facts, signing policy.Signing) policy.Facts {
+	f.Signing = signing
+	f.CaseOpen = true
+	f.Authority.State = policy.StateActive
+	return uncounted(f)
+}
+
+// deniedUnder evaluates the facts f under the terms in a view, and names the guard that denies, if any.
+func deniedUnder(v *ledger.View, reader *grounds.Reader, f policy.Facts, a *ledger.Access, q request,
+	retain string) string {
+	then, _ := reader.Read(v, q)    // a view of the past lacks all other facts
+	if then.Facts.Baseline == nil { // without one, the rules could not be read, and expressed no decision
 		return ""
 	}
-	f.At = party.Later(m.Now(), f.Authority.NotBefore)
+	f.At = party.Later(v.Now(), f.Authority.NotBefore)
 	f.Baseline = then.Facts.Baseline
 	f.Rules = then.Facts.Rules
 	f.Restrictions = then.Facts.Restrictions
-	f.HolderActive = m.Fact(ledger.FactMember, string(a.Holder)).In(m.Now())
-	excuseStaff(m.View, q, &f)
-	ruled := revalidator{reader: reader}.excuseHolder(m.View, a, q, then.Item, &f)
+	f.HolderActive = v.Fact(ledger.FactMember, string(a.Holder)).In(v.Now())
+	excuseStaff(v, q, &f)
+	ruled := revalidator{reader: reader}.excuseHolder(v, a, q, then.Item, &f)
 	return deniedBy(f, ruled, retain)
 }

@@ -212,6 +212,28 @@ func TestWithdrawalOutlastsLaterChanges(t *testing.T) {
 	}
 }
 
+func TestReliedIgnoresOnlyTheClosing(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		b, id := w.sites[asker].broker, w.consent(5)
+		first := must[exchange.Answer](t)(w.askWith("first", question(id)))
+		w.withdrawBy(asker, id)
+		w.ok(b.consents.CloseCase(t.Context(), testCase, holder, wife()))
+		w.publishRule("P30D", "P1Y")
+		w.publishRule()
+		if got, err := Relied(t.Context(), b, first.ID); err != nil || got.Receipt.Index != first.Receipt.Index ||
+			len(got.Fields) > 0 {
+			t.Errorf("after the closing: %+v, %v", got, err)
+		}
+		for _, changes := range [][]string{noSpouse, nil} {
+			w.publishRule(changes...)
+			if _, err := Relied(t.Context(), b, first.ID); !exchange.Is(err, exchange.Denied) {
+				t.Errorf("under the rule %q: %v", changes, err)
+			}
+		}
+	})
+}
+
 func TestHolderDeniesMovedMatter(t *testing.T) {
 	t.Parallel()
 	upgradedCast(t).play(t, func(t *testing.T, w *world) {

@@ -102,5 +102,32 @@ func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, id le
 	if r.hasUnsent(lead) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "a report is still on its way"}
 	}
+	if r.State == cases.Closed {
+		if err := j.recheckClosed(ctx, &r); err != nil {
+			return err
+		}
+	}
 	return j.service.checkApproval(ctx, &r, "")
+}
+
+// recheckClosed does for a closed part what reread does for an open one, whose responses can still be read.
+func (j *Joint) recheckClosed(ctx context.Context, r *record) error {
+	for i := range r.Needs {
+		n := &r.Needs[i]
+		if !n.inUse() || !r.approvedOn(n) {
+			continue
+		}
+		recalled := false
+		a, err := j.cfg.Relied(ctx, n.Exchange)
+		if err == nil {
+			recalled, err = j.cfg.Recalled(ctx, a)
+		}
+		if err != nil && !final(err) {
+			return err
+		}
+		if recalled || r.withdrawnAfterApproval(n, err, j.party.Clock()) {
+			n.set(cases.Invalid, unavailable)
+		}
+	}
+	return nil
 }

@@ -151,7 +151,7 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 		p := r.person(w.Party)
 		if p == nil || p.Sheet == nil {
 			return cases.Case{}, invalid("/party",
-				"see parties in the case at the lead department, which keeps the sheets",
+				"see parties in the case; in a joint case, only the lead keeps the sheets",
 				"this department has no sheet for this party")
 		}
 		if w.Line < 1 || w.Line > len(p.Sheet.Lines) {

@@ -199,6 +199,15 @@ func (r *record) requeue(dept exchange.Dept) bool {
 	return len(again) > 0
 }
 
+// repeatReport sends a repeated report to the lead if no copy of it is kept. Version 0.4.0 kept none, so this is the
+// only way to bring one of its reports back to a restored lead.
+func (r *record) repeatReport(n news) {
+	same := func(m message) bool { return m.News != nil && *m.News == n }
+	if !r.leads() && !slices.ContainsFunc(r.Delivered, same) && !slices.ContainsFunc(r.Outbox, same) {
+		r.send(r.Matter.Lead, message{News: &n})
+	}
+}
+
 // caseNotFound handles the refusal of a message by a department that has lost the case. The lead sends it the case
 // again. If the lead has lost it, or cannot repeat the referral, the department's part ends.
 func (j *Joint) caseNotFound(r *record, sent message) error {

@@ -19,7 +19,12 @@ import (
 // the ledger. A delivered message proves nothing: its receiver may have lost the case.
 type withdrawal struct {
 	*basis
-	partly bool // only the sensitive fields are withdrawn
+	order message // that asks for it
+}
+
+// partly reports whether only the sensitive fields are withdrawn.
+func (w withdrawal) partly() bool {
+	return w.order.Withdraw != nil && w.order.Withdraw.Kind == cases.SensitiveLine
 }
 
 // An effect is what the ledger shows of a withdrawal.
@@ -45,12 +50,17 @@ func (r *record) withdrawals(dept exchange.Dept) (list []withdrawal) {
 		withdrawn := func(kind cases.LineKind) bool {
 			return r.hasWithdrawn(func(l line) bool { return l.Basis == b.ID && l.Kind == kind })
 		}
+		ofLine := func(kind cases.LineKind) withdrawal {
+			return withdrawal{b, message{Withdraw: &lineRef{Basis: b.ID, Kind: kind}}}
+		}
 		switch {
 		case b.Grantee != dept || b.Ended || b.Consent == nil && b.Kind != policy.StatutoryDuty:
-		case everything || withdrawn(cases.MainLine):
-			list = append(list, withdrawal{basis: b})
+		case everything:
+			list = append(list, withdrawal{b, message{Close: true}})
+		case withdrawn(cases.MainLine):
+			list = append(list, ofLine(cases.MainLine))
 		case !b.Narrowed && withdrawn(cases.SensitiveLine):
-			list = append(list, withdrawal{basis: b, partly: true})
+			list = append(list, ofLine(cases.SensitiveLine))
 		}
 	}
 	return list
@@ -69,7 +79,7 @@ func (r *record) hasWithdrawn(matches func(line) bool) bool {
 // isPending reports whether a line was withdrawn, and the ledger does not show that yet.
 func (r *record) isPending(l line) bool {
 	return l.State == withdrawn && slices.ContainsFunc(r.withdrawals(l.Recipient), func(w withdrawal) bool {
-		return l.Kind == cases.ReferralLine || w.ID == l.Basis && (!w.partly || l.Kind == cases.SensitiveLine)
+		return l.Kind == cases.ReferralLine || w.ID == l.Basis && (!w.partly() || l.Kind == cases.SensitiveLine)
 	})
 }
 
@@ -98,7 +108,7 @@ func (j *Joint) confirmAll(ctx context.Context, by cases.Caller, c cases.Case) (
 
 func errPending(what string, dept exchange.Dept) error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown,
-		Msg:  "the " + what + " is not in effect yet: it has not reached " + string(dept),
+		Msg:  "the " + what + " is not in effect at " + string(dept) + " yet",
 		Hint: "the node retries by itself; repeat the request to see when it is done"}
 }
 
@@ -164,7 +174,7 @@ func (j *Joint) effectOf(ctx context.Context, r *record, w withdrawal) (e effect
 			e = unknownEffect
 		case grounds.Standing(v, f).State != policy.StateActive:
 			e = ended
-		case w.partly && delivered && len(f.Wider()) > 0:
+		case w.partly() && delivered && len(f.Wider()) > 0:
 			e = narrowed
 		default:
 			e = stillActive
@@ -193,6 +203,10 @@ func (j *Joint) noteEffects(id ledger.ID, dept exchange.Dept, pending []withdraw
 	}
 	for i, w := range pending {
 		switch b := r.basis(w.ID); {
+		case effects[i] == stillActive && !b.Repeated && !r.hasUnsent(dept):
+			// Both parties may have version 0.4.0, which took the first message for a duplicate.
+			b.Repeated = true
+			r.send(dept, w.order)
 		case effects[i] == narrowed:
 			b.Narrowed = true
 			r.emit(exchange.EventCaseChanged)

@@ -39,6 +39,7 @@ func (s *Service) Report(ctx context.Context, by cases.Caller, id string, in cas
 				"this department has no such step")
 		}
 		if st.shows(n) {
+			r.repeatReport(n)
 			return s.advanceAndReport(ctx, r, by)
 		}
 		if err := s.checkReport(ctx, by, r, st, n, in.Staff); err != nil {

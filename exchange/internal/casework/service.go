@@ -49,6 +49,8 @@ type Config struct {
 	Call func(ctx context.Context, to exchange.Dept, call []byte) error
 	// Recalled reports whether its holder has recalled a response.
 	Recalled func(context.Context, exchange.Answer) (bool, error)
+	// Relied is broker.Relied.
+	Relied func(ctx context.Context, response string) (exchange.Answer, error)
 	// Audit records a clerk's read, or an officer's confirmation of a name.
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.

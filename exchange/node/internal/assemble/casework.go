@@ -7,6 +7,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/casework"
@@ -28,10 +29,11 @@ type Casework struct {
 func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
 	duties := b.Host.Config.CounterDuties
+	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		Call: b.Host.Peers.JointCall, MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
+		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
 	b.Broker.Consents().Custody = service
 	b.Broker.Consents().HasStep = matters.HasStep
