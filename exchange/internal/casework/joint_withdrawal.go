@@ -203,8 +203,9 @@ func (j *Joint) noteEffects(id ledger.ID, dept exchange.Dept, pending []withdraw
 	}
 	for i, w := range pending {
 		switch b := r.basis(w.ID); {
-		case effects[i] == stillActive && !b.Repeated && !r.hasUnsent(dept):
-			// Both parties may have version 0.4.0, which took the first message for a duplicate.
+		case effects[i] == stillActive && !b.Repeated && (w.order.Close || !r.hasUnsent(dept)):
+			// Both parties may have version 0.4.0, which took the first message for a duplicate. It keeps refusing
+			// such a closing, which the new one replaces.
 			b.Repeated = true
 			r.send(dept, w.order)
 		case effects[i] == narrowed:
