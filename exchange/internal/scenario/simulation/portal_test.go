@@ -39,7 +39,7 @@ func (s *simulation) withdraw(portal *browser, consent listedConsent) error {
 	if p := portal.postJSON("/api/v1/consents/"+consent.ID+"/withdrawal", struct{}{}); p.status != http.StatusOK {
 		return p
 	}
-	for _, b := range filter(s.bases, func(b *basis) bool { return b.number == consent.Case }) {
+	for _, b := range filter(s.bases, func(b *basis) bool { return b.id == consent.ID }) {
 		b.withdrawn = true
 	}
 	for _, c := range filter(s.cases, func(c *caseFile) bool { return c.number == consent.Case }) {
