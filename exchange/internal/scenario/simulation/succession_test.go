@@ -75,7 +75,7 @@ func (s *simulation) publishEntry(entry exchange.CatalogueItem) {
 func (s *simulation) readLicence(st step, it item) *basis {
 	st.item = it
 	st.clerk = "witness"
-	s.store(&value{record: st.record(), text: fmt.Sprintf("OLD%05dX", st.number)}, 1)
+	s.store(&value{record: st.record(), text: fmt.Sprintf("OLD9%04dX", st.number)}, 1) // its digits are its serial
 	b := s.register(st, "consent", longLife)
 	before := len(s.responses)
 	s.ask(st, b)
