@@ -167,12 +167,7 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 		}
 	}
 	before := len(access(t, c.Client(demo.Zhujian), exchange.Undecided))
-	listed := make(chan error, 1)
-	go func() {
-		_, _, err := c.Client(demo.Zhujian).Once().Corrections(ctx, exchange.Page{})
-		listed <- err
-	}()
-	for _, key := range []string{"question-a", "question-b"} {
+	refused := func(key string) {
 		try, cancel := context.WithTimeout(ctx, 25*time.Second)
 		a, err := c.Client(demo.Renshe).Once().Ask(try, key, q)
 		cancel()
@@ -181,6 +176,13 @@ func TestNoQuorumReleasesNothing(t *testing.T) {
 			t.Errorf("without a quorum: answer %v, error %v; want %s or %s", a.Outcome, err, exchange.CodeNoQuorum, exchange.CodeUnknownResult)
 		}
 	}
+	refused("question-a") // if the remaining voter was the leader, its lease has ended by now
+	listed := make(chan error, 1)
+	go func() {
+		_, _, err := c.Client(demo.Zhujian).Once().Corrections(ctx, exchange.Page{})
+		listed <- err
+	}()
+	refused("question-b")
 	if err := <-listed; err == nil || exchange.AsError(err).Code != exchange.CodeNoQuorum {
 		t.Errorf("corrections have values that may have been erased, and without a quorum their list gives %v", err)
 	}
