@@ -248,7 +248,7 @@ func TestHolderDeniesMovedMatter(t *testing.T) {
 				Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}
 			form.Case = number
 			planned := must[ledger.ID](t)(ledger.NewID())
-			_, err := w.sites[asker].broker.consents.RegisterCaseDuty(t.Context(), "counter", planned, form)
+			_, err := w.sites[asker].broker.consents.RegisterPlannedDuty(t.Context(), "counter", planned, form)
 			w.ok(err)
 			q := question(planned.String())
 			q.Case = number

@@ -7,8 +7,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestStoredData upgrades each release's demo, and restores the release's backups.
@@ -82,12 +86,24 @@ func upgradeLaterRelease(c demoCluster) {
 	c.restoreBackup(c.current, centre) // it has no vote, so it need not wait for minzheng's
 	c.awaitVote("minzheng")
 	c.restoreBackup(c.current, "zhujian")
-	enableNewFeatures(c.shell(c.current), "--passphrase-file authority/passphrase")
+	enable := func() { enableNewFeatures(c.shell(c.current), "--passphrase-file authority/passphrase") }
+	hasBlocks := c.release.since("0.4.0") // the feature subject-blocks changes what they do, so it comes last
+	if !hasBlocks {
+		enable()
+	}
 	r.requireSame("the restore")
 	requireAccesses()
 	requireConsent()
 	for _, resume := range r.unfinished {
 		resume()
+	}
+	if hasBlocks {
+		enable()
+		wait.Until(c.t, "zhujian knows the feature", func() bool {
+			report := c.shell(c.current).run("xinqiao feature list --config zhujian/node.yaml -o json")
+			return slices.Contains(decode[struct{ Enabled []string }](c.t, report).Enabled, "subject-blocks")
+		})
+		r.requireBlocked(demo.Elder(), true)
 	}
 	c.awaitVote("zhujian")
 	c.requireMetrics(metrics)

@@ -222,7 +222,7 @@ func (s *Service) registerDuty(ctx context.Context, r *record, b *basis) error {
 		return invalid("", "", "the id of a legal basis is malformed")
 	}
 	form := exchange.DutyForm{Statutes: r.scope(b).Statute, Covered: r.covered(b)}
-	info, err := s.cfg.Consents.RegisterCaseDuty(ctx, r.System, planned, form)
+	info, err := s.cfg.Consents.RegisterPlannedDuty(ctx, r.System, planned, form)
 	b.Authority = info.ID
 	return err
 }

@@ -110,6 +110,14 @@ func New(cfg Config) *Service {
 // Joint returns the part that deals with other departments.
 func (s *Service) Joint() *Joint { return s.joint }
 
+// Receive is Joint.Receive. Programs can reach this name, so it stays.
+func (s *Service) Receive(ctx context.Context, from exchange.Dept, sealed []byte) error {
+	return s.joint.Receive(ctx, from, sealed)
+}
+
+// Anchor is Joint.Anchor. Programs can reach this name, so it stays.
+func (s *Service) Anchor(ctx context.Context) error { return s.joint.Anchor(ctx) }
+
 // Run resumes unfinished cases, delivers messages and follows events, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	var wg sync.WaitGroup

@@ -207,9 +207,16 @@ func (m *Manager) RegisterDuty(ctx context.Context, system, key string, f exchan
 		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
 }
 
-// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work. The duty gets the id that
-// the case has planned for it unless that is taken, so that the lead of a joint case can find it on the ledger.
-func (m *Manager) RegisterCaseDuty(ctx context.Context, system string, planned ledger.ID,
+// RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work.
+func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
+	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
+	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, caseDuty(f), f.Covered,
+		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
+}
+
+// RegisterPlannedDuty is RegisterCaseDuty under the id that the case has planned, unless that is taken. So the lead of a
+// joint case can find the duty on the ledger.
+func (m *Manager) RegisterPlannedDuty(ctx context.Context, system string, planned ledger.ID,
 	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	key := "duty\x00" + system + "\x00case\x00" + planned.String()
 	return m.register(ctx, "broker.RegisterDuty", key, caseDuty(f), f.Covered, func(id ledger.ID) (registered, error) {

@@ -34,6 +34,8 @@ type Manager struct {
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
 	// Custody, if set, relates responses and queued requests to their cases. Set it before any request.
 	Custody Custody
+	// CheckBlocks, if set, implements Unblocked. Set it with Registers.
+	CheckBlocks notice.UnblockedFunc
 	// HasStep, if set, reports whether a matter's definition gives a department a step. Set it before any request.
 	HasStep func(context.Context, exchange.Matter, exchange.Dept) (bool, error)
 	// Registers and VerifyProof, if set, check representatives and people's own requests. Set them before any request.

@@ -20,8 +20,6 @@ type Registers = interface {
 		until time.Time) (*exchange.RelationshipRef, error)
 	// MayAct reports whether a confirmation still holds or, without one, that the pair is not blocked.
 	MayAct(ctx context.Context, subject, actor exchange.Subject, ref *exchange.RelationshipRef) (bool, error)
-	// Unblocked reports that the pair is not blocked and, if the actor has only paper, that the subject has no block.
-	Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error)
 }
 
 // NotConfirmed is the refusal of somebody who wants to act for another. It gives no reason.
@@ -41,12 +39,12 @@ func (m *Manager) MayAct(ctx context.Context, subject, actor exchange.Subject,
 	return m.Registers.MayAct(ctx, subject, actor, ref)
 }
 
-// Unblocked is Registers.Unblocked. Without Registers, there are no blocks.
+// Unblocked reports that the pair is not blocked and, if the actor has only paper, that the subject has no block.
 func (m *Manager) Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
-	if m.Registers == nil {
-		return true, nil
+	if m.CheckBlocks == nil {
+		return m.MayAct(ctx, subject, actor, nil)
 	}
-	return m.Registers.Unblocked(ctx, subject, actor, onPaper)
+	return m.CheckBlocks(ctx, subject, actor, onPaper)
 }
 
 // restsOnPaper reports whether only paper shows that a record's deputy may act by law. A mandate is the subject's own
@@ -149,8 +147,13 @@ func (m *Manager) prepareGiven(ctx context.Context, system string, r authority.R
 	return m.prepareRecord(r.ID, r)
 }
 
-// AdmitGuardian checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
-func (m *Manager) AdmitGuardian(ctx context.Context, clerk exchange.Operator,
+// AdmitGuardian is AdmitGuardianFor without a clerk, in whose name a register could be asked.
+func (m *Manager) AdmitGuardian(ctx context.Context, subject, guardian exchange.Subject) error {
+	return m.AdmitGuardianFor(ctx, "", subject, guardian)
+}
+
+// AdmitGuardianFor checks and records a guardian's consent to a deposit, which has no legal basis on the ledger.
+func (m *Manager) AdmitGuardianFor(ctx context.Context, clerk exchange.Operator,
 	subject, guardian exchange.Subject) error {
 	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.party.Clock().Add(time.Hour)); err != nil {
 		return err

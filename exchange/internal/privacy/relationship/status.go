@@ -41,7 +41,7 @@ func (s *Service) registers(ctx context.Context, subject, actor exchange.Subject
 	return list, nil
 }
 
-// Unblocked implements consent.Registers.
+// Unblocked is the consent manager's CheckBlocks.
 func (s *Service) Unblocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
 	blocked, err := s.cfg.Blocked(ctx, subject, actor, onPaper)
 	return err == nil && !blocked, err

@@ -25,6 +25,7 @@ func newOwnRequests(b Base, network *inquiry.Service, members func() []exchange.
 	network.HandleMember(ownrequest.OpRelay, requests.Relay)
 	network.HandleMember(relationship.OpStatus, registers.Status)
 	consents.Registers = registers
+	consents.CheckBlocks = registers.Unblocked
 	consents.VerifyProof = func(ctx context.Context, r authority.Record) error {
 		if r.Request.Login == "" {
 			return registers.VerifyToken(r)
