@@ -21,13 +21,22 @@ var (
 // heartbeat timeout, so the other half allows for clocks that run at different rates.
 func leaseTime(heartbeat time.Duration) time.Duration { return heartbeat / 2 }
 
+// An instant is a reading of two clocks, because neither alone shows how much time has passed. The monotonic one stops
+// while the machine is suspended, and the wall clock can be set back.
+type instant struct{ monotonic, wall time.Time }
+
+func instantOf(t time.Time) instant { return instant{monotonic: t, wall: t.Round(0)} }
+
+// age is the longer of the two clocks' results.
+func (i instant) age() time.Duration { return max(time.Since(i.monotonic), time.Since(i.wall)) }
+
 // lease is the evidence that no other node has been elected. The transport collects it, because the library checks its
 // own lease on the goroutine that a hung write blocks. See DESIGN.md, "The leader's lease".
 type lease struct {
 	mu        sync.Mutex
 	term      uint64
-	sent      map[raft.ServerID]time.Time // when the newest message of term that a server confirmed was sent
-	transfers int                         // TimeoutNow requests that await their response
+	sent      map[raft.ServerID]instant // when the newest message of term that a server confirmed was sent
+	transfers int                       // TimeoutNow requests that await their response
 
 	leaderTerm uint64 // the newest term in which another server has sent entries or heartbeats
 	leader     string // that server
@@ -43,10 +52,10 @@ func (l *lease) confirm(id raft.ServerID, args *raft.AppendEntriesRequest, resp 
 	defer l.mu.Unlock()
 	if args.Term > l.term {
 		l.term = args.Term
-		l.sent = map[raft.ServerID]time.Time{}
+		l.sent = map[raft.ServerID]instant{}
 	}
-	if args.Term == l.term && sent.After(l.sent[id]) {
-		l.sent[id] = sent
+	if args.Term == l.term && sent.After(l.sent[id].monotonic) {
+		l.sent[id] = instantOf(sent)
 	}
 }
 
@@ -60,7 +69,7 @@ func (l *lease) held(self exchange.Dept, conf []Peer, term uint64, duration time
 			continue
 		}
 		voters++
-		if p.Dept == self || l.term == term && time.Since(l.sent[raft.ServerID(p.Dept)]) < duration {
+		if p.Dept == self || l.term == term && l.sent[raft.ServerID(p.Dept)].age() < duration {
 			confirmed++
 		}
 	}

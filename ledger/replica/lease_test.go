@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,6 +43,25 @@ func TestLeaseNeedsAQuorumOfThisTerm(t *testing.T) {
 				t.Errorf("%s: the lease is held: %v", name, got)
 			}
 		})
+	}
+}
+
+func TestLeaseEndsByEitherClock(t *testing.T) {
+	t.Parallel()
+	conf := []Peer{{Dept: "aa", Voter: true}, {Dept: "bb", Voter: true}}
+	now := instantOf(time.Now())
+	earlier := instantOf(now.monotonic.Add(-time.Hour))
+	if strings.Contains(now.wall.String(), "m=") {
+		t.Errorf("the wall clock's reading is compared on the monotonic clock: %v", now.wall)
+	}
+	for name, sent := range map[string]instant{
+		"the machine was suspended":   {monotonic: now.monotonic, wall: earlier.wall},
+		"the wall clock was set back": {monotonic: earlier.monotonic, wall: now.wall},
+	} {
+		l := lease{term: 7, sent: map[raft.ServerID]instant{"bb": sent}}
+		if l.held("aa", conf, 7, time.Hour) || !l.held("aa", conf, 7, 2*time.Hour) {
+			t.Errorf("%s: the lease does not end an hour after its start", name)
+		}
 	}
 }
 
