@@ -186,7 +186,14 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 
 func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exchange.Heard) error {
 	if l.Recipient == r.Self {
-		return s.endConsent(ctx, r, r.basis(l.Basis), l.Kind, heard)
+		b := r.basis(l.Basis)
+		if err := s.endConsent(ctx, r, b, l.Kind, heard); err != nil {
+			return err
+		}
+		if b.narrows(l.Kind) { // no event tells a restored case of a narrowing
+			r.Unmarked = append(r.Unmarked, l)
+		}
+		return nil
 	}
 	if heard.By != "" || !heard.LoggedIn {
 		if err := s.party.RequireOfficer(ctx, "casework.Withdraw", heard.By); err != nil {
@@ -227,14 +234,20 @@ func (s *Service) endConsent(ctx context.Context, r *record, b *basis, kind case
 	if err != nil {
 		return err
 	}
+	r.withdrawOwnBasis(b, kind)
+	return nil
+}
+
+// withdrawOwnBasis is withdrawBasis at the basis's grantee. Narrowing ends the earlier responses, so it requests again
+// those that are still agreed to.
+func (r *record) withdrawOwnBasis(b *basis, kind cases.LineKind) {
 	r.withdrawBasis(b, kind)
-	for _, n := range r.needsOn(b) { // narrowing ends the earlier responses, also those that are still agreed to
+	for _, n := range r.needsOn(b) {
 		if n.inUse() && !r.stepEnded(n) {
 			n.Attempt++
 			n.set(cases.Waiting, holderUnavailable)
 		}
 	}
-	return nil
 }
 
 func (b *basis) plainViews() []exchange.ItemView { return b.Consent.Sheet.Blocks[1].Block.Terms.Views }

@@ -16,8 +16,9 @@ import (
 // A restored node has lost messages that their senders take for delivered. It tells its partners, and both sides send
 // again what they have sent in their unfinished cases. Each receiver skips the messages that it still has.
 
-// The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. The mark's id
-// is that of the consent or the referral, and its value indexes markedLines.
+// The withdrawal of another department's line is marked, because the ledger may show nothing of it yet. So is that of
+// a sensitive line, because the ledger does not say what a narrowing has removed. The mark's id is that of the consent
+// or the referral, and its value indexes markedLines.
 const lineTopic = "line"
 
 // markedLines is stored by position, so it may only grow at its end.
@@ -74,7 +75,12 @@ func (j *Joint) withdrawAgain(mark lifecycle.Mark) error {
 			marked := func(l *line) bool {
 				return l.State == agreed && l.Kind == kinds[mark.Value] && r.markID(*l) == mark.ID
 			}
-			if l := find(p.Sheet.Lines, marked); l != nil {
+			switch l := find(p.Sheet.Lines, marked); {
+			case l == nil:
+			case l.Recipient == r.Self:
+				r.withdrawOwnBasis(r.basis(l.Basis), l.Kind)
+				return nil
+			default:
 				return j.withdrawLine(r, *l)
 			}
 		}

@@ -66,6 +66,7 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
 	_, err := c.WithdrawLine(t.Context(), got.ID, cases.Withdrawal{Party: "wife", Line: line.Number, Officer: handler})
 	wantError(t, err, exchange.CodeField, "/party")
 	income := needOf(t, got, "applicant", "income").Exchange
+	restore := c.backUp(t, demo.Zhujian)
 	got = must(c.WithdrawLine(t.Context(), got.ID,
 		cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: handler}))(t)
 	wantNeed(t, got, "applicant", "income", cases.Declined, "withdrawn")
@@ -74,6 +75,16 @@ func (c counter) dutyAndSensitiveLine(t *testing.T) {
 		income); err == nil || must(c.Authority(t.Context(), line.Authority))(t).State != "active" {
 		t.Error("the sensitive response can still be read, or the main line has ended too")
 	}
+
+	restore()
+	got = must(c.Case(t.Context(), got.ID))(t)
+	wantNeed(t, got, "applicant", "income", cases.Declined, "withdrawn")
+	if shown := got.Parties[0].Sheet.Lines; shown[0].State != "agreed" || shown[1].State != "withdrawn" {
+		t.Errorf("the lines after a restore: %+v", shown)
+	}
+	c.await(t, got.ID, "the main line's material is fetched again", func(got cases.Case) bool {
+		return needOf(t, got, "applicant", "year").Status == cases.Fetched
+	})
 
 	c.closeWithStrangers(t, got)
 	if _, err := c.Answer(t.Context(), needOf(t, got, "applicant",

@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,39 @@ func (c counter) otherRestored(t *testing.T) {
 	_, err = lost.report(t, demo.Shuiwu, cases.Report{Step: "deduction", State: cases.Decided, Result: cases.Approved})
 	if !exchange.Is(err, exchange.Conflict) || !strings.Contains(err.Error(), "child/birth-for-deduction") {
 		t.Errorf("approving the step: %v", err)
+	}
+}
+
+// narrowedAndRestored has the police lose the withdrawal of a sensitive line, and in another case the whole consent.
+func (c counter) narrowedAndRestored(t *testing.T) {
+	const file = "birth.yaml"
+	original := string(must(os.ReadFile("../../demo/matters/weijian/" + file))(t))
+	c.WriteMatter(t, demo.Weijian, file, strings.Replace(original, "form:\n", `
+  - {id: remarks, title: {zh: 备注, en: Remarks}, parties: [mother], type: marriage-certificate, origin: exchange,
+     step: registration, holder: minzheng, item: civil/marriage-record, views: {remarks: value}, basis: consent}
+form:
+`, 1))
+	c.PublishMatters(t, demo.Weijian)
+	older, _ := c.apply(t, "WJ-CASE-77", nil)
+	restore := c.backUp(t, demo.Gongan)
+	lost, _ := c.apply(t, "WJ-CASE-78", nil)
+	c.WriteMatter(t, demo.Weijian, file, original)
+	c.PublishMatters(t, demo.Weijian)
+	remarks := func(b birth) cases.Line {
+		return lineOf(t, must(c.Case(t.Context(), b.id))(t).Parties[0], cases.SensitiveLine, demo.Minzheng, demo.Gongan)
+	}
+	for _, b := range []birth{older, lost} {
+		must(b.withdraw(t, "mother", remarks(b)))(t)
+	}
+
+	restore()
+	wait.Until(t, "the lead has sent the lost case again", func() bool { return lost.at(t, demo.Gongan) != "" })
+	for _, b := range []birth{older, lost} {
+		b.approve(t, demo.Weijian, "certificate")
+		got := b.accept(t, demo.Gongan, "registration")
+		wantNeed(t, got, "mother", "marriage", cases.Fetched, "")
+		wantNeed(t, got, "mother", "remarks", cases.Declined, "withdrawn")
+		b.wantConsent(t, remarks(b), "active")
 	}
 }
 

@@ -45,6 +45,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("an heir", housing.heir)
 	t.Run("a wrong name holds every department", lead.jointName)
 	t.Run("another department is down, and restored", lead.otherRestored)
+	t.Run("a restore keeps the rest of a narrowed consent", lead.narrowedAndRestored)
 	t.Run("the lead is restored", lead.leadRestored)
 	draft := must(lead.PlanCase(t.Context(), birthPlan("WJ-CASE-9")))(t)
 	t.Run("a cancelled step and an ended consent", lead.cancelledStep)

@@ -36,5 +36,7 @@ func (m *Manager) reconcile(ctx context.Context, restore lifecycle.Restore) ([]s
 	errWithdrawals := restore.Replay(takenBackTopic, func(mark lifecycle.Mark) error {
 		return m.withdrawals.Put(takenBackKey(mark.ID.String()), withdrawal{Reason: signedReason})
 	})
-	return nil, errors.Join(errRefusals, errWithdrawals, m.recoverRegistrations(ctx, restore.Entries))
+	errRegistrations := m.recoverRegistrations(ctx, restore.Entries)
+	errNarrowings := m.regainNarrowings(ctx, restore.Entries)
+	return nil, errors.Join(errRefusals, errWithdrawals, errRegistrations, errNarrowings)
 }

@@ -110,6 +110,12 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 	return m.ledgerStatus(ctx, id)
 }
 
+// narrowerOpening derives the salt from this department's keys, so that a restored node can make the same opening.
+func (m *Manager) narrowerOpening(record []byte) (authority.Opening, error) {
+	salt, err := m.party.Keys.LocalTag("narrowing-salt", record)
+	return authority.Opening{Record: record, Salt: salt}, err
+}
+
 // supersede keeps the record that is to take the place of the present one, and returns the
 // change that says so. It is kept before, and for good: an entry that was given up may still
 // come, and without the record nobody could use the consent. first is called once there is room
@@ -132,8 +138,12 @@ func (m *Manager) supersede(ctx context.Context, id string, record []byte, first
 	}
 	at := slices.IndexFunc(own.Narrower, func(o authority.Opening) bool { return bytes.Equal(o.Record, record) })
 	if at < 0 {
+		opening, err := m.narrowerOpening(record)
+		if err != nil {
+			return c, err
+		}
 		at = len(own.Narrower)
-		own.Narrower = append(own.Narrower, authority.Opening{Record: record, Salt: party.Nonce()})
+		own.Narrower = append(own.Narrower, opening)
 		if err := m.authorities.Put([]byte(id), own); err != nil {
 			return c, err
 		}

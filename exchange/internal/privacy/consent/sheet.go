@@ -107,17 +107,60 @@ func (m *Manager) regainSheet(ctx context.Context, r authority.Record) error {
 	_, known, errStored := m.authorities.Get(key)
 	raw, errRecord := r.Encode()
 	salt, errSalt := m.sheetSalt(id)
-	opening := authority.Opening{Record: raw, Salt: salt}
-	if err := errors.Join(errStored, errRecord, errSalt); err != nil || known ||
-		opening.Commitment(m.party.Engine) != f.Commitment {
+	if err := errors.Join(errStored, errRecord, errSalt); err != nil || known {
+		return err
+	}
+	own := authorityRecord{Opening: authority.Opening{Record: raw, Salt: salt}}
+	if err := m.addMainLine(&own, f.Commitment); err != nil || own.find(m.party.Engine, f.Commitment) < 0 {
 		return err
 	}
 	if err := m.OpenCase(ctx, r.Case, r.Provider, r.Subject); err != nil {
 		return err
 	}
-	stored, err := m.authorities.Set(key, authorityRecord{Opening: opening})
+	stored, err := m.authorities.Set(key, own)
 	if err != nil {
 		return err
 	}
 	return m.keepGiven(id, r, stored)
+}
+
+// regainNarrowings stores again what is left of each consent whose sensitive line was withdrawn, from a ledger index
+// on.
+func (m *Manager) regainNarrowings(ctx context.Context, from uint64) error {
+	return m.party.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
+		f := e.Fact
+		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces == 0 {
+			return nil
+		}
+		defer m.party.DB.Lock("withdraw\x00" + f.Key)()
+		own, known, err := m.authorities.Get([]byte(f.Key))
+		if err != nil || !known || own.find(m.party.Engine, f.Commitment) >= 0 {
+			return err
+		}
+		if err := m.addMainLine(&own, f.Commitment); err != nil {
+			return err
+		}
+		return m.authorities.Put([]byte(f.Key), own)
+	})
+}
+
+// addMainLine adds the version of a consent that has only its sheet's main line, if that version has the commitment.
+func (m *Manager) addMainLine(own *authorityRecord, commitment gm.Digest) error {
+	r, err := authority.Decode(own.Record)
+	if err != nil || r.Sheet == nil {
+		return err
+	}
+	r.Views = r.Sheet.Blocks[1].Block.Terms.Views
+	if len(r.Views) == 0 {
+		return nil
+	}
+	raw, err := r.Encode()
+	if err != nil {
+		return err
+	}
+	opening, err := m.narrowerOpening(raw)
+	if err == nil && opening.Commitment(m.party.Engine) == commitment {
+		own.Narrower = append(own.Narrower, opening)
+	}
+	return err
 }
