@@ -10,13 +10,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
 var plantFlag = flag.Bool("simulation.plant", false, "run the simulation against each planted fault")
 
-// A plantedFault replaces a text in a source file. PLANTED stands for the condition that turns it on.
+// A plantedFault replaces a text in a source file. PLANTED stands for the condition that turns it on. If several
+// checks would each stop a fault, it has a row for each of them.
 type plantedFault struct {
 	name               string
 	invariant          invariant
@@ -38,9 +40,12 @@ func plantedFaults() []plantedFault {
 		{"the portal needs no witness", twoSign,
 			"internal/citizen/portal/portal.go", "p.requireWitnesses(q, rt); err != nil",
 			"p.requireWitnesses(q, rt); err != nil && !PLANTED"},
-		{"an erasure keeps the response", erased,
-			"broker/erase.go", "gone := []Change{b.tables.answers.Unset(request[:])}",
-			"gone := []Change{b.tables.answers.Unset(request[:])}; if PLANTED { gone = nil }"},
+		{"an erased response stays readable", erased,
+			"broker/erase.go", "b.isForgotten(holder, id); done ||", "b.isForgotten(holder, id); PLANTED || done ||"},
+		{"an erased response stays readable", erased,
+			"broker/ask_resume.go", "} else if gone {", "} else if gone && !PLANTED {"},
+		{"an erased response stays readable", erased,
+			"internal/core/party/bodies.go", "err == nil && !gone", "err == nil && (!gone || PLANTED)"},
 		{"doctor omits holds", local,
 			"node/internal/maintain/doctor.go", "d.restoreHolds(ctx)", "if !PLANTED { d.restoreHolds(ctx) }"},
 		{"the lead does not check a withdrawal", revoked,
@@ -82,7 +87,7 @@ func TestPlantedFaults(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for _, f := range plantedFaults() {
+	for _, f := range slices.CompactFunc(plantedFaults(), func(a, b plantedFault) bool { return a.name == b.name }) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			run := exec.Command(program, "-test.run=TestSimulation", "-simulation.until="+string(f.invariant))
