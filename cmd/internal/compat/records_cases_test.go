@@ -83,16 +83,7 @@ func (r *records) writeJointCase() {
 	report(centre, c.ID, "eligibility", "decided --result approved")
 	report(centre, c.ID, "pension", "accepted")
 	report(centre, c.ID, "pension", "decided --result approved")
-	var referral string
-	wait.Until(r.t, "zhujian has the referral", func() bool {
-		list, _, _ := r.client("zhujian").OpenCases(r.t.Context(), exchange.Page{})
-		for _, summary := range list {
-			if summary.Lead == centre {
-				referral = summary.ID
-			}
-		}
-		return referral != ""
-	})
+	referral := r.awaitOpenCase("zhujian", func(s cases.Summary) bool { return s.Lead == centre })
 	r.awaitStep("zhujian", referral, "fund", "referred")
 	r.recordAPI("zhujian", "/cases/"+referral, "", `"referred"`)
 	r.ignore(".toSign[0].root", ".toSign[0].requests[0].statement") // the unsent request gains the name
@@ -102,6 +93,19 @@ func (r *records) writeJointCase() {
 		report("zhujian", referral, "fund", "accepted")
 		r.awaitStep(centre, c.ID, "fund", "accepted")
 	})
+}
+
+// awaitOpenCase returns the id of a department's open case that matches, once it has one.
+func (r *records) awaitOpenCase(dept string, matches func(cases.Summary) bool) (id string) {
+	r.t.Helper()
+	wait.Until(r.t, dept+" has the case", func() bool {
+		list, _, _ := r.client(dept).OpenCases(r.t.Context(), exchange.Page{})
+		if i := slices.IndexFunc(list, matches); i >= 0 {
+			id = list[i].ID
+		}
+		return id != ""
+	})
+	return id
 }
 
 func (r *records) awaitStep(dept, id, step string, state cases.StepState) {
