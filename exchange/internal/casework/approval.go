@@ -56,6 +56,10 @@ func (r *record) approvedOn(n *need) bool {
 // checkMaterials asks each department that has approved a step whether its materials still support that. One that
 // cannot be reached leaves the question open, and the approval has to wait.
 func (j *Joint) checkMaterials(ctx context.Context, r *record) error {
+	if n := find(r.Needs, r.lostWithReferral); n != nil {
+		return conflict("close the case without approving it", "the referral to %s was withdrawn, and with it the "+
+			"required material %s/%s", r.obtainer(n.ID), n.Party, n.ID)
+	}
 	errs := make([]error, len(r.Peers))
 	var wg sync.WaitGroup
 	for i, p := range r.Peers {
@@ -65,6 +69,13 @@ func (j *Joint) checkMaterials(ctx context.Context, r *record) error {
 	}
 	wg.Wait()
 	return cmp.Or(errs...)
+}
+
+// lostWithReferral reports whether a required step has lost the legal basis of a required material, because somebody
+// has withdrawn the referral. Its department cannot tell that from a closing, after which its materials still count.
+func (r *record) lostWithReferral(n *need) bool {
+	spec := r.spec(n.ID)
+	return n.Basis != "" && !spec.Optional && r.withdrewReferral(r.obtainer(n.ID)) && !r.stepSpec(spec.Step).Optional
 }
 
 func (j *Joint) checkMaterialsAt(ctx context.Context, p peer) error {
@@ -117,15 +128,18 @@ func (j *Joint) recheckClosed(ctx context.Context, r *record) error {
 		if !n.inUse() || !r.approvedOn(n) {
 			continue
 		}
-		recalled := false
-		a, err := j.cfg.Relied(ctx, n.Exchange)
-		if err == nil {
-			recalled, err = j.cfg.Recalled(ctx, a)
+		var response *exchange.Answer
+		a, refusal := j.cfg.Relied(ctx, n.Exchange)
+		if refusal == nil {
+			response = &a
+		} else if !final(refusal) {
+			return refusal
 		}
+		wrong, err := j.service.isCorrected(ctx, n, response)
 		if err != nil && !final(err) {
 			return err
 		}
-		if recalled || r.withdrawnAfterApproval(n, err, j.party.Clock()) {
+		if wrong || r.withdrawnAfterApproval(n, refusal, j.party.Clock()) {
 			n.set(cases.Invalid, unavailable)
 		}
 	}

@@ -42,9 +42,7 @@ func (r *record) withdrawals(dept exchange.Dept) (list []withdrawal) {
 	if !r.leads() || r.peer(dept) == nil {
 		return nil
 	}
-	everything := r.State == cases.Closed || r.hasWithdrawn(func(l line) bool {
-		return l.Kind == cases.ReferralLine && l.Recipient == dept
-	})
+	everything := r.State == cases.Closed || r.withdrewReferral(dept)
 	for i := range r.Bases {
 		b := &r.Bases[i]
 		withdrawn := func(kind cases.LineKind) bool {
@@ -64,6 +62,10 @@ func (r *record) withdrawals(dept exchange.Dept) (list []withdrawal) {
 		}
 	}
 	return list
+}
+
+func (r *record) withdrewReferral(dept exchange.Dept) bool {
+	return r.hasWithdrawn(func(l line) bool { return l.Kind == cases.ReferralLine && l.Recipient == dept })
 }
 
 // hasWithdrawn reports whether somebody has withdrawn a matching line, on any of their sheets.

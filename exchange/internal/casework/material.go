@@ -11,7 +11,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/exchange/internal/privacy/disposal"
+	"xinqiao/ledger"
 	"xinqiao/policy/matter"
 )
 
@@ -124,7 +126,7 @@ func (s *Service) reread(ctx context.Context, r *record, got *answers) error {
 		}
 		return nil
 	})
-	err = errors.Join(err, s.dropRecalled(ctx, r, got))
+	err = errors.Join(err, s.dropCorrected(ctx, r, got))
 	maps.DeleteFunc(got.byNeed, func(ref cases.Ref, _ *exchange.Answer) bool { return r.heldBack(r.need(ref)) })
 	return err
 }
@@ -138,18 +140,35 @@ func (r *record) withdrawnAfterApproval(n *need, refusal error, now time.Time) b
 // whyAwaited returns an error if the last call of reread has left out a response.
 func (r *record) whyAwaited() error { return errors.Join(slices.Collect(maps.Values(r.awaited))...) }
 
-// dropRecalled does not rely on the recall's event, which may come before a case has its response or after its next
-// decision.
-func (s *Service) dropRecalled(ctx context.Context, r *record, got *answers) error {
+// dropCorrected does not rely on the event of a correction or recall, which may come before a case has its response or
+// after its next decision.
+func (s *Service) dropCorrected(ctx context.Context, r *record, got *answers) error {
 	for i := range r.Needs {
-		if n := &r.Needs[i]; r.State == cases.Open && n.inUse() && got.of(n) != nil {
-			if recalled, err := s.cfg.Recalled(ctx, *got.of(n)); err != nil {
+		if n := &r.Needs[i]; r.State == cases.Open && n.inUse() {
+			if wrong, err := s.isCorrected(ctx, n, got.of(n)); err != nil {
 				return err
-			} else if recalled {
+			} else if wrong {
 				n.set(cases.Invalid, corrected)
 				delete(got.byNeed, n.ref())
 			}
 		}
 	}
 	return nil
+}
+
+// isCorrected reports whether the ledger shows that a need's response was corrected or recalled. a is that response, or
+// nil if it can no longer be read.
+func (s *Service) isCorrected(ctx context.Context, n *need, a *exchange.Answer) (bool, error) {
+	holder := n.Holder
+	if a != nil {
+		if recalled, err := s.cfg.Recalled(ctx, *a); recalled || err != nil {
+			return recalled, err
+		}
+		holder = a.Receipt.Author
+	}
+	id, err := ledger.ParseID(n.Exchange)
+	if err != nil {
+		return false, err
+	}
+	return correction.Corrected(s.party, holder, id)
 }

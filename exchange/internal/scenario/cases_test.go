@@ -486,6 +486,8 @@ func (c counter) correction(t *testing.T) {
 	if name.Origin != "declared" || !name.Correctable || name.Source.Value != demo.WifeName {
 		t.Fatalf("the edited name is %+v", name)
 	}
+	other := must(c.SubmitCase(t.Context(),
+		demo.SignOnPaper(c.alone(t, "ZJ-CASE-55", onPaper("marriage", "contributions", "income")))))(t)
 	filed := must(c.FileCorrection(t.Context(),
 		exchange.CorrectionForm{Exchange: name.Source.Exchange, Field: name.Source.Field,
 			Value: name.Value, Evidence: []string{strings.Repeat("b6", 32)}, Wish: "请更正"}))(t)
@@ -494,8 +496,11 @@ func (c counter) correction(t *testing.T) {
 			exchange.CorrectionRuling{State: exchange.CorrectionDone})
 		return err
 	})
-	stopped := c.await(t, got.ID, "the correction reaches the case", func(got cases.Case) bool { return !got.Ready })
-	wantNeed(t, stopped, "applicant", "household", cases.Invalid, "corrected")
+	for _, id := range []string{other.ID, got.ID} { // without waiting for the holder's notification
+		_, err := c.Once().DecideCase(t.Context(), id, cases.Closing{Operator: handler, Result: cases.Approved})
+		wantError(t, err, exchange.CodeCaseState, "")
+		wantNeed(t, must(c.Case(t.Context(), id))(t), "applicant", "household", cases.Invalid, "corrected")
+	}
 	retry := cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "household"}}}
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	if again := must(c.UpdateCase(t.Context(), got.ID, retry))(t); !again.Ready || len(accessesIn(t, c.Cluster,

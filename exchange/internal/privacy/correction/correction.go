@@ -297,6 +297,9 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 	if err := s.enter(ctx, id); err != nil {
 		return none, err
 	}
+	if err := s.publishRuling(ctx, id); err != nil {
+		return none, err
+	}
 	s.party.Log.Info("correction answered", "system", system, "correction", name, "state", string(r.State))
 	return s.Get(ctx, name)
 }

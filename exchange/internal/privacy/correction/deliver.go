@@ -194,8 +194,9 @@ func (s *Service) tellOthers(ctx context.Context, id ledger.ID, c correction, aw
 		if err := s.note(id, func(c *correction) { c.Others[i].Heard = true }); err != nil {
 			return err
 		}
+		c.Others[i].Heard = true
 	}
-	return nil
+	return s.publish(ctx, c.Others) // for those that the ruling had not found yet
 }
 
 // restedOn lists the answers that this department gave about the same subject and field

@@ -173,8 +173,12 @@ func (s *simulation) decideJoint(st step) {
 func (s *simulation) approveFlawedJoint(st step) {
 	s.repairVoters()
 	m := s.anyJointMatter()
-	flaw := oneOf(s.rand, "unticked", "unticked", "corrected", "corrected", "withdrawn", "unruled")
+	flaw := oneOf(s.rand, "unticked", "unticked", "corrected", "corrected", "withdrawn", "unreferred", "unruled")
 	flawed := oneOf(s.rand, requester, m.other.dept, m.other.dept)
+	if s.turn(st)%2 == 0 { // the lead learns of these only by asking
+		flaw = oneOf(s.rand, "corrected", "unruled")
+		flawed = m.other.dept
+	}
 	declined := ""
 	if flaw == "unticked" {
 		declined = flawed
@@ -192,6 +196,11 @@ func (s *simulation) approveFlawedJoint(st step) {
 		must(s.system(requester).WithdrawLine(s.ctx, c.lead.id,
 			cases.Withdrawal{Party: "applicant", Line: p.line, Officer: "witness"}))
 		p.withdrawn = true
+	case "unreferred":
+		line := lineFor(must(s.system(requester).Case(s.ctx, c.lead.id)), cases.ReferralLine, c.other.dept)
+		must(s.system(requester).WithdrawLine(s.ctx, c.lead.id,
+			cases.Withdrawal{Party: "applicant", Line: line.Number, Officer: "witness"}))
+		c.other.withdrawn = true
 	case "unruled":
 		defer s.setUnruled(p.item.holder, item{})
 		s.setUnruled(p.item.holder, p.item)

@@ -35,19 +35,17 @@ func (s *simulation) correctMaterial(c *jointCase, p *part) {
 		_, err := call(s.town, holder, admin.Correct, done)
 		return err
 	}))
+	s.requireInvalid(c, p, "its correction")
 	s.observeNone("the list of corrections", fmt.Sprint(filter(
 		must(call(s.town, holder, admin.ListCorrections, admin.None{})),
 		func(listed exchange.Correction) bool { return listed.FiledBy == "" }))) // people propose values of the model
-	s.awaitInvalid(c, p, "its correction")
 }
 
-func (s *simulation) awaitInvalid(c *jointCase, p *part, cause string) {
-	s.expectSoon(truthful, "a material stays in use after "+cause, func() error {
-		if n := must(s.system(p.dept).Case(s.ctx, p.id)).Needs[0]; n.Status != cases.Invalid {
-			return fmt.Errorf("%s is %s in %s", n.Need, n.Status, c.number)
-		}
-		return nil
-	})
+// requireInvalid allows no delay: the holder has acknowledged the cause.
+func (s *simulation) requireInvalid(c *jointCase, p *part, cause string) {
+	if n := must(s.system(p.dept).Case(s.ctx, p.id)).Needs[0]; n.Status != cases.Invalid {
+		s.violate(truthful, "a material stays in use after "+cause, n)
+	}
 	p.invalid[p.response] = cause
 }
 
@@ -68,7 +66,7 @@ func (s *simulation) recallResponses(st step) {
 	s.sync()
 	id := must(call(s.town, holder, admin.PublishRecall, must(signed.Encode()))).ID
 	s.sync()
-	s.spoil(st, c, p, func() { s.awaitInvalid(c, p, "its recall") })
+	s.spoil(st, c, p, func() { s.requireInvalid(c, p, "its recall") })
 	s.checkRecall(id, p.use, recalled)
 }
 

@@ -1,0 +1,108 @@
+package correction
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/party"
+	"xinqiao/ledger"
+)
+
+// A notification takes a moment to arrive, or longer if a node is down. So the holder also records a statement for each
+// corrected response, which a recipient looks up before it relies on that response. The statement's id derives from the
+// exchange's, which only the two parties know.
+const (
+	typeCorrected   = "corrected"
+	domainCorrected = "xinqiao/corrected/v1"
+
+	// indexWithin is how long a ruling waits for the search index to reach its entry.
+	indexWithin = 5 * time.Second
+)
+
+func correctedDigest(e gm.Engine, exchangeID ledger.ID) gm.Digest {
+	return e.Sum(gm.Preimage(domainCorrected, exchangeID[:]))
+}
+
+// Corrected reports whether this node's ledger shows that a holder has corrected its response in an exchange.
+func Corrected(p *party.Party, holder exchange.Dept, exchangeID ledger.ID) (bool, error) {
+	digest := correctedDigest(p.Engine, exchangeID)
+	_, found, err := p.Ledger.Lookup(holder, ledger.ID(digest[:]))
+	return found, party.LedgerError("correction.Corrected", err)
+}
+
+// publishRuling puts the responses that a ruling has corrected on the ledger, before the ruling is acknowledged.
+func (s *Service) publishRuling(ctx context.Context, id ledger.ID) error {
+	c, _, err := s.corrections.Get(id[:])
+	if err != nil || !c.spreads(s.party.Self) || c.settled(s.party.Self) {
+		return err
+	}
+	responses, err := s.awaitRestedOn(ctx, c)
+	if err != nil {
+		return err
+	}
+	if !c.Own { // no case uses a person's own fetch
+		responses = append(responses, rested{Entry: c.Filed.Entry})
+	}
+	return s.publish(ctx, responses)
+}
+
+// awaitRestedOn is restedOn once the search index has reached the ruling.
+func (s *Service) awaitRestedOn(ctx context.Context, c correction) ([]rested, error) {
+	ctx, cancel := context.WithTimeout(ctx, indexWithin)
+	defer cancel()
+	for {
+		others, err := s.restedOn(ctx, c)
+		if !party.IsTransient(err) {
+			return others, err
+		}
+		select {
+		case <-time.After(10 * time.Millisecond):
+		case <-ctx.Done():
+			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeIndexing, Op: "correction.Rule",
+				Msg:  "the ruling is recorded, but the node has not yet found who received the wrong value",
+				Hint: "the node notifies them by itself; repeat the request to see when it is done", Err: err}
+		}
+	}
+}
+
+// publish records a statement for each response whose recipient has not been notified. It is idempotent.
+func (s *Service) publish(ctx context.Context, responses []rested) error {
+	for _, o := range responses {
+		if o.Heard || !s.party.Ledger.Enabled(ledger.FeatureCases) {
+			continue
+		}
+		if err := s.publishResponse(ctx, o.Entry); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Service) publishResponse(ctx context.Context, access ledger.ID) error {
+	_, e, err := s.party.Access(s.party.Self, access)
+	if err != nil {
+		return err
+	}
+	body, gap, err := s.party.BodyOf(e)
+	if err != nil || gap != "" {
+		return err
+	}
+	q, err := party.ReadUnverified(body.Request)
+	if err != nil {
+		return err
+	}
+	if done, err := Corrected(s.party, s.party.Self, q.ID); done || err != nil {
+		return err
+	}
+	digest := correctedDigest(s.party.Engine, q.ID)
+	_, err = s.party.Ledger.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement,
+		ID: ledger.ID(digest[:]), Author: s.party.Self, Origin: s.party.Clock().UnixMilli(),
+		Statement: &ledger.Statement{Type: typeCorrected, Commitment: digest}})
+	if errors.Is(err, ledger.ErrConflict) { // another attempt was faster
+		return nil
+	}
+	return party.LedgerError("correction.Rule", err)
+}
