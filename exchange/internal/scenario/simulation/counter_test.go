@@ -136,6 +136,9 @@ func (s *simulation) inquiry(st step) {
 	present := []*browser{s.officer(centre, "witness")}
 	if st.slip == "no witness" {
 		present = nil
+	} else { // so that there is something to withdraw
+		s.register(st, "consent", longLife)
+		s.sync()
 	}
 	form := url.Values{"number": {st.person.id}, "witness": {"witness"}}
 	signed, done := clerk.collect(clerk.post("/console/inquiry", form), present...)
@@ -146,15 +149,14 @@ func (s *simulation) inquiry(st step) {
 		return
 	}
 	portal := s.citizen(map[string]string{"code": signed.first(`/login/counter\?code=([^"&]+)`)})
-	if consents := s.activeConsents(portal); len(consents) > 0 {
-		for _, signer := range []*browser{clerk, present[0]} {
-			if s.withdraw(portal, consents[0]) == nil {
-				s.violate(twoSign, "a clerk alone has withdrawn a person's consent", consents[0])
-			}
-			signer.sign()
+	consent := oneOf(s.rand, s.activeConsents(portal)...)
+	for _, signer := range []*browser{clerk, present[0]} {
+		if s.withdraw(portal, consent) == nil {
+			s.violate(twoSign, "a clerk alone has withdrawn a person's consent", consent)
 		}
-		check(s.withdraw(portal, consents[0]))
+		signer.sign()
 	}
+	check(s.withdraw(portal, consent))
 	if s.rand.IntN(2) == 0 {
 		clerk.post("/console/logout", nil).ok()
 	} else {

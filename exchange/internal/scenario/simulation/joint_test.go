@@ -175,7 +175,8 @@ func (s *simulation) approveFlawedJoint(st step) {
 	m := s.anyJointMatter()
 	flaw := oneOf(s.rand, "unticked", "unticked", "corrected", "corrected", "withdrawn", "unreferred", "unruled")
 	flawed := oneOf(s.rand, requester, m.other.dept, m.other.dept)
-	if s.turn(st)%2 == 0 { // the lead learns of these only by asking
+	if s.turn(st)%2 == 0 { // the lead's own material stays valid, so it learns of these only by asking
+		m = oneOf(s.rand, filter(jointMatters(), func(m jointMatter) bool { return m.other.item != leadUse().item })...)
 		flaw = oneOf(s.rand, "corrected", "unruled")
 		flawed = m.other.dept
 	}
