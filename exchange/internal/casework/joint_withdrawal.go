@@ -108,8 +108,11 @@ func (j *Joint) confirmAll(ctx context.Context, by cases.Caller, c cases.Case) (
 	return j.service.Case(ctx, by, c.ID)
 }
 
+// ErrPending is the cause of the error for a withdrawal or closing that is stored, and not yet in effect everywhere.
+var ErrPending = errors.New("the withdrawal is pending")
+
 func errPending(what string, dept exchange.Dept) error {
-	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown,
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Err: ErrPending,
 		Msg:  "the " + what + " is not in effect at " + string(dept) + " yet",
 		Hint: "the node retries by itself; repeat the request to see when it is done"}
 }

@@ -3,6 +3,7 @@ package counter
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strconv"
 	"strings"
 
@@ -84,6 +85,9 @@ func (r counter) changeCase() error {
 		w := cases.Withdrawal{Party: party, Officer: r.staff().Operator}
 		w.Line, _ = strconv.Atoi(part) // 0 is refused
 		_, err = r.desk.Withdraw(r.Context(), r.desk.Caller, v.ID, w)
+		if errors.Is(err, casework.ErrPending) { // the page says so at its top
+			return r.Done(caseAddress(v.ID), nil)
+		}
 		return r.Done(after(v, "party", party), r.explain(err))
 	case action == "close", action == "discard" && v.State == cases.Draft:
 		return r.closeCase(v)
@@ -120,6 +124,13 @@ func (r counter) closeCase(v casework.View) error {
 	_, err := r.desk.Close(r.Context(), r.desk.Caller, v.ID, closing)
 	if exchange.Is(err, exchange.Conflict) && v.State == cases.Open && closing.Result == cases.Approved {
 		return webui.Refuse(exchange.Conflict, "result", "counter.cannot-approve")
+	}
+	if errors.Is(err, casework.ErrPending) { // the page says so at its top
+		r.Form.Reset()
+		return r.Done(caseAddress(v.ID), nil)
+	}
+	if err != nil && exchange.AsError(err).Code == exchange.CodePeerDown && closing.Result == cases.Approved {
+		return webui.Refuse(exchange.Unavailable, "result", "counter.cannot-confirm")
 	}
 	if err == nil {
 		r.Form.Reset()

@@ -302,6 +302,34 @@ needs:
 	w.closeCase()
 }
 
+// counterPending withdraws a line and closes a joint case, while the other department is down.
+func counterPending(w workbench) {
+	const code = "000723009000"
+	const need = `
+  - {title: {zh: 户籍, en: Household}, parties: [applicant], type: household-register, origin: exchange,
+     holder: gongan, item: population/household-record, views: {name: value}, basis: consent, `
+	w.WriteMatter(w.t, demo.Zhujian, code+".yaml", "matter: "+code+`
+lead: zhujian
+purpose: housing-eligibility
+title: {zh: 联合审核, en: Joint review}
+parties: [{role: applicant, title: {zh: 申请人, en: Applicant}}]
+steps:
+  - {id: first, title: {zh: 初审, en: First}, department: zhujian, working_days: 2}
+  - {id: second, title: {zh: 复审, en: Second}, department: weijian, working_days: 2, purpose: birth-registration}
+needs:`+need+"id: one, step: first}"+need+"id: two, step: second}\n")
+	w.PublishMatters(w.t, demo.Zhujian)
+	w.openCase(code, "ZJ-COUNTER-9", demo.ElderName, demo.Elder())
+	w.b.unfold("details")
+	w.b.confirm(`[value="withdraw applicant 3"]`)
+	w.b.wants("撤回或办结已保存")
+	w.b.lacks(`value="withdraw applicant 3"`, `id="restored"`)
+	w.b.unfold("details")
+	w.b.inspect("counter-pending")
+	w.b.fill("#result", "withdrawn")
+	w.b.confirm("#close")
+	w.b.wants("已办结", "撤回或办结已保存")
+}
+
 func counterInquiry(w workbench) {
 	b := w.b
 	w.asClerk(demo.Renshe, firstClerk)

@@ -40,6 +40,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter name", counterName)
 	w.job("counter heir", counterHeir)
 	w.job("counter steps", counterSteps)
+	w.job("counter pending", counterPending)
 	w.job("counter extension", counterExtension)
 	w.job("counter inquiry", counterInquiry)
 	w.job("batch", confirmBatch)
