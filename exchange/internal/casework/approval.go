@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/ledger"
 )
 
 const takePaper = "retry that need or take paper for it, with POST /api/v1/cases/{id}/updates"
@@ -56,33 +55,26 @@ func (r *record) approvedOn(n *need) bool {
 // checkMaterials asks each department that has approved a step whether its materials still support that. One that
 // cannot be reached leaves the question open, and the approval has to wait.
 func (j *Joint) checkMaterials(ctx context.Context, r *record) error {
-	if n := find(r.Needs, r.lostWithReferral); n != nil {
-		return conflict("close the case without approving it", "the referral to %s was withdrawn, and with it the "+
-			"required material %s/%s", r.obtainer(n.ID), n.Party, n.ID)
-	}
 	errs := make([]error, len(r.Peers))
 	var wg sync.WaitGroup
 	for i, p := range r.Peers {
-		if slices.ContainsFunc(r.stepsOf(p.Dept), func(st *step) bool { return st.Result == cases.Approved }) {
-			wg.Go(func() { errs[i] = j.checkMaterialsAt(ctx, p) })
+		c := call{Kind: callMaterials, Referral: p.Referral, Withdrawn: r.withdrewReferral(p.Dept)}
+		counts := func(st *step) bool {
+			return st.Result == cases.Approved && !(c.Withdrawn && r.stepSpec(st.ID).Optional)
+		}
+		if slices.ContainsFunc(r.stepsOf(p.Dept), counts) {
+			wg.Go(func() { errs[i] = j.checkMaterialsAt(ctx, p, c) })
 		}
 	}
 	wg.Wait()
 	return cmp.Or(errs...)
 }
 
-// lostWithReferral reports whether a required step has lost the legal basis of a required material, because somebody
-// has withdrawn the referral. Its department cannot tell that from a closing, after which its materials still count.
-func (r *record) lostWithReferral(n *need) bool {
-	spec := r.spec(n.ID)
-	return n.Basis != "" && !spec.Optional && r.withdrewReferral(r.obtainer(n.ID)) && !r.stepSpec(spec.Step).Optional
-}
-
-func (j *Joint) checkMaterialsAt(ctx context.Context, p peer) error {
+func (j *Joint) checkMaterialsAt(ctx context.Context, p peer, c call) error {
 	if left, err := j.hasLeft(ctx, p.Dept); err != nil || left {
 		return err
 	}
-	err := j.call(ctx, p.Dept, call{Kind: callMaterials, Referral: p.Referral})
+	err := j.call(ctx, p.Dept, c)
 	switch {
 	case err == nil:
 		return nil
@@ -99,8 +91,8 @@ func (j *Joint) checkMaterialsAt(ctx context.Context, p peer) error {
 }
 
 // checkOwnMaterials is the other side of checkMaterials. It takes no lock, because the lead holds that of its case.
-func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, id ledger.ID) error {
-	r, known, err := j.service.cases.Get(id[:])
+func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, c call) error {
+	r, known, err := j.service.cases.Get(c.Referral[:])
 	if err != nil {
 		return err
 	}
@@ -113,12 +105,29 @@ func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, id le
 	if r.hasUnsent(lead) {
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "a report is still on its way"}
 	}
+	if c.Withdrawn {
+		r.loseReferral()
+	}
 	if r.State == cases.Closed {
 		if err := j.recheckClosed(ctx, &r); err != nil {
 			return err
 		}
 	}
 	return j.service.checkApproval(ctx, &r, "")
+}
+
+// loseReferral leaves the materials that count after the withdrawal of the referral: paper, in required steps. Without
+// the lead's word, a department cannot tell that withdrawal from a closing, after which all of them still count.
+func (r *record) loseReferral() {
+	r.Needs = slices.DeleteFunc(r.Needs, func(n need) bool {
+		st := r.stepSpec(r.spec(n.ID).Step)
+		return st != nil && st.Optional
+	})
+	for i := range r.Needs {
+		if n := &r.Needs[i]; n.inUse() {
+			n.set(cases.Declined, consentWithdrawn)
+		}
+	}
 }
 
 // recheckClosed does for a closed part what reread does for an open one, whose responses can still be read.

@@ -16,6 +16,7 @@ type call struct {
 	Kind      string    `cbor:"1,keyasint"`
 	Referral  ledger.ID `cbor:"2,keyasint"`
 	Authority string    `cbor:"3,keyasint,omitempty"`
+	Withdrawn bool      `cbor:"4,keyasint,omitempty"` // somebody has withdrawn the referral
 }
 
 // The kinds of call.
@@ -51,7 +52,7 @@ func (j *Joint) Answer(ctx context.Context, from exchange.Dept, body []byte) err
 	case callWithdraw:
 		return j.withdrawForLead(ctx, from, c)
 	case callMaterials:
-		return j.checkOwnMaterials(ctx, from, c.Referral)
+		return j.checkOwnMaterials(ctx, from, c)
 	case callOpen:
 		return j.checkOpen(from, c.Referral)
 	case callRestored:

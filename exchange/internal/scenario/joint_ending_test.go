@@ -34,6 +34,37 @@ func (c counter) withdrawnOnTheWay(t *testing.T) {
 	}
 }
 
+// withdrawnAfterStep has the applicant withdraw a material's line and a referral after every step was approved.
+func (c counter) withdrawnAfterStep(t *testing.T) {
+	for i, tc := range []struct {
+		dept              exchange.Dept
+		line, paper, want bool
+	}{
+		{dept: demo.Renshe},
+		{dept: demo.Renshe, line: true, paper: true, want: true},
+		{dept: demo.Shuiwu, line: true, want: true}, // its step is optional
+	} {
+		b, got := c.apply(t, exchange.Case(fmt.Sprint("WJ-CASE-8", i)), nil)
+		b.register(t)
+		for dept, step := range map[exchange.Dept]string{demo.Renshe: "insurance", demo.Shuiwu: "deduction"} {
+			b.accept(t, dept, step)
+			b.approve(t, dept, step)
+		}
+		if tc.line {
+			must(b.withdraw(t, "child", lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, tc.dept)))(t)
+		}
+		if tc.paper {
+			paper := []cases.Material{{Ref: cases.Ref{Party: "child", Need: "birth-for-insurance"}}}
+			must(c.Clients[tc.dept].UpdateCase(t.Context(), b.at(t, tc.dept), cases.Update{Materials: paper}))(t)
+		}
+		must(b.withdraw(t, "mother", lineOf(t, got.Parties[0], cases.ReferralLine, demo.Weijian, tc.dept)))(t)
+		_, err := c.DecideCase(t.Context(), b.id, cases.Closing{Operator: handler, Result: cases.Approved})
+		if tc.want && err != nil || !tc.want && !exchange.Is(err, exchange.Conflict) {
+			t.Errorf("%+v: approving the case: %v", tc, err)
+		}
+	}
+}
+
 // fatherFirst checks that the order of the parties does not decide whom the other departments learn of.
 func (c counter) fatherFirst(t *testing.T) {
 	plan := birthPlan("WJ-CASE-6")

@@ -38,6 +38,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("AT-3 an optional recipient is refused", lead.refusedRecipient)
 	t.Run("withdrawal and rejection", lead.withdrawalAndRejection)
 	t.Run("a referral is withdrawn before it arrives", lead.withdrawnOnTheWay)
+	t.Run("a referral is withdrawn after its step", lead.withdrawnAfterStep)
 	t.Run("the father is listed first", lead.fatherFirst)
 	t.Run("a guardian is blocked before a referral arrives", lead.blockedOnTheWay)
 	housing := counter{c, c.Clients[demo.Zhujian].In("en")}
