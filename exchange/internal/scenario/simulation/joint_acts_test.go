@@ -45,7 +45,8 @@ func (s *simulation) repairVoters() {
 
 // submitJoint submits a case in which the line for one department's material may stay empty.
 func (s *simulation) submitJoint(st step, m jointMatter, clerk, declined string) *jointCase {
-	c := &jointCase{matter: m.code, number: st.caseNumber(), person: st.person,
+	number := st.caseNumber() + "-J" // a recovery in the same step registers legal bases, which outlast this case
+	c := &jointCase{matter: m.code, number: number, person: st.person,
 		lead:  &part{use: leadUse(), clerk: clerk, invalid: map[string]string{}},
 		other: &part{use: m.other, clerk: "witness", invalid: map[string]string{}}}
 	lead := s.system(requester)
