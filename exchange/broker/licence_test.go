@@ -144,6 +144,9 @@ func TestLicence(t *testing.T) {
 		ask("revoked", exchange.LicenceRevoked)
 		w.issueLicence(licenceForm("A2", "married"))
 		ask("a new one", exchange.LicenceValid)
+		if l, err := w.sites[holder].broker.Licence(t.Context(), second.ID); !exchange.Is(err, exchange.Conflict) {
+			t.Errorf("the revoked licence is shown as %+v, %v", l, err)
+		}
 	})
 }
 

@@ -446,13 +446,27 @@ func (r *Registry) Change(ctx context.Context, system string, c exchange.Licence
 	return r.shownLicence(ctx, l)
 }
 
-// Get returns a licence of this department by its identifier.
+// Get returns the current version of a licence of this department. The register does not keep a licence that has ended
+// once its subject has a new one.
 func (r *Registry) Get(ctx context.Context, id string) (exchange.Licence, error) {
 	_, l, err := r.findLicence(id)
 	if err != nil {
 		return exchange.Licence{}, err
 	}
+	if !sameLicence(id, l.ID) {
+		return exchange.Licence{}, licenceError("/id",
+			"this licence is no longer valid, and its subject has been issued another one",
+			"use the identifier of the new licence")
+	}
 	return r.shownLicence(ctx, l)
+}
+
+// sameLicence reports whether two well-formed identifiers differ at most in their version.
+func sameLicence(a, b string) bool {
+	first, _ := exchange.ParseECertID(a)
+	second, _ := exchange.ParseECertID(b)
+	first.Version = second.Version
+	return first == second
 }
 
 func (r *Registry) shownLicence(ctx context.Context, l licence) (exchange.Licence, error) {
