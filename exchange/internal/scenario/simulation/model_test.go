@@ -329,6 +329,11 @@ func (m *model) loseSince(dept string, step int) {
 			b.doubtful = true
 		}
 	}
+	for _, w := range m.watches { // the holder may report again a change that was waiting in its backup
+		if w.basis.item.holder == dept && w.changes > 0 && !w.cancelled && !w.basis.withdrawn {
+			w.changes++
+		}
+	}
 	for _, c := range m.cases {
 		if dept == requester && c.stored > step {
 			c.lost = true
