@@ -85,6 +85,9 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if earlier, err := m.registeredBefore(ctx, tag); err != nil {
 			return exchange.AuthorityInfo{}, err
 		} else if earlier != "" {
+			if err := m.syncIfRegistered(ctx, op, earlier); err != nil {
+				return exchange.AuthorityInfo{}, err
+			}
 			return m.Status(ctx, earlier)
 		}
 		if opensNewWork(form) {
@@ -124,10 +127,23 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		}
 	}
 	m.party.Crash("register-before-append")
+	if err := m.syncIfRegistered(ctx, op, r.Key); err != nil {
+		return exchange.AuthorityInfo{}, err
+	}
 	if err := m.appendRegistered(ctx, op, c, r); err != nil {
 		return exchange.AuthorityInfo{}, err
 	}
 	return m.Status(ctx, r.Key)
+}
+
+// syncIfRegistered catches up before a repeated registration. That appends nothing, so it would not notice that the
+// holder has just withdrawn the legal basis.
+func (m *Manager) syncIfRegistered(ctx context.Context, op, id string) error {
+	f, err := m.party.Fact(ctx, ledger.FactAuthority, id)
+	if err != nil || f == nil || !f.Active {
+		return party.LedgerError(op, err)
+	}
+	return m.party.Sync(ctx)
 }
 
 // saveRegistered stores a new registration under its idempotency key, in one transaction with its record and its case.
