@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -45,7 +46,10 @@ func speaksOneLanguage(t *testing.T, c nodetest.Processes, subject string, denie
 	if out := piped(show, "XINQIAO_LANG=zh"); strings.Contains(out, "requester") {
 		t.Errorf("with XINQIAO_LANG=zh:\n%s", out)
 	}
-	if got, want := piped(show, "LANG=en_US.UTF-8"), piped(show); got != want || strings.Contains(want, "does not cite") {
+	treeSize := regexp.MustCompile(`\d+ hashes|size \d+`) // each read is recorded, so the tree grows between them
+	got := treeSize.ReplaceAllString(piped(show, "LANG=en_US.UTF-8"), "N")
+	want := treeSize.ReplaceAllString(piped(show), "N")
+	if got != want || strings.Contains(want, "does not cite") {
 		t.Errorf("the locale changes a pipe:\n%s\nwithout it:\n%s", got, want)
 	}
 	notice := fmt.Sprintf("%s consent notice --node %s --ca %s/web-ca.pem --token-file %s/token --subject-file %s "+
