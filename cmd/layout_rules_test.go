@@ -57,7 +57,7 @@ func house() houseRules {
 			"golang.org/x/term":     {"cmd/xinqiao/internal/cli"},
 			"golang.org/x/text": {"exchange", "exchange/console/...", "exchange/normalize", "exchange/source",
 				"exchange/source/internal/profile",
-				"exchange/source/internal/document", "exchange/source/internal/template",
+				"exchange/internal/core/document", "exchange/internal/core/template",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
 				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli"},

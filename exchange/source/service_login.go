@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/document"
 	"xinqiao/exchange/source/internal/session"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
-	"xinqiao/exchange/source/internal/document"
+	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/source/internal/session"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/document"
+	"xinqiao/exchange/internal/core/document"
 )
 
 // Paging says how a service divides a subject's rows into pages. It needs Total or Last.

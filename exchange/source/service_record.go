@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/document"
 )
 
 // responseRow is one record and the response that it is in.

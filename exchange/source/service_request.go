@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/template"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/template"
 )
 
 // requestTemplate is the parsed request of one item.

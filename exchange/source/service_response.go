@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/internal/supply/lookup"
-	"xinqiao/exchange/source/internal/document"
 )
 
 // maxAnswer bounds a response, compressed or not. It is more than a material's values can be together.

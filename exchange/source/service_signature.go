@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/source/internal/template"
+	"xinqiao/exchange/internal/core/template"
 )
 
 // Signature is a value that is computed for each request. Text and Key may have placeholders.

@@ -13,9 +13,9 @@ import (
 	"unicode"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/document"
 	"xinqiao/exchange/source/internal/profile"
 )
 
