@@ -45,6 +45,11 @@ type System struct {
 	Certificates []*x509.Certificate
 	// Unit is the part of the department whose system it is; "" is the department itself.
 	Unit exchange.Unit
+	// Endpoints are its prepared requests. They give it no right that its scopes do not.
+	Endpoints []exchange.Endpoint
+	// WithheldEndpoints are configured but not in force, such as those that the signed list of systems lacks. A call to
+	// one is refused in the endpoint's own format.
+	WithheldEndpoints []exchange.Endpoint
 }
 
 // Ends returns when the system cannot call any more: at its expiry, or with its last certificate.

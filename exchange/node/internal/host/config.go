@@ -162,6 +162,8 @@ type System struct {
 	Unit exchange.Unit `yaml:"unit,omitempty"`
 	// Webhook, if set, receives the events that the system may read.
 	Webhook *Webhook `yaml:"webhook,omitempty"`
+	// Endpoints are its prepared requests, each of which it makes with one call.
+	Endpoints []exchange.Endpoint `yaml:"endpoints,omitempty"`
 }
 
 // Webhook is where a system receives its events.

@@ -32,6 +32,7 @@ func readSystem(s System, forwarded bool) (api.System, error) {
 		return api.System{}, fmt.Errorf("expires: %w", err)
 	}
 	sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
+	sys.Endpoints = s.Endpoints
 	if sys.Rate == 0 {
 		sys.Rate = DefaultRate
 	}
