@@ -1,11 +1,15 @@
 package exchange
 
+import "time"
+
 // DutyForm is what a department system registers to read on a statutory duty (法定职责,
 // PIPL Arts. 13(1)(3) and 34): what the law gives the department to do in this case. The
 // person is not asked.
 type DutyForm struct {
 	Covered            // for at most a year from now
 	Statutes []Statute // at least one; the holder's rule has to name one of them
+	// Lasts, if set, replaces NotAfter and counts from the registration. A retry then has the same form at any time.
+	Lasts time.Duration `cbor:",omitempty"`
 }
 
 // Statute cites the duty that an access serves.

@@ -97,6 +97,8 @@ const (
 	FeatureSubjectBlocks Feature = "subject-blocks"
 	// FeatureMovedMatters has holders deny a department's new cases in a matter that has moved away from it.
 	FeatureMovedMatters Feature = "moved-matters"
+	// FeatureEndpoints adds endpoints to the recorded and the signed lists of calling systems.
+	FeatureEndpoints Feature = "endpoints"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -156,6 +158,7 @@ func gates() []gate {
 		{feature: FeatureBystanders},
 		{feature: FeatureSubjectBlocks},
 		{feature: FeatureMovedMatters},
+		{feature: FeatureEndpoints},
 	}
 }
 

@@ -114,5 +114,11 @@ func required(m Message) []string {
 			list = append(list, strings.ToLower(name))
 		}
 	}
+	// In a call to an endpoint, these take the place of fields of the body.
+	for _, name := range []string{"xinqiao-operator", "xinqiao-case", "xinqiao-authority", "xinqiao-supervisor"} {
+		if len(m.Header.Values(name)) > 0 {
+			list = append(list, name)
+		}
+	}
 	return list
 }

@@ -253,6 +253,9 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 	if err != nil {
 		return registered{}, err
 	}
+	if f.Lasts > 0 {
+		f.NotAfter = m.party.Clock().Add(f.Lasts)
+	}
 	record, err := authority.FromDuty(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
 		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.RegisterDuty", Msg: err.Error(),
