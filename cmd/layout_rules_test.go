@@ -58,6 +58,7 @@ func house() houseRules {
 			"golang.org/x/text": {"exchange", "exchange/console/...", "exchange/normalize", "exchange/source",
 				"exchange/source/internal/profile",
 				"exchange/internal/core/document", "exchange/internal/core/template",
+				"exchange/internal/core/endpoint",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
 				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli"},

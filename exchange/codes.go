@@ -27,6 +27,8 @@ const (
 	CodeRate          Code = "XQ-REQ-RATE"            // one system sends too fast
 	CodeCorrection    Code = "XQ-REQ-CORRECTION"      // the correction was filed or answered already, and otherwise
 	CodeLicence       Code = "XQ-REQ-LICENCE"         // an identifier that is none, or a step that the licence's state does not allow
+	CodeNoEndpoint    Code = "XQ-REQ-NO-ENDPOINT"     // the system has no such endpoint, or it is not in force
+	CodeEndpoint      Code = "XQ-NODE-ENDPOINT"       // a recorded response does not fit the endpoint's template
 	CodeCredentials   Code = "XQ-AUTH-CREDENTIALS"    // missing, unknown or expired
 	CodeScope         Code = "XQ-AUTH-SCOPE"          // the system may not do this
 	CodeSignature     Code = "XQ-MSG-SIGNATURE"       // forged, or not the certificate's key

@@ -110,6 +110,16 @@ func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer
 	case a.Outcome == exchange.Refused:
 		s.denial(w, r, a)
 		return nil
+	}
+	if err := checkReleasable(a); err != nil {
+		return err
+	}
+	return reply(w, http.StatusOK, toAnswer(a))
+}
+
+// checkReleasable refuses an answer that must not be sent as a success.
+func checkReleasable(a exchange.Answer) error {
+	switch {
 	case a.Outcome != exchange.Allowed && a.Outcome != exchange.NoRecord:
 		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
 			Msg: "the outcome of the exchange is not known yet"}
@@ -117,7 +127,7 @@ func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer
 		return &exchange.Error{Kind: exchange.Internal, Code: exchange.CodeInternal, Op: "api.ended",
 			Msg: "the node could not complete the request", Err: errors.New("the response has no receipt")}
 	}
-	return reply(w, http.StatusOK, toAnswer(a))
+	return nil
 }
 
 func (s *server) receipt(r call) (any, error) {

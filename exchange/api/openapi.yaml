@@ -40,6 +40,7 @@ security:
   - signature: []
   - certificate: []
 tags:
+  - {name: endpoints, description: '端点 / Prepared requests, each made with one call'}
   - {name: catalogue, description: '目录 / Data catalogue'}
   - {name: authorities, description: '授权依据 / Consents and other legal bases'}
   - {name: exchanges, description: '查询 / Data requests to other departments'}
@@ -79,6 +80,82 @@ x-examples:
   - {operation: entries, url: '/api/v1/ledger/entries?case=ZJ-2027-0101&outcome=allowed'}
   - {operation: proof, url: '/api/v1/ledger/entries/172/proof'}
 paths:
+  /api/v1/endpoints/{system}/{name}:
+    post:
+      tags: [endpoints]
+      operationId: callEndpoint
+      summary: 调用端点 / Call an endpoint
+      description: >-
+        Scope `exchange`, and `duty` if the endpoint registers a statutory duty. An endpoint is a request that the node's
+        operator has prepared for one system. A call adds the subject, the operator and the case, and makes an ordinary
+        exchange. The body is plain JSON, or the caller's own message if the endpoint has templates. Only status 200 is
+        a result: an outcome that is still open gives 503. `GET /api/v1/endpoints/openapi.json` has the exact types.
+      x-description-zh:
+        "需要权限 `exchange`；端点登记法定职责的，还需要 `duty`。端点是节点运维人员为某个系统预先配置的查询。调用时补\
+        上当事人、经办人和办件编号，节点即发起一次普通查询。请求体为普通 JSON；端点配有模板的，则为调用方原有的报文。\
+        只有状态 200 表示有结果，结果未定时返回 503。确切的类型见 `GET /api/v1/endpoints/openapi.json`。"
+      parameters:
+        - {name: system, in: path, required: true, description: 'The calling system.', schema: {type: string}}
+        - {name: name, in: path, required: true, description: 'One of its endpoints.', schema: {type: string}}
+        - name: Idempotency-Key
+          in: header
+          description: Optional. Without it, each retry is another access, which the ledger records.
+          schema: {type: string}
+        - {name: Xinqiao-Operator, in: header, description: 'If the body lacks it.', schema: {type: string}}
+        - {name: Xinqiao-Case, in: header, description: 'If the body lacks it.', schema: {type: string}}
+        - {name: Xinqiao-Authority, in: header, description: 'The id of a consent.', schema: {type: string}}
+        - {name: Xinqiao-Supervisor, in: header, description: 'Who has approved the access.', schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {}
+          text/xml:
+            schema: {type: string}
+      responses:
+        '200':
+          description: The holder has released the record, or has certified that there is none.
+          headers:
+            Xinqiao-Outcome: {required: true, schema: {type: string, enum: [allowed, no_record]}}
+            Xinqiao-Exchange-Id: {required: true, schema: {$ref: '#/components/schemas/ID'}}
+            Xinqiao-Authority: {required: true, description: 'The legal basis.', schema: {type: string}}
+            Xinqiao-Receipt: {required: true, description: 'The ledger entry''s index and id.', schema: {type: string}}
+          content:
+            '*/*': {}
+        default:
+          description: >-
+            A denial or an error. It is a problem document if the endpoint has no templates for its responses. Otherwise
+            it is the endpoint's error template, a SOAP fault or plain text.
+          headers:
+            Xinqiao-Outcome: {required: true, schema: {type: string, enum: [denied, undecided, error]}}
+            Xinqiao-Error-Code: {required: true, schema: {type: string}}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+            '*/*': {}
+  /api/v1/endpoints/openapi.json:
+    get:
+      tags: [endpoints]
+      operationId: endpointsContract
+      summary: 本系统端点的接口契约 / Get the OpenAPI document of the system's endpoints
+      description: >-
+        Scope `exchange`. The document (OpenAPI 3.0) has a type for each endpoint's record, with only the endpoint's
+        fields, in their modes. Generate a client from it.
+      x-description-zh:
+        "需要权限 `exchange`。该文档（OpenAPI 3.0）为每个端点的记录定义一个类型，只含该端点的字段，并与各字段的提供方\
+        式一致，可用于生成客户端。"
+      parameters:
+        - $ref: '#/components/parameters/IfNoneMatch'
+      responses:
+        '200':
+          description: The document.
+          headers:
+            ETag: {$ref: '#/components/headers/ETag'}
+          content:
+            application/json:
+              schema: {type: object, required: [openapi, paths]}
+        '304': {$ref: '#/components/responses/NotModified'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/catalogue:
     get:
       tags: [catalogue]
@@ -171,11 +248,13 @@ paths:
       summary: 目录项的数据结构 / Get the JSON Schema of an item
       description: >-
         Scope `catalogue`. The schema (JSON Schema 2020-12) is generated from the catalogue entry and shares its
-        version. A record is an object with a string for each field, or null for a missing value. The holder's node
-        validates issued licences and source system responses against the same schema.
+        version. It describes one whole record at the holder: an object with a string for each field, or null for a
+        missing value. The holder's node validates licences and source system responses against it. An endpoint returns
+        the requested part of a record in this form. `POST /api/v1/exchanges` does not: it returns a list of fields.
       x-description-zh:
-        "需要权限 `catalogue`。数据结构（JSON Schema 2020-12）由目录项生成，版本与目录项一致。一条记录是一个对象，每\
-        个字段为字符串，没有值时为 null。提供部门的节点也用它校验签发的证照和业务系统的响应。"
+        "需要权限 `catalogue`。数据结构（JSON Schema 2020-12）由目录项生成，版本与目录项一致。它描述提供部门的一条完\
+        整记录：一个对象，每个字段为字符串，没有值时为 null。提供部门的节点用它校验证照和业务系统的响应。端点按这种形\
+        式返回所查询的字段；`POST /api/v1/exchanges` 则不同，返回的是字段列表。"
       parameters:
         - {name: holder, in: path, required: true, schema: {type: string}}
         - {name: class, in: path, required: true, schema: {type: string}}
@@ -3040,8 +3119,12 @@ components:
         field: {$ref: '#/components/schemas/Name'}
         mode: {$ref: '#/components/schemas/Mode'}
         predicate: {type: string}
-        value: {type: string}
-        holds: {type: boolean}
+        value:
+          type: string
+          description: >-
+            In the modes value and mask. An empty string means that the record has no value for the field: the item's
+            schema and an endpoint's record have null there.
+        holds: {type: boolean, description: 'In the modes exists, compare and predicate.'}
       oneOf:
         - required: [value]
         - required: [holds]

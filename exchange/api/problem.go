@@ -50,6 +50,8 @@ func retryable(k exchange.Kind) bool {
 	return k == exchange.Unavailable || k == exchange.Undetermined
 }
 
+const problemType = "application/problem+json"
+
 // retryAfter is what a 503 and a 202 tell the caller to wait, in seconds.
 const retryAfter = 2
 
@@ -108,10 +110,11 @@ func (s *server) aboutPeer(p Problem, e *exchange.Error, l lang.Language) Proble
 }
 
 // exact reports codes whose exact words matter in any language: they name a scope, entries, or the fault of a
-// document or a case.
+// document, a case or an endpoint.
 func exact(c exchange.Code) bool {
 	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived ||
-		c == exchange.CodeDocument || c == exchange.CodeCaseState
+		c == exchange.CodeDocument || c == exchange.CodeCaseState || c == exchange.CodeNoEndpoint ||
+		c == exchange.CodeEndpoint
 }
 
 // namesSuccessor reports an error that says where an item or a matter has moved.
@@ -172,7 +175,6 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {
 		p.Status = http.StatusInternalServerError
 	}
 	h := w.Header()
-	h.Set("Content-Type", "application/problem+json")
 	h.Set("Content-Language", string(language(r)))
 	h.Set("Vary", "Accept-Language")
 	switch p.Status {
@@ -181,6 +183,10 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {
 	case http.StatusServiceUnavailable, http.StatusTooManyRequests:
 		h.Set("Retry-After", strconv.Itoa(retryAfter))
 	}
+	if isEndpointPath(r) && writeFailure(w, r, p) {
+		return
+	}
+	h.Set("Content-Type", problemType)
 	w.WriteHeader(p.Status)
 	w.Write(raw) // the status is out; a caller that has gone cannot be told
 }

@@ -60,6 +60,8 @@ func (rt route) readsReplica() bool {
 	switch resource {
 	case "catalogue", "schemas", "matters", "ledger", "flags", "corrections", "recalls", "disposals":
 		return rest != "checkpoint" // it states its own size
+	case "endpoints":
+		return rt.path == endpointContract
 	case "matches":
 		return rest == "{id}/reports/{report}"
 	case "authorities", "licences", "confirmations", "cases", "court-orders":
@@ -75,7 +77,7 @@ const pieces = "/api/v1/files/{id}/pieces/{number}"
 // routes lists everything the API answers. A test holds it against openapi.yaml.
 func routes() []route {
 	domains := slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(),
-		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes())
+		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes(), endpointRoutes())
 	return slices.Concat(domains, []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},
@@ -165,7 +167,9 @@ func New(cfg Config) (*Handler, error) {
 }
 
 // ServeHTTP answers as openapi.yaml says.
-func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.server.serve(h.mux, w, r) }
+func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h.server.serve(h.mux, w, withVisit(r, h.callers.Load()))
+}
 
 // info is what the canonical log line says about a request. Nothing in it comes
 // from a body or a query.
@@ -326,6 +330,7 @@ func (s *server) dispatch(
 		}
 	}
 	known := loadCallers() // after Unavailable, which can wait while a restored node removes revoked credentials
+	visitOf(r).find(r, known)
 	var sys System
 	if rt.scope != "" {
 		var refused *exchange.Error

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/endpoint"
 )
 
 // Scope is what a system may use the API for.
@@ -85,6 +86,9 @@ func (c Config) checkSystem(sys System) error {
 	case sys.Unit != "" && c.Unit == nil:
 		return errors.New("it belongs to a unit, but Unit is missing")
 	}
+	if _, err := endpointsOf(sys); err != nil {
+		return err
+	}
 	for _, scope := range sys.Scopes {
 		switch scope {
 		case ScopeExchange, ScopeConsent, ScopePortal, ScopeDuty, ScopeCatalogue, ScopeLedger, ScopeNotice:
@@ -139,6 +143,8 @@ type callers struct {
 	byName  map[string]System
 	issuers *x509.CertPool            // see Handler.Issuers
 	units   map[exchange.Unit]*server // what serves the systems of each, "" being the department
+
+	endpoints map[string]*endpoint.Endpoint // by path
 }
 
 // Admit makes systems the ones that may call, in the place of all before. Requests that begin after
@@ -150,8 +156,13 @@ func (h *Handler) Admit(systems []System) error {
 	}
 	s, before := h.server, h.callers.Load()
 	next := &callers{systems: slices.Clone(systems), byName: map[string]System{}, issuers: issuersOf(systems), units: map[exchange.Unit]*server{"": s}}
+	next.endpoints = map[string]*endpoint.Endpoint{}
 	for _, sys := range systems {
 		next.byName[sys.Name] = sys
+		endpoints, _ := endpointsOf(sys) // checked above
+		for _, e := range endpoints {
+			next.endpoints[endpoint.Path(sys.Name, e.Name)] = e
+		}
 		if kept := before.units[sys.Unit]; kept != nil { // with the places that its requests hold
 			next.units[sys.Unit] = kept
 		} else if next.units[sys.Unit] == nil {

@@ -171,7 +171,7 @@ func (w *web) values(embeds map[string]template.Template, in inputs, used func(s
 		} else if name, ok := strings.CutPrefix(p.Name, "signature."); ok && w.signatures[name].Text != "" {
 			return w.signatures[name].compute(w.values(embeds, in, used))
 		} else if t, ok := months[p.Name]; ok {
-			return formatTime(t, cmp.Or(p.Format, "yyyy-MM"))
+			return template.FormatTime(t, cmp.Or(p.Format, "yyyy-MM"))
 		}
 		name, isEmbed := strings.CutPrefix(p.Name, "embed.")
 		embed, ok := embeds[name]
@@ -194,7 +194,7 @@ func (w *web) sharedValues(in inputs) template.Values {
 		name, isSecret := strings.CutPrefix(p.Name, "secret.")
 		switch secret, ok := w.secrets[name]; {
 		case p.Name == "request.time":
-			return formatTime(in.now.In(exchange.Zone()), cmp.Or(p.Format, "yyyy-MM-dd HH:mm:ss"))
+			return template.FormatTime(in.now.In(exchange.Zone()), cmp.Or(p.Format, "yyyy-MM-dd HH:mm:ss"))
 		case isSecret && ok && p.Format == "form": // RFC 6749, section 2.3.1
 			return url.QueryEscape(secret), nil
 		case p.Format != "":
@@ -214,16 +214,6 @@ func (w *web) sharedValues(in inputs) template.Values {
 		}
 		return "", fmt.Errorf("{%s} is not a placeholder that can be used here", p.Name)
 	}
-}
-
-var timeFormat = regexp.MustCompile(`^(?:yyyy|MM|dd|HH|mm|ss|[-/.: T年月日])+$`)
-
-func formatTime(t time.Time, format string) (string, error) {
-	if !timeFormat.MatchString(format) {
-		return "", fmt.Errorf("time format %q: use yyyy, MM, dd, HH, mm and ss", format)
-	}
-	layout := strings.NewReplacer("yyyy", "2006", "MM", "01", "dd", "02", "HH", "15", "mm", "04", "ss", "05")
-	return t.Format(layout.Replace(format)), nil
 }
 
 // send requests one page.

@@ -1,5 +1,5 @@
-// Package document parses a service's JSON or XML response and selects values in it by path. Errors never quote the
-// response.
+// Package document parses a message in JSON, XML or a form, and selects values in it by path. Errors never quote the
+// message.
 package document
 
 import (

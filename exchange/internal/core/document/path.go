@@ -120,7 +120,7 @@ func (v Value) unmapped(paths [][]string) string {
 				whole = whole || len(path) == 1 || path[1] == "*" || path[1] == "0"
 			}
 		}
-		step := "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(name)
+		step := "/" + escapeStep(name)
 		if below == nil {
 			return step
 		} else if rest := (Value{v: v.fields()[name]}).unmapped(below); rest != "" && !whole {
@@ -144,7 +144,7 @@ func (v Value) Leaves(prefix string, into map[string]string) {
 		Value{element, v.charset}.Leaves(prefix+"/*", into)
 	}
 	for name, field := range v.fields() {
-		Value{field, v.charset}.Leaves(prefix+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), into)
+		Value{field, v.charset}.Leaves(prefix+"/"+escapeStep(name), into)
 	}
 	if isList {
 		prefix += "/*"

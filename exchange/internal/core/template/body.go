@@ -69,17 +69,33 @@ type xmlToken struct {
 
 var xmlEncoding = regexp.MustCompile(`^<\?xml[^>]*encoding\s*=\s*["']([\w-]+)`)
 
-func xmlBody(text, charset string) (t Template, err error) {
-	t = Template{mediaType: "text/xml", charset: charset}
-	if m := xmlEncoding.FindStringSubmatch(text); m != nil {
-		if t.charset = m[1]; strings.EqualFold(m[1], "utf-8") {
-			t.charset = ""
-		} else if !strings.HasPrefix(strings.ToLower(m[1]), "gb") {
-			return t, errors.New("the XML declaration must name UTF-8, GBK or GB18030")
-		}
+// declaredCharset returns the encoding in an XML declaration, or otherwise charset.
+func declaredCharset(text, charset string) (string, error) {
+	m := xmlEncoding.FindStringSubmatch(text)
+	switch {
+	case m == nil:
+		return charset, nil
+	case strings.EqualFold(m[1], "utf-8"):
+		return "", nil
+	case strings.HasPrefix(strings.ToLower(m[1]), "gb"):
+		return m[1], nil
 	}
+	return "", errors.New("the XML declaration must name UTF-8, GBK or GB18030")
+}
+
+// newXMLDecoder reads a template, which is in UTF-8 whatever it declares.
+func newXMLDecoder(text string) *xml.Decoder {
 	dec := xml.NewDecoder(strings.NewReader(text))
 	dec.CharsetReader = func(_ string, utf8 io.Reader) (io.Reader, error) { return utf8, nil }
+	return dec
+}
+
+func xmlBody(text, charset string) (t Template, err error) {
+	t = Template{mediaType: "text/xml"}
+	if t.charset, err = declaredCharset(text, charset); err != nil {
+		return t, err
+	}
+	dec := newXMLDecoder(text)
 	var tokens []xmlToken
 	for from := 0; from < len(text); from = int(dec.InputOffset()) {
 		token, err := dec.Token()
@@ -91,7 +107,7 @@ func xmlBody(text, charset string) (t Template, err error) {
 		case xml.CharData:
 			found.values = []string{strings.TrimSpace(string(token))}
 		case xml.StartElement:
-			if token.Name.Space == "http://www.w3.org/2003/05/soap-envelope" {
+			if token.Name.Space == SOAP12Namespace {
 				t.mediaType = "application/soap+xml"
 			}
 			for _, a := range token.Attr {

@@ -1,4 +1,4 @@
-// Package template builds the parts of an HTTP request from texts with placeholders such as {subject}. It escapes each
+// Package template builds HTTP messages and their parts from texts with placeholders such as {subject}. It escapes each
 // value for the place where it lands. Errors never quote a value.
 package template
 
@@ -174,6 +174,11 @@ func (t Template) Text(values Values) (string, error) {
 func (t Template) Bytes(values Values) ([]byte, error) {
 	text, err := t.Text(values)
 	return []byte(encode(text, t.charset)), err
+}
+
+// PlainText returns the Content-Type and the bytes of a text in a character set.
+func PlainText(text, charset string) (contentType string, body []byte) {
+	return Template{mediaType: "text/plain", charset: charset}.ContentType(), []byte(encode(text, charset))
 }
 
 func encode(text, charset string) string {
