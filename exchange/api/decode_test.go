@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/endpoint"
 	"xinqiao/exchange/matches"
 )
 
@@ -27,7 +28,8 @@ func requestTypes() map[string]any {
 		"authorities": api.Consent{}, "authorities/statement": api.Consent{}, "authorities/notice": api.ToShow{},
 		"authorities/search": api.GivenSearch{}, "authorities/{id}/narrowing": api.Narrowing{},
 		"authorities/{id}/withdrawal": api.Withdrawal{}, "confirmations/{id}": api.Reply{},
-		"duties": api.Duty{}, "deceased": api.Deceased{}, "emergencies": api.Emergency{},
+		"endpoints/{system}/{name}": endpoint.Plain{},
+		"duties":                    api.Duty{}, "deceased": api.Deceased{}, "emergencies": api.Emergency{},
 		"court-orders": api.CourtOrder{}, "court-orders/statement": api.CourtOrder{}, "blocks": api.BlockForm{},
 		"blocks/{id}/statement": exchange.Lifting{}, "blocks/{id}/lifting": exchange.Lifting{},
 		"refusals": api.Refusal{}, "refusals/search": api.Refusal{}, "refusals/end": api.Reconsidered{},

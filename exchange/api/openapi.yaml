@@ -2717,7 +2717,8 @@ components:
         rejected. `xinqiao manual examples/ask.sh` shows how to sign with openssl.
 
         - Send exactly one signature. It covers "@method" "@authority" "@target-uri", and each of "content-digest"
-          "content-type" "idempotency-key" that is present.
+          "content-type" "idempotency-key" that is present. It also covers those of an endpoint's headers that are present:
+          "xinqiao-operator" "xinqiao-case" "xinqiao-authority" "xinqiao-supervisor".
         - A request with a body needs `Content-Digest: sm3=:base64:` and `Content-Type`.
         - `Signature-Input` has created, expires (at most 300 s later), nonce (16 to 64 characters, new for every
           attempt, including retries), keyid (the system's name) and tag="xinqiao-v1". It has no alg.

@@ -100,7 +100,7 @@ func (c *Call) set(name, place, value string) error {
 	switch {
 	case twice && value != "" && value != earlier:
 		return c.bad(name, "differs from the one "+describe(place))
-	case twice:
+	case twice || value == "" && c.places[name] != "":
 		return nil
 	}
 	c.places[name] = place

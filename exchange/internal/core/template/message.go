@@ -120,7 +120,11 @@ func (p *parser) parse() (*Message, error) {
 	return p.form()
 }
 
-func isDocument(text string) bool { return text != "" && strings.Contains("{[<", text[:1]) }
+// isDocument reports whether a text begins like JSON or XML, and not with a placeholder.
+func isDocument(text string) bool {
+	at := slotPattern.FindStringIndex(text)
+	return text != "" && strings.Contains("{[<", text[:1]) && (at == nil || at[0] > 0)
+}
 
 // value makes s the place of a decoded text. It reports false if the text has no placeholder.
 func (p *parser) value(s *span, text string, escape escaper) (found bool, err error) {

@@ -66,13 +66,13 @@ func (j jsonParser) next() (span, error) {
 }
 
 func (j jsonParser) bare(s *span, text string) error {
+	if slotPattern.FindString(text) != text {
+		return fmt.Errorf("%s must be a whole value, not part of a number", slotPattern.FindString(text))
+	}
 	s.missing = "null"
 	_, err := j.value(s, text, func(v string) (string, bool) { return v, IsBare(v) })
-	if err != nil || s.slot == nil {
-		return fmt.Errorf("%s must be a whole value", text)
-	}
 	s.slot.Bare = true
-	return nil
+	return err
 }
 
 func (j jsonParser) container(s span, object bool) (span, error) {
