@@ -48,7 +48,9 @@ func (s *server) body(w http.ResponseWriter, r *http.Request, v any) error {
 	if err := Decode(raw, v); err != nil {
 		return err
 	}
-	canonicalize(reflect.ValueOf(v).Elem(), s.cfg.Population)
+	for _, subject := range canonicalize(reflect.ValueOf(v).Elem(), s.cfg.Population) {
+		hideSubject(w, r, subject)
+	}
 	return nil
 }
 

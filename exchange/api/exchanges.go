@@ -97,6 +97,7 @@ func (s *server) answered(w http.ResponseWriter, r *http.Request, sys System) er
 
 // ended writes how an exchange ended, or that it has not.
 func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer, err error) error {
+	noteExchange(r, a.ID)
 	open := err == nil && a.Outcome == exchange.Undecided || err != nil && exchange.KindOf(err) == exchange.Undetermined
 	switch {
 	case open && exchange.ValidID(a.ID):

@@ -51,6 +51,7 @@ func (s *server) search(w http.ResponseWriter, r *http.Request, sys System) erro
 	if err := s.body(w, r, &in); err != nil {
 		return err
 	}
+	hideSubject(w, r, normalize.ParseSubject(in.Subject, s.cfg.Population))
 	if in.Limit == 0 {
 		in.Limit = defaultLimit
 	}

@@ -2,9 +2,7 @@ package api
 
 import (
 	"context"
-	"crypto/rand"
 	_ "embed"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -19,6 +17,7 @@ import (
 
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/exchange/lang"
 )
 
@@ -174,7 +173,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // info is what the canonical log line says about a request. Nothing in it comes
 // from a body or a query.
 type info struct {
-	trace  string
+	trace  *tracing.Trace
 	route  string
 	system string
 	code   exchange.Code
@@ -187,13 +186,6 @@ type infoKey struct{}
 func infoOf(r *http.Request) *info {
 	i, _ := r.Context().Value(infoKey{}).(*info)
 	return i
-}
-
-func trace(r *http.Request) string {
-	if i := infoOf(r); i != nil {
-		return i.trace
-	}
-	return ""
 }
 
 // recorder notes the status that was sent.
@@ -223,13 +215,13 @@ func (w *recorder) Write(p []byte) (int, error) {
 // one log line.
 func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request) {
 	start := s.cfg.Clock()
-	in := &info{trace: traceID(r), route: "none"}
-	r = r.WithContext(context.WithValue(r.Context(), infoKey{}, in))
-	w := &recorder{ResponseWriter: rw, info: in}
+	in := &info{trace: tracing.Continue(r.Header), route: "none"}
+	r = r.WithContext(context.WithValue(tracing.With(r.Context(), in.trace), infoKey{}, in))
+	w := &recorder{ResponseWriter: &tracedWriter{ResponseWriter: rw, trace: in.trace}, info: in}
 	h := w.Header()
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Trace-Id", in.trace)
+	h.Set(traceIDHeader, in.trace.ID())
 	if len(r.TransferEncoding) > 0 {
 		// net/http hides a Content-Length sent with a chunked body. A proxy that used it would disagree about where
 		// the next request starts, so the connection is not reused (RFC 9112, section 6.1).
@@ -266,7 +258,7 @@ func (s *server) finish(r *http.Request, in *info, start time.Time) {
 	took := s.cfg.Clock().Sub(start)
 	attrs := []slog.Attr{slog.String("route", in.route), slog.String("method", method(r)), slog.Int("status", in.status),
 		slog.String("code", string(in.code)), slog.Duration("duration", took), slog.String("system", in.system),
-		slog.String("trace_id", in.trace)}
+		in.trace.Attr()}
 	level := slog.LevelInfo
 	if in.err != nil {
 		level = gravity(in.err)
@@ -375,17 +367,6 @@ func (s *server) dispatch(
 		}
 		s.problem(w, r, e)
 	}
-}
-
-// traceID takes over the trace of a W3C traceparent header or begins one.
-func traceID(r *http.Request) string {
-	if parts := strings.Split(r.Header.Get("Traceparent"), "-"); len(parts) >= 4 && exchange.ValidID(parts[1]) &&
-		strings.Trim(parts[1], "0") != "" {
-		return parts[1]
-	}
-	var b [16]byte
-	rand.Read(b[:]) // never fails
-	return hex.EncodeToString(b[:])
 }
 
 // reply writes v as JSON.

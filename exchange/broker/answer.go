@@ -7,6 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 )
 
@@ -20,11 +21,13 @@ const (
 //
 // A denial and "no record" are replies too: they pass through the same steps, so they are signed and recorded. Only
 // denials beyond denialQuota become errors; see countDenial. An error means that nothing was released.
-func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) ([]byte, error) {
+func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ []byte, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holderTimeout) // finish even if the requester leaves
 	defer cancel()
 
 	x := newIncoming(b, from, msg)
+	ctx = x.follow(ctx)
+	defer func() { x.logAnswer(ctx, err) }()
 	if err := x.authenticate(ctx); err != nil { // 3. check the signature, audience and expiry
 		return nil, err
 	}
@@ -69,6 +72,10 @@ type incoming struct {
 	rejection *exchange.Reason
 
 	staleEntry ledger.ID // of the previous decision on this request, if any; the next entry refers to it
+
+	// For the log.
+	trace    *tracing.Trace // set by follow
+	released *prepared      // set by release
 }
 
 func newIncoming(b *Broker, from exchange.Dept, msg []byte) *incoming {

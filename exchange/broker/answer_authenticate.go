@@ -18,7 +18,10 @@ func (x *incoming) authenticate(ctx context.Context) error {
 	x.cfg.Crash("holder-after-receive")
 	// The requester's membership or certificate may be in entries that this node has not verified yet.
 	if unverified, err := party.ReadUnverified(x.msg); err == nil {
+		x.trace.Hide(unverified.Subject) // the requester should have done so, but is not trusted
+		x.trace.AddExchange(loggedID(unverified))
 		if err := x.awaitSeen(ctx, unverified.Seen); err != nil {
+			_, x.rejection = x.verifyRequest(ctx) // decides the level of the log line
 			return err
 		}
 	}

@@ -56,7 +56,7 @@ func (x *incoming) decide(ctx context.Context) (decision, error) {
 	case exchange.Is(err, exchange.Unavailable):
 		return d, err
 	case err != nil:
-		x.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err)
+		x.cfg.Log.Error("request denied: failed to read its decision inputs", "err", err, x.trace.Attr())
 		d.inputs.EncCert, d.Reasons = in.EncCert, []exchange.Reason{{Code: exchange.DenyUndetermined}}
 		return d, nil
 	case verdict.Allow && x.req.Watch: // a subscription releases nothing now; Admit in watch.go expects this error

@@ -23,6 +23,7 @@ func (x *incoming) release(ctx context.Context, p prepared) (_ []byte, err error
 		return nil, err
 	}
 	x.cfg.Crash("holder-before-reply")
+	x.released = &p
 	return canon.Marshal(out)
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/tracing"
 )
 
 const opAsk = "broker.Ask"
@@ -17,11 +18,13 @@ const opAsk = "broker.Ask"
 // key and request continues the same exchange, even after a crash of either node. If the request is unanswered and has
 // expired, or is about to, the retry starts a new exchange, which gets its own entry and counts as another read.
 func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, _ error) {
+	tracing.From(ctx).Hide(q.Subject)
 	x := &outgoing{Broker: b, system: system, question: q}
 	if err := x.validate(ctx, key); err != nil { // 1. check the request's form
 		return none, err
 	}
 	defer b.db.Lock(string(x.key[:]))()           // calls with one key take turns
+	defer x.noteID(ctx)                           // for the caller's log line, whatever the result
 	if answer, done, err := x.resume(ctx); done { // a retry continues from what an earlier call stored
 		return answer, err
 	}

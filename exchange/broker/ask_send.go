@@ -11,7 +11,7 @@ import (
 // send calls the holder's node, which runs steps 3 to 8. Nothing in its reply can be trusted yet.
 func (x *outgoing) send(ctx context.Context) (reply, error) {
 	x.cfg.Crash("requester-before-send")
-	raw, err := x.cfg.Peer.Ask(ctx, x.question.Holder, x.sent.Request)
+	raw, err := x.call(ctx)
 	if err != nil {
 		return reply{}, x.holderError(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/tracing"
 )
 
 // OwnRequests makes and follows the exchanges that people ask for themselves, on the basis subject_request.
@@ -18,6 +19,7 @@ func OwnRequestsOf(b *Broker) OwnRequests { return OwnRequests{b} }
 // Ask is [Broker.Ask], except that it stores only the entry's detail. The department keeps no data, so it owes no
 // notice and no disposal. cert is the holder's signed record, if the legal basis asks for a certificate.
 func (o OwnRequests) Ask(ctx context.Context, q exchange.Question) (none exchange.Answer, cert []byte, err error) {
+	tracing.From(ctx).Hide(q.Subject)
 	x := &outgoing{Broker: o.b, question: q}
 	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil {
 		return none, nil, err

@@ -141,7 +141,8 @@ func (b *Broker) Piece(ctx context.Context, from exchange.Dept, msg []byte) ([]b
 	if exchange.Is(err, exchange.Expired) {
 		return nil, err
 	} else if err != nil {
-		b.cfg.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err)
+		b.cfg.Log.Warn("failed to read an attachment", "item", string(n.Item), "err", err,
+			"exchange_id", loggedID(req))
 		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "broker.Piece",
 			Msg: "the holder could not read the attachment from its vault", Hint: "try again later", Err: err}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
@@ -20,7 +21,7 @@ func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, err
 		return dataDenial(e.Reasons[0]), nil
 	case badData:
 		q.cfg.Log.Warn("request denied because of the source's data; run xinqiao source check",
-			"item", string(q.req.Item), "err", err)
+			"item", string(q.req.Item), "err", err, q.trace.Attr())
 		if q.item.NeedsLists() { // the denial may say something about the rows in the requested period
 			return q.decision.guessDenial(why), nil
 		}
@@ -41,9 +42,20 @@ func (q *sourceQuery) resultOfError(ctx context.Context, err error) (result, err
 	if exchange.Is(err, exchange.Unavailable) {
 		level = slog.LevelDebug // the source is busy, or has logged its outage itself
 	}
-	q.cfg.Log.Log(ctx, level, "a permitted exchange failed: the source did not respond",
-		"item", string(q.req.Item), "err", err)
+	q.cfg.Log.Log(ctx, level, "a permitted exchange failed: "+sourceFailure(err),
+		"item", string(q.req.Item), "err", err, q.trace.Attr())
 	return result{}, sourceError(err)
+}
+
+// sourceFailure tells the holder's operator whether to look at the item's configuration or at the connection.
+func sourceFailure(err error) string {
+	if errors.Is(err, lookup.ErrUnrecognised) {
+		return "the source's response was not recognised"
+	}
+	if _, network := errors.AsType[net.Error](err); network { // includes a timeout
+		return "the source did not respond"
+	}
+	return "the source could not be read"
 }
 
 // sourceError is what the requester gets for a source that gives no answer now.

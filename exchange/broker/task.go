@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -121,7 +122,7 @@ func (b *Broker) AskLater(ctx context.Context, system, key string, q exchange.Qu
 		return exchange.Answer{}, err
 	}
 	b.cfg.Log.Info("request queued for asynchronous processing", "system", system, "exchange", id.String(),
-		"holder", string(q.Holder))
+		"holder", string(q.Holder), tracing.From(ctx).Attr())
 	return exchange.Answer{ID: id.String(), Holder: q.Holder, Item: q.Item}, b.keepTask(id, t)
 }
 
@@ -333,7 +334,10 @@ func (b *Broker) askAgain(ctx context.Context, id ledger.ID) error {
 			return b.keepTask(id, t)
 		}
 	}
-	a, err := b.Ask(ctx, t.System, t.key(), q)
+	trace := tracing.New() // the caller's trace id is not stored
+	a, err := b.Ask(tracing.With(ctx, trace), t.System, t.key(), q)
+	b.cfg.Log.Info("asynchronous request retried", "system", t.System, "exchange", id.String(), "code", codeOf(err),
+		trace.Attr())
 	t.Waits = awaitsWord(a, err)
 	if err := t.deniedIn(a); err != nil {
 		return err

@@ -18,7 +18,7 @@ type scenario struct {
 func (n *network) play(t *testing.T, scenarios []scenario, configure ...func(*node.Config)) {
 	giveKeys(t, n)
 	giveUnits(t, n)
-	configure = append(configure, fetchedLists(t, n, ownSystems(t)))
+	configure = append(configure, fetchedLists(t, n, ownSystems(t, &n.Log)))
 	n.Configure = func(c *node.Config) {
 		for _, change := range configure {
 			change(c)
@@ -48,6 +48,9 @@ func TestNetwork(t *testing.T) {
 		{"corrections", corrections},
 		{"database out of reach", databaseOutOfReach},
 		{"service of the department", serviceOfTheDepartment},
+		{"traced to the source", tracedToTheSource},
+		{"traced while the source is down", tracedWhileTheSourceIsDown},
+		{"the holder checks the trace", holderChecksTheTrace},
 		{"withdrawn at either side", withdrawnAtEitherSide},
 		{"reads are exact", readsAreExact},
 		{"reads of a case are exact", readsOfACaseAreExact},

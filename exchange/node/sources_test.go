@@ -30,13 +30,13 @@ func database(url string, item exchange.Item) map[string]source.Config {
 
 // ownSystems has 公安 keep its household records in a database that nobody runs, and 税务
 // its income certificates behind an HTTPS service.
-func ownSystems(t *testing.T) func(*node.Config) {
+func ownSystems(t *testing.T, log io.Writer) func(*node.Config) {
 	t.Helper()
 	url := filepath.Join(t.TempDir(), "url")
 	if err := os.WriteFile(url, []byte("postgres://exchange@127.0.0.1:1/tax?sslmode=disable\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	srv := httptest.NewTLSServer(certificates(t))
+	srv := httptest.NewTLSServer(withTraces(log, certificates(t)))
 	t.Cleanup(srv.Close)
 	ca := filepath.Join(t.TempDir(), "ca.pem")
 	if err := os.WriteFile(ca, certificatePEM(srv), 0o600); err != nil {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -376,6 +377,10 @@ func (c *Client) send(ctx context.Context, url string, body []byte) (resp *http.
 	}
 	req.Header.Set("Content-Type", contentType)
 	req.Header.Set("User-Agent", "") // tells the other node nothing that it needs
+	// Only an exchange has checked the id for its subject's number.
+	if trace := tracing.From(ctx); trace != nil && req.URL.Path == pathAsk {
+		req.Header.Set(tracing.Header, trace.Traceparent())
+	}
 	// Not through http.Client: nodes do not redirect each other.
 	if resp, err = c.transport.RoundTrip(req); err == nil {
 		return resp, true, kept, nil

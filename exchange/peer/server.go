@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -229,6 +230,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, r, from, err)
 		return
 	}
+	if r.URL.Path == pathAsk {
+		r = r.WithContext(tracing.With(r.Context(), tracing.Continue(r.Header)))
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit.within)
 	defer cancel()
 	if r.URL.Path == pathPiece {
@@ -439,8 +443,12 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, from exchange.De
 	if e.Kind == exchange.Internal || e.Kind == exchange.Integrity {
 		level = slog.LevelWarn
 	}
+	var ids slog.Attr
+	if trace := tracing.From(r.Context()); trace.Exchange() != "" { // until then, the id may contain the subject
+		ids = trace.Attr()
+	}
 	s.cfg.Log.Log(r.Context(), level, "a peer's call failed", "path", r.URL.Path, "from", string(from),
-		"kind", e.Kind.String(), "err", err)
+		"kind", e.Kind.String(), "err", err, ids)
 	body, encodeErr := canon.Marshal(failureOf(e))
 	if encodeErr != nil || len(body) > maxFailure {
 		body = canon.MustMarshal(failure{Kind: e.Kind, Code: e.Code, Msg: "the error message is too long to send"})

@@ -20,7 +20,7 @@ import (
 var (
 	// ErrMapping reports a source that does not give an item's fields as the catalogue
 	// lists them. The department that described it has to mend the description.
-	ErrMapping = errors.New("the source does not give the item's fields")
+	ErrMapping error = &unrecognised{errors.New("the source does not give the item's fields")}
 	// ErrAmbiguous reports several records of one subject. Which of them is meant nobody
 	// can say, so none is shown.
 	ErrAmbiguous error = &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyIdentity,

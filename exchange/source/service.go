@@ -21,7 +21,12 @@ import (
 
 // ErrAnswer reports an answer that a service gave and that is neither a record nor "no
 // record" as the configuration describes them.
-var ErrAnswer = errors.New("the service does not answer as the configuration says")
+var ErrAnswer error = &unrecognised{errors.New("the service does not answer as the configuration says")}
+
+// unrecognised lets the broker, which does not import this package, tell an error from an outage.
+type unrecognised struct{ error }
+
+func (*unrecognised) Is(target error) bool { return target == lookup.ErrUnrecognised }
 
 // Service is an HTTP service of the department that knows the records of some items. Values in its JSON or XML
 // responses are named by paths such as /data/name. deploy/docs/integrate/services.md describes paths and placeholders.

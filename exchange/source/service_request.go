@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/template"
+	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 )
@@ -266,10 +267,13 @@ func (w *web) newRequest(ctx context.Context, r requestTemplate, in inputs) (*ht
 	return req, w.addHeaders(req, r, in)
 }
 
-// addHeaders adds the service's and the item's headers, the token unless it has a place already, and the gateway's
-// signature. Each replaces what came before it.
+// addHeaders adds the exchange's trace, the service's and the item's headers, the token unless it has a place already,
+// and the gateway's signature. Each replaces what came before it.
 func (w *web) addHeaders(req *http.Request, r requestTemplate, in inputs) error {
 	req.Header.Set("Accept-Encoding", "identity")
+	if trace := tracing.From(req.Context()); trace != nil {
+		setHeader(req, tracing.Header, trace.Traceparent())
+	}
 	signer, placed := w.signer, r.uses["login.token"] || w.signer.Scheme != "" && w.signer.Secret == ""
 	values := w.values(r.embeds, in, func(name string) { placed = placed || name == "login.token" })
 	for _, headers := range []headerTemplates{w.headers, r.headers} {

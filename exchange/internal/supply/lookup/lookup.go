@@ -15,6 +15,9 @@ var ErrName = errors.New("the source finds records by name")
 // ErrHeld marks a source's refusal to certify an absence or a total while its data may be incomplete.
 var ErrHeld = errors.New("the source's data is held")
 
+// ErrUnrecognised marks a source's response that does not fit the item's configuration.
+var ErrUnrecognised = errors.New("the source's response was not recognised")
+
 // ErrDamaged marks a vault record that was changed, rolled back or deleted.
 var ErrDamaged = errors.New("the stored record is damaged")
 

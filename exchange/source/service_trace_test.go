@@ -1,0 +1,27 @@
+package source_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"xinqiao/exchange/internal/core/tracing"
+	"xinqiao/exchange/source"
+)
+
+func TestServiceGetsTheTrace(t *testing.T) {
+	t.Parallel()
+	trace := tracing.New()
+	for want, headers := range map[string]map[string]source.Literal{
+		"00-" + trace.ID(): nil,
+		"the owner's":      {"TraceParent": "the owner's"},
+	} {
+		got := make(chan []string, 8)
+		d := answering(t, func(_ http.ResponseWriter, r *http.Request) { got <- r.Header.Values("Traceparent") },
+			func(s *source.Service) { s.Headers = headers })
+		_, _ = d.Fetch(tracing.With(t.Context(), trace), permit(t, "minzheng", marriage), wife()) // the response is empty
+		if values := <-got; len(values) != 1 || !strings.HasPrefix(values[0], want) {
+			t.Errorf("the service gets %q, want %q", values, want)
+		}
+	}
+}
