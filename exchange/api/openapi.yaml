@@ -14,6 +14,7 @@ info:
     - 发起查询或登记同意的 POST 须带 `Idempotency-Key`。收到 202、503 或连接中断后，用同一个键重发同一请求，不会重复执行；但 4.5 分钟后仍未获响应的查询会重新发起。
     - 部门设有备用主机时，非主用主机返回 503 `XQ-NODE-STANDBY`。请用同一个键向另一台主机重发，签名请求须重新签名。
     - 单位（不设节点的乡镇街道或窗口）的系统只能以本单位经办人的名义查询，也只能查看本单位的记录。
+    - 任何请求都可以带 W3C `traceparent` 请求头。其中的追踪 ID 会写入双方节点的日志，并传给提供部门的 HTTP 服务，但不记入台账；`tracestate` 不转发。请求头无效，或追踪 ID 含有数据主体的证件号码时，节点改用随机 ID。响应头 `Trace-Id` 给出实际使用的 ID。
 
     ---
 
@@ -33,6 +34,9 @@ info:
       the other host with the same key and, if it is signed, a new signature.
     - A unit (单位) is a township or service counter without its own node. Its system can act only for the unit's
       operators and read only the unit's records. Other records return 404.
+    - Any request may have a W3C `traceparent` header. Both nodes log its trace id, and the holder's HTTP service
+      receives it. It is not recorded on the ledger, and `tracestate` is not forwarded. If the header is invalid, or the
+      id contains the subject's number, the node uses a random id. The response header `Trace-Id` has the id in use.
 servers:
   - url: /
 security:
@@ -2738,7 +2742,7 @@ components:
     Location: {description: 'The URL of the resource.', schema: {type: string}}
     ETag: {description: 'The version of the content. Send it as `If-None-Match` in the next request.', schema: {type: string}}
     RetryAfter: {description: Seconds to wait., schema: {type: integer, minimum: 1}}
-    TraceId: {description: 'Identifies the request in the node''s logs. Quote it when you report a problem.', schema: {$ref: '#/components/schemas/ID'}}
+    TraceId: {description: 'Identifies the request in the logs of both nodes. It is the trace id of `traceparent`, unless the node had to replace it. Quote it when you report a problem.', schema: {$ref: '#/components/schemas/ID'}}
   parameters:
     IdempotencyKey:
       name: Idempotency-Key
