@@ -215,7 +215,7 @@ func (w *recorder) Write(p []byte) (int, error) {
 // one log line.
 func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request) {
 	start := s.cfg.Clock()
-	in := &info{trace: tracing.Continue(r.Header), route: "none"}
+	in := &info{trace: tracing.Continue(r.Header.Values(tracing.Header)), route: "none"}
 	r = r.WithContext(context.WithValue(tracing.With(r.Context(), in.trace), infoKey{}, in))
 	w := &recorder{ResponseWriter: &tracedWriter{ResponseWriter: rw, trace: in.trace}, info: in}
 	h := w.Header()

@@ -9,6 +9,7 @@ func TestTraceIDHidesTheSubject(t *testing.T) {
 	t.Parallel()
 	long := "abcdef0" + subject + "abcdef0"
 	old := "abcdef01a" + subject[:6] + subject[8:17] + "abcdef01" // recognised only together with the subject
+	person := `{"subject":{"kind":"person","id":"` + subject + `"}}`
 	for name, c := range map[string]struct {
 		id, path, body string
 		headers        []string
@@ -16,7 +17,7 @@ func TestTraceIDHidesTheSubject(t *testing.T) {
 		"exchange":        {old, "/api/v1/exchanges", question, nil},
 		"invalid request": {old, "/api/v1/exchanges", strings.Replace(question, "minzheng", "", 1), nil},
 		"ledger search":   {old, "/api/v1/ledger/entries/search", `{"subject":"` + subject + `"}`, nil},
-		"consent search":  {old, "/api/v1/authorities/search", `{"subject":{"kind":"person","id":"` + subject + `"}}`, nil},
+		"consents":        {old, "/api/v1/authorities/search", person, nil},
 		"malformed":       {long, "/api/v1/exchanges", "{", nil},
 		"unauthenticated": {long, "/api/v1/exchanges", question, []string{"Authorization", ""}},
 	} {

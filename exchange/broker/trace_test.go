@@ -27,11 +27,13 @@ func TestUnreachableHolderLeavesTheExchangeID(t *testing.T) {
 		if err == nil || trace.Exchange() != id {
 			t.Errorf("the trace has exchange %q, want %s: %v", trace.Exchange(), id, err)
 		}
-		if bytes.Contains(sent, []byte(trace.ID())) || bytes.Contains(sent, must[[]byte](t)(hex.DecodeString(trace.ID()))) {
+		raw := must[[]byte](t)(hex.DecodeString(trace.ID()))
+		if bytes.Contains(sent, []byte(trace.ID())) || bytes.Contains(sent, raw) {
 			t.Error("the signed request has the trace id")
 		}
 		_, err = w.askWith("key", q) // without a trace, as a background job asks
-		if log := w.logs.String(); err == nil || !strings.Contains(log, "exchange request sent") || !strings.Contains(log, id) {
+		log := w.logs.String()
+		if err == nil || !strings.Contains(log, "exchange request sent") || !strings.Contains(log, id) {
 			t.Errorf("%v, and the log has %s", err, log)
 		}
 	})

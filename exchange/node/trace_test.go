@@ -172,7 +172,7 @@ func holderChecksTheTrace(t *testing.T, n *network) {
 		}
 	}
 	m := n.message(t, other)
-	revealing := tracing.Continue(http.Header{"Traceparent": {"00-" + idAbout(m.Subject) + "-" + callersSpan + "-01"}})
+	revealing := tracing.Continue([]string{"00-" + idAbout(m.Subject) + "-" + callersSpan + "-01"})
 	msg := signAs(t, other, askDomain, m)
 	send(revealing, msg)
 	send(nil, msg) // as version 0.4.0 does
@@ -185,7 +185,8 @@ func holderChecksTheTrace(t *testing.T, n *network) {
 	unsigned := flip(signAs(t, other, askDomain, n.message(t, other)), -1)
 	send(trace, unsigned)
 	send(trace, unsigned)
-	if lines := n.logLines(handled, trace.ID()); len(lines) != 2 || lines[0].Level != "INFO" || lines[1].Level != "DEBUG" {
+	lines = n.logLines(handled, trace.ID())
+	if len(lines) != 2 || lines[0].Level != "INFO" || lines[1].Level != "DEBUG" {
 		t.Errorf("a request with a wrong signature, sent twice, is logged as %+v", lines)
 	}
 }

@@ -231,7 +231,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.URL.Path == pathAsk {
-		r = r.WithContext(tracing.With(r.Context(), tracing.Continue(r.Header)))
+		r = r.WithContext(tracing.With(r.Context(), tracing.Continue(r.Header.Values(tracing.Header))))
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit.within)
 	defer cancel()

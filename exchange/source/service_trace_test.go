@@ -19,7 +19,7 @@ func TestServiceGetsTheTrace(t *testing.T) {
 		got := make(chan []string, 8)
 		d := answering(t, func(_ http.ResponseWriter, r *http.Request) { got <- r.Header.Values("Traceparent") },
 			func(s *source.Service) { s.Headers = headers })
-		_, _ = d.Fetch(tracing.With(t.Context(), trace), permit(t, "minzheng", marriage), wife()) // the response is empty
+		_, _ = d.Fetch(tracing.With(t.Context(), trace), permit(t, "minzheng", marriage), wife())
 		if values := <-got; len(values) != 1 || !strings.HasPrefix(values[0], want) {
 			t.Errorf("the service gets %q, want %q", values, want)
 		}

@@ -10,7 +10,6 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"log/slog"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -32,11 +31,11 @@ type Trace struct {
 // New starts a trace with a random id.
 func New() *Trace { return &Trace{id: newID()} }
 
-// Continue returns the trace that a request's headers name. It starts a new one if they name none, are invalid or
-// disagree, or if the id looks like a citizen number: a request can fail before its subject is known.
-func Continue(h http.Header) *Trace {
+// Continue returns the trace that a request's values of Header name. It starts a new one if there are none, if they are
+// invalid or disagree, or if the id looks like a citizen number: a request can fail before its subject is known.
+func Continue(values []string) *Trace {
 	id := ""
-	for _, value := range h.Values(Header) {
+	for _, value := range values {
 		next, ok := parse(value)
 		if !ok || id != "" && next != id {
 			return New()

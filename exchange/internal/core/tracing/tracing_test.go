@@ -1,7 +1,6 @@
 package tracing
 
 import (
-	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -15,7 +14,7 @@ const (
 	valid  = "00-" + someID + "-" + parent + "-01"
 )
 
-func received(values ...string) *Trace { return Continue(http.Header{"Traceparent": values}) }
+func received(values ...string) *Trace { return Continue(values) }
 
 func header(id string) string { return "00-" + id + "-" + parent + "-01" }
 
