@@ -137,6 +137,7 @@ func endpointKey(r *http.Request, e *endpoint.Endpoint) (string, error) {
 func (s *server) readCall(w http.ResponseWriter, r *http.Request, v *visit) (exchange.Question, error) {
 	err := s.readCallBody(w, r, v)
 	subject := v.call.Subject(s.cfg.Population)
+	hideSubject(w, r, subject)
 	if err == nil {
 		err = v.call.ReadHeaders(r.Header)
 	}

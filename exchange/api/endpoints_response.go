@@ -29,7 +29,8 @@ func isEndpointPath(r *http.Request) bool {
 
 // endCall writes how a call's exchange ended. An open outcome is an error here: an old caller takes 202 for success.
 func (s *server) endCall(w http.ResponseWriter, r *http.Request, a exchange.Answer, err error) error {
-	if id := a.ID; id != "" {
+	noteExchange(r, a.ID)
+	if id := cmp.Or(a.ID, exchangeID(r)); id != "" {
 		w.Header().Set(endpoint.ExchangeHeader, id)
 	}
 	if err != nil {

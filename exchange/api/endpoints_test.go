@@ -213,3 +213,14 @@ func TestEndpointsContract(t *testing.T) {
 		}
 	}
 }
+
+func TestEndpointHidesItsSubjectInATraceID(t *testing.T) {
+	t.Parallel()
+	const company = "91990100AB12CD34E0"
+	r := newRig(t, withEndpoints, func(c *api.Config) { c.Systems[0].Endpoints[1].About = exchange.Organisation })
+	id := "ffffff" + strings.ToLower(company) + "ffffffff"
+	w := r.call(t, "POST", oldEndpoint, `{"sfzh":"`+company+`"}`, "Traceparent", "00-"+id+"-00f067aa0ba902b7-01")
+	if w.Code != http.StatusBadRequest || w.Header().Get("Trace-Id") == id || strings.Contains(r.log.String(), id) {
+		t.Errorf("%d %v %s", w.Code, w.Header(), r.log)
+	}
+}
