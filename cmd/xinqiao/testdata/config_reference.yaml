@@ -500,6 +500,102 @@ sections:
         default: *none
         en: Roots of the receiver's certificate, PEM. Without it, the operating system's roots apply.
         zh: 接收端证书的根证书，PEM 格式。未配置时使用操作系统的根证书。
+      - key: systems[].endpoints
+        default: *none
+        en: "The system's prepared requests, at most 64. It makes each with one call to `POST /api/v1/endpoints/SYSTEM/NAME`."
+        zh: "该系统的端点，即预先配置好的查询，最多 64 个。每次查询只需调用一次 `POST /api/v1/endpoints/SYSTEM/NAME`。"
+      - key: systems[].endpoints[].name
+        default: *required
+        en: "The last part of the endpoint's URL."
+        zh: "端点 URL 的最后一段。"
+      - key: systems[].endpoints[].holder
+        default: *required
+        en: "The department that holds the item."
+        zh: "目录项的提供部门。"
+      - key: systems[].endpoints[].item
+        default: *required
+        en: "The catalogue item."
+        zh: "目录项。"
+      - key: systems[].endpoints[].fields
+        default: *required
+        en: "The fields to request."
+        zh: "要查询的字段。"
+      - key: systems[].endpoints[].fields[].field
+        default: *required
+        en: "The field's name in the catalogue."
+        zh: "字段在目录中的名称。"
+      - key: systems[].endpoints[].fields[].mode
+        default: *required
+        en: "The mode in which the field is requested, such as `value` or `masked`."
+        zh: "查询该字段的方式，如 `value` 或 `masked`。"
+      - key: systems[].endpoints[].fields[].predicate
+        default: *none
+        en: "The predicate, if the mode is `predicate`."
+        zh: "方式为 `predicate` 时所用的判断条件。"
+      - key: systems[].endpoints[].fields[].as
+        default: *none
+        en: "Another name for the field in the record and in templates."
+        zh: "该字段在返回记录和模板中使用的别名。"
+      - key: systems[].endpoints[].purpose
+        default: *required
+        en: "The purpose of every call."
+        zh: "每次调用的用途。"
+      - key: systems[].endpoints[].matter
+        default: *required
+        en: "The matter's code, in quotes."
+        zh: "事项编码，须加引号。"
+      - key: systems[].endpoints[].basis
+        default: *required
+        en: "The kind of legal basis: `consent`, which each call names, or `statutory_duty`, which the node registers for each call."
+        zh: "授权依据的种类：`consent` 由每次调用指明；`statutory_duty` 由节点为每次调用登记。"
+      - key: systems[].endpoints[].statutes
+        default: *none
+        en: "The statutes of a statutory duty. The holder's rule must cite one of them."
+        zh: "法定职责所依据的法条，提供部门的规则须引用其中之一。"
+      - key: systems[].endpoints[].statutes[].act
+        default: *required
+        en: "The act, as the holder's rule cites it."
+        zh: "法律法规名称，须与提供部门的规则一致。"
+      - key: systems[].endpoints[].statutes[].article
+        default: *required
+        en: "The article, as the holder's rule cites it."
+        zh: "条款，须与提供部门的规则一致。"
+      - key: systems[].endpoints[].statutes[].duty
+        default: *required
+        en: "What the article requires the department to do."
+        zh: "该条款赋予本部门的职责。"
+      - key: systems[].endpoints[].about
+        default: {en: "`person`", zh: "`person`"}
+        en: "The kind of subject."
+        zh: "当事人的类型。"
+      - key: systems[].endpoints[].params
+        default: *none
+        en: "Fixed values of the item's parameters, by name. Each call supplies the others."
+        zh: "按名称固定目录项的参数值，其余参数由每次调用提供。"
+      - key: systems[].endpoints[].request
+        default: *none
+        en: "Template of the request: JSON, XML or a form, with placeholders. Without templates, calls and responses are plain JSON."
+        zh: "请求模板，可以是带占位符的 JSON、XML 或表单。不配置模板时，请求和响应均为普通 JSON。"
+      - key: systems[].endpoints[].allowed
+        default: *none
+        en: "Template of the response that has a record."
+        zh: "查到记录时的响应模板。"
+      - key: systems[].endpoints[].no_record
+        default: *none
+        en: "Template of the response when the holder has no record."
+        zh: "提供部门没有记录时的响应模板。"
+      - key: systems[].endpoints[].error
+        default: *none
+        en: "Template of the response to a denial or an error."
+        zh: "被拒绝或出错时的响应模板。"
+      - key: systems[].endpoints[].error_at
+        default: *none
+        en: "Path of the value by which the caller recognises the `error` template."
+        zh: "调用方据以识别 `error` 模板的值所在的路径。"
+      - key: systems[].endpoints[].encoding
+        default: {en: "`utf-8`", zh: "`utf-8`"}
+        en: "Character encoding of the templates' messages: `utf-8`, `gbk` or `gb18030`."
+        zh: "模板报文的字符编码：`utf-8`、`gbk` 或 `gb18030`。"
 
   - title: {en: Sources, zh: 数据源}
     keys:

@@ -239,10 +239,15 @@ func ParseConfig(path string, raw []byte) (Config, error) {
 	if len(raw) == 0 {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), errEmptyFile)
 	}
+	typed := readTypedEndpoints(raw)
+	if err := typed.check(); err != nil {
+		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
+	}
 	var c Config
 	if err := strictyaml.Decode(raw, &c); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
+	typed.keepDigits(c.Systems)
 	if err := c.check(); err != nil {
 		return Config{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}

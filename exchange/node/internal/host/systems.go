@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/internal/core/endpoint"
 )
 
 // ReadSystems reads the configured systems into the form the API compares with.
@@ -32,6 +33,9 @@ func readSystem(s System, forwarded bool) (api.System, error) {
 		return api.System{}, fmt.Errorf("expires: %w", err)
 	}
 	sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
+	if _, err := endpoint.NewAll(s.Endpoints); err != nil {
+		return api.System{}, err
+	}
 	sys.Endpoints = s.Endpoints
 	if sys.Rate == 0 {
 		sys.Rate = DefaultRate
