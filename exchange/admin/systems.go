@@ -25,13 +25,31 @@ type SystemChange struct {
 	Time        time.Time     `json:"time"`  // when the change took effect, by the node's clock
 	System      string        `json:"system"`
 	Change      string        `json:"change"`           // added | changed | removed
-	Fields      []string      `json:"fields,omitempty"` // that changed: credentials, scopes, expires, rate, unit
+	Fields      []string      `json:"fields,omitempty"` // changed: credentials, scopes, expires, rate, unit, endpoints
 	Credentials []string      `json:"credentials"`      // the kinds that it has: token, key, certificate
 	Scopes      []api.Scope   `json:"scopes"`
 	Expires     time.Time     `json:"expires"`
 	Rate        int           `json:"rate"`
 	Unit        exchange.Unit `json:"unit,omitempty"`
+	Endpoints   []string      `json:"endpoints,omitempty"` // the names of those in force
 }
+
+// A WithheldEndpoint is configured, but the node does not serve it.
+type WithheldEndpoint struct {
+	System string         `json:"system"`
+	Name   string         `json:"name"`
+	Reason WithheldReason `json:"reason"`
+}
+
+// WithheldReason says why an endpoint is not served.
+type WithheldReason string
+
+// The reasons.
+const (
+	WithheldDisabled WithheldReason = "feature-off" // the ledger lacks the feature endpoints
+	WithheldUnsigned WithheldReason = "unsigned"    // the signed list lacks it, or has another version
+	WithheldOnHold   WithheldReason = "on-hold"     // after a restore, it differs from what the ledger recorded
+)
 
 // SystemListStatus says how the configured systems compare with the department's signed list.
 type SystemListStatus struct {

@@ -141,6 +141,9 @@ type Caller struct {
 	Certificates int           `json:"certificates"` // of which it has to show one, if there are any
 	Scopes       []api.Scope   `json:"scopes"`
 	Ends         time.Time     `json:"ends"` // by its expiry or its last certificate
+	// Endpoints are served. WithheldEndpoints are only configured.
+	Endpoints         []string `json:"endpoints,omitempty"`
+	WithheldEndpoints []string `json:"withheldEndpoints,omitempty"`
 }
 
 // SystemsChange names the systems that ReloadSystems has done something about.
@@ -155,6 +158,8 @@ type SystemsChange struct {
 	Holds []RestoreHold `json:"holds,omitempty"`
 	// Unsigned are the systems that are refused or limited until two administrators sign their configuration.
 	Unsigned []string `json:"unsigned,omitempty"`
+	// Withheld are the endpoints that are not served although their systems may call.
+	Withheld []WithheldEndpoint `json:"withheldEndpoints,omitempty"`
 }
 
 // InquiryPage lists the consents about which this department has to ask people, without

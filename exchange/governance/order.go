@@ -58,6 +58,8 @@ type Standing struct {
 	Issuers [][]byte `json:"issuers,omitempty"`
 	// Uses is what a change could break. It is nil unless it was asked for.
 	Uses []impact.Use `json:"uses,omitzero"`
+	// Endpoints are the uses of that kind. They are apart from Uses, because older programs have no words for them.
+	Endpoints []impact.Use `json:"endpoints,omitempty"`
 	// Successions says what has moved between departments.
 	Successions ledger.Successions `json:"successions,omitempty"`
 	// Estates are there only for whoever signs or follows a succession.

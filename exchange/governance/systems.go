@@ -32,6 +32,8 @@ type System struct {
 	Unit     exchange.Unit `cbor:"9,keyasint,omitempty"`
 	// Reinstated is the last version of the list that gave back something that the operator had removed.
 	Reinstated uint64 `cbor:"10,keyasint,omitempty"`
+	// Endpoints are in order of name. They need ledger.FeatureEndpoints.
+	Endpoints []Endpoint `cbor:"11,keyasint,omitempty"`
 }
 
 // Equal reports whether two systems are signed alike.
@@ -59,7 +61,12 @@ func DecodeSystems(files map[string][]byte) (list []System, err error) {
 	unprintable := func(text string) bool { return !authority.Printable(text) }
 	for i, s := range list {
 		texts := slices.Concat(s.Gateways, s.Scopes, []string{s.Name + string(s.Unit)})
-		if i > 0 && list[i-1].Name >= s.Name || slices.ContainsFunc(texts, unprintable) {
+		ordered := i == 0 || list[i-1].Name < s.Name
+		for j, e := range s.Endpoints {
+			texts = append(texts, e.texts()...)
+			ordered = ordered && (j == 0 || s.Endpoints[j-1].Config.Name < e.Config.Name)
+		}
+		if !ordered || slices.ContainsFunc(texts, unprintable) {
 			return nil, fmt.Errorf("the list of systems is malformed at %q", s.Name)
 		}
 	}

@@ -62,7 +62,7 @@ func Broken(uses []Use, dept exchange.Dept) []Use {
 			return nil
 		}
 		return slices.DeleteFunc(slices.Clone(u.Faults), func(f Fault) bool {
-			return u.Kind != Matter &&
+			return u.Kind != Matter && u.Kind != Endpoint &&
 				slices.Contains([]Cause{Prohibited, NoRuleField, Restricted, NoRolls, NoStaff}, f.Cause)
 		})
 	})
@@ -106,7 +106,7 @@ func Baseline(b policy.Baseline) Check {
 		faults := slices.Concat(missing(RetiredMatter, u.Matters, matters),
 			missing(RetiredPurpose, u.Purposes, purposes),
 			missing(RetiredRole, u.Roles, roles), missing(RetiredMaterial, u.Materials, materials))
-		if u.Kind == Matter { // a rule may accept bases that are not in use
+		if u.Kind == Matter || u.Kind == Endpoint { // a rule may accept bases that are not in use
 			faults = append(faults, missing(RetiredBasis, u.Bases, bases)...)
 		}
 		for _, v := range u.Views {
@@ -166,6 +166,9 @@ func Catalogue(holder exchange.Dept, items []exchange.CatalogueItem) Check {
 				faults = append(faults, Fault{NoField, string(v.Field)})
 			}
 		}
+		if u.Kind == Endpoint {
+			faults = append(faults, u.itemFaults(item)...)
+		}
 		return faults
 	}
 }
@@ -183,7 +186,7 @@ func unprotected(withheld []exchange.Field, item *exchange.CatalogueItem) (fault
 	return faults
 }
 
-// Rules checks the grants and needs at a holder against all its rules.
+// Rules checks the grants, needs and endpoints at a holder against all its rules.
 func Rules(holder exchange.Dept, rules []policy.Rule, at time.Time) Check {
 	byItem := map[exchange.Item][]policy.Rule{}
 	for _, r := range rules {
@@ -192,6 +195,10 @@ func Rules(holder exchange.Dept, rules []policy.Rule, at time.Time) Check {
 	return func(u Use) (faults []Fault) {
 		if u.Holder != holder || !u.requests() {
 			return nil
+		}
+		if u.Kind == Endpoint {
+			_, faults = u.endpointRules(byItem[u.Item], at)
+			return faults
 		}
 		for _, p := range u.Purposes {
 			open, _ := u.opening(byItem[u.Item], p, at)
@@ -211,6 +218,9 @@ func Rules(holder exchange.Dept, rules []policy.Rule, at time.Time) Check {
 
 // AcceptedRoles returns the value of Use.Accepted under the holder's rules.
 func (u Use) AcceptedRoles(rules []policy.Rule, at time.Time) (roles []exchange.Role) {
+	if u.Kind == Endpoint {
+		rules, _ = u.endpointRules(rules, at)
+	}
 	for _, p := range u.Purposes {
 		_, accepted := u.opening(rules, p, at)
 		roles = append(roles, accepted...)
@@ -238,7 +248,8 @@ func permits(r policy.Rule, v exchange.View) bool {
 	return slices.ContainsFunc(r.Fields[v.Field], func(p exchange.View) bool { return p.Covers(v) })
 }
 
-// Restrictions checks a department's grants and needs against the restrictions that bind all its staff.
+// Restrictions checks a department's grants, needs and endpoints against the restrictions that bind all who may
+// use them.
 func Restrictions(own policy.Restrictions) Check {
 	return func(u Use) (faults []Fault) {
 		if u.Requester != own.Dept || !u.requests() {
@@ -248,7 +259,7 @@ func Restrictions(own policy.Restrictions) Check {
 			faults = append(faults, Fault{Cause: NoRolls})
 		}
 		for _, l := range own.Limit {
-			if l.Unit != "" || l.Item != "" && l.Item != u.Item {
+			if l.Unit != "" && l.Unit != u.Call.Unit || l.Item != "" && l.Item != u.Item {
 				continue
 			}
 			field := slices.ContainsFunc(u.Views, func(v exchange.View) bool {
@@ -256,7 +267,9 @@ func Restrictions(own policy.Restrictions) Check {
 			})
 			purpose := len(l.Purposes) > 0 && !containsAll(l.Purposes, u.Purposes)
 			role := len(l.Roles) > 0 && len(u.Accepted) > 0 && !containsAny(l.Roles, u.Accepted)
-			if field || purpose || role {
+			unit := u.Call.Unit != "" && len(l.Units) > 0 && !slices.Contains(l.Units, u.Call.Unit)
+			unsigned := u.Kind == Endpoint && l.Signed
+			if field || purpose || role || unit || unsigned {
 				faults = append(faults, Fault{Restricted, l.ID})
 			}
 		}

@@ -79,15 +79,17 @@ func (d describer) item(u Use) exchange.CatalogueItem {
 func (d describer) code(f Fault, item exchange.CatalogueItem) string {
 	var terms []policy.Term
 	switch f.Cause {
-	case RetiredMatter:
+	case RetiredMatter, NoRuleMatter:
 		terms = d.names.Baseline.Matters
-	case RetiredPurpose, NoPurpose, NoRule:
+	case RetiredPurpose, NoPurpose, NoRule, NoGrant:
 		terms = d.names.Baseline.Purposes
 	case RetiredRole:
 		terms = d.names.Baseline.Roles
+	case WrongSubject, NoRuleBasis:
+		return cmp.Or(d.text("word."+f.Code), f.Code)
 	case RetiredMaterial:
 		terms = d.names.Baseline.Materials
-	case Prohibited, NoField, NoRuleField, Unprotected:
+	case Prohibited, NoField, NoRuleField, Unprotected, NoGrantField, NotDate, NotNumber:
 		field, _ := item.Field(exchange.Field(f.Code))
 		return d.named(f.Code, field.Label(), field.LabelEN())
 	}

@@ -19,9 +19,10 @@ type Kind string
 const (
 	Rule        Kind = "rule"
 	Restriction Kind = "restriction"
-	Grant       Kind = "grant"  // one item of a share grant
-	Matter      Kind = "matter" // a definition, or one of its needs
-	Role        Kind = "role"   // the operators who have a role
+	Grant       Kind = "grant"    // one item of a share grant
+	Matter      Kind = "matter"   // a definition, or one of its needs
+	Role        Kind = "role"     // the operators who have a role
+	Endpoint    Kind = "endpoint" // of a calling system; its ID is SYSTEM/NAME
 )
 
 // A Use is something in force that depends on the baseline or on other facts. It has only the fields that apply.
@@ -41,6 +42,9 @@ type Use struct {
 	Bases     []policy.BasisKind `json:"bases,omitempty"`
 	Materials []string           `json:"materials,omitempty"`
 	Withheld  []exchange.Field   `json:"withheld,omitempty"` // by a restriction
+
+	// Call is what else the calls of an endpoint have in common. It is zero for the other kinds.
+	Call Call `json:"call,omitzero"`
 
 	// Accepted lists the roles to which the holder's rules open a grant's or a need's item.
 	Accepted []exchange.Role `json:"accepted,omitempty"`

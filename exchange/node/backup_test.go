@@ -17,7 +17,11 @@ import (
 // files and shown to nobody, and is soon gone from there as well.
 func TestErasedStaysErased(t *testing.T) {
 	t.Parallel()
-	n := grow(t)
+	n := found(t)
+	founder := (&centre{Cluster: n.Cluster}).signers(t, demo.Zhujian, "../authority")
+	founder.dropFromGenesis(ledger.FeatureEndpoints)
+	n.Start(t, n.All()...)
+	n.Ready(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ERASED", 1))
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-ERASED", consent.ID))
 	requester := n.Config(t, demo.Zhujian)
@@ -65,5 +69,6 @@ func TestErasedStaysErased(t *testing.T) {
 		return !replica.Rejoining(filepath.Join(requester.Data, "raft"))
 	})
 	t.Run("signed systems", func(t *testing.T) { signedSystems(t, n, demo.Zhujian) })
+	t.Run("endpoints", func(t *testing.T) { systemEndpoints(t, n, founder.keys["authority"]) })
 	t.Run("rollbacks", func(t *testing.T) { rollbacks(t, n) })
 }

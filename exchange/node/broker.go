@@ -85,6 +85,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	}
 	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, items)
 	n.publisher.SystemsDraft = signedSystems{n}.draft
+	n.publisher.Matters().Endpoints = systemEndpoints{n}.uses
 	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
 	n.backlog = newBacklog(h, n.broker, n.publisher)
 	return nil

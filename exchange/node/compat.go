@@ -503,6 +503,17 @@ const ReasonForwardedCert = maintain.ReasonForwardedCert
 // ReasonWebhookSilent means that a webhook's address accepts no connection.
 const ReasonWebhookSilent = maintain.ReasonWebhookSilent
 
+// The reasons for findings about endpoints.
+const (
+	ReasonEndpointItem      = maintain.ReasonEndpointItem
+	ReasonEndpointRule      = maintain.ReasonEndpointRule
+	ReasonEndpointGrant     = maintain.ReasonEndpointGrant
+	ReasonEndpointStaff     = maintain.ReasonEndpointStaff
+	ReasonEndpointScope     = maintain.ReasonEndpointScope
+	ReasonEndpointsOff      = maintain.ReasonEndpointsOff
+	ReasonEndpointUnchecked = maintain.ReasonEndpointUnchecked
+)
+
 // ReasonRaftLog means that the Raft log or the votes are damaged.
 const ReasonRaftLog = maintain.ReasonRaftLog
 

@@ -154,7 +154,7 @@ func (n *Node) run(ctx context.Context) error {
 		return err
 	}
 	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
-		n.restored.tracer.Run, n.restored.advance, n.restored.expire}
+		n.restored.tracer.Run, n.restored.advance, n.restored.expire, systemEndpoints{n}.awaitFeature}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
 		work = append(work, part.AllJobs(n.restored.await)...)

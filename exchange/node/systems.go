@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/casework"
@@ -19,9 +20,17 @@ func (n *Node) Systems(context.Context) ([]admin.Caller, error) {
 	list := []admin.Caller{}
 	for _, s := range n.api.Systems() {
 		list = append(list, admin.Caller{Name: s.Name, Unit: s.Unit, Token: s.TokenHash != gm.Digest{} && !s.Signed, Signature: !s.Key.IsZero(),
-			Certificates: len(s.Certificates), Scopes: s.Scopes, Ends: s.Ends()})
+			Certificates: len(s.Certificates), Scopes: s.Scopes, Ends: s.Ends(),
+			Endpoints: endpointNames(s.Endpoints), WithheldEndpoints: endpointNames(s.WithheldEndpoints)})
 	}
 	return list, nil
+}
+
+func endpointNames(endpoints []exchange.Endpoint) (names []string) {
+	for _, e := range endpoints {
+		names = append(names, e.Name)
+	}
+	return names
 }
 
 // mayAsk reports whether a system could put a question now.
@@ -93,6 +102,7 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	}
 	c.File, c.Holds = host.ConfigFile(cfg), filtered.Holds
 	c.Unsigned = filtered.Signed.Unsigned
+	c.Withheld = filtered.Withheld
 	if len(c.Unsigned) > 0 {
 		n.host.Log.Warn("systems are refused or limited until they are signed: run xinqiao system sign",
 			"systems", c.Unsigned)

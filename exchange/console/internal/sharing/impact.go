@@ -118,7 +118,7 @@ func useAddress(u impact.Use) string {
 		return "/console/rules/edit/" + u.ID
 	case impact.Matter:
 		return "/console/matters"
-	case impact.Grant:
+	case impact.Grant, impact.Endpoint: // an endpoint has no page, and requests what a grant covers
 		return "/console/grants"
 	case impact.Role:
 		return "/console/roster"

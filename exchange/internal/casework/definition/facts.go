@@ -21,6 +21,8 @@ type survey struct {
 	stamp  stamp
 	facts  matter.Facts
 	grants []authority.Grant // not withdrawn
+	// unitRoles has the roles in which anybody serves at each unit of this department.
+	unitRoles map[exchange.Unit][]exchange.Role
 }
 
 // A stamp changes with every fact in a survey, also when one expires.
@@ -93,7 +95,7 @@ func (r *Registry) readSurvey(ctx context.Context, s *survey, tickets []authorit
 	if s.facts.Catalogue, err = r.party.Catalogue(ctx); err != nil {
 		return err
 	}
-	if s.facts.Staff, err = r.staff(ctx, tickets); err != nil {
+	if err := r.readStaff(ctx, s, tickets); err != nil {
 		return err
 	}
 	if err := r.readGrants(ctx, s); err != nil {
@@ -154,11 +156,10 @@ func (r *Registry) readGrants(ctx context.Context, s *survey) error {
 // ticketsAtOnce is how many tickets are checked in one view of the ledger.
 const ticketsAtOnce = 256
 
-// staff returns the roles of those who serve.
-func (r *Registry) staff(
-	ctx context.Context, tickets []authority.Ticket,
-) (map[exchange.Operator][]exchange.Role, error) {
-	staff := map[exchange.Operator][]exchange.Role{}
+// readStaff reads the roles of those who serve.
+func (r *Registry) readStaff(ctx context.Context, s *survey, tickets []authority.Ticket) error {
+	s.facts.Staff = map[exchange.Operator][]exchange.Role{}
+	s.unitRoles = map[exchange.Unit][]exchange.Role{}
 	for batch := range slices.Chunk(tickets, ticketsAtOnce) {
 		var serving []authority.Ticket
 		err := r.party.Ledger.Read(ctx, func(v *ledger.View) error {
@@ -169,11 +170,12 @@ func (r *Registry) staff(
 			return nil
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, t := range serving {
-			staff[t.Operator] = append(staff[t.Operator], t.Role)
+			s.facts.Staff[t.Operator] = append(s.facts.Staff[t.Operator], t.Role)
+			s.unitRoles[t.Unit] = append(s.unitRoles[t.Unit], t.Role)
 		}
 	}
-	return staff, nil
+	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
@@ -26,6 +27,9 @@ const maxCached = 256
 
 // A Registry is safe for concurrent use. The definitions that it returns are shared, and must not be changed.
 type Registry struct {
+	// Endpoints lists the endpoints that Uses adds, with the faults that only their node knows. It may be nil.
+	Endpoints func(ctx context.Context, all bool) ([]impact.Use, error)
+
 	party *party.Party
 	files memo.Table[gm.Digest, matter.File] // by the digest of their text
 	last  lastSurvey

@@ -19,17 +19,41 @@ func (r *Registry) Uses(ctx context.Context, all bool) ([]impact.Use, error) {
 	if err != nil {
 		return nil, err
 	}
-	if all {
-		return s.checkedUses(r.party.Self, all), nil
+	endpoints, err := r.endpointUses(ctx, s, all)
+	if err != nil {
+		return nil, err
 	}
-	// Today shows these, so they are kept. Only their periods depend on the time.
+	if all {
+		return append(s.checkedUses(r.party.Self, all), endpoints...), nil
+	}
+	// Today shows these, so they are kept. Only their periods depend on the time. Endpoints change with every reload.
 	r.last.mu.Lock()
 	defer r.last.mu.Unlock()
 	minute := s.facts.At.Truncate(time.Minute)
 	if own := &r.last.own; own.uses == nil || own.stamp != s.stamp || !own.minute.Equal(minute) {
 		*own = ownUses{s.stamp, minute, s.checkedUses(r.party.Self, all)}
 	}
-	return slices.Clone(r.last.own.uses), nil
+	return slices.Concat(r.last.own.uses, endpoints), nil
+}
+
+func (r *Registry) endpointUses(ctx context.Context, s survey, all bool) ([]impact.Use, error) {
+	if r.Endpoints == nil {
+		return nil, nil
+	}
+	uses, err := r.Endpoints(ctx, all)
+	if len(uses) == 0 {
+		return nil, err
+	}
+	addFaults(uses, s.facts, impact.Roster(r.party.Self, s.facts.StaffedRoles()))
+	for i := range uses {
+		u := &uses[i]
+		grants := s.facts.Grants[matter.Pair{Holder: u.Holder, Requester: u.Requester}]
+		u.Faults = append(u.Faults, u.GrantFaults(grants, s.facts.At)...)
+		if u.Requester == r.party.Self {
+			u.Faults = append(u.Faults, u.UnitFaults(s.unitRoles[u.Call.Unit])...)
+		}
+	}
+	return uses, err
 }
 
 // ownUses are the uses that concerned this department in one minute.

@@ -73,7 +73,14 @@ func snapshotWithUses(
 			b.Host.Log.Warn("failed to list the rules, grants and matters in use", "err", err)
 			return s, nil
 		}
-		s.Uses = append([]impact.Use{}, uses...)
+		s.Uses = []impact.Use{}
+		for _, u := range uses {
+			if u.Kind == impact.Endpoint {
+				s.Endpoints = append(s.Endpoints, u)
+			} else {
+				s.Uses = append(s.Uses, u)
+			}
+		}
 		return s, nil
 	}
 }

@@ -119,6 +119,8 @@ func Reasons() []Reason {
 		ReasonSourceContract, ReasonSourceByName, ReasonSourceUnchecked,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,
+		ReasonEndpointItem, ReasonEndpointRule, ReasonEndpointGrant, ReasonEndpointStaff, ReasonEndpointScope,
+		ReasonEndpointsOff, ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending}
 }
@@ -185,10 +187,12 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.ports(ctx)
 	d.runningHealth()
 	if agentHangs || d.diskHangs { // the remaining checks would hang too, or blame other members
+		d.uncheckedEndpoints()
 		return d.found
 	}
 	d.others(ctx)
 	if d.nodeHangs { // the remaining checks would wait for it
+		d.uncheckedEndpoints()
 		return d.found
 	}
 	d.sources(ctx)

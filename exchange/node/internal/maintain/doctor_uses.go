@@ -24,10 +24,12 @@ const ReasonNearLimit Reason = "near-limit"
 func (d *doctor) published(ctx context.Context) {
 	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Rules: true, Uses: true})
 	if err != nil || s.Rules == nil {
+		d.uncheckedEndpoints()
 		return // other findings report a node that does not serve
 	}
 	d.outdatedFiles(s)
 	d.brokenUses(s)
+	d.endpoints(s)
 	d.baselineNeeds(s)
 	d.nearLimits(s)
 }
@@ -69,4 +71,5 @@ func (d *doctor) nearLimits(s governance.Standing) {
 	warn("catalogue", governance.ItemsNearLimits(items))
 	systems, _ := host.ReadSystems(d.cfg)
 	warn("systems", governance.NearSize("systems", systemlog.Size(systems), ledger.MaxContent))
+	warn("systems", governance.NearSize("systems.signed", len(s.Rules.Systems), rule.MaxBundle))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/records"
@@ -110,8 +111,9 @@ type Filtered struct {
 	Admitted []api.System
 	Holds    []admin.RestoreHold
 	// Waiting are refused only for their credentials, so their watches and queued requests continue.
-	Waiting []api.System
-	Signed  admin.SystemListStatus
+	Waiting  []api.System
+	Signed   admin.SystemListStatus
+	Withheld []admin.WithheldEndpoint // of the admitted systems
 
 	narrowing narrowing
 	// standing are the ledger's records of systems that wait on a hold. They stay recorded, because a hold is no
@@ -179,6 +181,8 @@ func (g guardState) judge(s api.System, tag [8]byte) (limited api.System, reason
 			func(scope api.Scope) bool { return !slices.Contains(recorded.Scopes, scope) })
 		limited.Expires = time.Unix(min(s.Expires.Unix(), recorded.Expires), 0).UTC()
 		limited.Rate, limited.Unit = min(s.Rate, recorded.Rate), recorded.Unit
+		limited = keepEndpoints(limited,
+			func(e exchange.Endpoint) bool { return slices.Contains(recorded.Endpoints, tagOf(e)) })
 	}
 	switch {
 	case !slices.Contains(g.Tags, tag):
@@ -188,7 +192,7 @@ func (g guardState) judge(s api.System, tag [8]byte) (limited api.System, reason
 	case recorded.Tag != tag:
 		reason = admin.HoldReplaced
 	case len(limited.Scopes) < len(s.Scopes) || recorded.Expires < s.Expires.Unix() || limited.Rate != s.Rate ||
-		limited.Unit != s.Unit:
+		limited.Unit != s.Unit || len(limited.Endpoints) < len(s.Endpoints):
 		reason = admin.HoldNarrowed
 	}
 	return limited, reason

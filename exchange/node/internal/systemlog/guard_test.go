@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 )
@@ -36,6 +37,14 @@ func TestJudge(t *testing.T) {
 		if reason != c.reason || reason == admin.HoldNarrowed && !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %q and %+v, want %q", name, reason, got, c.reason)
 		}
+	}
+	kept := exchange.Endpoint{Name: "kept"}
+	older := exchange.Endpoint{Name: "edited", Allowed: "older"}
+	state.Recorded.Systems[0].Endpoints = tagsOf([]exchange.Endpoint{kept, {Name: "edited", Allowed: "newer"}})
+	want.Endpoints = []exchange.Endpoint{kept, older}
+	if got, reason := state.judge(want, current); reason != admin.HoldNarrowed || len(got.Endpoints) != 1 ||
+		!reflect.DeepEqual(got.WithheldEndpoints, []exchange.Endpoint{older}) {
+		t.Errorf("an older template: got %q and %+v", reason, got)
 	}
 	if _, reason := (guardState{}).judge(want, current); reason != admin.HoldUnrecorded {
 		t.Errorf("without the feature systems: %q", reason)

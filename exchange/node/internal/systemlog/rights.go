@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 )
@@ -23,6 +24,7 @@ func (l *Log) fingerprint(public []byte) fingerprint {
 // rightsOf describes a configured system. The gateways are those of the running node: they change only at a start.
 func (l *Log) rightsOf(s api.System) (rights, error) {
 	r := rights{Name: s.Name, Expires: s.Expires.Unix(), Rate: s.Rate, Unit: s.Unit}
+	r.Endpoints = l.signedForms(s.Endpoints)
 	for _, scope := range slices.Compact(slices.Sorted(slices.Values(s.Scopes))) {
 		r.Scopes = append(r.Scopes, string(scope))
 	}
@@ -60,7 +62,9 @@ func (l *Log) restrict(s api.System, r rights) api.System {
 	s.Expires = time.Unix(r.Expires, 0).UTC()
 	s.Rate = r.Rate
 	s.Unit = r.Unit
-	return s
+	return keepEndpoints(s, func(e exchange.Endpoint) bool {
+		return slices.ContainsFunc(r.Endpoints, governance.EndpointOf(l.host.ID.Engine, e).Equal)
+	})
 }
 
 func hasTokenOrKey(r rights) bool { return r.Token != fingerprint{} || r.Key != fingerprint{} }
@@ -75,6 +79,8 @@ func within(r, limit rights) rights {
 	r.Expires = min(r.Expires, limit.Expires)
 	r.Rate = min(r.Rate, limit.Rate)
 	r.Unit = limit.Unit
+	r.Endpoints = slices.DeleteFunc(slices.Clone(r.Endpoints),
+		func(e governance.Endpoint) bool { return !slices.ContainsFunc(limit.Endpoints, e.Equal) })
 	allowed := canCall(limit) && len(common(r.Gateways, limit.Gateways)) == len(r.Gateways)
 	if hasTokenOrKey(limit) {
 		if r.Token != limit.Token {

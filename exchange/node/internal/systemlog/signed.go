@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"xinqiao/crypto/canon"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
@@ -18,7 +20,9 @@ import (
 // next version can bring anything back.
 type narrowing struct {
 	Version uint64   `cbor:"1,keyasint"`
-	Systems []rights `cbor:"2,keyasint,omitempty"` // those that differ from the list
+	Systems []rights `cbor:"2,keyasint,omitempty"` // those that differ from the list, without their endpoints
+	// Endpoints are the paths of the signed endpoints that were removed or changed. The list has the rest of them.
+	Endpoints []string `cbor:"3,keyasint,omitempty"`
 }
 
 // A ceiling is the most that a configuration can give.
@@ -27,14 +31,20 @@ type ceiling struct {
 	invalid  error  // then nothing is signed
 	signed   map[string]rights
 	narrowed []map[string]rights
+	removed  []string // the paths of endpoints
 }
 
 func (c ceiling) limit(r rights) rights {
 	for _, narrowed := range c.narrowed {
 		if left, ok := narrowed[r.Name]; ok {
+			left.Endpoints = r.Endpoints
 			r = within(r, left)
 		}
 	}
+	r.Endpoints = slices.DeleteFunc(slices.Clone(r.Endpoints),
+		func(e governance.Endpoint) bool {
+			return slices.Contains(c.removed, endpointPath(r.Name, e.Config.Name))
+		})
 	return within(r, c.signed[r.Name])
 }
 
@@ -60,6 +70,7 @@ func (l *Log) ceiling() (ceiling, error) {
 	for _, n := range []narrowing{queued.Narrowing, recorded.Narrowing} {
 		if n.Version == c.version {
 			c.narrowed = append(c.narrowed, governance.SystemsByName(n.Systems))
+			c.removed = append(c.removed, n.Endpoints...)
 		}
 	}
 	return c, nil
@@ -67,7 +78,7 @@ func (l *Log) ceiling() (ceiling, error) {
 
 // verify returns the systems of a list that an owner and a security administrator had signed when it was published.
 func (l *Log) verify(list *ledger.Fact) (map[string]rights, error) {
-	member := l.host.Ledger.AppliedFact(ledger.FactMember, l.host.Config.Department)
+	member := l.host.Ledger.AppliedFact(ledger.FactMember, exchange.Dept(list.Key))
 	terms, err := grounds.BundleTerms(l.host.Ledger.Origin(), list, member, list.Time)
 	if err != nil {
 		return nil, err
@@ -80,13 +91,19 @@ func (l *Log) verify(list *ledger.Fact) (map[string]rights, error) {
 	return governance.SystemsByName(systems), err
 }
 
-// Limit keeps the systems within the department's signed list, if it has one.
+// Limit keeps the systems within the department's signed list, if it has one, and withholds their endpoints until
+// the ledger has that feature.
 func (l *Log) Limit(in Filtered) (Filtered, error) {
 	c, err := l.ceiling()
+	in.explainWithheld(admin.WithheldOnHold)
+	if !l.EndpointsEnabled() { // read after the list, which can have endpoints only once the feature is there
+		in.Admitted = withoutEndpoints(in.Admitted)
+		in.explainWithheld(admin.WithheldDisabled)
+	}
 	if err != nil || c.version == 0 && c.invalid == nil {
 		return in, err
 	}
-	out := Filtered{Holds: in.Holds, Waiting: in.Waiting, standing: in.standing}
+	out := Filtered{Holds: in.Holds, Waiting: in.Waiting, Withheld: in.Withheld, standing: in.standing}
 	out.Signed.Version = c.version
 	if c.invalid != nil {
 		out.Signed.Invalid = c.invalid.Error()
@@ -112,6 +129,7 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 			out.Waiting = append(out.Waiting, s)
 		}
 	}
+	out.explainWithheld(admin.WithheldUnsigned)
 	out.narrowing = c.narrowing(granted)
 	return out, nil
 }
@@ -122,10 +140,18 @@ func (c ceiling) narrowing(granted map[string]rights) narrowing {
 	}
 	n := narrowing{Version: c.version}
 	for _, name := range slices.Sorted(maps.Keys(c.signed)) {
+		signed := c.signed[name]
 		left := granted[name]
+		for _, e := range signed.Endpoints {
+			if !slices.ContainsFunc(left.Endpoints, e.Equal) {
+				n.Endpoints = append(n.Endpoints, endpointPath(name, e.Config.Name))
+			}
+		}
+		signed.Endpoints = nil
+		left.Endpoints = nil
 		left.Name = name
-		left.Reinstated = c.signed[name].Reinstated
-		if !left.Equal(c.signed[name]) {
+		left.Reinstated = signed.Reinstated
+		if !left.Equal(signed) {
 			n.Systems = append(n.Systems, left)
 		}
 	}
@@ -137,6 +163,9 @@ func (l *Log) Draft(systems []api.System) ([]byte, error) {
 	c, err := l.ceiling()
 	if err != nil {
 		return nil, err
+	}
+	if !l.EndpointsEnabled() {
+		systems = withoutEndpoints(systems)
 	}
 	list := []rights{}
 	for _, s := range systems {

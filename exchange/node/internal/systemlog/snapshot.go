@@ -29,6 +29,8 @@ type system struct {
 	Expires int64         `cbor:"5,keyasint"` // Unix seconds
 	Rate    int           `cbor:"6,keyasint"`
 	Unit    exchange.Unit `cbor:"7,keyasint,omitempty"`
+	// Endpoints are those in force, in order of name. They need ledger.FeatureEndpoints.
+	Endpoints []endpointTag `cbor:"8,keyasint,omitempty"`
 }
 
 type tagFunc func(purpose string, data []byte) (gm.Digest, error)
@@ -38,7 +40,7 @@ func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, err
 	var list []system
 	for _, s := range systems {
 		one := system{Name: s.Name, Scopes: slices.Sorted(slices.Values(s.Scopes)), Expires: s.Expires.Unix(),
-			Rate: s.Rate, Unit: s.Unit}
+			Rate: s.Rate, Unit: s.Unit, Endpoints: tagsOf(s.Endpoints)}
 		credentials := [][]byte{[]byte(s.Name)}
 		if s.TokenHash != (gm.Digest{}) && !s.Signed {
 			one.Credentials, credentials = append(one.Credentials, "token"), append(credentials, s.TokenHash[:])
@@ -80,16 +82,20 @@ func (s snapshot) follows(earlier snapshot) bool {
 	if s.Narrowing.Version != earlier.Narrowing.Version {
 		return s.Narrowing.Version > earlier.Narrowing.Version
 	}
-	return len(s.since(earlier)) > 0 ||
+	return len(s.since(earlier)) > 0 || !slices.Equal(s.Narrowing.Endpoints, earlier.Narrowing.Endpoints) ||
 		!slices.EqualFunc(s.Narrowing.Systems, earlier.Narrowing.Systems, governance.System.Equal)
 }
 
 // since returns the changes from an earlier snapshot, without their ledger index.
 func (s snapshot) since(earlier snapshot) (changes []admin.SystemChange) {
 	add := func(one system, change string, fields []string) {
+		var endpoints []string
+		for _, e := range one.Endpoints {
+			endpoints = append(endpoints, e.Name)
+		}
 		changes = append(changes, admin.SystemChange{Time: time.UnixMilli(s.Time).UTC(), System: one.Name,
 			Change: change, Fields: fields, Credentials: one.Credentials, Scopes: one.Scopes,
-			Expires: time.Unix(one.Expires, 0).UTC(), Rate: one.Rate, Unit: one.Unit})
+			Expires: time.Unix(one.Expires, 0).UTC(), Rate: one.Rate, Unit: one.Unit, Endpoints: endpoints})
 	}
 	for _, now := range s.Systems {
 		if before, ok := earlier.find(now.Name); !ok {
@@ -120,6 +126,7 @@ func (s system) changedFields(before system) (fields []string) {
 		"expires":     s.Expires != before.Expires,
 		"rate":        s.Rate != before.Rate,
 		"unit":        s.Unit != before.Unit,
+		"endpoints":   !slices.Equal(s.Endpoints, before.Endpoints),
 	} {
 		if changed {
 			fields = append(fields, name)

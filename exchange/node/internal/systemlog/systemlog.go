@@ -18,6 +18,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
@@ -32,6 +33,8 @@ const (
 type Log struct {
 	host  *host.Host
 	noted chan struct{} // wakes Run
+
+	lists memo.Table[listVersion, map[string]rights] // the verified lists of other departments
 
 	mu      sync.Mutex
 	loaded  bool

@@ -26,13 +26,17 @@ func newSystemList() *cobra.Command {
 		Short:   "List authorised client systems and their expiry",
 		Example: "  xinqiao system list --config node.yaml",
 		RunE: cli.Query(admin.ListSystems(), func(cmd *cobra.Command, w io.Writer, list []admin.Caller) {
-			cli.Header(cmd, w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT")
+			cli.Header(cmd, w, "SYSTEM\tKNOWN BY\tUNTIL\tSCOPES\tUNIT\tENDPOINTS")
 			for _, s := range list {
 				until := cli.LocalTime(s.Ends)
 				if s.Ends.Before(time.Now()) {
 					until += " (ended)"
 				}
-				cli.Row(w, s.Name, knownBy(s), until, s.Scopes, s.Unit)
+				endpoints := s.Endpoints
+				for _, name := range s.WithheldEndpoints {
+					endpoints = append(endpoints, cli.Sprintf(cmd, "%s (withheld)", name))
+				}
+				cli.Row(w, s.Name, knownBy(s), until, s.Scopes, s.Unit, strings.Join(endpoints, ", "))
 			}
 		}),
 	}, cli.NodeFlags)
@@ -104,6 +108,10 @@ no other node is needed. An invalid configuration changes nothing.`,
 				cli.Notef(cmd, "warning: refused or limited until two administrators run xinqiao system sign: %s\n",
 					strings.Join(c.Unsigned, ", "))
 			}
+			for _, e := range c.Withheld {
+				cli.Notef(cmd, "warning: the endpoint %s of %s is not served until %s\n",
+					e.Name, e.System, servedWhen(cmd, e.Reason))
+			}
 			for _, name := range c.Looser {
 				cli.Notef(cmd,
 					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
@@ -111,4 +119,15 @@ no other node is needed. An invalid configuration changes nothing.`,
 			return cli.Show(cmd, c, func(w io.Writer) { render.Reloaded(cmd, w, c.Added, c.Changed, c.Removed) })
 		},
 	}, cli.NodeFlags)
+}
+
+// servedWhen says what has to happen before a withheld endpoint is served.
+func servedWhen(cmd *cobra.Command, reason admin.WithheldReason) string {
+	switch reason {
+	case admin.WithheldDisabled:
+		return cli.Sprintf(cmd, "the sharing authority enables the feature endpoints")
+	case admin.WithheldOnHold:
+		return cli.Sprintf(cmd, "its system's hold is confirmed: see xinqiao hold list")
+	}
+	return cli.Sprintf(cmd, "two administrators run xinqiao system sign and publish the list")
 }

@@ -23,7 +23,7 @@ func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check)
 			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
 		return nil
 	}
-	texts, err := s.Describe(impact.Breaks(s.Uses, check))
+	texts, err := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
 	if err != nil || len(texts) == 0 {
 		return err
 	}

@@ -85,8 +85,12 @@ func showSystems(cmd *cobra.Command, w io.Writer, next governance.Signing) error
 			fmt.Fprintf(w, "+ %s: %s\n", s.Name, describeSystem(cmd, s))
 		case !s.Equal(old):
 			changed++
-			fmt.Fprintf(w, "~ %s: %s\n  -> %s\n", s.Name, describeSystem(cmd, old), describeSystem(cmd, s))
+			fmt.Fprintf(w, "~ %s: %s\n", s.Name, describeSystem(cmd, old))
+			if describeSystem(cmd, s) != describeSystem(cmd, old) {
+				fmt.Fprintf(w, "  -> %s\n", describeSystem(cmd, s))
+			}
 		}
+		showEndpoints(cmd, w, old.Endpoints, s.Endpoints)
 		if s.Reinstated != old.Reinstated {
 			cli.Printf(cmd, w,
 				"!! %s gets back credentials or rights that were removed. Find out why they were.\n", s.Name)
@@ -95,6 +99,7 @@ func showSystems(cmd *cobra.Command, w io.Writer, next governance.Signing) error
 	for _, s := range last {
 		if _, removed := before[s.Name]; removed {
 			fmt.Fprintf(w, "- %s: %s\n", s.Name, describeSystem(cmd, s))
+			showEndpoints(cmd, w, s.Endpoints, nil)
 		}
 	}
 	_, err = cli.Printf(cmd, w, "systems: %d added, %d removed, %d changed, %d unchanged\n",

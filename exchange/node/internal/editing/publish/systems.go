@@ -19,6 +19,9 @@ func (p *Publisher) PublishSystems(ctx context.Context) ([]admin.Published, erro
 // checkSystems refuses a list that the configuration no longer gives: it could undo a removal that its signers did not
 // know of.
 func (p *Publisher) checkSystems(signed rule.Signed) error {
+	if _, err := governance.DecodeSystems(signed.Files); err != nil { // once published, it would admit no system
+		return err
+	}
 	draft, err := p.draftSystems()
 	if err == nil && !bytes.Equal(draft, signed.Files[rule.SystemsFile]) {
 		return errors.New("the configured systems have changed since they were signed")
