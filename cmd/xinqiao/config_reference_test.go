@@ -12,6 +12,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
 )
@@ -135,6 +136,8 @@ func configTypeName(t reflect.Type) string {
 	switch zero := reflect.Zero(t); {
 	case t == reflect.TypeFor[time.Duration]():
 		return "duration"
+	case t == reflect.TypeFor[exchange.Mode]():
+		return "string"
 	case t.Kind() == reflect.Pointer:
 		return configTypeName(t.Elem())
 	case t.Kind() == reflect.Slice:

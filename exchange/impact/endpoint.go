@@ -3,6 +3,7 @@ package impact
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"xinqiao/exchange"
@@ -82,8 +83,8 @@ func (u Use) itemFaults(item *exchange.CatalogueItem) (faults []Fault) {
 	if c.OneRow && item.Rows != nil && hasRows {
 		faults = append(faults, Fault{Cause: ManyRows})
 	}
-	return slices.Concat(faults, c.paramFaults(item.Params), otherType(NotDate, c.Dates, item, "date"),
-		otherType(NotNumber, c.Numbers, item, "number"))
+	return slices.Concat(faults, c.paramFaults(item.Params), otherType(NotDate, c.Dates, item, isDate),
+		otherType(NotNumber, c.Numbers, item, isNumber))
 }
 
 func (c Call) paramFaults(declared []exchange.Param) (faults []Fault) {
@@ -99,9 +100,21 @@ func (c Call) paramFaults(declared []exchange.Param) (faults []Fault) {
 	return append(faults, missing(UnknownParam, c.Params, known)...)
 }
 
-func otherType(cause Cause, fields []exchange.Field, item *exchange.CatalogueItem, want string) (faults []Fault) {
+func isDate(f exchange.CatalogueField) bool { return f.Type == "date" }
+
+// isNumber also accepts a code whose values are all written like numbers.
+func isNumber(f exchange.CatalogueField) bool {
+	return f.Type == "number" || len(f.Values) > 0 && !slices.ContainsFunc(f.Values, func(value string) bool {
+		n, err := strconv.Atoi(value)
+		return err != nil || strconv.Itoa(n) != value
+	})
+}
+
+func otherType(
+	cause Cause, fields []exchange.Field, item *exchange.CatalogueItem, fits func(exchange.CatalogueField) bool,
+) (faults []Fault) {
 	for _, name := range fields {
-		if f, has := item.Field(name); has && f.Type != want {
+		if f, has := item.Field(name); has && !fits(f) {
 			faults = append(faults, Fault{cause, string(name)})
 		}
 	}

@@ -93,3 +93,12 @@ func TestEndpointFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestCodesThatAreNumbers(t *testing.T) {
+	t.Parallel()
+	for last, want := range map[string]bool{"20": true, "02": false, "A": false} {
+		if got := isNumber(exchange.CatalogueField{Type: "code", Values: []string{"10", last}}); got != want {
+			t.Errorf("a code that can be %s is a number: %t", last, got)
+		}
+	}
+}

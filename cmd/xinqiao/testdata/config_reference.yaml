@@ -526,8 +526,8 @@ sections:
         zh: "字段在目录中的名称。"
       - key: systems[].endpoints[].fields[].mode
         default: *required
-        en: "The mode in which the field is requested, such as `value` or `masked`."
-        zh: "查询该字段的方式，如 `value` 或 `masked`。"
+        en: "How much of the field is requested: `value`, `mask`, `predicate`, `compare` or `exists`."
+        zh: "该字段的提供方式：`value`、`mask`、`predicate`、`compare` 或 `exists`。"
       - key: systems[].endpoints[].fields[].predicate
         default: *none
         en: "The predicate, if the mode is `predicate`."
@@ -542,8 +542,8 @@ sections:
         zh: "每次调用的用途。"
       - key: systems[].endpoints[].matter
         default: *required
-        en: "The matter's code, in quotes."
-        zh: "事项编码，须加引号。"
+        en: "The matter's code."
+        zh: "事项编码。"
       - key: systems[].endpoints[].basis
         default: *required
         en: "The kind of legal basis: `consent`, which each call names, or `statutory_duty`, which the node registers for each call."

@@ -91,7 +91,7 @@ func (e *Endpoint) checkRequest() error {
 	case !e.Purpose.Valid():
 		return errors.New("purpose must be a purpose code")
 	case !e.Matter.Valid():
-		return errors.New("matter must be a matter code of 6 to 31 digits, in quotes")
+		return errors.New("matter must be a matter code of 6 to 31 digits")
 	case e.About != exchange.Person && e.About != exchange.Organisation:
 		return errors.New("about must be person or organisation")
 	}
