@@ -177,7 +177,7 @@ race: .ci/node_modules/.package-lock.json
 		crypto/gm/contract_test.go
 
 # The tagged tests that `race` and `trials` leave out.
-tagged:
+tagged: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) \
 		$$(grep -lE '^//go:build.*(e2e|long)' $(filter-out %/bitflip_test.go,$(wildcard $(SEQUENTIAL:%=%/*_test.go)))) \
 		$$(grep -rl --include='*_test.go' '^//go:build.*!race' crypto exchange ledger policy)

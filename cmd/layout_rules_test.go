@@ -61,7 +61,7 @@ func house() houseRules {
 				"exchange/internal/core/endpoint",
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
-				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli"},
+				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli", "cmd/xinqiao/internal/trial"},
 			"github.com/mozillazg": {"exchange/node/internal/editing/itemdraft"},
 			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
 			"github.com/boombuler": {"exchange/internal/readable/stamp"},

@@ -17,3 +17,9 @@ func DraftTrialMatch(config string, item exchange.Item, officers []Operator) err
 	}
 	return policydraft.TrialMatch(cfg, item, officers)
 }
+
+// DraftTrialEndpoint adds an endpoint to the configuration of a trial's requester, and returns the endpoint's YAML. It
+// signs nothing.
+func DraftTrialEndpoint(requester Config, e exchange.Endpoint) (string, error) {
+	return policydraft.TrialEndpoint(requester, e)
+}

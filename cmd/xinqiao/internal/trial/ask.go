@@ -31,6 +31,7 @@ type Query struct {
 	Params   exchange.Params
 	Subject  exchange.Subject
 	Statute  string        // if set, the legal basis is a duty under this citation, and otherwise a consent
+	Reads    uint32        // that the legal basis permits; 0 means one
 	Language lang.Language // of errors and denials; the notice is in Chinese
 }
 
@@ -51,7 +52,8 @@ func statutes(citation string) []exchange.Statute {
 // scope is the body of the notice call, and the common part of a consent and a duty.
 func (q Query) scope(number exchange.Case) api.Covered {
 	c := api.Covered{Provider: Holder, Subject: api.Subject(q.Subject), Matter: matter, Case: number,
-		Purposes: []exchange.Purpose{Purpose}, NotAfter: time.Now().AddDate(0, 0, 30).Truncate(time.Second), MaxReads: 1}
+		Purposes: []exchange.Purpose{Purpose}, NotAfter: time.Now().AddDate(0, 0, 30).Truncate(time.Second),
+		MaxReads: max(q.Reads, 1)}
 	for _, v := range q.Views {
 		c.Views = append(c.Views, api.ConsentView{Item: q.Item, Field: api.Field(v)})
 	}

@@ -41,8 +41,8 @@ in production.`,
 		cheap := keyring.Cost{Time: 1, MemoryKiB: 8, Threads: 1}
 		return root.run(context.WithValue(ctx, keystore.CostKey{}, cheap), stdin, args...)
 	}
-	return cli.Parent(cmd, newTrialStart(t), newTrialShare(t), newTrialAsk(t), newTrialMatch(t), newTrialMatter(t),
-		newTrialStop(t))
+	return cli.Parent(cmd, newTrialStart(t), newTrialShare(t), newTrialAsk(t), newTrialEndpoint(t), newTrialMatch(t),
+		newTrialMatter(t), newTrialStop(t))
 }
 
 func newTrialStart(t *trial.Trial) *cobra.Command {

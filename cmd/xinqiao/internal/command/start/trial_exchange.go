@@ -1,6 +1,7 @@
 package start
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,6 +25,7 @@ type trialItem struct {
 	host    exchange.Dept      // the holder's active one
 	statute string             // one that its rules cite, if any
 	bases   []policy.BasisKind // that its rules accept from the requester
+	perCase uint32             // the lowest limit of reads in one case; 0 if its rules have none
 }
 
 // needsDuty reports whether the item's rules accept a statutory duty but no consent.
@@ -77,6 +79,9 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 		if r.Item == item.Item && len(r.Statute) > 0 {
 			item.statute = r.Statute[0]
 		}
+		if n := r.Limits.PerCase; r.Item == item.Item && n > 0 {
+			item.perCase = min(n, cmp.Or(item.perCase, n))
+		}
 	}
 	for _, a := range accesses {
 		if a.Item != item.Item || a.Requester != trial.Requester || a.Purpose != trial.Purpose {
@@ -100,6 +105,22 @@ func readTrialItem(cmd *cobra.Command, t *trial.Trial, name string) (item trialI
 			name, cli.Dash(strings.Join(names, ", "))), "add it with xinqiao item add")
 	}
 	return item, nil
+}
+
+// requireShared fails unless the requester finds the item in the published catalogue.
+func requireShared(cmd *cobra.Command, t *trial.Trial, item trialItem) error {
+	c, err := t.Client()
+	if err != nil {
+		return err
+	}
+	published, err := c.In(string(cli.LocaleOf(cmd).Content())).Catalogue(cmd.Context(), "")
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(published, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
+		return cli.Errorf("share the item first: xinqiao trial share%s %s", render.TrialDirFlag(t), item.Item)
+	}
+	return nil
 }
 
 func newTrialShare(t *trial.Trial) *cobra.Command {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -45,18 +44,14 @@ func matchTrial(cmd *cobra.Command, t *trial.Trial, name, file string, layout ma
 		return cli.Hint(cli.Errorf("%s is for single requests, not for matches", name),
 			"add the register under another name with xinqiao item add --match")
 	}
+	if err := requireShared(cmd, t, item); err != nil {
+		return err
+	}
 	c, err := t.Client()
 	if err != nil {
 		return err
 	}
 	session := matchrun.Open(cmd, c.In(string(cli.LocaleOf(cmd).Content())))
-	published, err := session.Client.Catalogue(cmd.Context(), "")
-	if err != nil {
-		return err
-	}
-	if !slices.ContainsFunc(published, func(c exchange.CatalogueItem) bool { return c.Item == item.Item }) {
-		return cli.Errorf("share the item first: xinqiao trial share%s %s", render.TrialDirFlag(t), name)
-	}
 	m, err := session.Prepare(trial.MatchForm(item.Item, item.statute, layout), file)
 	if key := (*exchange.Message)(nil); errors.As(err, &key) && key.Key == noUsableLine {
 		return cli.Hint(err, render.PopulationHint)
