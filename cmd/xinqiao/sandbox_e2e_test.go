@@ -41,11 +41,14 @@ func TestSandbox(t *testing.T) {
 	t.Run("examples", func(t *testing.T) { s.sendExamples(t, doc) })
 	t.Run("missing parts of a consent", func(t *testing.T) { s.omitFromConsent(t, doc) })
 	t.Run("pending", s.askPending)
+	t.Run("endpoints", s.callEndpoints)
+	t.Run("client from the OpenAPI document", s.runGeneratedClient)
 }
 
 type sandbox struct {
 	dir, url, token string
 	client          *http.Client
+	curls           []string // the printed commands that call its endpoints
 }
 
 func startSandbox(t *testing.T) sandbox {
@@ -65,8 +68,11 @@ func startSandbox(t *testing.T) sandbox {
 		_ = cmd.Wait() // it reports the cancelled context
 	})
 	var printed string
-	for lines := bufio.NewScanner(out); s.url == "" && lines.Scan(); {
+	for lines := bufio.NewScanner(out); !strings.Contains(printed, "\nOpenAPI: ") && lines.Scan(); {
 		printed += lines.Text() + "\n"
+		if strings.HasPrefix(lines.Text(), "curl ") {
+			s.curls = append(s.curls, lines.Text())
+		}
 		if url, ok := strings.CutSuffix(lines.Text(), "/docs"); ok {
 			s.url = url
 		}

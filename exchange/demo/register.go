@@ -90,14 +90,6 @@ func (r *register) attach(n *Network) error {
 
 // attachTo has a department's node ask a service of the register's kind for one item.
 func attachTo(site Site, item exchange.Item, url string) error {
-	text, err := os.ReadFile(site.Config)
-	if err != nil {
-		return err
-	}
-	var cfg node.Config
-	if err := yaml.Unmarshal(text, &cfg); err != nil {
-		return err
-	}
 	q := source.Question{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject", Fields: map[exchange.Field]string{}}
 	for _, c := range Catalogue(site.Dept) {
 		for _, f := range c.Fields {
@@ -106,8 +98,22 @@ func attachTo(site Site, item exchange.Item, url string) error {
 			}
 		}
 	}
-	cfg.Sources = map[string]source.Config{"register": {Service: &source.Service{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
+	sources := map[string]source.Config{"register": {Service: &source.Service{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
 		None: map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"}, Items: map[exchange.Item]source.Question{item: q}}}}
+	return configure(site, func(cfg *node.Config) { cfg.Sources = sources })
+}
+
+// configure changes the configuration file of a node that has not started yet.
+func configure(site Site, change func(*node.Config)) error {
+	text, err := os.ReadFile(site.Config)
+	if err != nil {
+		return err
+	}
+	var cfg node.Config
+	if err := yaml.Unmarshal(text, &cfg); err != nil {
+		return err
+	}
+	change(&cfg)
 	if text, err = yaml.Marshal(cfg); err != nil {
 		return err
 	}

@@ -75,12 +75,20 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	if err := r.attach(s.cluster.Network); err != nil {
 		return err
 	}
+	if err := configure(s.cluster.Site(Zhujian), addEndpoints); err != nil {
+		return err
+	}
 	if err := s.play(ctx, s.nodesUp); err != nil {
 		return err
 	}
 	for _, t := range trials(people) {
 		if err := s.play(ctx, func(ctx context.Context) error { return s.try(ctx, t) }); err != nil {
 			return fmt.Errorf("%s: %w", t.name, err)
+		}
+	}
+	for _, sample := range endpointSamples(people) {
+		if err := s.play(ctx, func(ctx context.Context) error { return s.tryEndpoint(ctx, sample) }); err != nil {
+			return fmt.Errorf("%s: %w", sample.file, err)
 		}
 	}
 	if err := s.play(ctx, s.apply); err != nil {
@@ -93,6 +101,9 @@ func Sandbox(ctx context.Context, o Options) (err error) {
 	s.say("每个授权可查询 %d 次。按 Ctrl-C 退出。", "Each consent permits %d reads. Press Ctrl-C to stop.", ReadsPerConsent)
 	fmt.Fprintf(s.Out, "\n%s/docs\n%s ask %s --node %s --ca %s --token-file %s\n", site.URL, s.Exe, s.path(trials(people)[0].name+".json"),
 		site.URL, s.path("web-ca.pem"), filepath.Join(filepath.Dir(site.Config), "token"))
+	if err := s.showEndpoints(people); err != nil {
+		return err
+	}
 	s.showPortal()
 	<-ctx.Done()
 	return nil

@@ -57,6 +57,8 @@ func newSandboxCommand() *cobra.Command {
 request for each outcome: success, a slow response, a missing value, no record, each common
 denial, an uncertain identity, an unavailable source and a pending request.
 
+It also has two endpoints, a plain one and one with templates, and prints a curl command for each.
+
 Send pending.json with the header Prefer: respond-async to get status 202. Its source stays down,
 so the request is pending until you cancel it with DELETE on the URL in Location.
 
