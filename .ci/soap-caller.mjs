@@ -11,7 +11,7 @@ import soap from 'soap';
 const [wsdl, idsJSON, url, headersJSON = '{}'] = process.argv.slice(2);
 const ids = JSON.parse(idsJSON);
 
-// The old service has two payments for the first identifier, one for the second, none for the third, and refuses others.
+// The old service has payments for the first two identifiers and none for the third. It refuses any other.
 function list({sfzh}) {
   const response = [
     {code: 0, payment: [{day: '20170520', office: '东城 & <西城>'}, {day: '20180105'}]},

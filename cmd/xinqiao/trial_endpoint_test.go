@@ -34,6 +34,15 @@ func (sh terminal) callEndpoints() {
 	sh.t.Run("SOAP client", func(t *testing.T) { terminal{t, sh.dir}.callWithSOAPClient() })
 }
 
+// signSystems gives the requester a signed list of systems, after which a new endpoint needs signatures.
+func (sh terminal) signSystems() {
+	sh.expect(`cd xinqiao-trial
+		for keys in administrators/requester/{owner,security}; do
+			xinqiao system sign --config requester/node.yaml --keyring $keys.xq --passphrase-file $keys.passphrase
+		done
+		xinqiao system publish --config requester/node.yaml`, "in force")
+}
+
 func (sh terminal) save(name, text string) { writeFile(sh.t, filepath.Join(sh.dir, name), text) }
 
 func (sh terminal) callPlainEndpoint() {
@@ -106,7 +115,7 @@ func (sh terminal) callWithSOAPClient() {
 		sh.t.Fatal(err)
 	}
 	// The last person's row is damaged, so the holder denies the request.
-	const ids = `["990102198808080037", "990102199403120023", "990102199001010022", "990102197505050011"]`
+	const ids = `["990102198808080037", "990102199403120023", "990102199001010022", "990102197505050012"]`
 	sh.save("payments.csv", "证件号,发放日期,发放机构\n990102198808080037,2017-05-20,东城 & <西城>\n"+
 		"990102198808080037,2018-01-05,\n990102199403120023,2019-12-31,南城\n990102197505050***,2020-01-01,北城\n")
 	sh.expect("xinqiao item add my/payments --config xinqiao-trial/holder/node.yaml --file payments.csv --yes " +

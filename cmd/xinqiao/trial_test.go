@@ -116,7 +116,10 @@ func TestTrial(t *testing.T) {
 	sh.expect(add + "my/firms --file firms.csv --issued-code " + issued + "; xinqiao trial share my/firms")
 	sh.expect("xinqiao trial ask my/firms "+company, "name 企业名称 甲公司")
 	sh.expect("xinqiao trial ask my/firms "+company+" --show-calls | sh", `"value":"甲公司"`)
-	sh.expect("xinqiao trial endpoint my/firms "+company+" 2> notes | sh", `"record":{"name":"甲公司"}`)
+	sh.signSystems()
+	if installed("curl") {
+		sh.expect("xinqiao trial endpoint my/firms "+company+" | sh", `"record":{"name":"甲公司"}`)
+	}
 	sh.expect("!xinqiao trial ask my/firms 91990203M0009TT71Y", "wrong check character")
 	sh.expect("xinqiao trial ask my/firms "+issued, "name 企业名称 Хан")
 	sh.expect("xqverify xinqiao-trial/evidence.zip --trust xinqiao-trial/trust.json")

@@ -109,7 +109,8 @@ func (s *story) tryEndpoint(ctx context.Context, sample endpointSample) error {
 // showEndpoints prints a curl command for each endpoint. A file has the token, so that no process list shows it.
 func (s *story) showEndpoints(people *Population) error {
 	site := s.cluster.Site(Zhujian)
-	if err := os.WriteFile(s.path("token.header"), []byte("Authorization: Bearer "+site.Token+"\n"), 0o600); err != nil {
+	token := s.path("token.header")
+	if err := os.WriteFile(token, []byte("Authorization: Bearer "+site.Token+"\n"), 0o600); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.Out, "\n%s\n", s.text("调用端点（更换文件即可尝试其他结果；同一办件中每人可查询 10 次）：",
@@ -122,7 +123,7 @@ func (s *story) showEndpoints(people *Population) error {
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(s.Out, "curl -sS --noproxy '*' --cacert %q -H %q", s.path("web-ca.pem"), "@"+s.path("token.header"))
+		fmt.Fprintf(s.Out, "curl -sS --noproxy '*' --cacert %q -H %q", s.path("web-ca.pem"), "@"+token)
 		for _, name := range slices.Sorted(maps.Keys(header)) {
 			fmt.Fprintf(s.Out, " -H '%s: %s'", name, header.Get(name))
 		}

@@ -109,7 +109,7 @@ func prepareCall(cmd *cobra.Command, t *trial.Trial, q trial.Query, e exchange.E
 	values := trial.CallValues(request)
 	values["authority"] = "0" // a consent does not exist yet
 	if _, _, _, err := api.EndpointCall(trial.System, e, values); err != nil {
-		return nil, cli.Exit(cli.ExitUsage, cli.Hint(cli.Errorf("the endpoint is refused, and nothing was changed: %w", err),
+		return nil, cli.Exit(cli.ExitUsage, cli.Hint(refusedEndpoint(err),
 			"correct the template and repeat the command; see xinqiao manual integrate/endpoints"))
 	}
 	if q.Statute != "" {
@@ -122,8 +122,13 @@ func prepareCall(cmd *cobra.Command, t *trial.Trial, q trial.Query, e exchange.E
 	return trial.CallValues(request), err
 }
 
+func refusedEndpoint(cause error) error {
+	return cli.Errorf("the endpoint is refused, and nothing was changed: %w", cause)
+}
+
 // installEndpoint adds the endpoint unless it exists, and puts it into force. After a failure node.yaml is as it was.
-func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, e exchange.Endpoint, exists bool) error {
+func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, e exchange.Endpoint,
+	exists bool) error {
 	config := t.Config(trial.Requester)
 	if exists {
 		cli.Notef(cmd, "Using the endpoint %s, which is already in %s.\n", e.Name, cli.Visible(config))
@@ -138,10 +143,10 @@ func installEndpoint(cmd *cobra.Command, t *trial.Trial, requester node.Config, 
 		return err
 	}
 	if err := applyTrialSystems(cmd, t, requester); err != nil {
-		return errors.Join(cli.Errorf("the endpoint is refused, and nothing was changed: %w", err),
-			os.WriteFile(config, before, 0o600))
+		return errors.Join(refusedEndpoint(err), os.WriteFile(config, before, 0o600))
 	}
-	cli.Notef(cmd, "Added this endpoint to %s, under endpoints of the system trial:\n\n%s\n", cli.Visible(config), entry)
+	cli.Notef(cmd, "Added this endpoint to %s, under endpoints of the system trial:\n\n%s\n",
+		cli.Visible(config), entry)
 	return nil
 }
 

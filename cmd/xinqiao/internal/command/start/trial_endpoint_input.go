@@ -145,7 +145,8 @@ func callerName(cmd *cobra.Command, t *trial.Trial, item trialItem, subject exch
 		return "", cli.Hint(cli.Errorf("cannot look up the subject's name: %w", err), "give the name with --name")
 	}
 	if name == "" {
-		cli.Notef(cmd, "The holder's file has no name for this subject, so the call uses %s. See --name.\n", standInName)
+		cli.Notef(cmd, "The holder's file has no name for this subject, so the call uses %s. See --name.\n",
+			standInName)
 	}
 	return cmp.Or(name, standInName), nil
 }
