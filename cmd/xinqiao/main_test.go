@@ -67,6 +67,7 @@ func TestOutput(t *testing.T) {
 		"sm sign":            "writes a file as openssl does",
 		"standby add":        "writes files and prints instructions",
 		"standby switch":     "says it by its exit code",
+		"trial endpoint":     "prints a shell command",
 		"trial stop":         "changes nothing that can be shown",
 		"sm verify":          "says it by its exit code",
 

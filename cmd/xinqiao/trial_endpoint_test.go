@@ -18,16 +18,18 @@ import (
 const (
 	trialMarried  = " 990102198808080037"
 	trialAbsent   = " 990102199001010022"
-	trialEndpoint = "xinqiao trial endpoint civil/marriage"
+	trialEndpoint = "xinqiao trial endpoint my/wedding"
 	oldMessages   = " --request in.json --allowed out.json --no-record none.json"
 )
 
-// callEndpoints runs the commands that trial endpoint prints. civil/marriage must be shared.
+// callEndpoints runs the commands that trial endpoint prints. Its item is its own, because the guides add endpoints.
 func (sh terminal) callEndpoints() {
 	if !installed("curl") {
 		sh.t.Run("endpoints", func(t *testing.T) { t.Skip("curl is not installed") })
 		return
 	}
+	sh.expect("xinqiao item add my/wedding --config xinqiao-trial/holder/node.yaml --file marriages.xlsx --yes\n" +
+		"xinqiao trial share my/wedding")
 	sh.t.Run("plain endpoint", func(t *testing.T) { terminal{t, sh.dir}.callPlainEndpoint() })
 	sh.t.Run("JSON templates", func(t *testing.T) { terminal{t, sh.dir}.callWithTemplates() })
 	sh.t.Run("messages in GBK", func(t *testing.T) { terminal{t, sh.dir}.callInGBK() })
@@ -46,12 +48,12 @@ func (sh terminal) signSystems() {
 func (sh terminal) save(name, text string) { writeFile(sh.t, filepath.Join(sh.dir, name), text) }
 
 func (sh terminal) callPlainEndpoint() {
-	sh.expect(trialEndpoint+trialMarried+" > plain.sh", "- name: marriage holder: holder", "/endpoints/openapi.json")
+	sh.expect(trialEndpoint+trialMarried+" > plain.sh", "- name: wedding holder: holder", "/endpoints/openapi.json")
 	sh.expect("!grep -Ff xinqiao-trial/requester/trial.token plain.sh")
 	for _, shell := range []string{"sh", "bash"} {
 		sh.expect(`cd /; `+shell+` < "$OLDPWD/plain.sh"`, `"outcome":"allowed"`, `"registered_on":"2015-10-01"`)
 	}
-	sh.expect(trialEndpoint+trialAbsent+" | sh", "Using the endpoint marriage,", `"outcome":"no_record"`)
+	sh.expect(trialEndpoint+trialAbsent+" | sh", "Using the endpoint wedding,", `"outcome":"no_record"`)
 	sh.expect("!sed s/TRIAL-/OTHER-/ plain.sh | sh", `"code":"XQ-DENY-`)
 }
 
@@ -60,7 +62,7 @@ func (sh terminal) callWithTemplates() {
 	sh.save("in.json", `{"sfzh": "{subject}", "xm": "{subject.name}"}`)
 	sh.save("out.json", allowed)
 	sh.save("none.json", `{"code": 1}`)
-	sh.expect(trialEndpoint+trialMarried+oldMessages+" | tee old.sh | sh", "name: marriage-2",
+	sh.expect(trialEndpoint+trialMarried+oldMessages+" | tee old.sh | sh", "name: wedding-2",
 		"fields: - {field: registered_on, mode: value} purpose", `"djrq": "20151001"`)
 	sh.expect("cat old.sh", `"xm": "测一"`)
 	sh.expect(trialEndpoint+trialAbsent+oldMessages+" | sh", `{"code": 1}`)
@@ -71,7 +73,7 @@ func (sh terminal) callWithTemplates() {
 	gbk, _ := simplifiedchinese.GBK.NewEncoder().String(onWindows)
 	for _, saved := range []string{"\ufeff" + onWindows, utf16, gbk} {
 		sh.save("out.json", saved)
-		sh.expect(trialEndpoint+trialMarried+oldMessages, "Using the endpoint marriage-2,")
+		sh.expect(trialEndpoint+trialMarried+oldMessages, "Using the endpoint wedding-2,")
 	}
 
 	sh.save("error.json", `{"code": 9, "error": "{error.code}"}`)

@@ -77,7 +77,7 @@ func TestTrial(t *testing.T) {
 	sh := newTerminal(t)
 	sh.expect("!xinqiao trial ask a/b 1", "there is no trial")
 	sh.expect("!mkdir used; touch used/file; xinqiao trial start --dir used", "not empty")
-	firstSections, _, _ := strings.Cut(manualPage(t, "trial"), "## Match a roll")
+	firstSections, _, _ := strings.Cut(manualPage(t, "trial"), "## Call it from your own system")
 	steps := guideSteps(firstSections)
 	sh.follow(steps)
 	sh.expect("!xinqiao trial share civil/marriage", "not running")
