@@ -30,6 +30,7 @@ func (sh terminal) callEndpoints() {
 	}
 	sh.expect("xinqiao item add my/wedding --config xinqiao-trial/holder/node.yaml --file marriages.xlsx --yes\n" +
 		"xinqiao trial share my/wedding")
+	sh.t.Run("endpoints in the manual", func(t *testing.T) { terminal{t, sh.dir}.followEndpointSection() })
 	sh.t.Run("plain endpoint", func(t *testing.T) { terminal{t, sh.dir}.callPlainEndpoint() })
 	sh.t.Run("JSON templates", func(t *testing.T) { terminal{t, sh.dir}.callWithTemplates() })
 	sh.t.Run("messages in GBK", func(t *testing.T) { terminal{t, sh.dir}.callInGBK() })
@@ -46,6 +47,16 @@ func (sh terminal) signSystems() {
 }
 
 func (sh terminal) save(name, text string) { writeFile(sh.t, filepath.Join(sh.dir, name), text) }
+
+func (sh terminal) followEndpointSection() {
+	_, section, _ := strings.Cut(manualPage(sh.t, "trial"), "## Call it from your own system")
+	section, _, _ = strings.Cut(section, "\n## ")
+	var script string
+	for _, command := range regexp.MustCompile(`(?m)^\$ (.*\n)`).FindAllStringSubmatch(section, -1) {
+		script += command[1]
+	}
+	sh.expect(script, `"outcome":"allowed"`, `{"code": 0, "djrq": "20151001"}`)
+}
 
 func (sh terminal) callPlainEndpoint() {
 	sh.expect(trialEndpoint+trialMarried+" > plain.sh", "- name: wedding holder: holder", "/endpoints/openapi.json")

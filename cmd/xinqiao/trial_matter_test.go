@@ -10,7 +10,8 @@ import (
 
 // ownMatter follows the manual's section on matters, with its files, then edits the matter and publishes it again.
 func (sh terminal) ownMatter() {
-	page, files := manualPage(sh.t, "trial"), map[string]string{}
+	_, page, _ := strings.Cut(manualPage(sh.t, "trial"), "## Try your own matter")
+	files := map[string]string{}
 	for _, m := range regexp.MustCompile("(?ms)^`(\\S+)`\n\n```\\w+\n(.*?)^```").FindAllStringSubmatch(page, -1) {
 		files[m[1]] = m[2]
 		writeFile(sh.t, filepath.Join(sh.dir, m[1]), m[2])
