@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -110,10 +109,15 @@ func (p Problem) outcome() string {
 
 // sentences returns what a problem says, on one line.
 func (p Problem) sentences() string {
-	parts := []string{cmp.Or(p.Detail, p.Title)}
+	var parts []string
 	for _, r := range p.Reasons {
 		parts = append(parts, strings.TrimSpace(r.Text+" "+r.Detail))
 	}
-	parts = slices.DeleteFunc(append(parts, p.Hint), func(s string) bool { return s == "" })
-	return strings.Join(slices.Compact(parts), " | ")
+	if len(parts) == 0 { // otherwise the title and the detail repeat the first reason
+		parts = append(parts, cmp.Or(p.Detail, p.Title))
+	}
+	if p.Hint != "" {
+		parts = append(parts, p.Hint)
+	}
+	return strings.Join(parts, " | ")
 }

@@ -99,7 +99,7 @@ func TestEndpointRegistersADuty(t *testing.T) {
 	if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"po":"陈𬱖","bz":null,"cn":0}` {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	if d := r.duty; d.Subject != r.question.Subject || d.Case != "ZJ-2026-0001" || len(d.Views) != 3 || d.Lasts != 24*time.Hour ||
+	if d := r.duty; d.Subject != r.question.Subject || d.Case != "ZJ-2026-0001" || len(d.Views) != 3 || d.Lasts != 24*time.Hour || d.MaxReads != 1 ||
 		r.question.Authority != someID {
 		t.Errorf("duty %+v for %+v", d, r.question)
 	}

@@ -15,10 +15,10 @@ import (
 	"xinqiao/policy"
 )
 
-// The duty that a call registers. It has reads to spare, because a retry after a lost response is another read.
+// The duty that a call registers. A rule's limit for one case can be 1, and denies any duty that permits more reads.
 const (
 	dutyLasts = 24 * time.Hour
-	dutyReads = 3
+	dutyReads = 1
 )
 
 const maxStatutes = 16
