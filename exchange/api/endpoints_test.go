@@ -103,6 +103,9 @@ func TestEndpointRegistersADuty(t *testing.T) {
 		r.question.Authority != someID {
 		t.Errorf("duty %+v for %+v", d, r.question)
 	}
+	if !strings.Contains(r.log.String(), `"exchange_id":"`+someID+`","endpoint":"old"`) {
+		t.Errorf("log: %s", r.log)
+	}
 	first := r.key
 	if r.callOld(t, oldEndpoint); r.key == first {
 		t.Error("two calls without a key are one exchange")

@@ -259,6 +259,9 @@ func (s *server) finish(r *http.Request, in *info, start time.Time) {
 	attrs := []slog.Attr{slog.String("route", in.route), slog.String("method", method(r)), slog.Int("status", in.status),
 		slog.String("code", string(in.code)), slog.Duration("duration", took), slog.String("system", in.system),
 		in.trace.Attr()}
+	if v := visitOf(r); v != nil && v.endpoint != nil { // a configured name, never one that a caller has invented
+		attrs = append(attrs, slog.String("endpoint", v.endpoint.Name))
+	}
 	level := slog.LevelInfo
 	if in.err != nil {
 		level = gravity(in.err)
