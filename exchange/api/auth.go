@@ -56,7 +56,9 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 	case !sys.over(connected):
 		return System{}, reconnect(w, stranger(notItsConnection))
 	case !s.cfg.Clock().Before(sys.Expires):
-		return System{}, stranger("the system's access has expired")
+		expired := stranger("the system's access has expired")
+		expired.Hint = "ask the node's operator to extend the system's setting expires"
+		return System{}, expired
 	}
 	return sys, nil
 }

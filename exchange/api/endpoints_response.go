@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -111,13 +112,16 @@ func (p Problem) outcome() string {
 func (p Problem) sentences() string {
 	var parts []string
 	for _, r := range p.Reasons {
-		parts = append(parts, strings.TrimSpace(r.Text+" "+r.Detail))
+		parts = append(parts, strings.TrimSuffix(r.Text+" ("+r.Detail+")", " ()"))
 	}
-	if len(parts) == 0 { // otherwise the title and the detail repeat the first reason
-		parts = append(parts, cmp.Or(p.Detail, p.Title))
-	}
-	if p.Hint != "" {
+	switch {
+	case len(parts) > 0: // the title and the detail repeat the first reason
 		parts = append(parts, p.Hint)
+	case p.Code == exchange.CodeField: // its detail is in English, and its general hint is about problem documents
+		parts = []string{p.Title, p.Detail}
+	default:
+		parts = []string{cmp.Or(p.Detail, p.Title), p.Hint}
 	}
+	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
 	return strings.Join(parts, " | ")
 }

@@ -195,14 +195,25 @@ func (c *Call) addExpected(q *exchange.Question) error {
 // Locate rewrites an error about a request or its duty, so that it points to the call's own message.
 func (c *Call) Locate(err error) error {
 	var cause *exchange.Error
-	if !errors.As(err, &cause) || cause.Pointer == "" {
+	if !errors.As(err, &cause) {
 		return err
 	}
 	located := *cause
+	if cause.Code == exchange.CodeConflict {
+		located.Msg = "the idempotency key was used for a call with other values"
+		located.Hint = "use a new key for each call, and the same key only to retry it"
+		return &located
+	}
+	if cause.Pointer == "" {
+		return err
+	}
 	located.Pointer = ""
 	name := c.valueAt(cause.Pointer)
 	if place, ok := c.places[name]; ok {
 		located.Msg = fmt.Sprintf("%s %s is not valid: %s", title(name), describe(place), cause.Msg)
+		if name == operator && !exchange.Operator(c.values[name]).Valid() {
+			located.Msg += "; send the id that the roster has, not the person's name"
+		}
 		located.Pointer = pointer(place)
 		if cause.Code == exchange.CodeSubject { // the API's hint names fields that a call does not have
 			located.Hint = "send the subject's 18-character citizen number or credit code"

@@ -123,6 +123,7 @@ func TestBadCallsNameTheValue(t *testing.T) {
 		{old: "}]}", new: "}]", want: "cannot be read as JSON"},
 		{old: "op-1", new: "op-2", pointer: "/jbr", want: "differs from the one in the header Xinqiao-Operator"},
 		{old: "op-1", header: "Xinqiao-Operator", pointer: "/jbr", want: "at /jbr in the body, or in the header Xinqiao-Operator"},
+		{old: "op-1", header: "Xinqiao-Operator", value: "张三", want: "not the person's name"},
 		{header: "Xinqiao-Case", want: "the case is missing: send it in the header Xinqiao-Case"},
 		{header: "Xinqiao-Case", value: "<1>", want: "the case in the header Xinqiao-Case is not valid"},
 		{header: "Xinqiao-Authority", value: consent, want: "registers a statutory duty"},

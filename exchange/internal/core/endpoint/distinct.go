@@ -61,10 +61,14 @@ func (e *Endpoint) checkDistinct() error {
 	if e.blankIsNoRecord && !slices.ContainsFunc(e.allowed.Slots, e.isField) {
 		return errors.New("allowed and no_record say the same, so the caller could not tell them apart")
 	}
-	if e.fault == nil {
-		return nil
+	if e.fault != nil {
+		return e.checkFault()
 	}
-	return e.checkFault()
+	if e.noRecord.Syntax == template.URLEncoded && len(noRecord.fixed) == 0 { // any text is a form without fields
+		return errors.New("no_record is a form without a fixed value, so the caller would take an error for it: " +
+			"add the template error")
+	}
+	return nil
 }
 
 func (e *Endpoint) isField(s template.Slot) bool {

@@ -74,7 +74,7 @@ func (o operation) describe() object {
 		description += " The catalogue does not have this item now, so the types of its fields are not known."
 	}
 	headers := object{}
-	for _, name := range []string{ExchangeHeader, OutcomeHeader, ReceiptHeader} {
+	for _, name := range []string{ExchangeHeader, OutcomeHeader, ReceiptHeader, AuthorityHeader} {
 		headers[name] = ref("headers", name)
 	}
 	success := object{"description": "The holder has released the record, or has certified that there is none.",

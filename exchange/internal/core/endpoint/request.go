@@ -120,11 +120,11 @@ func (e *Endpoint) checkParamSlot(s template.Slot) error {
 	case s.Format != "" && (!strings.Contains(s.Format, "yyyy") || !strings.Contains(s.Format, "MM")):
 		return fmt.Errorf("the format of {%s} needs yyyy and MM", s.Name)
 	}
-	_, err := template.TimeLayout(cmp.Or(s.Format, monthFormat))
-	return err
+	if err := checkFormat(s.Format); err != nil {
+		return fmt.Errorf("{%s} %w", s.Name, err)
+	}
+	return nil
 }
-
-const monthFormat = "yyyy-MM"
 
 // locate finds the path of each placeholder: it is where two messages with different values differ.
 func (t *requestTemplate) locate() error {

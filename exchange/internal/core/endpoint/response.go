@@ -93,7 +93,8 @@ func (c *Call) Respond(a exchange.Answer) (Message, error) {
 func (e *Endpoint) fill(m *template.Message, data template.Data) (Message, error) {
 	body, err := m.Bytes(data)
 	if unfit := (template.ValueError{}); errors.As(err, &unfit) {
-		err = e.misfit(fmt.Sprintf("the value of {%s} does not fit its place in the template", unfit.Name))
+		err = e.misfit(fmt.Sprintf("the value of {%s} does not fit its place in the template: it is not the date "+
+			"or number that is wanted there, or has a character that the format or the encoding lacks", unfit.Name))
 	}
 	return Message{ContentType: m.ContentType(), Body: body}, err
 }

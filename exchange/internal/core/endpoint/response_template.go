@@ -123,6 +123,11 @@ func checkFormat(format string) error {
 	if _, err := template.TimeLayout(format); err != nil {
 		return fmt.Errorf("has an unknown %w", err)
 	}
+	// Other systems write both months and minutes as mm or as MM. Here one would silently stand for the other.
+	date, clock, _ := strings.Cut(format, "HH")
+	if strings.Contains(date, "mm") || strings.Contains(clock, "MM") && !strings.Contains(clock, "dd") {
+		return fmt.Errorf("has the format %s: write the month as MM, and the minutes as mm after HH", format)
+	}
 	return nil
 }
 

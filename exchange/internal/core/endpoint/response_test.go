@@ -46,6 +46,8 @@ func TestResponses(t *testing.T) {
 		{json, "", record("", ""), `{"code": 0, "data": {"a": null, "b": null}}`},
 		{json, "", record(hostile, ""), `{"code": 0, "data": {"a": "\"\u003c\u0026]]\u003e,{since}", "b": null}}`},
 		{json, "gbk", record("镕𠮷€", ""), `{"code": 0, "data": {"a": "镕\ud842\udfb7\u20ac", "b": null}}`},
+		{json, "gbk", record("䶮ǹ\ue863·", ""), `{"code": 0, "data": {"a": "\u4dae\u01f9\ue863·", "b": null}}`},
+		{json, "gb2312", record("朱镕·", ""), `{"code": 0, "data": {"a": "朱\u9555\u00b7", "b": null}}`},
 		{json, "gb18030", record("𠮷", ""), `{"code": 0, "data": {"a": "𠮷", "b": null}}`},
 		{json, "", record("已婚", "2017年"), "the value of {since} does not fit"},
 		{json, "", two, "the item is a list"},

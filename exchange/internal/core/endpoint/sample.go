@@ -3,6 +3,7 @@ package endpoint
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -25,6 +26,9 @@ func (e *Endpoint) Sample(values map[string]string) (Headers, []byte, error) {
 		}
 	}
 	body, err := e.request.Bytes(sampleData(values))
+	if errors.As(err, new(template.ValueError)) && e.request.Charset != "" {
+		err = fmt.Errorf("%w: it has a character that %s lacks", err, e.request.Charset)
+	}
 	return headers, body, err
 }
 
@@ -51,7 +55,7 @@ func (d sampleData) Value(s template.Slot, _ int) (string, error) {
 	if m := paramName.FindStringSubmatch(s.Name); m != nil && m[2] != "" {
 		if period, _, ok := exchange.ParsePeriod(d[paramPrefix+m[1]]); ok {
 			month := map[string]exchange.Month{".first": period.First, ".last": period.Last}[m[2]]
-			return formatValue(template.Slot{Placeholder: template.Placeholder{Format: cmp.Or(s.Format, monthFormat)}},
+			return formatValue(template.Slot{Placeholder: template.Placeholder{Format: cmp.Or(s.Format, "yyyy-MM")}},
 				month.String()+"-01")
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
-
-	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
 // Limits of a message's template.
@@ -89,6 +87,9 @@ type parser struct {
 // slotPattern also matches the names of fields, which can have digits and hyphens.
 var slotPattern = regexp.MustCompile(`\{([a-z][\w-]*(?:\.[\w.-]+)?)(?::([^{}"<>]*))?\}`)
 
+// almostSlot matches a mistyped placeholder, which would otherwise be sent as a value.
+var almostSlot = regexp.MustCompile(`^(?:[{｛]\s*\pL[\pL\w.-]{0,31}(?::[^{}"]*)?\s*[}｝]?|[a-z][\w.-]{0,31}[}｝])$`)
+
 // ParseMessage parses the template of a message. A placeholder must be a whole value, or a whole value of a JSON or XML
 // document that is nested in a text.
 func ParseMessage(text string, o MessageOptions) (*Message, error) {
@@ -132,6 +133,8 @@ func (p *parser) value(s *span, text string, escape escaper) (found bool, err er
 	m := slotPattern.FindStringSubmatch(text)
 	s.escape = escape
 	switch {
+	case m == nil && almostSlot.MatchString(text):
+		return false, fmt.Errorf("%s is not a placeholder: write a name in lower case between { and }", text)
 	case m == nil:
 		return false, nil
 	case m[0] == text:
@@ -257,22 +260,4 @@ func (w *writer) value(s span, row int) (err error) {
 	}
 	w.out.WriteString(escaped)
 	return nil
-}
-
-// withinCharset replaces the characters that a reader of GBK would not know, as are common in names.
-func (p *parser) withinCharset(text string, replace func(rune) string) string {
-	if p.Charset == "" || strings.EqualFold(p.Charset, "gb18030") {
-		return text
-	}
-	var out strings.Builder
-	gbk := simplifiedchinese.GBK.NewEncoder()
-	for _, r := range text {
-		// Implementations of GBK disagree about the one character that takes a single byte, the euro sign.
-		if encoded, err := gbk.String(string(r)); r < utf8.RuneSelf || err == nil && len(encoded) == 2 {
-			out.WriteRune(r)
-		} else {
-			out.WriteString(replace(r))
-		}
-	}
-	return out.String()
 }

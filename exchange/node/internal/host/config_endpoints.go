@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/strictyaml"
 )
 
@@ -14,6 +15,7 @@ type typedEndpoints struct {
 		Endpoints []struct {
 			Name     string
 			Matter   strictyaml.Literal
+			Fields   []struct{ Mode string }
 			Statutes []struct{ Article strictyaml.Literal }
 
 			Subject, Operator, Case, Authority strictyaml.Literal
@@ -28,7 +30,7 @@ func readTypedEndpoints(raw []byte) (typed typedEndpoints) {
 	return typed
 }
 
-// check refuses the values that only a call can supply.
+// check refuses the values that only a call can supply, and unknown modes.
 func (t typedEndpoints) check() error {
 	for _, s := range t.Systems {
 		for _, e := range s.Endpoints {
@@ -37,6 +39,12 @@ func (t typedEndpoints) check() error {
 				if value != nil {
 					return fmt.Errorf("system %s: endpoint %q: remove %s: each call supplies it",
 						s.Name, e.Name, keys[i])
+				}
+			}
+			for _, f := range e.Fields {
+				if _, err := exchange.ParseMode(f.Mode); err != nil {
+					return fmt.Errorf("system %s: endpoint %q: %q is not a mode: give each field one of value, mask, "+
+						"predicate, compare and exists", s.Name, e.Name, f.Mode)
 				}
 			}
 		}
