@@ -21,14 +21,17 @@ import (
 	"xinqiao/policy/misuse"
 )
 
-// TestFlagsAtBothParties follows plain and evasive misuse on a new cluster.
+// TestFlagsAtBothParties follows plain and evasive misuse on a new cluster, and then compares endpoints with the API.
 func TestFlagsAtBothParties(t *testing.T) {
 	t.Parallel()
 	n := found(t)
 	n.Configure = func(c *node.Config) { // tests run at any hour and at any speed
 		c.Flags = misuse.Thresholds{Disabled: []misuse.Rule{misuse.OffHours}, SubjectsPerTenMinutes: 12}
+		giveEndpoints(c)
 	}
+	n.enrolEndpointOperators(t)
 	n.enrolAccomplices(t)
+	giveUnits(t, n)
 	n.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian, demo.Weijian)
 	n.Ready(t)
 	people, err := demo.People()
@@ -88,6 +91,7 @@ func TestFlagsAtBothParties(t *testing.T) {
 	n.spreadReads(t, strangers[40:])
 	n.readOwnFamily(t, strangers[80], strangers[81])
 	n.readDaily(t, strangers[82])
+	t.Run("endpoints", func(t *testing.T) { endpoints(t, n, strangers[83:]) })
 }
 
 // awaitFlag waits until a node has evaluated its accesses and has exactly one flag, with the given entries.
@@ -123,8 +127,7 @@ func (n *network) readOnDuty(t *testing.T, subject exchange.Subject, number exch
 	covered := form(subject, number, 1).Covered
 	covered.NotAfter = n.Now().Add(72 * time.Hour)
 	duty, err := n.Clients[demo.Zhujian].RegisterDuty(soon(t), client.NewKey(), exchange.DutyForm{
-		Covered:  covered,
-		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}})
+		Covered: covered, Statutes: housingStatutes()})
 	if err != nil {
 		t.Fatal(err)
 	}
