@@ -150,7 +150,7 @@ func question(subject exchange.Subject, number exchange.Case, authority string) 
 }
 
 // inJSON is a question as the API takes it.
-func inJSON(t *testing.T, q exchange.Question) []byte {
+func inJSON(t testing.TB, q exchange.Question) []byte {
 	t.Helper()
 	fields := []map[string]any{}
 	for _, v := range q.Views {

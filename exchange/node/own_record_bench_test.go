@@ -24,19 +24,13 @@ func BenchmarkOwnRecord(b *testing.B) {
 	people := got(demo.People())(b)
 	mother := got(s.logins.Login(ctx, s.signChallenge(b, got(s.logins.Challenge(ctx))(b))))(b)
 	forChild := got(s.acting.ActFor(ctx, mother, demo.Child()))(b)
-	used := func() time.Duration {
-		var u syscall.Rusage
-		check(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
-		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-	}
 	measure := func(work func()) float64 {
-		runtime.GC()
-		before := used()
-		for range 10 {
-			work()
-		}
-		c.Sync(b, c.All()...)
-		return (used() - before).Seconds()
+		return cpuSeconds(b, func() {
+			for range 10 {
+				work()
+			}
+			c.Sync(b, c.All()...)
+		})
 	}
 	fetch := func(who citizen.Login, r citizen.RecordRequest) func() {
 		return func() {
@@ -60,4 +54,17 @@ func BenchmarkOwnRecord(b *testing.B) {
 	b.ReportMetric(1000*ordinary/float64(cases), "exchange-cpu-ms")
 	b.ReportMetric(own/ordinary, "own/exchange")
 	b.ReportMetric(represented/ordinary, "child's/exchange")
+}
+
+// cpuSeconds returns the CPU time that the process uses during work.
+func cpuSeconds(b *testing.B, work func()) float64 {
+	used := func() time.Duration {
+		var u syscall.Rusage
+		check(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	runtime.GC()
+	before := used()
+	work()
+	return (used() - before).Seconds()
 }
