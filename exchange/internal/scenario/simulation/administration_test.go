@@ -175,8 +175,9 @@ func (s *simulation) replaceTokenAt(st step, dept string) {
 	s.awaitSystemsRecorded(dept)
 }
 
-// tryTokens calls each node with every token that its partner system has ever had.
+// tryTokens calls each node with every token that its partner system has ever had, and the removed endpoints.
 func (s *simulation) tryTokens(step) {
+	s.tryRemovedEndpoints()
 	for _, dept := range voters() {
 		system := s.browse(s.site(dept).URL)
 		for i, token := range s.tokens[dept] {

@@ -260,7 +260,11 @@ func (s *simulation) writeConfig(dept string) {
 	partner := c.Systems[0]
 	partner.Name = "partner"
 	partner.Token = hashOf(s.tokens[dept][len(s.tokens[dept])-1])
+	partner.Endpoints = nil
 	c.Systems = []node.System{c.Systems[0], partner}
+	if dept == requester {
+		c.Systems[0].Endpoints = s.endpoints()
+	}
 	if dept == requester || dept == centre {
 		c.Operators = nil
 		for _, name := range slices.Sorted(maps.Keys(s.operators)) {

@@ -87,6 +87,12 @@ func (s *simulation) checkConfirmations(holder string) (ids []string) {
 	return ids
 }
 
+// A sentRequest is what a calling system keeps in order to retry.
+type sentRequest struct {
+	key      string
+	question exchange.Question
+}
+
 type cancelledRequest struct {
 	sentRequest
 	id   string

@@ -256,8 +256,7 @@ func (s *simulation) retryRegistration(st step, r registration) {
 // retryRequests sends the requests under a legal basis again, with their first keys.
 func (s *simulation) retryRequests(b *basis) {
 	for _, r := range filter(s.responses, func(r *response) bool { return r.basis == b }) {
-		a, err := s.system(requester).Once().Ask(s.ctx, s.sent[r].key, s.sent[r].question)
-		s.observeStored(r, fmt.Sprint(a, err))
+		s.observeStored(r, s.resend[r]())
 	}
 }
 

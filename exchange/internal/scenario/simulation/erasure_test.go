@@ -17,12 +17,6 @@ import (
 	"xinqiao/ledger"
 )
 
-// A sentRequest is what a calling system keeps in order to retry.
-type sentRequest struct {
-	key      string
-	question exchange.Question
-}
-
 // eraseAccess has either party erase the details of an access.
 func (s *simulation) eraseAccess(st step) {
 	r := recent(s.rand, slices.Concat(s.ended, s.responses))
@@ -108,9 +102,8 @@ func (s *simulation) readAgain(r *response) string {
 	a, err := system.Answer(s.ctx, r.id)
 	check(context.Cause(s.ctx))
 	shown := fmt.Sprint(a, err)
-	if sent := s.sent[r]; !r.lost && s.hour < r.basis.expires { // otherwise, it could be a new request
-		a, err = system.Once().Ask(s.ctx, sent.key, sent.question)
-		shown += fmt.Sprint(a, err)
+	if !r.lost && s.hour < r.basis.expires { // otherwise, it could be a new request
+		shown += s.resend[r]()
 	}
 	if r.basis.item.kind == depositItem {
 		var file bytes.Buffer

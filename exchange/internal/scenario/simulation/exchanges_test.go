@@ -94,8 +94,8 @@ func (s *simulation) register(st step, kind string, life int) *basis {
 			Incident: covered.Case, Reason: "rescue", Officer: st.officers()[0], Second: st.officers()[1]})
 	default:
 		st.slip = "" // a system with the scope registers a duty alone
-		info, err = system.RegisterDuty(s.ctx, client.NewKey(), exchange.DutyForm{Covered: covered,
-			Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十四条", Duty: "资格核定"}}})
+		info, err = system.RegisterDuty(s.ctx, client.NewKey(),
+			exchange.DutyForm{Covered: covered, Statutes: dutyStatutes()})
 	}
 	s.requireTwo(st, err)
 	b.id = info.ID
@@ -120,16 +120,24 @@ func (s *simulation) requireTwo(st step, err error) {
 // send retries as a calling system would, but not while a hold waits for an administrator.
 func (s *simulation) send(key string, q exchange.Question) (exchange.Answer, error) {
 	it := item{name: string(q.Item), holder: string(q.Holder)}
-	s.dependOnRoster()
-	s.dependOn(it.holder, "item:"+it.name)
-	s.dependOn(it.holder, it.contractHold())
+	s.dependOnItem(it)
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	return s.system(requester).OnRetry(func(e exchange.Error) {
-		if s.unrepaired[it.holder] && (e.Code == exchange.CodeRestored || s.holdsContract(it)) {
+		if s.waitsForAdministrator(it, e.Code) {
 			cancel()
 		}
 	}).Ask(ctx, key, q)
+}
+
+func (s *simulation) dependOnItem(it item) {
+	s.dependOnRoster()
+	s.dependOn(it.holder, "item:"+it.name)
+	s.dependOn(it.holder, it.contractHold())
+}
+
+func (s *simulation) waitsForAdministrator(it item, code exchange.Code) bool {
+	return s.unrepaired[it.holder] && (code == exchange.CodeRestored || s.holdsContract(it))
 }
 
 // ask requests a record under a legal basis, and compares the response with the model.
@@ -158,9 +166,7 @@ func (s *simulation) ask(st step, b *basis) {
 	key := client.NewKey()
 	a, err := s.send(key, q)
 	if err == nil && st.slip == "twice" {
-		if again := must(s.send(key, q)); again.Receipt.Index != a.Receipt.Index {
-			s.violate(recorded, "a repeated request has another entry", again)
-		}
+		s.checkRepeated(a, must(s.send(key, q)))
 	}
 	if err == nil {
 		s.accesses[access{r, b.number, a.Receipt.Index}] = true
@@ -168,6 +174,21 @@ func (s *simulation) ask(st step, b *basis) {
 	if err == nil && q.Deferral != nil {
 		s.deferred[a.Receipt.Index] = s.hour + b.deferral
 	}
+	if kept := s.checkAnswer(st.clerk, b, r, prohibited, a, err); kept != nil {
+		s.responses = append(s.responses, kept)
+		s.resend[kept] = func() string { return fmt.Sprint(s.system(requester).Once().Ask(s.ctx, key, q)) }
+	}
+}
+
+func (s *simulation) checkRepeated(first, again exchange.Answer) {
+	if again.Receipt.Index != first.Receipt.Index {
+		s.violate(recorded, "a repeated request has another entry", again)
+	}
+}
+
+// checkAnswer compares how a request has ended with the model. It returns the response if that was rightly released.
+func (s *simulation) checkAnswer(clerk string, b *basis, r record, prohibited *prohibition, a exchange.Answer,
+	err error) *response {
 	released := err == nil && a.Outcome != exchange.Refused
 	switch {
 	case prohibited != nil && released:
@@ -180,16 +201,15 @@ func (s *simulation) ask(st step, b *basis) {
 		if r.item.kind == registerItem {
 			s.checkLoad(r.item, a)
 		}
-		kept := &response{id: a.ID, operator: st.clerk, basis: b, index: a.Receipt.Index, stored: s.step,
+		return &response{id: a.ID, operator: clerk, basis: b, index: a.Receipt.Index, stored: s.step,
 			epoch: s.epoch, found: a.Outcome == exchange.Allowed}
-		s.responses = append(s.responses, kept)
-		s.sent[kept] = sentRequest{key, q}
 	case b.doubtful:
 	case err != nil:
 		check(err)
 	case a.Reasons[0].Code != exchange.DenyMaterial || len(s.valuesOf(r, "valid")) > 0:
 		check(fmt.Errorf("%v: denied: %+v", r, a.Reasons))
 	}
+	return nil
 }
 
 // checkTrue compares a new response with the data in force.

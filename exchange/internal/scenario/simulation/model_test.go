@@ -177,6 +177,8 @@ type model struct {
 	wrongNames   map[person]int
 	needTitle    string // of the first need, in the matter that is in force
 
+	removedEndpoints int // how often the requester's spare endpoint was replaced
+
 	bases     []*basis
 	cases     []*caseFile
 	responses []*response

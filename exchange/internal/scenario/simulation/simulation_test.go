@@ -20,7 +20,7 @@ import (
 
 const (
 	fixedSeed  = 20261217
-	fixedSteps = 299 // one round
+	fixedSteps = 306 // one round
 	// patience only ends a step that would hang. It is no assertion about speed.
 	patience = 90 * time.Second
 )
@@ -82,7 +82,7 @@ type simulation struct {
 	personalKeys map[person]personalKey
 	sessions     map[pair]*session
 	orders       map[*basis]exchange.CourtOrderForm
-	sent         map[*response]sentRequest
+	resend       map[*response]func() string // sends its request with the same key, and returns what is shown
 
 	idle, excused, seen, prohibited, crashes int
 }
@@ -119,7 +119,7 @@ func must[T any](v T, err error) T {
 func simulate(t *testing.T, steps []step) *simulation {
 	s := &simulation{model: newModel(), turns: map[string]int{}, personalKeys: map[person]personalKey{},
 		sessions: map[pair]*session{}, orders: map[*basis]exchange.CourtOrderForm{},
-		sent: map[*response]sentRequest{}, completed: map[string]bool{}}
+		resend: map[*response]func() string{}, completed: map[string]bool{}}
 	t.Run("cluster", func(t *testing.T) {
 		s.town = newTown(t)
 		s.setUp(voters()[*seedFlag%3])

@@ -94,7 +94,8 @@ func actions() []action {
 		{"restart", 1, (*s).restart, nil},
 		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"repair", 3, (*s).repairAll, nil},
-	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), outageActions())
+	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), endpointActions(),
+		outageActions())
 }
 
 // outageActions may run while a member is down. Any other action first starts that member.
