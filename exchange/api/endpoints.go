@@ -26,12 +26,14 @@ func endpointRoutes() []route {
 
 // EndpointCall returns the path, the headers and the body of a call to a system's endpoint, without credentials. values
 // has each value by the name of its placeholder, such as "subject" or "subject.name".
-func EndpointCall(system string, config exchange.Endpoint, values map[string]string) (string, http.Header, []byte, error) {
+func EndpointCall(
+	system string, config exchange.Endpoint, values map[string]string,
+) (path string, header http.Header, body []byte, err error) {
 	e, err := endpoint.New(config)
 	if err != nil {
 		return "", nil, nil, err
 	}
-	header, body, err := e.Sample(values)
+	header, body, err = e.Sample(values)
 	return endpoint.Path(system, e.Name), header, body, err
 }
 

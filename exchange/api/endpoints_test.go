@@ -20,8 +20,9 @@ import (
 const (
 	plainEndpoint = "/api/v1/endpoints/portal/plain"
 	oldEndpoint   = "/api/v1/endpoints/portal/old"
-	plainCall     = `{"subject":"` + subject + `","operator":"zj-0417","case":"ZJ-2026-0001","authority":"` + someID + `"}`
-	oldCall       = `{"sfzh":"` + subject + `"}`
+	plainCall     = `{"subject":"` + subject + `","operator":"zj-0417","case":"ZJ-2026-0001","authority":"` + someID +
+		`"}`
+	oldCall = `{"sfzh":"` + subject + `"}`
 )
 
 // withEndpoints gives the system portal a plain endpoint for consents, and one with templates for a duty.
@@ -62,7 +63,8 @@ func TestPlainEndpoint(t *testing.T) {
 		!strings.Contains(w.Body.String(), want) {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	if h := w.Header(); h.Get("Xinqiao-Exchange-Id") != someID || h.Get("Xinqiao-Receipt") != `index=7, entry="`+someID+`"` {
+	if h := w.Header(); h.Get("Xinqiao-Exchange-Id") != someID ||
+		h.Get("Xinqiao-Receipt") != `index=7, entry="`+someID+`"` {
 		t.Errorf("headers: %v", h)
 	}
 	if r.question.Authority != someID || r.key != "plain key-0000-0001" || r.duty.Provider != "" {
@@ -70,11 +72,13 @@ func TestPlainEndpoint(t *testing.T) {
 	}
 
 	r.answer.Outcome = exchange.NoRecord
-	if w := r.call(t, "POST", plainEndpoint, plainCall); w.Code != http.StatusOK || strings.Contains(w.Body.String(), `"record"`) {
+	if w := r.call(t, "POST", plainEndpoint, plainCall); w.Code != http.StatusOK ||
+		strings.Contains(w.Body.String(), `"record"`) {
 		t.Errorf("no record: %d %s", w.Code, w.Body)
 	}
 	r.answer = refused()
-	if p := problemOf(t, r.call(t, "POST", plainEndpoint, plainCall)); p.Status != http.StatusForbidden || p.Receipt == nil {
+	if p := problemOf(t, r.call(t, "POST", plainEndpoint, plainCall)); p.Status != http.StatusForbidden ||
+		p.Receipt == nil {
 		t.Errorf("denial: %+v", p)
 	}
 
@@ -86,7 +90,8 @@ func TestPlainEndpoint(t *testing.T) {
 		strings.Replace(plainCall, `"zj-0417"`, "null", 1):                  "/operator",
 		strings.Replace(plainCall, `"case"`, `"subjectName":" ","case"`, 1): "/subjectName",
 	} {
-		if p := problemOf(t, r.call(t, "POST", plainEndpoint, body)); p.Status != 400 || p.Pointer != pointer || r.asked > 0 {
+		if p := problemOf(t, r.call(t, "POST", plainEndpoint, body)); p.Status != 400 || p.Pointer != pointer ||
+			r.asked > 0 {
 			t.Errorf("%s: %+v", body, p)
 		}
 	}
@@ -99,7 +104,8 @@ func TestEndpointRegistersADuty(t *testing.T) {
 	if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"po":"陈𬱖","bz":null,"cn":0}` {
 		t.Fatalf("%d %s", w.Code, w.Body)
 	}
-	if d := r.duty; d.Subject != r.question.Subject || d.Case != "ZJ-2026-0001" || len(d.Views) != 3 || d.Lasts != 24*time.Hour || d.MaxReads != 1 ||
+	if d := r.duty; d.Subject != r.question.Subject || d.Case != "ZJ-2026-0001" || len(d.Views) != 3 ||
+		d.Lasts != 24*time.Hour || d.MaxReads != 1 ||
 		r.question.Authority != someID {
 		t.Errorf("duty %+v for %+v", d, r.question)
 	}
@@ -111,7 +117,8 @@ func TestEndpointRegistersADuty(t *testing.T) {
 		t.Error("two calls without a key are one exchange")
 	}
 	r.duty = exchange.DutyForm{}
-	if w := r.callOld(t, oldEndpoint, "Xinqiao-Operator", "张三"); w.Code != http.StatusBadRequest || r.duty.Provider != "" {
+	if w := r.callOld(t, oldEndpoint, "Xinqiao-Operator", "张三"); w.Code != http.StatusBadRequest ||
+		r.duty.Provider != "" {
 		t.Errorf("a bad call gives %d, and registers %+v", w.Code, r.duty)
 	}
 }
@@ -134,7 +141,8 @@ func TestOnlyResultsLookLikeSuccess(t *testing.T) {
 		{oldEndpoint, nil, exchange.Answer{ID: someID}, nil, 503, exchange.CodeUnknownResult, "undecided"},
 		{oldEndpoint, nil, exchange.Answer{ID: someID}, open, 503, exchange.CodeUnknownResult, "undecided"},
 		{oldEndpoint, nil, exchange.Answer{Outcome: exchange.NoRecord}, nil, 500, exchange.CodeInternal, "error"},
-		{oldEndpoint, nil, exchange.Answer{Outcome: exchange.Allowed, Receipt: receipt()}, nil, 500, exchange.CodeEndpoint, "error"},
+		{oldEndpoint, nil, exchange.Answer{Outcome: exchange.Allowed, Receipt: receipt()}, nil, 500,
+			exchange.CodeEndpoint, "error"},
 		{oldEndpoint, []string{"Idempotency-Key", "1"}, allowed(), nil, 400, exchange.CodeIdempotency, "error"},
 		{oldEndpoint, []string{"Content-Encoding", "gzip"}, allowed(), nil, 415, exchange.CodeContentType, "error"},
 		{oldEndpoint + "?sfzh=" + subject, nil, allowed(), nil, 400, exchange.CodeField, "error"},
@@ -156,10 +164,12 @@ func TestOnlyResultsLookLikeSuccess(t *testing.T) {
 		}
 	}
 	r := newRig(t, withEndpoints)
-	if w := r.call(t, "GET", oldEndpoint, ""); w.Code != http.StatusMethodNotAllowed || w.Header().Get("Allow") != "POST" {
+	if w := r.call(t, "GET", oldEndpoint, ""); w.Code != http.StatusMethodNotAllowed ||
+		w.Header().Get("Allow") != "POST" {
 		t.Errorf("GET: %d %s", w.Code, w.Body)
 	}
-	if w := r.callOld(t, "/api/v1/endpoints/portal/removed"); w.Code != http.StatusNotFound || json.Valid(w.Body.Bytes()) {
+	if w := r.callOld(t, "/api/v1/endpoints/portal/removed"); w.Code != http.StatusNotFound ||
+		json.Valid(w.Body.Bytes()) {
 		t.Errorf("a caller of a removed endpoint gets something that it could parse: %d %s", w.Code, w.Body)
 	}
 	problemOf(t, r.callOld(t, "/api/v1/endpoints/portal/removed", "Accept", "application/problem+json"))
@@ -174,7 +184,8 @@ func TestSignatureCoversTheHeadersOfACall(t *testing.T) {
 		if signed {
 			headers = []string{"Xinqiao-Operator", "zj-0417"}
 		}
-		req := signedRequest(t, newKey(t, 3), by("signer", nonce), "POST", "/api/v1/endpoints/signer/plain", body, headers...)
+		req := signedRequest(t, newKey(t, 3), by("signer", nonce), "POST", "/api/v1/endpoints/signer/plain", body,
+			headers...)
 		req.Header.Set("Xinqiao-Operator", "zj-0417")
 		if w := r.serve(t, req); (w.Code == http.StatusOK) != signed {
 			t.Errorf("header signed %t: %d %s", signed, w.Code, w.Body)
@@ -185,9 +196,10 @@ func TestSignatureCoversTheHeadersOfACall(t *testing.T) {
 func TestEndpointsContract(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, withEndpoints)
-	r.items = []exchange.CatalogueItem{{Holder: "minzheng", Item: "civil/marriage-record", Title: "婚姻登记", Fields: []exchange.CatalogueField{
-		{Name: "spouse_name", Title: "配偶姓名", Type: "text"}, {Name: "remarks", Type: "code", Values: []string{"无"}},
-		{Name: "birth_date", Title: "出生日期", Type: "date"}, {Name: "secret", Type: "text"}}}}
+	r.items = []exchange.CatalogueItem{{Holder: "minzheng", Item: "civil/marriage-record", Title: "婚姻登记",
+		Fields: []exchange.CatalogueField{
+			{Name: "spouse_name", Title: "配偶姓名", Type: "text"}, {Name: "remarks", Type: "code", Values: []string{"无"}},
+			{Name: "birth_date", Title: "出生日期", Type: "date"}, {Name: "secret", Type: "text"}}}}
 	raw, _ := io.ReadAll(r.call(t, "GET", "/api/v1/endpoints/openapi.json", "").Body)
 	doc, err := openapi3.NewLoader().LoadFromData(raw)
 	if err == nil {
@@ -196,17 +208,20 @@ func TestEndpointsContract(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]string{oldEndpoint, plainEndpoint}, slices.Sorted(slices.Values(doc.Paths.InMatchingOrder()))); diff != "" {
+	if diff := cmp.Diff([]string{oldEndpoint, plainEndpoint},
+		slices.Sorted(slices.Values(doc.Paths.InMatchingOrder()))); diff != "" {
 		t.Error(diff)
 	}
 	got := map[string]string{}
 	for name, field := range doc.Components.Schemas["PlainRecord"].Value.Properties {
 		got[name] = field.Value.Type.Slice()[0] + " " + field.Value.Title + field.Value.Format
 	}
-	if diff := cmp.Diff(map[string]string{"spouse_name": "string 配偶姓名", "remarks": "string remarks", "adult": "boolean 出生日期"}, got); diff != "" {
+	if diff := cmp.Diff(map[string]string{"spouse_name": "string 配偶姓名", "remarks": "string remarks",
+		"adult": "boolean 出生日期"}, got); diff != "" {
 		t.Error(diff)
 	}
-	for schema, text := range map[string]string{"PlainCall": plainCall, "PlainResult": r.call(t, "POST", plainEndpoint, plainCall).Body.String()} {
+	for schema, text := range map[string]string{"PlainCall": plainCall,
+		"PlainResult": r.call(t, "POST", plainEndpoint, plainCall).Body.String()} {
 		var v any
 		if err := json.Unmarshal([]byte(text), &v); err != nil {
 			t.Fatal(err)

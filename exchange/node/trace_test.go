@@ -141,7 +141,8 @@ func tracedToTheSource(t *testing.T, n *network) {
 	}
 
 	q.Authority = ""
-	if _, holder, id := n.askTraced(t, tracing.New().ID(), q, 403); holder.Outcome != "denied" || holder.Exchange != id {
+	if _, holder, id := n.askTraced(t, tracing.New().ID(), q, 403); holder.Outcome != "denied" ||
+		holder.Exchange != id {
 		t.Errorf("denial %s: %+v", id, holder)
 	}
 }

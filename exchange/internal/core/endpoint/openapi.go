@@ -171,7 +171,8 @@ func (o operation) expectSchema() object {
 	for _, f := range o.Fields {
 		if f.Mode == exchange.Compare {
 			field, _ := o.item.Field(f.Field)
-			properties[string(f.Field)] = object{"type": "string", "title": field.Label(), "description": field.LabelEN()}
+			properties[string(f.Field)] = object{"type": "string", "title": field.Label(),
+				"description": field.LabelEN()}
 			required = append(required, string(f.Field))
 		}
 	}

@@ -150,8 +150,8 @@ func (e *Endpoint) checkEchoSlot(s template.Slot) error {
 	return checkQuoted(s)
 }
 
-// checkAllShown refuses a field that would be read and then thrown away. A call that only asks whether there is a record
-// still needs a field, and exists discloses the least.
+// checkAllShown refuses a field that would be read and then thrown away. A call that only asks whether there is a
+// record still needs a field, and exists discloses the least.
 func (e *Endpoint) checkAllShown() error {
 	for _, name := range e.names {
 		shown := slices.ContainsFunc(e.allowed.Slots, func(s template.Slot) bool { return s.Name == name })

@@ -10,7 +10,8 @@ import (
 )
 
 func disclosed(status, since string) []exchange.Disclosed {
-	return []exchange.Disclosed{{View: value("status").View(), Value: status}, {View: value("since").View(), Value: since}}
+	return []exchange.Disclosed{{View: value("status").View(), Value: status},
+		{View: value("since").View(), Value: since}}
 }
 
 func record(status, since string) exchange.Answer {
@@ -57,7 +58,8 @@ func TestResponses(t *testing.T) {
 		{jsonList, "", two, `{"n":2,"pages":[{"rows":[{"a":"甲","b":["2017-05-20"]},{"a":"乙","b":[null]}]}]}`},
 		{jsonList, "", list(), `{"n":0,"pages":[{"rows":[]}]}`},
 		{jsonList, "", record("甲", ""), `{"n":1,"pages":[{"rows":[{"a":"甲","b":[null]}]}]}`},
-		{xml, "", record(hostile, "2017-05-20"), `<r><a k="1">&#34;&lt;&amp;]]&gt;,{since}</a><b at='2017年05月20日'/></r>`},
+		{xml, "", record(hostile, "2017-05-20"),
+			`<r><a k="1">&#34;&lt;&amp;]]&gt;,{since}</a><b at='2017年05月20日'/></r>`},
 		{xml, "", record("", ""), `<r><b/></r>`},
 		{xml, "gbk", record("𠮷", ""), `<r><a k="1">&#x20BB7;</a><b/></r>`},
 		{xml, "", record("\x01", ""), "the value of {status} does not fit"},
@@ -105,7 +107,8 @@ func TestTruthsAndEchoes(t *testing.T) {
 func TestFailures(t *testing.T) {
 	t.Parallel()
 	const body = `<r a="{status}">{since}</r>`
-	soap12 := strings.NewReplacer("http://schemas.xmlsoap.org/soap/envelope/", "http://www.w3.org/2003/05/soap-envelope")
+	soap12 := strings.NewReplacer("http://schemas.xmlsoap.org/soap/envelope/",
+		"http://www.w3.org/2003/05/soap-envelope")
 	json := responses(`{"code":0,"a":"{status}","b":"{since}"}`, `{"code":1}`)
 	denial := endpoint.Failure{Status: 403, Code: exchange.DenyWithdrawn, Message: "已撤回 <&>"}
 	for _, test := range []struct {
@@ -121,12 +124,14 @@ func TestFailures(t *testing.T) {
 			"soap:Client</faultcode><faultstring>XQ-DENY-WITHDRAWN: 已撤回 &lt;&amp;&gt;<"},
 		{mustNew(t, responses(soap12.Replace(soap(body)), soap12.Replace(soap(`<none/>`))), gbk), 400,
 			"application/soap+xml; charset=GBK", inGBK("已撤回")},
-		{mustNew(t, responses(soap(body), soap(`<none/>`)), failure(soap(`<s:Fault><c>{error.code}</c></s:Fault>`), "")),
+		{mustNew(t, responses(soap(body), soap(`<none/>`)),
+			failure(soap(`<s:Fault><c>{error.code}</c></s:Fault>`), "")),
 			500, "text/xml; charset=utf-8", "<c>XQ-DENY-WITHDRAWN</c>"},
 	} {
 		status, m := test.e.NewCall().Fail(denial)
 		if status != test.status || m.ContentType != test.contentType || !strings.Contains(string(m.Body), test.want) {
-			t.Errorf("got %d %s %s, want %d %s with %s", status, m.ContentType, m.Body, test.status, test.contentType, test.want)
+			t.Errorf("got %d %s %s, want %d %s with %s", status, m.ContentType, m.Body, test.status, test.contentType,
+				test.want)
 		}
 	}
 }

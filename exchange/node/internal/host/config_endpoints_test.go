@@ -44,7 +44,8 @@ func TestEndpointCannotSupplyWhatACallMust(t *testing.T) {
 
 func TestUnknownModeNamesItsEndpoint(t *testing.T) {
 	t.Parallel()
-	_, err := ParseConfig("node.yaml", []byte("systems: [{name: counter, endpoints: [{name: old, fields: [{mode: values}]}]}]"))
+	_, err := ParseConfig("node.yaml",
+		[]byte("systems: [{name: counter, endpoints: [{name: old, fields: [{mode: values}]}]}]"))
 	if want := `endpoint "old": "values" is not a mode`; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
