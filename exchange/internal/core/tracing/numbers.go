@@ -64,6 +64,9 @@ func hasCitizenNumber(id string) bool {
 }
 
 func isCitizenNumber(s string) bool {
+	if strings.Trim(s, s[:1]) == "" { // people test with an id of ones, which has the form of a number from 1911
+		return false
+	}
 	return s[0] != '0' && !strings.ContainsAny(s, "abcdef") && // no division code starts with 0
 		len(normalize.FindIDs(exchange.Person, s, exchange.Real)) > 0
 }

@@ -45,6 +45,8 @@ func TestContinue(t *testing.T) {
 		"without its X":         {[]string{header(around("99010119900307001"))}, false},
 		"among digits":          {[]string{header("12345679901011990030700121234567")}, false},
 		"old form, padded":      {[]string{header("00000000000000000990101900307001")}, false},
+		"all ones":              {[]string{header(strings.Repeat("1", 32))}, true},
+		"digits in order":       {[]string{header("12345678901234567890123456789012")}, true},
 		"counter":               {[]string{header("00000000000000000000000000000042")}, true},
 	} {
 		id := received(c.values...).ID()
