@@ -142,12 +142,7 @@ func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 		})
 	}
 	first := n.Running()
-	for _, dept := range first { // from then on the leader sends no log from the beginning
-		wait.Until(t, string(dept)+" has a snapshot", func() bool {
-			found, err := filepath.Glob(filepath.Join(n.Config(t, dept).Data, "raft", "snapshots", "*", "meta.json"))
-			return err == nil && len(found) > 0
-		})
-	}
+	n.snapshotAgain(t)
 	whole := func(dept exchange.Dept) {
 		t.Helper()
 		wait.Until(t, string(dept)+" has all entries", func() bool {
@@ -173,6 +168,28 @@ func (n *network) joinLate(t *testing.T, later time.Time, all int) {
 	n.Start(t, demo.Weijian, demo.Shuiwu)
 	n.Ready(t)
 	whole(demo.Weijian)
+}
+
+// snapshotAgain has each running node take a new Raft snapshot. The last one can be older than the entries that were
+// pruned, because concurrent requests share one entry of Raft's log. A new node would then get them from that log.
+func (n *network) snapshotAgain(t *testing.T) {
+	t.Helper()
+	snapshots := func(dept exchange.Dept) []string {
+		complete := filepath.Join(n.Config(t, dept).Data, "raft", "snapshots", "*[0-9]", "meta.json")
+		return got(filepath.Glob(complete))(t)
+	}
+	var before []string
+	for _, dept := range n.Running() {
+		before = append(before, snapshots(dept)...)
+	}
+	for i := range n.KeepLog { // so many entries make a snapshot due
+		n.consent(t, form(demo.Wife(), exchange.Case(fmt.Sprint("snapshot-", i)), 1))
+	}
+	for _, dept := range n.Running() {
+		wait.Until(t, string(dept)+" has a new snapshot", func() bool {
+			return slices.ContainsFunc(snapshots(dept), func(path string) bool { return !slices.Contains(before, path) })
+		})
+	}
 }
 
 // tail reads a department's feed to its end, and holds it to leaving nothing out.
