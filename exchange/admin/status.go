@@ -51,6 +51,10 @@ type ClusterStatus struct {
 	Syslog *SyslogStatus `json:"syslog,omitempty"`
 	// Custody is nil if the node's version does not report it.
 	Custody *Custody `json:"custody,omitempty"`
+	// KeysInForce are the public keys, in hexadecimal, of the department's certificates on the ledger.
+	KeysInForce []string `json:"keysInForce,omitempty"`
+	// LogDropped is the number of log lines that were lost since the start, because the log could not be written.
+	LogDropped uint64 `json:"logDropped,omitempty"`
 }
 
 // Custody says where a node's keys are, as its key agent reports. What is unknown is false.

@@ -35,6 +35,9 @@ const (
 	ReasonSick     = maintain.ReasonSick
 	ReasonRaftPort = maintain.ReasonRaftPort
 	ReasonDNS      = maintain.ReasonDNS
+
+	ReasonDeleted    = maintain.ReasonDeleted
+	ReasonLogDropped = maintain.ReasonLogDropped
 )
 
 // How long a sick node may take for a full report, before it reports only its fault.
@@ -118,6 +121,9 @@ func allChecks(n *Node) []check {
 	}
 	if err := n.restored.blocked.Load(); err != nil {
 		checks = append(checks, check{Name: "restore", Why: err.Msg})
+	}
+	if deleted := n.host.DeletedData(); deleted != nil {
+		checks = append(checks, check{Name: "files", Why: deleted.Error()})
 	}
 	for i := range checks {
 		if checks[i].OK {

@@ -21,6 +21,10 @@ func (n *Node) sample(s metrics.Scrape) {
 				float64(*check.Tolerance))
 		}
 	}
+	for level, lines := range n.host.LogDropped() {
+		s.Counter("log_dropped_total", "Log lines that were dropped because the log could not be written, by level.",
+			float64(lines), "level", level)
+	}
 	s.Replay(status.Promptly(n.monitor, &n.breakers.metrics, metricsTimeout,
 		func() metrics.Recording { return metrics.Record(func(s metrics.Scrape) { sampleState(n, s) }) },
 		func() metrics.Recording { return nil }))

@@ -153,7 +153,7 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	work := []assemble.Job{n.watch, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
+	work := []assemble.Job{n.watch, n.host.WatchData, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
 		n.restored.tracer.Run, n.restored.advance, n.restored.expire, systemEndpoints{n}.awaitFeature}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)

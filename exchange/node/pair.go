@@ -144,7 +144,7 @@ func (p *pair) runPassive(ctx context.Context) error {
 	h.SkipStoredEntries()
 	h.Ledger.Start(n.cluster.Replica)
 	for _, job := range []assemble.Job{n.watch, n.monitor.Run, n.cluster.Run, p.passive.Run, p.passive.WatchExports,
-		p.passive.ForwardActs} {
+		p.passive.ForwardActs, h.WatchData} {
 		n.wg.Go(func() { job(ctx) })
 	}
 	return n.openAdmin(ctx)

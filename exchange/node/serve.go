@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/standby"
 )
 
@@ -17,10 +18,14 @@ import (
 // Each time the node has started, Serve calls started with the function that reloads it. It calls the result before the
 // node stops.
 func Serve(ctx context.Context, cfg Config, o Options, started func(reload func(context.Context)) (stop func())) error {
+	waited := false
 	for role := (&standby.RoleChange{}); ; {
 		n, err := start(ctx, cfg, o, *role)
 		if role.Mode == host.Passive && errors.Is(err, keyring.ErrUnavailable) { // it may have yielded for that
-			o.Log.Warn("this host waits for its keys", "err", err)
+			if !waited {
+				o.Log.Warn("this host waits for its keys", "err", err)
+			}
+			waited = true
 			host.Sleep(ctx, 3*time.Second)
 			if ctx.Err() != nil {
 				return nil
@@ -30,6 +35,7 @@ func Serve(ctx context.Context, cfg Config, o Options, started func(reload func(
 		if err != nil {
 			return err
 		}
+		waited = false
 		stopReloading := started(n.Reload)
 		select {
 		case <-ctx.Done():
@@ -56,6 +62,19 @@ func (n *Node) stopWithin(limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	return n.Stop(ctx)
+}
+
+// NeedsRepair reports whether an error of Serve comes from the node's stored data, so that another start would fail in
+// the same way.
+func NeedsRepair(err error) bool { return maintain.NeedsRepair(err) }
+
+// FreeSpace returns the bytes that are left where a node writes: on the fuller disk, if it uses two.
+func FreeSpace(c Config) (uint64, error) { return host.FreeSpace(c) }
+
+// KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for a running or stopped
+// node. The list is empty if the node's version does not report them.
+func KeysInForce(ctx context.Context, c Config, o Options) ([]string, error) {
+	return maintain.KeysInForce(ctx, c, o)
 }
 
 // HostNumber returns which of its department's hosts a configuration is for.

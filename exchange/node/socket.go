@@ -11,7 +11,9 @@ import (
 	"strconv"
 
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/assemble"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // openAdmin opens the local socket. It takes new certificates and signed rules, carries between the ledger and the authority, and gives out backups.
@@ -23,12 +25,9 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	if len(path) > admin.MaxSocketPath {
 		return fmt.Errorf("admin socket: the path of the data directory is too long by %d bytes: choose a shorter one", len(path)-admin.MaxSocketPath)
 	}
-	l, err := net.Listen("unix", path)
+	l, err := listenPrivately(path)
 	if err != nil {
-		return fmt.Errorf("admin socket: %w", err)
-	}
-	if err := os.Chmod(path, 0o600); err != nil {
-		return errors.Join(err, l.Close())
+		return err
 	}
 	server := n.serve("admin", n.front.Admin)
 	server.BaseContext = func(net.Listener) context.Context { return ctx } // nobody's backup keeps the node from stopping
@@ -37,7 +36,35 @@ func (n *Node) openAdmin(ctx context.Context) error {
 	}
 	n.host.OnClose("admin", shutdown(server))
 	n.wg.Go(func() { n.served("admin", server.Serve(l)) })
+	// Without the socket, no backup could save a data directory that was deleted under the running node.
+	replaceIfDeleted := func(context.Context) error {
+		if _, err := os.Lstat(path); !errors.Is(err, os.ErrNotExist) {
+			return nil
+		}
+		for _, dir := range []string{n.host.Config.Data, n.host.Config.Vault} { // a backup needs both
+			_ = os.Mkdir(dir, 0o700) // it may still be there
+		}
+		l, err := listenPrivately(path)
+		if err == nil {
+			n.wg.Go(func() { n.served("admin", server.Serve(l)) })
+		}
+		return err
+	}
+	n.wg.Go(func() {
+		jobs.Every(ctx, n.host.Log, host.DataWatchEvery, "failed to replace the deleted admin socket", replaceIfDeleted)
+	})
 	return nil
+}
+
+func listenPrivately(path string) (net.Listener, error) {
+	l, err := net.Listen("unix", path)
+	if err != nil {
+		return nil, fmt.Errorf("admin socket: %w", err)
+	}
+	if err := os.Chmod(path, 0o600); err != nil {
+		return nil, errors.Join(err, l.Close())
+	}
+	return l, nil
 }
 
 // userOf names who has connected to the administrator's socket, as far as the operating system

@@ -219,9 +219,21 @@ var adviceByReason = map[node.Reason]Advice{
 		"电话向该部门核实：xinqiao manual runbooks/XinqiaoSignersReplaced",
 		"both the owner and the security administrator of this member were replaced",
 		"confirm it with the department by telephone; see xinqiao manual runbooks/XinqiaoSignersReplaced"},
-	node.ReasonForgotten: {"数据目录比节点曾经知道的要旧", "查明原因，然后 xinqiao rejoin：xinqiao manual operate/members",
-		"the data directory was rolled back", "find the cause, then run xinqiao rejoin; " +
-			"see xinqiao manual operate/members"},
+	node.ReasonForgotten: {"数据目录是空的，或比节点曾经记录的要旧",
+		"先确认数据卷已经挂载；若已挂载，查明原因后运行 xinqiao rejoin --config FILE；见 xinqiao manual operate/members",
+		"the data directory is empty, or was rolled back",
+		"check first that the data volume is mounted; if it is, find the cause, then run " +
+			"xinqiao rejoin --config FILE; see xinqiao manual operate/members"},
+	node.ReasonDeleted: {"节点的数据文件已被删除；节点一旦停止，其中的数据就会丢失",
+		"不要停止或重启节点，先运行 xinqiao backup --config FILE --out /var/tmp/xinqiao-rescue.xqb；" +
+			"见 xinqiao manual runbooks/XinqiaoNotReady",
+		"data files of the node were deleted; what they hold is lost when the node stops",
+		"do not stop or restart the node; first run xinqiao backup --config FILE --out /var/tmp/xinqiao-rescue.xqb; " +
+			"see xinqiao manual runbooks/XinqiaoNotReady"},
+	node.ReasonLogDropped: {"节点启动以来有日志行被丢弃，因为日志无法写入",
+		"检查读取日志的程序（如 journald）及其磁盘；见 xinqiao manual runbooks/XinqiaoLogDropped",
+		"log lines were dropped since the node started, because the log could not be written",
+		"check the reader of the log, such as journald, and its disk; see xinqiao manual runbooks/XinqiaoLogDropped"},
 	node.ReasonSpace: {"磁盘空间不足", "清理或扩容；写满后节点停止",
 		"the disk is nearly full", "free or add space; the node stops when the disk is full"},
 	node.ReasonSlowDisk: {"磁盘同步太慢，节点当选主节点后会让位", "换用本地固态盘，或查明谁在占用磁盘",

@@ -33,7 +33,7 @@ func (c *Cluster) checkRollback(note []byte) error {
 	}
 	if err != nil {
 		c.rolledBack.Store(true)
-		c.host.Fail(err)
+		c.host.Fail(ForgottenError(err))
 	}
 	return err
 }

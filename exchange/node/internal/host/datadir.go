@@ -10,7 +10,7 @@ import (
 )
 
 // LedgerFile is where the ledger is kept.
-func LedgerFile(c Config) string { return filepath.Join(c.Data, "ledger.db") }
+func LedgerFile(c Config) string { return filepath.Join(c.Data, ledgerName) }
 
 // forgottenFile marks a data directory of which there is proof that the node once
 // knew more, until `xinqiao rejoin`. It is there before the proof is recorded, which

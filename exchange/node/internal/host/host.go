@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/internal/oversight/adminlog"
@@ -32,6 +33,8 @@ import (
 type Options struct {
 	Clock func() time.Time // time.Now when nil
 	Log   *slog.Logger     // required
+	// LogDropped, if set, returns how many lines Log has lost, by level.
+	LogDropped func() map[string]uint64
 	// Crash is called at named points and may end the process there; tests of
 	// crashes set it.
 	Crash func(point string)
@@ -88,9 +91,10 @@ type Host struct {
 
 	met       atomic.Pointer[governance.Membership]
 	authority atomic.Pointer[authorityKey]
-	foreign   atomic.Uint64 // see RolledBack
-	rejoining bool          // the Raft directory was marked at the start
-	agentDown atomic.Bool   // the result of the last ProbeKeys
+	foreign   atomic.Uint64                    // see RolledBack
+	rejoining bool                             // the Raft directory was marked at the start
+	agentDown atomic.Bool                      // the result of the last ProbeKeys
+	deleted   atomic.Pointer[exchange.Message] // see WatchData
 	addresses addressBook
 	fatal     chan error
 	cosigned  chan struct{}
@@ -115,6 +119,9 @@ func New(c Config, o Options) *Host {
 	}
 	if o.Crash == nil {
 		o.Crash = func(string) {}
+	}
+	if o.LogDropped == nil {
+		o.LogDropped = func() map[string]uint64 { return nil }
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
 		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil },

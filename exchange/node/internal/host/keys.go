@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
@@ -158,6 +159,17 @@ func (h *Host) CheckKeys() error {
 		return errors.New("the keyring lacks the key of this department's encryption certificate in the ledger")
 	}
 	return nil
+}
+
+// KeysInForce returns the public keys, in hexadecimal, of this department's certificates on the ledger.
+func (h *Host) KeysInForce() (keys []string) {
+	held, _ := h.Ledger.AppliedCerts(h.Config.Department)
+	for _, der := range [][]byte{held.Sign, held.Enc} {
+		if id, err := cert.Inspect(der); err == nil {
+			keys = append(keys, hex.EncodeToString(id.Key.Bytes()))
+		}
+	}
+	return keys
 }
 
 // Custody asks the key agent, if there is one, where the keys are now.

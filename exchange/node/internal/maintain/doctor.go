@@ -112,7 +112,7 @@ func Reasons() []Reason {
 	return []Reason{ReasonConfig, ReasonGenesis, ReasonSecretOpen, ReasonKeyring, ReasonKeyringMode, ReasonPassphrase, ReasonAgent, ReasonCert,
 		ReasonCertForeign, ReasonCertKey, ReasonCertEnded, ReasonCertEnds, ReasonCRL, ReasonOwnFiles, ReasonSource, ReasonSourceSilent, ReasonUnsigned, ReasonRulesEnd, ReasonDataWrite,
 		ReasonRestoreHold, ReasonRestoreAwaits, ReasonOutdated, ReasonUnpaired, ReasonStandby, ReasonConfigWrite,
-		ReasonBrokenUse, ReasonNearLimit, ReasonForwardedCert,
+		ReasonBrokenUse, ReasonNearLimit, ReasonForwardedCert, ReasonDeleted, ReasonLogDropped,
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
@@ -392,6 +392,9 @@ func (d *doctor) data() {
 	}
 	if b, err := os.ReadFile(host.ForgottenMarker(c)); err == nil && !d.runs {
 		d.add("data", FindingFail, ReasonForgotten, string(b))
+	}
+	if deleted := host.AbsentData(c); deleted != nil && d.runs {
+		d.addMessage("data", FindingFail, ReasonDeleted, deleted)
 	}
 	dir := c.Data
 	for _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) && dir != filepath.Dir(dir); _, err = os.Stat(dir) {

@@ -16,6 +16,9 @@ const (
 	ReasonSick     Reason = "sick"
 	ReasonRaftPort Reason = "raft-port"
 	ReasonDNS      Reason = "dns"
+
+	ReasonDeleted    Reason = "files-deleted"
+	ReasonLogDropped Reason = "log-dropped"
 )
 
 // hungAfter is how long the doctor waits for a disk or a key device.
@@ -29,8 +32,12 @@ func (d *doctor) addMessage(check, state string, why Reason, value *exchange.Mes
 // notReady reports each reason for which the running node is not ready once.
 func (d *doctor) notReady(check, why string) {
 	f := Finding{Check: "node " + check, State: FindingFail, Reason: ReasonNotReady, Value: why}
-	if check == "health" {
+	switch check {
+	case "health":
 		f.Reason = ReasonSick
+	case "files":
+		f.Reason = ReasonDeleted
+		d.found = slices.DeleteFunc(d.found, func(own Finding) bool { return own.Reason == ReasonDeleted }) // less exact
 	}
 	for _, key := range d.status.ProblemKeys {
 		if key.Error() == why {

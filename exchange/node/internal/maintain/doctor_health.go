@@ -37,6 +37,9 @@ func (d *doctor) runningHealth() {
 		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
 	}
 	d.quotas(s.Quotas)
+	if s.LogDropped > 0 {
+		d.add("log", FindingWarn, ReasonLogDropped, fmt.Sprint(s.LogDropped))
+	}
 	for _, m := range s.Members {
 		d.activePeers[m.Department] = m.Peer
 	}

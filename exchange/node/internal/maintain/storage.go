@@ -2,6 +2,7 @@ package maintain
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -26,6 +27,19 @@ func StorageReason(err error) Reason {
 		return ReasonRaftLog
 	}
 	return ""
+}
+
+// NeedsRepair reports whether err means that a node's stored data is damaged, does not verify, or is not its own.
+func NeedsRepair(err error) bool {
+	if reason := StorageReason(err); reason != "" {
+		return reason != ReasonSpace
+	}
+	if _, failed := errors.AsType[syscall.Errno](err); failed { // a failed write also halts the ledger
+		return false
+	}
+	causes := []error{replica.ErrForgotten, replica.ErrLogBehind, store.ErrFormat, host.ErrForeignData,
+		host.ErrHalfRestored, host.ErrOlderKeys}
+	return doubtful(err) || slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
 // raftLog checks the Raft directory of a stopped node whose ledger has applied the given index.

@@ -84,6 +84,10 @@ func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
 	s.Expiries, s.ProblemKeys, s.Custody = m.expiries.List(ctx), m.problemKeys(s.Problems), <-custody
 	fault, _ := m.Fault()
 	s.Fault = string(fault)
+	s.KeysInForce = m.host.KeysInForce()
+	for _, lines := range m.host.LogDropped() {
+		s.LogDropped += lines
+	}
 	if at := m.LastBackup(); !at.IsZero() {
 		s.LastBackup = &at
 	}
@@ -241,7 +245,7 @@ func (m *Monitor) problemKeys(problems []string) map[int]*exchange.Message {
 	keys := map[int]*exchange.Message{}
 	_, cosigning := m.cosigning()
 	_, fault := m.Fault()
-	known := []*exchange.Message{cosigning, fault}
+	known := []*exchange.Message{cosigning, fault, m.host.DeletedData()}
 	if e, ok := errors.AsType[*exchange.Error](m.host.CheckKeys()); ok && e.Key != nil {
 		known = append(known, &exchange.Message{Key: e.Key.Key + ": " + e.Hint, Args: e.Key.Args})
 	}

@@ -1,0 +1,29 @@
+package maintain
+
+import (
+	"context"
+	"errors"
+
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/host"
+)
+
+// KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for the node of a
+// configuration. The node may run or not. The list is empty if the node's version does not report them.
+func KeysInForce(ctx context.Context, c host.Config, o host.Options) (keys []string, err error) {
+	if c.Runs() {
+		s, err := admin.Status().Call(ctx, admin.NewClient(c.Data), admin.None{})
+		return s.KeysInForce, err
+	}
+	if !hasLedger(c) {
+		return nil, ErrNoLedger
+	}
+	h := host.New(c, o)
+	defer func() { err = errors.Join(err, h.Close(context.WithoutCancel(ctx))) }()
+	for _, open := range []func() error{h.OpenIdentity, h.OpenStore, h.OpenLedger} {
+		if err := open(); err != nil {
+			return nil, err
+		}
+	}
+	return h.KeysInForce(), nil
+}
