@@ -62,9 +62,10 @@ func house() houseRules {
 				"exchange/table", "cmd/xinqiao", "exchange/internal/citizen/disclosure",
 				"exchange/internal/readable/stamp", "exchange/internal/core/ofd",
 				"cmd/xinqiao/internal/workbook", "cmd/xinqiao/internal/cli", "cmd/xinqiao/internal/trial"},
-			"github.com/mozillazg": {"exchange/node/internal/editing/itemdraft"},
-			"github.com/pdfcpu":    {"exchange/internal/readable/stamp"},
-			"github.com/boombuler": {"exchange/internal/readable/stamp"},
+			"github.com/coreos/go-systemd": {"cmd/xinqiao/internal/systemd"},
+			"github.com/mozillazg":         {"exchange/node/internal/editing/itemdraft"},
+			"github.com/pdfcpu":            {"exchange/internal/readable/stamp"},
+			"github.com/boombuler":         {"exchange/internal/readable/stamp"},
 			"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",
 				"exchange/matches", "exchange/internal/supply/roll", // their tests
 				"exchange/source", "exchange/console/internal/e2e"}, // the others in tests only

@@ -109,6 +109,17 @@ func TestKeyringLife(t *testing.T) {
 			t.Errorf("row %d is %s, printed %s", i, row.Key, made[i])
 		}
 	}
+	if table := mustKeyring(t, with("show")...); strings.Count(table, "unknown") != 4 {
+		t.Errorf("without a certificate, the table claims to know the keys in use:\n%s", table)
+	}
+	refuses := func(row int, why string) {
+		t.Helper()
+		_, _, err := runKeyring(t, with("retire", "--key", rows[row].Key)...)
+		if err == nil || !strings.Contains(err.Error(), why) {
+			t.Errorf("retiring key %d: %v", row, err)
+		}
+	}
+	refuses(5, "may be in use")
 	// Certificates for the new keys.
 	writeFile(t, path("ca.pass"), "of the ca")
 	mustPKI(t, "init", "--dir", path("ca"), "--name", "root", "--passphrase-file", path("ca.pass"))
@@ -116,8 +127,10 @@ func TestKeyringLife(t *testing.T) {
 	if got := states(listedKeys(t, append(at, "--cert", path("sign.pem"), "--cert", path("enc.pem"))...)); got != "sign enc tag* local name* sign* enc* tag local*" {
 		t.Errorf("with the new certificates: %s", got)
 	}
+	refuses(5, "the key is in use")
+	refuses(6, "the key is in use")
 	mustKeyring(t, with("retire", "--key", rows[0].Key)...)
-	if got := states(listedKeys(t, at...)); got != "enc* tag* local name* sign* enc tag local*" {
+	if got := states(listedKeys(t, at...)); got != "enc tag* local name* sign* enc* tag local*" {
 		t.Errorf("after a retirement: %s", got)
 	}
 	mustKeyring(t, with("passphrase", "--new-passphrase-file", path("new"))...)

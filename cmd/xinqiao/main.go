@@ -2,8 +2,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"runtime"
@@ -12,6 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/logs"
+	"xinqiao/cmd/xinqiao/internal/ownership"
+	"xinqiao/cmd/xinqiao/internal/systemd"
 	"xinqiao/exchange/lang"
 )
 
@@ -34,15 +39,40 @@ func run(ctx context.Context, args []string) int {
 	cmd, _, _ := root.Find(args) // ExecuteContext reports an unknown command
 	ctx, stop := cli.SignalContext(ctx, cmd, hangups)
 	defer stop()
+	ctx, flush := openLog(ctx, cmd)
+	defer flush()
+	handOver := func() error { return nil }
 	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		if err := checkPlatform(cmd, runtime.GOOS); err != nil {
 			return err
 		}
-		return cli.UsageFlags(cmd, args)
+		if err := cli.UsageFlags(cmd, args); err != nil {
+			return err
+		}
+		handOver = ownership.Keep(cmd)
+		return nil
 	}
 	err := root.ExecuteContext(ctx)
+	err = cmp.Or(err, handOver()) // also after a failure, which may leave files
 	if err != nil {
 		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", cli.ErrorText(cli.LocaleOf(root), withRepairHint(cmd, err)))
 	}
 	return cli.ExitCode(err)
+}
+
+// openLog sends a command's log and messages to standard error. Those of a server pass through a queue, its last error
+// too, so that a reader that stalls can keep it neither from working nor from exiting.
+func openLog(ctx context.Context, cmd *cobra.Command) (_ context.Context, flush func()) {
+	var out io.Writer = os.Stderr
+	flush = func() {}
+	if systemd.ReadsStderr() {
+		out = logs.Journal(out)
+	}
+	if cli.IsServer(cmd) {
+		queue := logs.NewQueue(out)
+		out = queue
+		flush = queue.Close
+	}
+	cmd.Root().SetErr(out)
+	return logs.WithOutput(ctx, out), flush
 }

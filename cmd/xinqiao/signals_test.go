@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"xinqiao/cmd/xinqiao/internal/systemd"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
@@ -27,9 +28,14 @@ func noError(t *testing.T, err error) {
 // start runs xinqiao in the background with standard error connected to log.
 func (h *handmade) start(log *os.File, args ...string) *exec.Cmd {
 	h.t.Helper()
+	return h.startWith(nil, log, args...)
+}
+
+func (h *handmade) startWith(env []string, log *os.File, args ...string) *exec.Cmd {
+	h.t.Helper()
 	cmd := exec.Command(bin(h.t, "xinqiao"), args...)
 	cmd.Dir, cmd.Stderr = h.dir, log
-	cmd.Env = append(os.Environ(), "XINQIAO_PASSPHRASE=a passphrase for this test")
+	cmd.Env = append(append(os.Environ(), "XINQIAO_PASSPHRASE=a passphrase for this test"), env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	noError(h.t, cmd.Start())
 	noError(h.t, log.Close())
@@ -71,8 +77,10 @@ func TestHangupReloads(t *testing.T) {
 	h.run("pki", "renew", "--ca", "issuing", "--dept", "zhujian", "--csr", "zhujian/sign.csr", "--csr",
 		"zhujian/enc.csr",
 		"--out", dir, "--early")
-	hangUp()
-	untilLogged(t, log, `"reloaded":["systems","certificates","sources"],"failed":[]`)
+	h.retiresOnlyUnusedKeys(demo.Zhujian, func() {
+		hangUp()
+		untilLogged(t, log, `"reloaded":["systems","certificates","sources"],"failed":[]`)
+	})
 	untilLogged(t, log, `"changed":true`)
 	untilLogged(t, log, `"settings":["log_level"]`)
 	admits("first")
@@ -117,16 +125,31 @@ func TestHangupReloads(t *testing.T) {
 	noError(t, node.Process.Signal(syscall.SIGTERM))
 	noError(t, node.Wait())
 
+	t.Log("systemd hears of the start, without a quorum, and of reloads; an invalid file is not started again")
+	h.kill(demo.Gongan)
+	h.kill(demo.Minzheng)
+	alone := h.startUnit("serve", "--config", config)
+	alone.await("READY=1\nSTATUS=the node listens")
+	noError(t, alone.process.Process.Signal(syscall.SIGHUP))
+	alone.await("RELOADING=1")
+	noError(t, alone.process.Process.Signal(syscall.SIGTERM))
+	alone.await("READY=1")
+	alone.exits(0, `<6>{"time"`)
+	writeFile(t, config, string(original)+"typo: 1\n")
+	h.startUnit("serve", "--config", config).exits(systemd.ExitConfig, "<3>xinqiao: ")
+
 	t.Log("the key agent reloads too")
-	agentLog, err := os.Create(filepath.Join(h.dir, "agent.log"))
-	noError(t, err)
-	agent := h.start(agentLog, "keyring", "serve", "--keyring", "zhujian/keys.xq", "--socket", "agent/sock")
-	untilLogged(t, agentLog.Name(), "keyring agent listens")
-	noError(t, agent.Process.Signal(syscall.SIGHUP))
-	untilLogged(t, agentLog.Name(), "keyring reloaded")
+	serveKeys := []string{"keyring", "serve", "--keyring", "zhujian/keys.xq", "--socket", "agent/sock"}
+	agent := h.startUnit(serveKeys...)
+	agent.await("READY=1")
+	noError(t, agent.process.Process.Signal(syscall.SIGHUP))
+	agent.await("RELOADING=1")
+	agent.await("READY=1")
+	untilLogged(t, agent.log, "keyring reloaded")
 	writeFile(t, filepath.Join(dir, "keys.xq"), "garbage")
-	noError(t, agent.Process.Signal(syscall.SIGHUP))
-	untilLogged(t, agentLog.Name(), "the previous keys stay in use")
-	noError(t, agent.Process.Signal(syscall.SIGTERM))
-	noError(t, agent.Wait())
+	noError(t, agent.process.Process.Signal(syscall.SIGHUP))
+	agent.await("the previous keys stay in use")
+	noError(t, agent.process.Process.Signal(syscall.SIGTERM))
+	agent.exits(0, "the previous keys stay in use")
+	h.startUnit(serveKeys...).exits(systemd.ExitConfig, "<3>xinqiao: ")
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/systemd"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
@@ -88,13 +89,22 @@ func TestDamagedFiles(t *testing.T) {
 				t.Fatalf("the damaged %s was changed before the repair: %v", c.file, err)
 			}
 		}
+		h.startUnit(serve...).exits(systemd.ExitData, "<3>xinqiao: ")
 		h.run(repair...)
 		h.votesAgain(demo.Gongan)
 	}
+	h.rescuesDeletedLedger(demo.Gongan)
 	h.kill(demo.Zhujian) // now the repaired node's vote is needed
 	h.busy()
 	h.kill(demo.Gongan)
 	h.run(scrub...)
+
+	h.empty(demo.Gongan)
+	h.startUnit(serve...).exits(systemd.ExitData, "is the volume with the data directory mounted?")
+	t.Run("as root", func(t *testing.T) {
+		h.keepsOwner(t, demo.Gongan, []string{"rejoin", "--config", config},
+			[]string{"sm", "keygen", "--out", "gongan/system.key", "--pub", "gongan/system.pub"})
+	})
 }
 
 // smallDisk returns a directory on a new file system of 96 MiB: a tmpfs in the mount namespace of a child process.
@@ -181,8 +191,10 @@ func TestFullDisk(t *testing.T) {
 	if out := h.failure("doctor", "--config", config, "--lang", "en"); !strings.Contains(out, "free or add space") {
 		t.Errorf("doctor does not report the full disk:\n%s", out)
 	}
+	supervised := h.startUnit("serve", "--config", config)
+	supervised.await("READY=1\nSTATUS=the disk is full")
 	noError(t, os.Remove(filler))
-	h.serve(demo.Gongan)
+	supervised.await("the node listens")
 	h.ready(demo.Gongan)
 	h.kill(demo.Zhujian) // now its vote is needed
 	h.busy()

@@ -17,6 +17,12 @@ const packagedConfig = "/etc/xinqiao/node.yaml"
 // PackagedConfigKey is the context key under which a test gives commands another packaged path, a string.
 type PackagedConfigKey struct{}
 
+// PackagedConfig returns where the packages expect a node's configuration.
+func PackagedConfig(cmd *cobra.Command) string {
+	path, _ := cmd.Context().Value(PackagedConfigKey{}).(string)
+	return cmp.Or(path, packagedConfig)
+}
+
 // ReplacesData reports whether a command can replace or delete data. Such a command never guesses which node is meant.
 func ReplacesData(cmd *cobra.Command) bool {
 	names := []string{"disposal certify", "event discard", "join", "ledger archive", "ledger erase", "ledger prune",
@@ -48,8 +54,7 @@ func defaultConfig(cmd *cobra.Command) error {
 		Notef(cmd, "Using the configuration %s, from XINQIAO_CONFIG.\n", path)
 		return cmd.Flags().Set("config", path)
 	}
-	path, _ := cmd.Context().Value(PackagedConfigKey{}).(string)
-	path = cmp.Or(path, packagedConfig)
+	path := PackagedConfig(cmd)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // the command itself reports a missing permission
 		return nil
 	}

@@ -12,13 +12,19 @@ import (
 // ServerAnnotation marks a command that reloads on SIGHUP and outlives the reader of its log.
 const ServerAnnotation = "server"
 
+// IsServer reports whether cmd has the ServerAnnotation.
+func IsServer(cmd *cobra.Command) bool {
+	_, ok := cmd.Annotations[ServerAnnotation]
+	return ok
+}
+
 type hangupsKey struct{}
 
 // SignalContext returns the context in which cmd runs. SIGINT and SIGTERM cancel it. So does SIGHUP, unless cmd is a
 // server, which receives it through OnHangup.
 func SignalContext(ctx context.Context, cmd *cobra.Command, hangups <-chan os.Signal) (context.Context, func()) {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-	if _, ok := cmd.Annotations[ServerAnnotation]; ok {
+	if IsServer(cmd) {
 		signal.Ignore(syscall.SIGPIPE)
 		return context.WithValue(ctx, hangupsKey{}, hangups), stop
 	}

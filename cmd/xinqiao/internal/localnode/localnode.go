@@ -3,6 +3,7 @@ package localnode
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -13,6 +14,8 @@ import (
 	"sync/atomic"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/logs"
+	"xinqiao/cmd/xinqiao/internal/systemd"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 )
@@ -32,26 +35,44 @@ func RecoverError(err error) error {
 
 // Serve runs the node that a configuration file describes until ctx ends or the node fails.
 func Serve(ctx context.Context, path string) error {
+	_, err := serve(ctx, path, cli.ExitFailed)
+	return err
+}
+
+// serve gives the exit code invalid to an error in the configuration file.
+func serve(ctx context.Context, path string, invalid int) (node.Config, error) {
 	// First: a large configuration leaves garbage, and the runtime would reuse its pages for this and clear them.
 	defer runtime.KeepAlive(TuneCollector())
 	cfg, err := cli.LoadNode(path)
 	if err != nil {
-		return err
+		return cfg, cli.Exit(invalid, err)
 	}
-	log, err := newLog(cfg.LogLevel)
+	log, err := newLog(ctx, cfg.LogLevel)
 	if err != nil {
-		return err
+		return cfg, cli.Exit(invalid, err)
 	}
 	crash, err := CrashPoint(os.Getenv("XINQIAO_CRASH_POINT"))
 	if err != nil {
-		return cli.Exit(cli.ExitUsage, err)
+		return cfg, cli.Exit(cli.ExitUsage, err)
 	}
 	relaxTimers()
-	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash}
-	return node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
+	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash,
+		LogDropped: logs.Dropped(ctx)}
+	err = node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
 		log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
-		return cli.OnHangup(ctx, reload)
+		// Not Node.Ready, which needs a quorum: the first node of a cluster could never start.
+		const status = "the node listens; xinqiao status shows whether it can exchange"
+		systemd.Ready(status)
+		return cli.OnHangup(ctx, func(ctx context.Context) {
+			systemd.Reloading()
+			reload(ctx)
+			systemd.Ready(status)
+		})
 	})
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // a signal during the start
+		return cfg, nil
+	}
+	return cfg, err
 }
 
 // TuneCollector has the garbage collector wait for 80 MiB of garbage and 40 % of the live heap. By default it waits for
@@ -65,7 +86,7 @@ func TuneCollector() (ballast []byte) {
 	return make([]byte, 200<<20)
 }
 
-func newLog(level string) (*slog.Logger, error) {
+func newLog(ctx context.Context, level string) (*slog.Logger, error) {
 	var l slog.Level
 	if level == "" {
 		level = "info"
@@ -73,18 +94,13 @@ func newLog(level string) (*slog.Logger, error) {
 	if err := l.UnmarshalText([]byte(level)); err != nil {
 		return nil, cli.Errorf("log_level %q: want debug, info, warn or error", level)
 	}
-	return Logger(l), nil
-}
-
-// Logger returns a JSON logger on standard error.
-func Logger(level slog.Level) *slog.Logger {
-	return slog.New(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
+	return logs.New(ctx, l), nil
 }
 
 // Stopped is for commands that open a stopped node's files themselves. They
 // print their result; the log adds what went wrong on the way.
 func Stopped(ctx context.Context) node.Options {
-	return node.Options{Log: Logger(slog.LevelWarn), Clock: cli.Clock(ctx)}
+	return node.Options{Log: logs.New(ctx, slog.LevelWarn), Clock: cli.Clock(ctx)}
 }
 
 // CrashPoint reads "name" or "name:n": the process kills itself when it comes

@@ -3,14 +3,13 @@ package operate
 import (
 	"encoding/hex"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/keystore"
-	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/ledger"
@@ -32,57 +31,31 @@ each change.`,
 
 func newKeyringShow() *cobra.Command {
 	var f keystore.Flags
-	var certs []string
 	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "show --keyring FILE",
 		Short: "List a keyring's keys",
-		Long: `List keys, oldest first. Active keys are those used by default: the signing and encryption keys of
-the --cert certificates (or else the oldest), the tag master key of the current epoch, and the
-newest local master key.`,
-		Example: `  xinqiao keyring show --keyring minzheng/keys.xq --cert minzheng/sign.pem --cert minzheng/enc.pem
-  xinqiao keyring show --keyring unix:/run/xinqiao/keyring/agent.sock -o json`,
+		Long: `List keys, oldest first. A key is active if it is in use, and held if it is kept for older data or
+waits for its certificate.
+
+A signing or encryption key is in use if the node's configuration or the ledger has its certificate.
+The command finds the configuration beside the keyring, in XINQIAO_CONFIG or in /etc/xinqiao.
+Without a node it reads sign.pem and enc.pem beside the keyring. If it finds no certificate, the
+state is unknown: give --config or --cert.`,
+		Example: `  xinqiao keyring show --keyring minzheng/keys.xq
+  xinqiao keyring show --keyring unix:/run/xinqiao-keyring/agent.sock -o json`,
 	}, &f)
+	certs := addKeyUseFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		k, err := f.OpenOrDial()
 		if err != nil {
 			return err
 		}
 		defer k.Close()
-		if err := useCertificates(k, certs); err != nil {
-			return err
-		}
-		return showKeys(cmd, k, time.Now())
+		return showKeys(cmd, k, f.Keyring, *certs, time.Now())
 	}
 	cli.OutputFlag(cmd)
 	f.AddRecoveryKey(cmd)
-	cmd.Flags().StringArrayVar(&certs, "cert", nil, "current department certificate, PEM; repeatable")
 	return cmd
-}
-
-// useCertificates makes the keys that certificates name the active ones.
-func useCertificates(k *keyring.Keyring, paths []string) error {
-	sign, enc := k.SignPublic(), k.EncPublic()
-	for _, path := range paths {
-		der, err := fileio.ReadCertificate(path)
-		if err != nil {
-			return err
-		}
-		who, err := cert.Inspect(der)
-		if err != nil {
-			return cli.Errorf("%s: %w", path, err)
-		}
-		switch who.Usage {
-		case cert.Signing:
-			sign = who.Key
-		case cert.Encryption:
-			enc = who.Key
-		}
-	}
-	if err := k.Use(sign, enc); err != nil {
-		return cli.Hint(cli.Errorf("the certificate's key is not in this keyring: %w", err),
-			"list the keys without --cert")
-	}
-	return nil
 }
 
 // shownKey is one row of `keyring show`.
@@ -91,11 +64,12 @@ type shownKey struct {
 	Kind   string     `json:"kind"`
 	Made   *time.Time `json:"made,omitempty"`
 	From   string     `json:"from_epoch,omitempty"`
-	Active bool       `json:"active"`
+	Active bool       `json:"active"` // if the state is unknown, set for the key that is used by default
+	State  string     `json:"state"`
 	Public string     `json:"public_key,omitempty"` // uncompressed point, hexadecimal
 }
 
-func shownKeys(k *keyring.Keyring, epoch string) []shownKey {
+func shownKeys(k *keyring.Keyring, use keyUse, epoch string) []shownKey {
 	active := map[keyring.Kind]keyring.ID{}
 	for _, key := range k.Keys() {
 		switch key.Kind {
@@ -114,6 +88,16 @@ func shownKeys(k *keyring.Keyring, epoch string) []shownKey {
 	var rows []shownKey
 	for _, key := range k.Keys() {
 		row := shownKey{Key: key.ID.String(), Kind: key.Kind.String(), From: key.From, Active: active[key.Kind] == key.ID}
+		state := keyHeld
+		if !key.Public.IsZero() {
+			state = use.state(key)
+		} else if row.Active {
+			state = keyActive
+		}
+		row.State = state.String()
+		if state != keyUnknown {
+			row.Active = state == keyActive
+		}
 		if !key.Made.IsZero() {
 			row.Made = &key.Made
 		}
@@ -125,19 +109,23 @@ func shownKeys(k *keyring.Keyring, epoch string) []shownKey {
 	return rows
 }
 
-func showKeys(cmd *cobra.Command, k *keyring.Keyring, now time.Time) error {
-	rows := shownKeys(k, ledger.Epoch(now))
+func showKeys(cmd *cobra.Command, k *keyring.Keyring, path string, certs []string, now time.Time) error {
+	use, err := findKeyUse(cmd, k, path, certs)
+	if err != nil {
+		return err
+	}
+	rows := shownKeys(k, use, ledger.Epoch(now))
+	if slices.ContainsFunc(rows, func(r shownKey) bool { return r.State == keyUnknown.String() }) {
+		cli.Notef(cmd, "no certificate was found: to see which keys are in use, give --config or --cert\n")
+	}
 	return cli.Show(cmd, rows, func(w io.Writer) {
 		cli.Header(cmd, w, "KEY\tKIND\tMADE\tFROM EPOCH\tSTATE")
 		for _, r := range rows {
-			made, state := "", "held"
+			made := ""
 			if r.Made != nil {
 				made = cli.LocalTime(*r.Made)
 			}
-			if r.Active {
-				state = "active"
-			}
-			cli.Row(w, r.Key, r.Kind, cli.Dash(made), cli.Dash(r.From), state)
+			cli.Row(w, r.Key, r.Kind, cli.Dash(made), cli.Dash(r.From), r.State)
 		}
 	})
 }
@@ -172,51 +160,4 @@ backups still open with the old passphrase, so rotate and retire the keys if it 
 	}
 	cmd.Flags().StringVar(&newFile, "new-passphrase-file", "", "file with the new passphrase (or XINQIAO_NEW_PASSPHRASE)")
 	return cmd
-}
-
-func newKeyringRetire() *cobra.Command {
-	var f keystore.Flags
-	var name string
-	cmd := keystore.DeviceCommand(&cobra.Command{
-		Use:   "retire --keyring FILE --key-id KEY",
-		Short: "Destroy a private key that is no longer needed",
-		Long: `Permanently destroy a private signing or encryption key. Data encrypted to it can no longer be
-decrypted. Give the full key ID from xinqiao keyring show. Existing backups still contain the key.`,
-		Example: "  xinqiao keyring retire --keyring minzheng/keys.xq --key-id 0123456789abcdef0123456789abcdef",
-	}, &f)
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		k, err := f.Open(gm.Emmansun())
-		if err != nil {
-			return err
-		}
-		defer k.Close()
-		key, err := named(k, name)
-		if err != nil {
-			return cli.UsageError(cmd, err)
-		}
-		if err := k.Retire(key.Public); err != nil {
-			return keystore.Advise(err)
-		}
-		cli.Notef(cmd, "retired the %s key %s\n"+
-			"next: destroy backups that contain it; run `xinqiao renew` or restart to unload it from a node or agent\n", key.Kind, key.ID)
-		return cli.ShowJSON(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
-	}
-	cli.OutputFlag(cmd)
-	cli.RequiredString(cmd, &name, "key-id", "key ID, all 32 digits")
-	return cmd
-}
-
-// named returns the SM2 key with exactly this name.
-func named(k *keyring.Keyring, name string) (keyring.Key, error) {
-	for _, key := range k.Keys() {
-		if key.ID.String() != name {
-			continue
-		}
-		if key.Public.IsZero() {
-			return key, cli.Errorf("cannot retire %s: it is a master key of kind %q, and stored data depends on it",
-				name, key.Kind)
-		}
-		return key, nil
-	}
-	return keyring.Key{}, cli.Errorf("%w: %s", keyring.ErrNoKey, name)
 }

@@ -75,7 +75,7 @@ func (f *importFlags) run(cmd *cobra.Command, now time.Time) error {
 	defer k.Close()
 	cli.Notef(cmd, "created %s: back it up, and destroy the original key files\n"+
 		"next: set the keyring and its certificates in the node's configuration\n", f.Keyring)
-	return showKeys(cmd, k, now)
+	return showKeys(cmd, k, f.Keyring, nil, now)
 }
 
 // add puts an enveloped key into an existing keyring.
@@ -93,7 +93,7 @@ func (f *importFlags) add(cmd *cobra.Command, now time.Time) error {
 		return keystore.Advise(cli.Errorf("%s: %w", f.enveloped, err))
 	}
 	cli.Notef(cmd, "added the encryption key; %s\n", certifyNext(cmd))
-	return showKeys(cmd, k, now)
+	return showKeys(cmd, k, f.Keyring, nil, now)
 }
 
 func (f *importFlags) readEnveloped(sign *gm.PrivateKey) (*gm.PrivateKey, error) {

@@ -58,7 +58,12 @@ func (f *rotateFlags) run(cmd *cobra.Command, now time.Time) error {
 	defer k.Close()
 	had := len(k.Keys())
 	err = f.add(cmd, k, now)
-	made := shownKeys(k, ledger.Epoch(now))[had:] // an error may come after the first
+	made := shownKeys(k, keyUse{keys: k.Keys()}, ledger.Epoch(now))[had:] // an error may come after the first
+	for i := range made {
+		if !made[i].Active { // nothing can have certified it yet
+			made[i].State = keyHeld.String()
+		}
+	}
 	return errors.Join(err, cli.Show(cmd, made, func(w io.Writer) {
 		for _, key := range made {
 			fmt.Fprintln(w, key.Key)

@@ -10,13 +10,16 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/keystore"
-	"xinqiao/cmd/xinqiao/internal/localnode"
+	"xinqiao/cmd/xinqiao/internal/logs"
+	"xinqiao/cmd/xinqiao/internal/systemd"
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 )
 
 // countsEvery is how often an agent writes what it did.
 const countsEvery = 5 * time.Minute
+
+const agentListens = "keyring agent listens"
 
 func newKeyringServe() *cobra.Command {
 	var f keystore.Flags
@@ -42,7 +45,7 @@ The passphrase is read once at startup. Store it where the node process cannot r
 }
 
 func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) error {
-	log := localnode.Logger(slog.LevelInfo)
+	log := logs.New(ctx, slog.LevelInfo)
 	e, _, err := gm.ByName(engine)
 	if err != nil {
 		return cli.Exit(cli.ExitUsage, err)
@@ -54,9 +57,10 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 	if err != nil {
 		return keystore.Advise(err)
 	}
-	hide(log)                        // before there is anything to hide
+	hide(log) // before there is anything to hide
+	wait := systemd.Wait{Log: log}
 	f.Retry = func(err error) bool { // does not exit, for the same reason as below
-		log.Error("waiting for the device to unwrap the keyring", "err", err)
+		wait.Report(ctx, slog.LevelError, "waiting for the device to unwrap the keyring", err)
 		select {
 		case <-ctx.Done():
 		case <-time.After(2 * time.Second):
@@ -64,8 +68,11 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 		return ctx.Err() == nil
 	}
 	k, err := f.Open(e)
+	if ctx.Err() != nil && errors.Is(err, keyring.ErrUnavailable) { // it was stopped while it waited
+		return l.Close()
+	}
 	if err != nil {
-		return errors.Join(err, l.Close())
+		return errors.Join(stayStopped(err), l.Close())
 	}
 	defer k.Close()
 	if f.DeviceFile != "" {
@@ -73,7 +80,7 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 			log.Warn("the master keys are not wrapped by the device: run xinqiao keyring device wrap")
 		}
 		if k, err = attachDevice(k, f.DeviceFile, e); err != nil {
-			return errors.Join(err, l.Close())
+			return errors.Join(stayStopped(err), l.Close())
 		}
 		defer k.Close()
 		// The agent keeps running: a supervisor that restarted it would try a wrong PIN until the device locks.
@@ -82,10 +89,14 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 		}
 	}
 	defer cli.OnHangup(ctx, func(context.Context) {
+		systemd.Reloading()
 		if err := k.Reload(); err != nil {
-			log.Error("failed to reload the keyring; the previous keys stay in use", "err", err)
+			const failed = "failed to reload the keyring; the previous keys stay in use"
+			log.Error(failed, "err", err)
+			systemd.Ready(failed)
 			return
 		}
+		systemd.Ready(agentListens)
 		log.Info("keyring reloaded", "keys", len(k.Keys()))
 	})()
 	agent := keyring.NewAgent(k, log)
@@ -105,10 +116,19 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 			}
 		}
 	}()
-	log.Info("keyring agent listens", "socket", socket, "keys", len(k.Keys()))
+	log.Info(agentListens, "socket", socket, "keys", len(k.Keys()))
+	systemd.Ready(agentListens)
 	err = agent.Serve(ctx, l)
 	cancel()
 	<-counted
 	agent.LogCounts()
+	return err
+}
+
+// stayStopped gives the error of a keyring that does not open the exit code for which the agent's unit is not restarted.
+func stayStopped(err error) error {
+	if systemd.Supervises() {
+		return cli.Exit(systemd.ExitConfig, err)
+	}
 	return err
 }

@@ -19,7 +19,8 @@ func newExitCodes() *cobra.Command {
   3  Verification failed. Do not use the evidence, backup, copy, certificate or signed document.
   4  Denied by a rule, the law or a department. Retrying gives the same result.
 
-One exception: xinqiao review show exits with 1 if a verdict does not match the ledger.
+There are two exceptions. xinqiao review show exits with 1 if a verdict does not match the ledger.
+Under systemd, the node and the key agent exit with 65 or 78 if a restart cannot help.
 
 With -o json, standard output contains only the result. Hints and progress go to standard error.`}
 }
