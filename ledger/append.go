@@ -247,6 +247,7 @@ func (l *Ledger) appendLoop(r Replicator) {
 // force; otherwise it sends the same bytes again.
 func (l *Ledger) carry(r Replicator, batch []*appending) {
 	started := time.Now()
+	leader := watchLeader(r)
 	var frame []byte
 	var seq uint64
 	var cert gm.Digest
@@ -291,9 +292,9 @@ func (l *Ledger) carry(r Replicator, batch []*appending) {
 		default:
 		}
 		if time.Since(started) > giveUpAfter {
-			l.mu.Lock()
-			l.stats.GivenUp += uint64(len(batch))
-			l.mu.Unlock()
+			if leader.unchanged() {
+				l.countWithheld(batch)
+			}
 			giveUp(batch, nil)
 			return
 		}

@@ -150,7 +150,7 @@ type Stats struct {
 	Convicted        int                 // departments that they convict
 	SetBacks         uint64              // own cosignatures that came back from others and were forgotten here
 	Backdated        uint64              // entries that ledger time dates before their author wrote them
-	GivenUp          uint64              // own entries that could not be recorded in time
+	GivenUp          uint64              // own entries that one and the same leader did not record in time
 	Lagging          []exchange.Dept     // members whose cosignature the checkpoints have gone without for over a minute
 	Halted           bool
 }

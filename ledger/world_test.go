@@ -32,6 +32,10 @@ type world struct {
 	t     testing.TB
 	realm *realm
 
+	// term is that of the leader, if elections is set. Zero means that there is none.
+	term      atomic.Uint64
+	elections atomic.Bool
+
 	// at is added to the clock of every node.
 	at atomic.Int64 // nanoseconds
 

@@ -64,6 +64,14 @@ func (r *Replica) Leader() exchange.Dept {
 	return departmentOf(exchange.Dept(id))
 }
 
+// LeaderTerm returns the term of the leader that this node knows, or 0 if it knows none.
+func (r *Replica) LeaderTerm() uint64 {
+	if r.Leader() == "" {
+		return 0
+	}
+	return r.raft.CurrentTerm()
+}
+
 // OtherLeader is Leader, but returns "" if this very host was elected. So if it returns this node's department, the
 // other host leads.
 func (r *Replica) OtherLeader() exchange.Dept {
