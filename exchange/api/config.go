@@ -225,6 +225,8 @@ type Config struct {
 	CursorKey gm.Digest
 	// Unavailable, when not nil, returns why no system may be authenticated now, or nil.
 	Unavailable func() *exchange.Error
+	// StorageErr, when not nil, returns why the node's database fails every call, or nil while it works.
+	StorageErr func() error
 	// Remark, when not nil, returns text in a language to append to the detail of problems with a code.
 	Remark func(code exchange.Code, language string) string
 	// AcceptedBases, if set, names the legal bases that a holder's rules accept from this department for an item.

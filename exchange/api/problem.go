@@ -62,6 +62,7 @@ func (s *server) problem(w http.ResponseWriter, r *http.Request, e *exchange.Err
 
 func (s *server) document(r *http.Request, e *exchange.Error) Problem {
 	l := language(r)
+	e = s.blameStorage(e)
 	if e.Code == "" {
 		e = &exchange.Error{Kind: e.Kind, Code: exchange.CodeInternal, Err: e}
 	}

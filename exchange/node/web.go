@@ -53,7 +53,7 @@ func (n *Node) configureFrontends() error {
 		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
 			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName,
-			AcceptedBases: n.broker.Party().AcceptedBases}),
+			AcceptedBases: n.broker.Party().AcceptedBases, StorageErr: h.Store.Err}),
 		Console: console.Config{Self: h.Config.Department, Population: h.Config.Population,
 			Ledger: n.query.Console(), Audit: auditor, State: state, Login: n.codes,
 			Role: n.admins.Role, Read: n.cluster.Read, Engines: []gm.Engine{h.ID.Engine, h.ID.Second},
