@@ -30,7 +30,7 @@ func layers() []layer {
 		formats = " exchange/cases exchange/governance exchange/grounds exchange/impact exchange/material" +
 			" exchange/matches exchange/normalize exchange/reading exchange/rejudge exchange/schema exchange/table"
 		logic  = types + proofs + formats + " crypto/... policy/..."
-		shared = logic + " exchange/peer ledger/buildinfo ledger/durable ledger/index ledger/store"
+		shared = logic + " exchange/peer ledger/buildinfo ledger/durable ledger/index ledger/outage ledger/store"
 		all    = "crypto/... deploy exchange/... ledger/... policy/..."
 	)
 	// An area of the console imports no other area.

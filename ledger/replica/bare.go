@@ -34,7 +34,8 @@ func OpenBare(dir string) (b *Bare, err error) {
 			err = errors.Join(err, b.Close())
 		}
 	}()
-	logger := newRaftLogger(slog.New(slog.DiscardHandler))
+	discard := slog.New(slog.DiscardHandler)
+	logger := newRaftLogger(discard, newOutages(discard))
 	var first raft.Configuration
 	for i := range bareServers {
 		l, err := net.Listen("tcp", "127.0.0.1:0")

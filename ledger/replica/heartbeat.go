@@ -33,7 +33,9 @@ func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 		return errResigned
 	}
 	if len(args.Entries) > 0 || args.PrevLogEntry > 0 || args.LeaderCommitIndex > 0 {
-		return n.appendEntries(id, target, args, resp)
+		err := n.appendEntries(id, target, args, resp)
+		n.cfg.Outages.replicated(id, err, n.follower(id).alive.Load())
+		return err
 	}
 	f := n.follower(id)
 	for pause := n.heartbeatPause(id, f); pause > 0; pause = n.heartbeatPause(id, f) {
@@ -46,6 +48,7 @@ func (n *network) AppendEntries(id raft.ServerID, target raft.ServerAddress, arg
 	err := n.appendEntries(id, target, args, resp)
 	f.responded.Store(new(time.Now()))
 	f.alive.Store(err == nil)
+	n.cfg.Outages.sent(id, err)
 	return err
 }
 

@@ -67,6 +67,7 @@ func (r *Replica) lead(ctx context.Context) {
 		r.leading.Store(true)
 	}
 	r.mu.Unlock()
+	r.net.cfg.Outages.leaderKnown(departmentOf(r.cfg.Self))
 	r.cfg.Log.Info("this node leads")
 	for round := 0; ; round++ {
 		for ctx.Err() == nil && r.reconcile(round) {

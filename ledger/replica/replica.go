@@ -149,6 +149,7 @@ type Replica struct {
 	cfg     Config
 	applier Applier
 	forward Forwarder
+	dial    Dial
 
 	raft  *raft.Raft // set once started is
 	fsm   *fsm
@@ -204,7 +205,9 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 		return nil, fmt.Errorf("%w: applier, forwarder, listener and dial must be given", ErrConfig)
 	}
 	r := &Replica{cfg: cfg, applier: a, forward: f, fault: newFault(), queue: make(chan *pending, maxQueue), done: make(chan struct{})}
-	logger := newRaftLogger(cfg.Log)
+	r.dial = dial
+	outages := newOutages(cfg.Log)
+	logger := newRaftLogger(cfg.Log, outages)
 	st, err := r.openStores(logger)
 	if err != nil {
 		r.closeStores()
@@ -213,7 +216,7 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	r.net = newNetwork(netConfig{Addr: string(cfg.Self), Resolver: byDepartment{},
 		Listener: l, Dial: r.dialer(dial), PeerOf: cfg.PeerOf, Voter: r.isVoter, Arriving: r.arriving,
 		Logger: logger, Log: cfg.Log, Count: &r.count, Stopping: r.done, Mute: &r.mute, Heartbeat: cfg.Heartbeat,
-		BeforeVote: cfg.BeforeVote, Bystander: cfg.Bystander, Observer: cfg.Observer})
+		BeforeVote: cfg.BeforeVote, Bystander: cfg.Bystander, Observer: cfg.Observer, Outages: outages})
 	notify := make(chan bool, 16)
 	rc := raftConfig(cfg, logger, notify)
 	if err := r.start(rc, st); err != nil {

@@ -38,6 +38,7 @@ type netConfig struct {
 	Arriving func(from exchange.Dept, rpc *raft.RPC) error
 	Logger   hclog.Logger
 	Log      *slog.Logger
+	Outages  outages
 	Count    *counters
 	Mute     *mute
 	Stopping <-chan struct{} // closed when nobody is to wait for a connection any more
@@ -85,6 +86,9 @@ func newNetwork(cfg netConfig) *network {
 	if cfg.Mute == nil {
 		cfg.Mute = &mute{}
 	}
+	if cfg.Outages.log == nil {
+		cfg.Outages = newOutages(cfg.Log)
+	}
 	n := &network{cfg: cfg, rpc: make(chan raft.RPC), done: make(chan struct{}), peers: map[exchange.Dept]*inbound{},
 		pipelines: map[*pipeline]bool{}, followers: map[raft.ServerID]*follower{}, opened: time.Now()}
 	dial := newOpening(cfg.Dial, cfg.Stopping).open
@@ -106,7 +110,9 @@ func (n *network) RequestVote(id raft.ServerID, target raft.ServerAddress, args 
 	if err := n.checkCandidacy(); err != nil {
 		return err
 	}
-	return n.NetworkTransport.RequestVote(id, target, args, resp)
+	err := n.NetworkTransport.RequestVote(id, target, args, resp)
+	n.cfg.Outages.sent(id, err)
+	return err
 }
 
 // RequestPreVote is as RequestVote.
@@ -114,7 +120,9 @@ func (n *network) RequestPreVote(id raft.ServerID, target raft.ServerAddress, ar
 	if err := n.checkCandidacy(); err != nil {
 		return err
 	}
-	return n.NetworkTransport.RequestPreVote(id, target, args, resp)
+	err := n.NetworkTransport.RequestPreVote(id, target, args, resp)
+	n.cfg.Outages.sent(id, err)
+	return err
 }
 
 // Consumer returns the messages that were let in.
@@ -150,7 +158,7 @@ func (n *network) acceptLoop() {
 			if errors.Is(err, net.ErrClosed) {
 				return
 			}
-			n.cfg.Log.Warn("raft listener", "err", err)
+			n.cfg.Outages.log.Failed(slog.LevelWarn, "raft listener", "raft listener", "err", err)
 			t := time.NewTimer(100 * time.Millisecond)
 			select {
 			case <-n.done:
@@ -163,7 +171,8 @@ func (n *network) acceptLoop() {
 		dept, known := n.cfg.PeerOf(conn)
 		if !known || !n.cfg.Voter(dept) {
 			n.cfg.Count.refusedPeers.Add(1)
-			n.cfg.Log.Warn("raft connection refused: only voters send raft messages", "dept", string(dept))
+			n.cfg.Outages.log.Failed(slog.LevelWarn, "refused "+string(dept),
+				"raft connection refused: only voters send raft messages", "dept", string(dept))
 			conn.Close()
 			continue
 		}
@@ -220,6 +229,9 @@ func (n *network) relay(dept exchange.Dept, p *inbound) {
 				continue
 			}
 			n.cfg.Mute.heard(rpc.Command)
+			if _, ok := rpc.Command.(*raft.AppendEntriesRequest); ok {
+				n.cfg.Outages.leaderKnown(dept)
+			}
 			if _, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 				if err := n.cfg.Arriving(dept, &rpc); err != nil {
 					n.cfg.Log.Debug("raft snapshot not taken", "dept", string(dept), "err", err)

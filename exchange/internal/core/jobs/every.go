@@ -4,10 +4,13 @@ import (
 	"context"
 	"log/slog"
 	"time"
+
+	"xinqiao/ledger/outage"
 )
 
 // Every calls run at each Tick of the interval and returns when ctx ends. Calls never overlap. If run fails before ctx
-// has ended, Every logs the error under the message warning and continues.
+// has ended, Every logs the error under the message warning and continues. Further failures are summarised every
+// ten minutes.
 func Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
 	run func(context.Context) error) {
 	WhileBusy(ctx, log, interval, warning, func() <-chan struct{} { return nil }, run)
@@ -17,6 +20,7 @@ func Every(ctx context.Context, log *slog.Logger, interval time.Duration, warnin
 // if there is work, and otherwise a channel that is ready once there may be.
 func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
 	idle func() <-chan struct{}, run func(context.Context) error) {
+	failures := outage.New(log)
 	for tick := Tick(interval); ctx.Err() == nil; {
 		if work := idle(); work != nil {
 			select {
@@ -33,7 +37,7 @@ func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, wa
 		}
 		tick = Tick(interval)
 		if err := run(ctx); err != nil && ctx.Err() == nil {
-			log.Warn(warning, "err", err)
+			failures.Failed(slog.LevelWarn, warning, warning, "err", err)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package standby
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/outage"
 	"xinqiao/ledger/replica"
 )
 
@@ -44,8 +46,9 @@ func NewPassive(h *host.Host, c *cluster.Cluster) *Passive {
 func (p *Passive) Run(ctx context.Context) {
 	defer p.close()
 	p.cluster.AwaitCurrent(ctx)
+	waiting := outage.New(p.host.Log)
 	for ctx.Err() == nil && p.cluster.SyncWithLeader(ctx) != nil {
-		p.host.Log.Warn("this host waits for the ledger's leader to learn its role")
+		waiting.Failed(slog.LevelWarn, "leader", "this host waits for the ledger's leader to learn its role")
 	}
 	p.current.Store(ctx.Err() == nil)
 	for began := time.Now(); ctx.Err() == nil; host.Sleep(ctx, 100*time.Millisecond) {

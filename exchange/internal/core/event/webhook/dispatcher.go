@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger/outage"
 )
 
 // The retry schedule. Events are retried in order, so the age of an event ends its retries, not their number.
@@ -41,6 +42,7 @@ type Dispatcher struct {
 	dead    records.Table[deadLetter]
 	clock   func() time.Time
 	log     *slog.Logger
+	outages *outage.Log // by system
 	changed chan struct{}
 
 	mu          sync.Mutex // protects the fields below
@@ -52,6 +54,7 @@ type Dispatcher struct {
 // Open returns a Dispatcher without subscribers, and declares its table.
 func Open(j *event.Journal, db *records.DB, clock func() time.Time, log *slog.Logger) (*Dispatcher, error) {
 	d := &Dispatcher{journal: j, db: db, clock: clock, log: log, changed: make(chan struct{}, 1), stop: func() {},
+		outages:     outage.New(log),
 		dead:        records.NewTable[deadLetter](db, "deadletter", records.UntilExpired, records.Kept),
 		deadLetters: map[string]int{}}
 	keys, err := d.dead.Keys()
@@ -169,6 +172,7 @@ func (d *Dispatcher) deliver(ctx context.Context, s Subscriber, e exchange.Event
 	for pause := time.Duration(0); ; {
 		err := d.attempt(ctx, s, e)
 		if err == nil {
+			d.outages.Recovered(s.System, "a webhook accepts events again", "system", s.System)
 			return nil
 		}
 		if ctx.Err() != nil {
@@ -181,11 +185,12 @@ func (d *Dispatcher) deliver(ctx context.Context, s Subscriber, e exchange.Event
 			return errSuspended
 		}
 		if refused.status == http.StatusUnprocessableEntity || d.clock().Sub(e.Time) >= giveUpAfter {
-			d.log.Warn("a webhook did not accept an event; it is a dead letter", "system", s.System, "event", e.ID,
-				"err", err)
+			d.outages.Failed(slog.LevelWarn, "dead letter "+s.System,
+				"a webhook did not accept an event; it is a dead letter", "system", s.System, "event", e.ID, "err", err)
 			return d.bury(s.System, e, err)
 		}
-		d.log.Warn("failed to deliver a webhook; it will be retried", "system", s.System, "event", e.ID, "err", err)
+		d.outages.Failed(slog.LevelWarn, s.System, "failed to deliver a webhook; it will be retried",
+			"system", s.System, "event", e.ID, "err", err)
 		pause = jobs.Backoff(pause, firstPause, longestPause)
 		select {
 		case <-ctx.Done():
