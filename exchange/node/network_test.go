@@ -88,5 +88,6 @@ func TestAdministration(t *testing.T) {
 		{"past decisions", pastDecisions},
 		{"every operation attacked", everyOperationAttacked},
 		{"flood of share steps", floodOfShareSteps},
+		{"broken link to the leader", brokenLeaderLink},
 	})
 }

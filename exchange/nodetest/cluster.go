@@ -98,6 +98,8 @@ type Cluster struct {
 	// Configure, ShardLeaves and KeepLog apply to the nodes that start afterwards. See node.Options.
 	Configure            func(*node.Config)
 	ShardLeaves, KeepLog uint64
+	// Tune, if set, changes the options of the nodes that start afterwards.
+	Tune func(exchange.Dept, *node.Options)
 
 	second  gm.Engine  // shared, so that tjfoc verifies each signature once; nil in benchmarks
 	root    *cert.Root // likewise for certificates
@@ -204,7 +206,7 @@ func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
 // Options returns the options with which Start runs dept's node.
 func (c *Cluster) Options(dept exchange.Dept) node.Options {
 	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	return node.Options{
+	options := node.Options{
 		Second:      c.second,
 		Root:        c.root,
 		Log:         log.With("department", string(dept)),
@@ -218,6 +220,10 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 			}
 		},
 	}
+	if c.Tune != nil {
+		c.Tune(dept, &options)
+	}
+	return options
 }
 
 // Start starts nodes and does not wait until they are ready.

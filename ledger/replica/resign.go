@@ -43,6 +43,9 @@ func (r *Replica) Resign(healthy func(exchange.Dept) bool) bool {
 // Abstain sets whether this node declines to stand for election or take the leadership over. It still votes.
 func (r *Replica) Abstain(on bool) { r.net.abstaining.Store(on) }
 
+// Electable reports whether this node would take the leadership over now.
+func (r *Replica) Electable() bool { return r.net.checkCandidacy() == nil }
+
 // resigned reports whether this node has resigned in the current term. Raft may not have noticed.
 func (r *Replica) resigned() bool { return r.net.silentIn(r.raft.CurrentTerm()) }
 

@@ -2,10 +2,23 @@ package replica
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"xinqiao/exchange"
 )
+
+// TransferTo hands the leadership to the voter with the given ServerID.
+func (r *Replica) TransferTo(id exchange.Dept) error {
+	for _, p := range r.configuration() {
+		if p.Dept == id && p.Voter {
+			return r.transferTo(p)
+		}
+	}
+	return fmt.Errorf("%s has no vote", id)
+}
 
 // transfer hands the leadership to another voter. The library always chooses the same one, which may be down or
 // abstain, so the others are tried after it.

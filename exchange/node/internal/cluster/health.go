@@ -3,8 +3,10 @@ package cluster
 import (
 	"context"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/replica"
 )
 
 // newHealthMonitor returns a monitor of everything that an entry needs on its way into a checkpoint.
@@ -21,7 +23,24 @@ func (c *Cluster) newHealthMonitor() *health.Monitor {
 		return verified, verified < h.Ledger.Size()
 	})
 	publishing := health.Progress(func() (uint64, bool) { return c.rounds.Load(), c.Replica.IsLeader() })
-	return health.New(health.Config{Self: h.Config.Department, Passive: h.Mode == host.Passive, Raft: c.Replica,
-		Peers: h.Peers, Dirs: []string{h.Config.Data, h.Config.Vault},
-		Probes: []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
+	return health.New(health.Config{Self: h.Config.Department, Passive: h.Mode == host.Passive,
+		Raft: activeHosts{c.Replica, h}, Peers: h.Peers, Dirs: []string{h.Config.Data, h.Config.Vault},
+		LinkRound: h.LinkRound,
+		Probes:    []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
+}
+
+// activeHosts lets the monitor, which knows departments, address Raft's servers, which are hosts.
+type activeHosts struct {
+	*replica.Replica
+	host *host.Host
+}
+
+// ProbeMember implements health.Raft.
+func (a activeHosts) ProbeMember(ctx context.Context, dept exchange.Dept) error {
+	return a.Probe(ctx, replica.ServerID(dept, a.host.ActiveHost(dept)))
+}
+
+// TransferToMember implements health.Raft.
+func (a activeHosts) TransferToMember(dept exchange.Dept) error {
+	return a.TransferTo(replica.ServerID(dept, a.host.ActiveHost(dept)))
 }

@@ -19,6 +19,16 @@ type city struct {
 	members map[exchange.Dept]*member
 	leader  exchange.Dept
 	calls   int
+
+	term      uint64
+	cuts      map[cut]bool
+	transfers []exchange.Dept // the successors
+}
+
+// A cut keeps one node from connecting to a port of another.
+type cut struct {
+	from, to exchange.Dept
+	raft     bool // otherwise the peer port
 }
 
 type member struct {
@@ -37,6 +47,8 @@ type member struct {
 	lie        string // sent in place of its report
 	busy       bool
 	stuck      bool
+	behind     bool
+	noProof    bool // its release has the health route, but does not test its links
 	isIdle     bool
 	position   uint64
 
@@ -46,7 +58,8 @@ type member struct {
 
 // startCity starts the voters aa, bb and cc, of which aa leads, and the non-voter dd.
 func startCity(t *testing.T) *city {
-	c := &city{voters: []exchange.Dept{"aa", "bb", "cc"}, members: map[exchange.Dept]*member{}, leader: "aa"}
+	c := &city{voters: []exchange.Dept{"aa", "bb", "cc"}, members: map[exchange.Dept]*member{}, leader: "aa",
+		term: 1, cuts: map[cut]bool{}}
 	for _, dept := range []exchange.Dept{"aa", "bb", "cc", "dd"} {
 		m := &member{city: c, dept: dept}
 		m.Monitor = New(Config{Self: dept, Raft: m, Peers: m, Log: slog.New(slog.DiscardHandler),
@@ -103,7 +116,10 @@ func (m *member) Health(ctx context.Context, dept exchange.Dept, message []byte)
 	m.city.locked(func() { m.city.calls++ })
 	from := m.now()
 	to := m.city.members[dept].now()
-	if to.peerClosed || from.mute || from.oldRelease {
+	if to.noProof {
+		message = []byte("{}")
+	}
+	if m.city.isCut(cut{m.dept, dept, false}) || to.peerClosed || from.mute || from.oldRelease {
 		to.latency = time.Hour
 	}
 	if err := sleep(ctx, to.latency); err != nil {
@@ -141,7 +157,43 @@ func (m *member) OtherLeader() exchange.Dept {
 	return ""
 }
 
-func (m *member) CommitIndex() uint64 { return 0 }
+func (c *city) isCut(link cut) (broken bool) {
+	c.locked(func() { broken = c.cuts[link] })
+	return broken
+}
+
+func (m *member) ProbeMember(ctx context.Context, dept exchange.Dept) error {
+	to := m.city.members[dept].now()
+	if to.raftClosed || m.city.isCut(cut{m.dept, dept, true}) {
+		to.latency = time.Hour
+	}
+	return sleep(ctx, to.latency)
+}
+
+func (m *member) TransferToMember(dept exchange.Dept) error {
+	m.city.locked(func() {
+		m.city.leader = dept
+		m.city.term++
+		m.city.transfers = append(m.city.transfers, dept)
+	})
+	return nil
+}
+
+func (m *member) Electable() bool { return !m.now().abstains }
+
+func (m *member) IsLeader() bool { return m.Leader() == m.dept }
+
+func (m *member) LeaderTerm() (term uint64) {
+	m.city.locked(func() { term = m.city.term })
+	return term
+}
+
+func (m *member) CommitIndex() uint64 {
+	if m.now().behind {
+		return 1
+	}
+	return 2
+}
 
 func (m *member) Progress(uint64) (position uint64, pending bool) {
 	m.city.mu.Lock()

@@ -36,8 +36,9 @@ type link struct {
 
 // links polls the voters, and calls back the members that ask for it.
 type links struct {
-	peers Peers
-	clock func() time.Time
+	peers   Peers
+	clock   func() time.Time
+	history *history
 
 	mu        sync.Mutex
 	polled    map[exchange.Dept]*link
@@ -72,6 +73,7 @@ func (ls *links) call(ctx context.Context, dept exchange.Dept, l *link, req requ
 	earliest := ls.clock().Add(-maxSkew)
 	report, err := query(ctx, ls.peers, dept, req)
 	latest := ls.clock().Add(maxSkew)
+	ls.history.merge(report.Handovers)
 
 	ls.mu.Lock()
 	defer ls.mu.Unlock()

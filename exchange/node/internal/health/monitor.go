@@ -1,5 +1,5 @@
 // Package health finds out whether a running node does its work, and keeps a sick node from leading. Each node judges
-// only itself, so no member can depose another. See DESIGN.md.
+// only itself and its own links, so no member can depose another. See DESIGN.md.
 package health
 
 import (
@@ -45,7 +45,7 @@ func confirmTicks(f Fault) int {
 	return 4 * second
 }
 
-// Raft is the part of *replica.Replica that a Monitor uses. None of its methods waits for a disk.
+// Raft is the part of *replica.Replica that a Monitor uses. No method that its loop calls waits for a disk.
 type Raft interface {
 	Peers() []replica.Peer
 	Leader() exchange.Dept
@@ -54,6 +54,12 @@ type Raft interface {
 	Progress(leaderCommit uint64) (position uint64, pending bool)
 	Resign(healthy func(exchange.Dept) bool) bool
 	Abstain(bool)
+	Electable() bool
+	IsLeader() bool
+	LeaderTerm() uint64
+	// ProbeMember and TransferToMember address a department's active host. They may block.
+	ProbeMember(context.Context, exchange.Dept) error
+	TransferToMember(exchange.Dept) error
 }
 
 // Config is what a Monitor needs.
@@ -68,14 +74,19 @@ type Config struct {
 	Idle  func() bool
 	Clock func() time.Time
 	Log   *slog.Logger
+	// LinkRound is the time between the leader's probes of a member that it misses; five seconds if zero.
+	LinkRound time.Duration
 }
 
 // Monitor checks one node. Its loop takes no lock of the ledger and writes no log, because a hung disk can block both.
 type Monitor struct {
-	cfg    Config
-	links  links
-	latest atomic.Pointer[Report]
-	idle   atomic.Bool // as of the latest round
+	cfg     Config
+	links   links
+	history history
+	latest  atomic.Pointer[Report]
+	idle    atomic.Bool // as of the latest round
+
+	handingOver atomic.Bool // tells Run that this node must rest
 
 	// Only Run uses the rest.
 	background sync.WaitGroup
@@ -89,6 +100,8 @@ type Monitor struct {
 func New(cfg Config) *Monitor {
 	m := &Monitor{cfg: cfg, suspected: map[Fault]int{}, links: links{peers: cfg.Peers, clock: cfg.Clock,
 		polled: map[exchange.Dept]*link{}, callBacks: map[exchange.Dept]bool{}}}
+	m.history.clock = cfg.Clock
+	m.links.history = &m.history
 	m.latest.Store(&Report{})
 	return m
 }
@@ -103,14 +116,24 @@ func (m *Monitor) Report() Report {
 }
 
 // Answer is peer.ServerConfig.Health.
-func (m *Monitor) Answer(_ context.Context, from exchange.Dept, message []byte) ([]byte, error) {
+func (m *Monitor) Answer(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error) {
 	var req request
 	if err := json.Unmarshal(message, &req); err != nil {
 		return nil, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField,
 			Msg: "the request body is invalid for this route", Err: err}
 	}
 	m.links.received(from, req)
-	return json.Marshal(m.Report())
+	var reach Reach
+	if from == m.cfg.Raft.OtherLeader() {
+		m.history.merge(req.Handovers)
+		if len(req.Reach) > 0 {
+			reach = m.prove(ctx, req.Reach)
+		}
+	}
+	report := m.Report()
+	report.Reach = reach
+	report.Handovers = m.history.recent()
+	return json.Marshal(report)
 }
 
 // Run checks the node until ctx ends.
@@ -125,6 +148,7 @@ func (m *Monitor) Run(ctx context.Context) {
 		m.probes = append(m.probes, &probeRun{Probe: p})
 	}
 	defer m.background.Wait()
+	m.background.Go(func() { m.watchLinks(ctx) })
 	for tick := 1; ; tick++ {
 		select {
 		case <-ctx.Done():
@@ -248,6 +272,9 @@ func (m *Monitor) restrictLeadership(fault Fault, othersHaveLeader bool, voters 
 	if fault.Local() && m.cfg.Raft.Resign(healthy) {
 		m.resting = restTicks
 		m.log(slog.LevelWarn, "this node is sick and gives up the leadership", fault)
+	}
+	if m.handingOver.Swap(false) {
+		m.resting = restTicks
 	}
 	m.leaderless++
 	if othersHaveLeader || m.cfg.Raft.Leader() != "" {

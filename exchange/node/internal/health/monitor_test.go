@@ -3,6 +3,7 @@ package health
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,6 +35,7 @@ func (c *city) wantResignations(t *testing.T, want int) {
 	if got != want {
 		t.Errorf("%d resignations, want %d", got, want)
 	}
+	c.wantTransfers(t)
 }
 
 func heal(m *member) {
@@ -186,7 +188,7 @@ func TestTraffic(t *testing.T) {
 	inCity(t, "a peer's text is dropped", func(t *testing.T, c *city) {
 		c.change(func(m *member) { m.lie = `{"fault":"\u001b[2J","leader":"<b>","added":1}` }, "bb")
 		got, err := Query(t.Context(), c.members["aa"], "bb")
-		if want := (Report{Fault: Stalled}); err != nil || got != want {
+		if want := (Report{Fault: Stalled}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v, %v; want %+v", got, err, want)
 		}
 	})

@@ -37,10 +37,17 @@ type Report struct {
 	Leader    exchange.Dept `json:"leader,omitempty"`
 	Committed uint64        `json:"committed,omitempty"` // Raft's commit index
 	Time      time.Time     `json:"time,omitzero"`       // by the node's clock; zero if it has no health check
+
+	Reach     Reach     `json:"reach,omitempty"`     // of all voters and the members in the request
+	Handovers handovers `json:"handovers,omitempty"` // of the last hour
 }
 
 type request struct {
 	CallBack bool `json:"callBack,omitempty"` // the caller wants to know whether it can be reached
+
+	// Only the leader sends these.
+	Reach     []exchange.Dept `json:"reach,omitempty"`     // whom a successor must reach, besides the voters
+	Handovers handovers       `json:"handovers,omitempty"` // the one that is about to happen
 }
 
 // Peers carries health messages; *peer.Client does.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -45,6 +46,10 @@ type Options struct {
 	KeepLog uint64
 	// Heartbeat is replica.Config.Heartbeat.
 	Heartbeat time.Duration
+	// LinkRound is the time between the leader's probes of a member that it cannot reach. Tests shorten it.
+	LinkRound time.Duration
+	// Link, if set, may replace or refuse each connection that this node has opened to a member. Tests break links so.
+	Link func(to exchange.Dept, conn net.Conn) (net.Conn, error)
 	// Second replaces the configured second engine if it has the same name. Tests share one among their nodes.
 	Second gm.Engine
 	// Root replaces the genesis's root if it is the same certificate. Tests share one, with its verified chains.

@@ -42,7 +42,11 @@ func (h *Host) OpenPeers() error {
 
 // Dial opens an authenticated channel to a department's node.
 func (h *Host) Dial(ctx context.Context, addr string, dept exchange.Dept) (net.Conn, error) {
-	return h.Endpoint.Dial(ctx, addr, string(dept))
+	conn, err := h.Endpoint.Dial(ctx, addr, string(dept))
+	if err != nil || h.Link == nil {
+		return conn, err
+	}
+	return h.Link(dept, conn)
 }
 
 // Members returns the active members as the applied ledger has them, or as the
