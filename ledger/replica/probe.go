@@ -9,9 +9,9 @@ import (
 	"xinqiao/exchange"
 )
 
-// Probe returns nil if this node reaches the Raft port of the server with the given ServerID. Unless that server answers
-// this node's heartbeats, Probe opens a connection. It sends no message, so a server whose disk hangs is still reached.
-// Only voters may call it, because servers refuse the others' connections.
+// Probe returns nil if this node reaches the Raft port of the server with the given ServerID. Unless that server
+// answers this node's heartbeats, Probe opens a connection. It sends no message, so a server whose disk hangs is still
+// reached. Only voters may call it, because servers refuse the others' connections.
 func (r *Replica) Probe(ctx context.Context, id exchange.Dept) error {
 	if r.IsLeader() && r.net.follower(raft.ServerID(id)).alive.Load() {
 		return nil
