@@ -28,6 +28,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 	x := newIncoming(b, from, msg)
 	ctx = x.follow(ctx)
 	defer func() { x.logAnswer(ctx, err) }()
+	defer b.cfg.ObserveAnswer.start(from, b.cfg.Clock)(&err)
 	if err := x.authenticate(ctx); err != nil { // 3. check the signature, audience and expiry
 		return nil, err
 	}

@@ -17,7 +17,7 @@ const opAsk = "broker.Ask"
 // system is the calling system, which the API has authenticated, and key is its idempotency key. A retry with the same
 // key and request continues the same exchange, even after a crash of either node. If the request is unanswered and has
 // expired, or is about to, the retry starts a new exchange, which gets its own entry and counts as another read.
-func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, _ error) {
+func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Question) (none exchange.Answer, err error) {
 	tracing.From(ctx).Hide(q.Subject)
 	x := &outgoing{Broker: b, system: system, question: q}
 	if err := x.validate(ctx, key); err != nil { // 1. check the request's form
@@ -31,6 +31,7 @@ func (b *Broker) Ask(ctx context.Context, system, key string, q exchange.Questio
 	if err := x.sign(ctx); err != nil { // 2. sign and store the request
 		return none, err
 	}
+	defer b.cfg.ObserveAsk.start(q.Holder, b.cfg.Clock)(&err)
 	reply, err := x.send(ctx) // 3 to 8 run at the holder, in Broker.Answer
 	if err != nil {
 		return none, err

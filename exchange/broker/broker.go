@@ -93,6 +93,8 @@ type Config struct {
 	// SendDisposals is optional. It carries a message to the holder's Disposals.Receive, so that a disposal outlasts a
 	// restore even before its certificate is on the ledger.
 	SendDisposals func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error)
+	// ObserveAsk and ObserveAnswer are optional. They measure this department's exchanges as requester and as holder.
+	ObserveAsk, ObserveAnswer PeerObserver
 }
 
 // Detail is what this node may read of an access that it is a party to.

@@ -64,14 +64,18 @@ func sourceError(cause error) error {
 		return e // the record was read, but could not be signed, or its load could not be recorded
 	}
 	msg := "the holder's source could not be read; nothing was released"
+	hint := "retry later with the same idempotency key"
 	if errors.Is(cause, lookup.ErrHeld) {
 		msg = "the holder's data is incomplete or being reloaded; nothing was released"
+		if _, outage := errors.AsType[lookup.Outage](cause); !outage {
+			hint = hintPartlyHeld
+		}
 	}
 	if errors.Is(cause, lookup.ErrDamaged) {
 		msg = "the holder's vault is damaged or was rolled back, and needs repair; nothing was released"
 	}
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: opAnswer, Msg: msg,
-		Hint: "retry later with the same idempotency key", Err: cause}
+		Hint: hint, Err: cause}
 }
 
 // dataFault returns the reason for a denial if err says that the source's data about the subject is unreliable.

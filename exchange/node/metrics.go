@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"slices"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/standby"
@@ -38,6 +40,7 @@ func sampleState(n *Node, s metrics.Scrape) {
 	if n.pair.active != nil {
 		lag, _ = n.query.IndexLag()
 		n.backlog.sample(s)
+		n.metrics.Peers.NameMembers()
 		sampleQuotas(s, n.broker)
 		s.Gauge("systems_not_after_timestamp_seconds",
 			"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
@@ -68,4 +71,9 @@ func sampleState(n *Node, s metrics.Scrape) {
 			part.Metrics(s)
 		}
 	}
+}
+
+// otherMembers lists the departments that this one can exchange with.
+func otherMembers(h *host.Host) []exchange.Dept {
+	return slices.DeleteFunc(h.Ledger.Members(), func(d exchange.Dept) bool { return d == h.Config.Department })
 }

@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
@@ -230,7 +231,9 @@ func (l *live) fetch(
 	})
 	if err == nil {
 		draft.IssuedAt = l.office.Clock()
-		m, err = material.Issue(l.office.Engine, key, rand.Reader, draft)
+		if m, err = material.Issue(l.office.Engine, key, rand.Reader, draft); err != nil {
+			err = fmt.Errorf("%w: %w", lookup.ErrFoundRecord, err)
+		}
 	}
 	if err != nil {
 		err = fmt.Errorf("fetch %s: %w", item.Item, withhold(err, subject.ID))
@@ -254,7 +257,7 @@ func (l *live) fields(
 			if value, err = l.files.describe(ctx, value); errors.Is(err, ErrNoRecord) || errors.Is(err, ErrPart) {
 				cause = fmt.Errorf("%w: the file: %v", ErrAnswer, err) // not %w: the subject does have a record
 			} else if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("%w: %w", lookup.ErrFoundRecord, err)
 			}
 		}
 		if cause == nil {

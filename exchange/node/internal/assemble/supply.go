@@ -54,7 +54,9 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			{vault.Run, "it only reads, and doctor shows its result"}},
 		Subscribers: []host.Subscriber{{Entry: watches.Entry}},
 		Metrics: func(s metrics.Scrape) {
-			s.Sources(src.Reports(), src.Silent())
+			reports := src.Reports()
+			s.Sources(reports, src.Silent())
+			s.Items(reports, src.Failures.Counts())
 			s.Queues([]jobs.Stats{matches.QueueStats()})
 		},
 		Mount: func(f *Frontends) {

@@ -20,6 +20,8 @@ import (
 
 // Registry has one node's metrics. Several nodes can run in one process.
 type Registry struct {
+	Peers *Peers // set by MeasurePeers; a standby has none
+
 	registry  *prometheus.Registry
 	exchanges *prometheus.CounterVec
 	decide    prometheus.Histogram

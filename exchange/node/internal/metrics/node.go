@@ -78,6 +78,9 @@ func (s Scrape) Members(self exchange.Dept, members []admin.MemberStatus, laggin
 			gauge("member_up", "1 if another member's node responded to this node's latest survey.", Bool(m.Reachable))
 		}
 		if m.Reachable {
+			works := m.Fault == "" || m.Fault == string(health.Clock)
+			gauge("member_can_cosign", "1 if a reachable member has its key and a ledger that works.",
+				Bool(works && !m.Halted && !m.CannotSign))
 			gauge("member_lag_entries", "Entries that a reachable member has not verified yet.", float64(*m.Lag))
 			gauge("member_version_info", "Always 1; the version of a reachable member.", 1, "version", m.Version)
 		}

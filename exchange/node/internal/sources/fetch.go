@@ -87,12 +87,13 @@ func (s *Set) read(ctx context.Context, item exchange.Item, asOf *time.Time, fet
 	return source.ErrResting
 }
 
-func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time, fetch fetcher) error {
+func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time, fetch fetcher) (err error) {
 	now, done, err := s.take()
 	if err != nil {
 		return err
 	}
 	defer done()
+	defer func() { err = s.Failures.note(item, now.kindOf(item), err) }()
 	mapping, configured := now.mappings[item]
 	if !configured || !s.recordsLoads() {
 		return fetch(ctx, now)

@@ -29,6 +29,8 @@ type Set struct {
 	party *party.Party
 	disk  *loads.Host
 
+	Failures Failures
+
 	mu     sync.Mutex // protects now, and its count against one that goes up while it is waited for
 	now    *asked
 	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
