@@ -968,6 +968,187 @@ tests:
               summary_zh: "节点 minzheng:8443：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果"
               runbook: deploy/runbooks/XinqiaoSourceHeld.md
 
+  - name: a held item is named in one alert, although its requests fail
+    interval: 1m
+    input_series:
+      - series: xinqiao_source_items_held{instance="minzheng:8443", job="xinqiao"}
+        values: 0 1x15
+      - series: xinqiao_item_held{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0 1x15
+      - series: xinqiao_item_held{instance="minzheng:8443", job="xinqiao", item="civil/funeral"}
+        values: 0x16
+      - series: xinqiao_item_failures_total{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0+10x16
+    alert_rule_test:
+      - {eval_time: 10m, alertname: XinqiaoSourceHeld}
+      - {eval_time: 15m, alertname: XinqiaoSourceSilent}
+      - eval_time: 15m
+        alertname: XinqiaoSourceHeld
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, item: civil/marriage}
+            exp_annotations:
+              summary: "Node minzheng:8443: a source is empty, has shrunk or is being reloaded; absences and totals are withheld (item civil/marriage)"
+              summary_zh: "节点 minzheng:8443：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果（目录项 civil/marriage）"
+              runbook: deploy/runbooks/XinqiaoSourceHeld.md
+
+  - name: an item whose probe fails is named in one alert
+    interval: 1m
+    input_series:
+      - series: xinqiao_source_silent{instance="minzheng:8443", job="xinqiao"}
+        values: 0 1x9
+      - series: xinqiao_item_source_failing{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0 1x9
+      - series: xinqiao_item_failures_total{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0+10x10
+    alert_rule_test:
+      - {eval_time: 5m, alertname: XinqiaoSourceSilent}
+      - eval_time: 9m
+        alertname: XinqiaoSourceSilent
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, item: civil/marriage}
+            exp_annotations:
+              summary: "Node minzheng:8443: a system of the department does not answer it, and others get no records from there (item civil/marriage)"
+              summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录（目录项 civil/marriage）"
+              runbook: deploy/runbooks/XinqiaoSourceSilent.md
+
+  - name: an item whose requests keep failing is named although its probe passes, and one burst is no alert
+    interval: 1m
+    input_series:
+      - series: xinqiao_item_failures_total{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0+2x10
+      - series: xinqiao_item_failures_total{instance="minzheng:8443", job="xinqiao", item="civil/funeral"}
+        values: 0 0 0 0 50x6
+    alert_rule_test:
+      - {eval_time: 5m, alertname: XinqiaoSourceSilent}
+      - eval_time: 9m
+        alertname: XinqiaoSourceSilent
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, item: civil/marriage}
+            exp_annotations:
+              summary: "Node minzheng:8443: a system of the department does not answer it, and others get no records from there (item civil/marriage)"
+              summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录（目录项 civil/marriage）"
+              runbook: deploy/runbooks/XinqiaoSourceSilent.md
+
+  - name: a disk that will fill within a day alerts, but not slow growth or one large write
+    interval: 1m
+    input_series:
+      - series: xinqiao_disk_free_bytes{instance="minzheng:8443", job="xinqiao"}
+        values: 100000000000-100000000x70
+      - series: xinqiao_disk_free_bytes{instance="gongan:8443", job="xinqiao"}
+        values: 100000000000-10000000x70
+      - series: xinqiao_disk_free_bytes{instance="zhujian:8443", job="xinqiao"}
+        values: 100000000000x10 50000000000x60
+    alert_rule_test:
+      - {eval_time: 25m, alertname: XinqiaoDiskFilling}
+      - eval_time: 45m
+        alertname: XinqiaoDiskFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: at the present rate, its disk will be full within 24 hours"
+              summary_zh: "节点 minzheng:8443：按当前速度，磁盘将在 24 小时内写满"
+              runbook: deploy/runbooks/XinqiaoDiskFilling.md
+
+  - name: slow writes alert, but not the last value of an idle node
+    interval: 1m
+    input_series:
+      - series: xinqiao_raft_log_write_seconds{instance="minzheng:8443", job="xinqiao"}
+        values: 0.08x15
+      - series: xinqiao_raft_commit_index{instance="minzheng:8443", job="xinqiao"}
+        values: 0+5x15
+      - series: xinqiao_raft_log_write_seconds{instance="gongan:8443", job="xinqiao"}
+        values: 0.08x15
+      - series: xinqiao_raft_commit_index{instance="gongan:8443", job="xinqiao"}
+        values: 7x15
+      - series: xinqiao_raft_log_write_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: 0.02x15
+      - series: xinqiao_raft_commit_index{instance="zhujian:8443", job="xinqiao"}
+        values: 0+5x15
+    alert_rule_test:
+      - {eval_time: 9m, alertname: XinqiaoSlowFsync}
+      - eval_time: 15m
+        alertname: XinqiaoSlowFsync
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443: a write with fsync takes 80ms"
+              summary_zh: "节点 minzheng:8443：一次写入并落盘耗时 80ms"
+              runbook: deploy/runbooks/XinqiaoSlowFsync.md
+
+  - name: four elections alert, but not three, or a node that joins in a late term
+    interval: 1m
+    input_series:
+      - series: xinqiao_raft_term{instance="minzheng:8443", job="xinqiao"}
+        values: 1 2 3 4 5x20
+      - series: xinqiao_raft_term{instance="gongan:8443", job="xinqiao"}
+        values: 1 2 3 4x21
+      - series: xinqiao_raft_term{instance="zhujian:8443", job="xinqiao"}
+        values: 0 40x23
+    alert_rule_test:
+      - {eval_time: 4m, alertname: XinqiaoFrequentElections}
+      - eval_time: 6m
+        alertname: XinqiaoFrequentElections
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node minzheng:8443 has seen 4 elections in 15 minutes"
+              summary_zh: "节点 minzheng:8443 在 15 分钟内经历了 4 次选举"
+              runbook: deploy/runbooks/XinqiaoFrequentElections.md
+      - {eval_time: 20m, alertname: XinqiaoFrequentElections}
+
+  - name: an outage burns the budget fast until it ends, and two failures on a quiet node are no alert
+    interval: 1m
+    input_series:
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="holder", peer="renshe", result="success"}
+        values: 0+100x10 1000x9 1100+100x40
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="holder", peer="renshe", result="failure"}
+        values: 0x10 100+100x9 1000x40
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="requester", peer="renshe", result="success"}
+        values: 0+100x60
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="requester", peer="renshe", result="failure"}
+        values: 0x60
+      - series: xinqiao_peer_exchanges_total{instance="gongan:8443", job="xinqiao", role="holder", peer="renshe", result="success"}
+        values: 0x60
+      - series: xinqiao_peer_exchanges_total{instance="gongan:8443", job="xinqiao", role="holder", peer="renshe", result="failure"}
+        values: 0x10 1 2x48
+    alert_rule_test:
+      - {eval_time: 10m, alertname: XinqiaoErrorBudgetFastBurn}
+      - eval_time: 17m
+        alertname: XinqiaoErrorBudgetFastBurn
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "minzheng:8443", job: xinqiao, role: holder}
+            exp_annotations:
+              summary: "Node minzheng:8443: its exchanges as holder fail far more often than the objective allows"
+              summary_zh: "节点 minzheng:8443：作为提供部门的交换失败率远超可用性目标允许的范围"
+              runbook: deploy/runbooks/XinqiaoErrorBudgetFastBurn.md
+      - {eval_time: 58m, alertname: XinqiaoErrorBudgetFastBurn}
+
+  - name: 1% of failures burns the budget slowly, 0.1% is no alert, and a fast burn alerts once
+    interval: 1m
+    input_series:
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="requester", peer="renshe", result="success"}
+        values: 0+990x70
+      - series: xinqiao_peer_exchanges_total{instance="minzheng:8443", job="xinqiao", role="requester", peer="renshe", result="failure"}
+        values: 0+10x70
+      - series: xinqiao_peer_exchanges_total{instance="gongan:8443", job="xinqiao", role="requester", peer="renshe", result="success"}
+        values: 0+999x70
+      - series: xinqiao_peer_exchanges_total{instance="gongan:8443", job="xinqiao", role="requester", peer="renshe", result="failure"}
+        values: 0+1x70
+      - series: xinqiao_peer_exchanges_total{instance="zhujian:8443", job="xinqiao", role="holder", peer="renshe", result="success"}
+        values: 0x70
+      - series: xinqiao_peer_exchanges_total{instance="zhujian:8443", job="xinqiao", role="holder", peer="renshe", result="failure"}
+        values: 0+100x70
+    alert_rule_test:
+      - {eval_time: 50m, alertname: XinqiaoErrorBudgetSlowBurn}
+      - eval_time: 70m
+        alertname: XinqiaoErrorBudgetSlowBurn
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, role: requester}
+            exp_annotations:
+              summary: "Node minzheng:8443: its exchanges as requester keep failing more often than the objective allows"
+              summary_zh: "节点 minzheng:8443：作为需求部门的交换失败率持续超出可用性目标允许的范围"
+              runbook: deploy/runbooks/XinqiaoErrorBudgetSlowBurn.md
+
   - name: a faulty export alerts unless it is replaced soon
     interval: 1m
     input_series:

@@ -544,16 +544,55 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：磁盘剩余 {{ $value | humanize1024 }}B，写满后节点停止"
           runbook: deploy/runbooks/XinqiaoDiskFull.md
 
-      # Other departments' counters get errors for what this one has promised them. A restart
-      # of the register takes less than five minutes.
+      # The short window keeps a single large write, such as a backup, from alerting.
+      - alert: XinqiaoDiskFilling
+        expr: >-
+          predict_linear(xinqiao_disk_free_bytes[6h], 86400) < 0
+          and predict_linear(xinqiao_disk_free_bytes[30m], 86400) < 0
+          and xinqiao_disk_free_bytes
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: at the present rate, its disk will be full within 24 hours"
+          summary_zh: "节点 {{ $labels.instance }}：按当前速度，磁盘将在 24 小时内写满"
+          runbook: deploy/runbooks/XinqiaoDiskFilling.md
+
+      # A leader steps down above 30 ms. The mean keeps its last value while nothing is written.
+      - alert: XinqiaoSlowFsync
+        expr: xinqiao_raft_log_write_seconds > 0.03 and changes(xinqiao_raft_commit_index[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: a write with fsync takes {{ $value | humanizeDuration }}"
+          summary_zh: "节点 {{ $labels.instance }}：一次写入并落盘耗时 {{ $value | humanizeDuration }}"
+          runbook: deploy/runbooks/XinqiaoSlowFsync.md
+
+      # Restarting three voters in turn causes at most three elections.
+      - alert: XinqiaoFrequentElections
+        expr: changes(xinqiao_raft_term[15m]) >= 4
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} has seen {{ $value }} elections in 15 minutes"
+          summary_zh: "节点 {{ $labels.instance }} 在 15 分钟内经历了 {{ $value }} 次选举"
+          runbook: deploy/runbooks/XinqiaoFrequentElections.md
+
+      # A restart of the source takes less than five minutes. The second part finds a source that passes its probe but
+      # fails requests. The third covers older nodes, which name no item.
       - alert: XinqiaoSourceSilent
-        expr: xinqiao_source_silent > 0
+        expr: >-
+          xinqiao_item_source_failing > 0
+          or increase(xinqiao_item_failures_total[4m]) >= 3 unless xinqiao_item_held > 0
+          or xinqiao_source_silent > 0 unless on (job, instance) xinqiao_item_source_failing > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.instance }}: a system of the department does not answer it, and others get no records from there"
-          summary_zh: "节点 {{ $labels.instance }}：本部门的一个业务系统没有应答，其他部门查询不到其中的记录"
+          summary: "Node {{ $labels.instance }}: a system of the department does not answer it, and others get no records from there{{ with $labels.item }} (item {{ . }}){{ end }}"
+          summary_zh: "节点 {{ $labels.instance }}：本部门的一个业务系统没有应答，其他部门查询不到其中的记录{{ with $labels.item }}（目录项 {{ . }}）{{ end }}"
           runbook: deploy/runbooks/XinqiaoSourceSilent.md
 
       # Bad data does not heal by itself. The delay leaves time to repeat a faulty export.
@@ -567,13 +606,86 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：数据源中的数据有误，部分查询会被拒绝"
           runbook: deploy/runbooks/XinqiaoSourceData.md
 
-      # The delay lets an ordinary reload finish.
+      # The delay lets an ordinary reload finish. The second part covers older nodes, which name no item.
       - alert: XinqiaoSourceHeld
-        expr: xinqiao_source_items_held > 0
+        expr: xinqiao_item_held > 0 or xinqiao_source_items_held > 0 unless on (job, instance) xinqiao_item_held > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.instance }}: a source is empty, has shrunk or is being reloaded; absences and totals are withheld"
-          summary_zh: "节点 {{ $labels.instance }}：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果"
+          summary: "Node {{ $labels.instance }}: a source is empty, has shrunk or is being reloaded; absences and totals are withheld{{ with $labels.item }} (item {{ . }}){{ end }}"
+          summary_zh: "节点 {{ $labels.instance }}：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果{{ with $labels.item }}（目录项 {{ . }}）{{ end }}"
           runbook: deploy/runbooks/XinqiaoSourceHeld.md
+
+  - name: xinqiao-availability
+    rules:
+      # The availability objective: the share of a node's exchanges that must succeed over 30 days. Change it only here.
+      - record: xinqiao:availability:objective
+        expr: vector(0.995)
+
+      - record: xinqiao:exchanges:rate5m
+        expr: sum without (peer, result) (rate(xinqiao_peer_exchanges_total[5m]))
+      - record: xinqiao:exchange_failures:rate5m
+        expr: sum without (peer, result) (rate(xinqiao_peer_exchanges_total{result="failure"}[5m]))
+
+      # The share of failures, divided by the share that the objective allows. A window without exchanges has no value.
+      - record: xinqiao:availability:burn_rate5m
+        expr: >-
+          xinqiao:exchange_failures:rate5m / (xinqiao:exchanges:rate5m > 0)
+          / (1 - scalar(xinqiao:availability:objective))
+      - record: xinqiao:availability:burn_rate30m
+        expr: >-
+          sum_over_time(xinqiao:exchange_failures:rate5m[30m]) / (sum_over_time(xinqiao:exchanges:rate5m[30m]) > 0)
+          / (1 - scalar(xinqiao:availability:objective))
+      - record: xinqiao:availability:burn_rate1h
+        expr: >-
+          sum_over_time(xinqiao:exchange_failures:rate5m[1h]) / (sum_over_time(xinqiao:exchanges:rate5m[1h]) > 0)
+          / (1 - scalar(xinqiao:availability:objective))
+      - record: xinqiao:availability:burn_rate6h
+        expr: >-
+          sum_over_time(xinqiao:exchange_failures:rate5m[6h]) / (sum_over_time(xinqiao:exchanges:rate5m[6h]) > 0)
+          / (1 - scalar(xinqiao:availability:objective))
+      - record: xinqiao:availability:burn_rate3d
+        expr: >-
+          sum_over_time(xinqiao:exchange_failures:rate5m[3d]) / (sum_over_time(xinqiao:exchanges:rate5m[3d]) > 0)
+          / (1 - scalar(xinqiao:availability:objective))
+
+      # 2% of the error budget in an hour, or 5% in six hours. The short windows end the alert soon after the fault. The
+      # minimum count keeps a few failures on a quiet node from alerting.
+      - alert: XinqiaoErrorBudgetFastBurn
+        expr: >-
+          (xinqiao:availability:burn_rate1h > 14.4 and xinqiao:availability:burn_rate5m > 14.4
+            or xinqiao:availability:burn_rate6h > 6 and xinqiao:availability:burn_rate30m > 6)
+          and sum without (peer, result) (increase(xinqiao_peer_exchanges_total{result="failure"}[1h])) >= 5
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.instance }}: its exchanges as {{ $labels.role }} fail far more often than the objective allows"
+          summary_zh: "节点 {{ $labels.instance }}：作为{{ if eq $labels.role \"holder\" }}提供部门{{ else }}需求部门{{ end }}的交换失败率远超可用性目标允许的范围"
+          runbook: deploy/runbooks/XinqiaoErrorBudgetFastBurn.md
+
+      # 10% of the error budget in three days.
+      - alert: XinqiaoErrorBudgetSlowBurn
+        expr: >-
+          xinqiao:availability:burn_rate3d > 1 and xinqiao:availability:burn_rate6h > 1
+          and sum without (peer, result) (increase(xinqiao_peer_exchanges_total{result="failure"}[6h])) >= 5
+          unless on (job, instance, role) ALERTS{alertname="XinqiaoErrorBudgetFastBurn"}
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: its exchanges as {{ $labels.role }} keep failing more often than the objective allows"
+          summary_zh: "节点 {{ $labels.instance }}：作为{{ if eq $labels.role \"holder\" }}提供部门{{ else }}需求部门{{ end }}的交换失败率持续超出可用性目标允许的范围"
+          runbook: deploy/runbooks/XinqiaoErrorBudgetSlowBurn.md
+
+  - name: xinqiao-dashboards
+    rules:
+      # Always 1, also for a node that is down. The label node is its name on the dashboards: the department, with the
+      # address if the department has two hosts, or only the address if the target has no department label.
+      - record: xinqiao:node:info
+        expr: >-
+          label_replace(0 * up{job="xinqiao", department!=""} + 1, "node", "$1", "department", "(.+)")
+            and on (department) count by (department) (up{job="xinqiao"}) == 1
+          or on (instance) label_join(0 * up{job="xinqiao", department!=""} + 1, "node", " @ ", "department", "instance")
+          or on (instance) label_replace(0 * up{job="xinqiao"} + 1, "node", "$1", "instance", "(.+)")
