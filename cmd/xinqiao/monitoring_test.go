@@ -20,20 +20,25 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/buildinfo"
 )
 
 // TestMonitoring kills a node under two Prometheus servers with the shipped rules: one scrapes every node, the other
-// only its department's. While the alerts are pending, it runs the query of every dashboard panel.
+// only its department's. While the alerts are pending, it runs the query of every dashboard panel, and
+// breaks a source.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("prometheus"); err != nil {
 		t.Skip("prometheus is not installed")
 	}
-	c := cluster(t)
+	n := nodetest.BootstrapTLS13(t)
+	export := attachIncomeExport(t, n)
+	c := nodetest.StartProcesses(t, n, bin(t, "xinqiao"))
 	const victim = demo.Gongan
 	central, own := startPrometheus(t, c, c.Sites...), startPrometheus(t, c, c.Site(demo.Renshe))
 	central.await(fmt.Sprintf(`count(xinqiao_build_info{version=%q, commit!="", go!="", engine!=""}) == %d`,
@@ -47,15 +52,19 @@ func TestMonitoring(t *testing.T) {
 		t.Fatalf("%+v", a)
 	}
 
+	central.awaitPanel("exchange/Data sources", `node="shuiwu"`, "up")
+	own.awaitPanel("ledger/Cosigning", `member="gongan"`, "ok")
+
 	if err := c.Kill(t.Context(), victim); err != nil {
 		t.Fatal(err)
 	}
 	killed := time.Now()
-	for _, name := range []string{"overview", "exchange", "ledger"} {
-		for _, query := range dashboardQueries(t, name) {
-			central.await(query)
-		}
+	for _, p := range shippedPanels(t) {
+		central.await(p.query())
 	}
+	own.awaitPanel("ledger/Cosigning", `member="gongan"`, "DOWN")
+	central.awaitPanel("ledger/Integrity", `node="gongan"`, "NO DATA")
+	checkSourceFaults(t, c, central, export)
 	for server, want := range map[prometheus]string{
 		central: "XinqiaoNodeDown " + strings.TrimPrefix(c.Site(victim).URL, "https://"),
 		own:     "XinqiaoMemberUnreachable " + string(victim),
@@ -75,32 +84,129 @@ func TestMonitoring(t *testing.T) {
 	}
 }
 
-// dashboardQueries returns the query of every panel, with values for Grafana's variables.
-func dashboardQueries(t *testing.T, name string) (queries []string) {
+// checkSourceFaults has the export of shuiwu become unreadable, empty and whole again, while renshe asks for it.
+func checkSourceFaults(t *testing.T, c nodetest.Processes, central prometheus, export string) {
 	t.Helper()
-	var dashboard struct {
-		Panels []struct {
-			Title   string
-			Targets []struct{ Expr string }
+	const item = `node="shuiwu", item="` + string(demo.IncomeCertificate) + `"`
+	config, err := node.Load(c.Site(demo.Shuiwu).Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	holder := admin.NewClient(config.Data)
+	q := subsidy(t, c, 2)
+	rows, err := os.ReadFile(export)
+	if err != nil {
+		t.Fatal(err)
+	}
+	load := func(rows string) {
+		t.Helper()
+		writeExport(t, export, rows)
+		if _, err := admin.ProbeSources().Call(t.Context(), holder, admin.None{}); err != nil { // due once a minute
+			t.Fatal(err)
 		}
 	}
-	text, err := os.ReadFile("../../deploy/grafana/" + name + ".json")
-	if err == nil {
-		err = json.Unmarshal(text, &dashboard)
+	load("no,such,columns\n1,2,3\n")
+	answered := make(chan error, 1)
+	go func() { // the client retries until the source works again
+		_, err := c.Client(demo.Renshe).Ask(t.Context(), "question-third", q)
+		answered <- err
+	}()
+	central.awaitPanel("exchange/Data sources", `node="shuiwu"`, "DOWN")
+	central.awaitPanel("exchange/Held or failing items", item, "FAILING")
+	central.awaitPanel("exchange/Failures by item", item, "")
+	central.awaitPanel("exchange/Failures by peer", `node="shuiwu", role="holder", peer="renshe"`, "")
+	central.awaitPanel("exchange/Failures by peer", `node="renshe", role="requester", peer="shuiwu"`, "")
+	central.awaitPanel("exchange/Burn rate", `node="shuiwu", role="holder"`, "")
+
+	load(incomeHeader + "\n")
+	central.awaitPanel("exchange/Data sources", `node="shuiwu"`, "HELD")
+	central.awaitPanel("exchange/Held or failing items", item, "HELD")
+	central.await(`ALERTS{alertname="XinqiaoSourceHeld", item="` + string(demo.IncomeCertificate) + `"}`)
+
+	load(string(rows))
+	if err := <-answered; err != nil {
+		t.Errorf("after the repair: %v", err)
 	}
-	if err != nil || len(dashboard.Panels) == 0 {
-		t.Fatalf("%s has no panels: %v", name, err)
+	central.awaitPanel("exchange/Held or failing items", `node="shuiwu"`, "none")
+}
+
+const incomeHeader = "name,id_no,year,taxable_income,tax_paid,certificate_no,issued_on"
+
+// attachIncomeExport has shuiwu read its income certificates from an export, and returns that file.
+func attachIncomeExport(t *testing.T, n *demo.Network) string {
+	t.Helper()
+	people, err := demo.People()
+	if err != nil {
+		t.Fatal(err)
 	}
-	variables := strings.NewReplacer("$instance", ".*", "$__rate_interval", "5m")
-	for _, panel := range dashboard.Panels {
-		if len(panel.Targets) == 0 {
-			t.Errorf("%s: %s has no query", name, panel.Title)
+	columns := strings.Split(incomeHeader, ",")
+	rows := incomeHeader + "\n"
+	for _, r := range people.Records(demo.Shuiwu)[:3] {
+		var cells []string
+		for _, column := range columns {
+			cells = append(cells, r.Value(exchange.Field(column)))
 		}
-		for _, target := range panel.Targets {
-			queries = append(queries, variables.Replace(target.Expr))
+		rows += strings.Join(cells, ",") + "\n"
+	}
+	export := filepath.Join(t.TempDir(), "income.csv")
+	writeExport(t, export, rows)
+	var fields []string
+	for _, column := range columns {
+		fields = append(fields, column+": "+column)
+	}
+	config, err := os.ReadFile(n.Site(demo.Shuiwu).Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, n.Site(demo.Shuiwu).Config, fmt.Sprintf("%s\nsources: {exports: {tables: {dir: %q, items: "+
+		"{%s: {about: person, file: income.csv, subject: id_no, fields: {%s}}}}}}\n",
+		config, filepath.Dir(export), demo.IncomeCertificate, strings.Join(fields, ", ")))
+	return export
+}
+
+func writeExport(t *testing.T, path, rows string) {
+	t.Helper()
+	writeFile(t, path, rows)
+	writeFile(t, path+".sm3", mustSM(t, "hash", path)[:64])
+}
+
+// awaitPanel waits until a panel shows text for the series with these labels. Without a text, it waits for a value
+// above zero.
+func (p prometheus) awaitPanel(title, labels, text string) {
+	p.t.Helper()
+	panel, found := shippedPanels(p.t)[title]
+	if !found {
+		p.t.Fatalf("there is no panel %s", title)
+	}
+	condition := "> 0"
+	for _, mapping := range panel.FieldConfig.Defaults.Mappings {
+		for value, shown := range mapping.Options {
+			if shown.Text == text {
+				condition = "== " + value
+			}
 		}
 	}
-	return queries
+	if text != "" && condition == "> 0" {
+		p.t.Fatalf("%s never shows %s", title, text)
+	}
+	wait.For(p.t, fmt.Sprintf("%s shows %q for %s", title, text, labels), func() error {
+		result := p.await(fmt.Sprintf("(%s) %s", panel.query(), condition))
+		if !slices.ContainsFunc(result, func(s series) bool { return s.has(labels) }) {
+			return fmt.Errorf("%+v", result)
+		}
+		return nil
+	})
+}
+
+// has reports whether a series has all the labels in a list such as `a="b", c="d"`.
+func (s series) has(labels string) bool {
+	for label := range strings.SplitSeq(labels, ", ") {
+		name, value, _ := strings.Cut(label, "=")
+		if strconv.Quote(s.Metric[name]) != value {
+			return false
+		}
+	}
+	return true
 }
 
 // prometheus is a running Prometheus server.
