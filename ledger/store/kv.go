@@ -273,6 +273,9 @@ func (s *Store) eachFrom(bucket string, from []byte, fn func(key, value []byte) 
 // part reads records from key from on, up to the limits, and whether there are more.
 func (s *Store) part(bucket string, from []byte, limit int) (part []Record, more bool, err error) {
 	err = s.view(func(tx *bbolt.Tx) error {
+		if s.lacks(tx, bucket) {
+			return nil
+		}
 		size := 0
 		c := in(tx, bucket).Cursor()
 		for k, v := c.Seek(from); k != nil; k, v = c.Next() {

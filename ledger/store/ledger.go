@@ -137,6 +137,9 @@ func (s *Store) Record(t ledger.Table, key []byte) ([]byte, error) { return s.ge
 func (s *Store) RecordsOf(t ledger.Table, keys [][]byte) ([][]byte, error) {
 	values := make([][]byte, len(keys))
 	return values, s.view(func(tx *bbolt.Tx) (err error) {
+		if s.lacks(tx, tableOf(t)) {
+			return nil
+		}
 		bucket := in(tx, tableOf(t))
 		for i, key := range keys {
 			if sealed := bucket.Get(key); sealed != nil {
@@ -332,6 +335,9 @@ func readMark(tx *bbolt.Tx, key string) (size uint64, rest []byte, err error) {
 
 func (s *Store) get(bucket string, key []byte) (value []byte, err error) {
 	return value, s.view(func(tx *bbolt.Tx) error {
+		if s.lacks(tx, bucket) {
+			return ledger.ErrNotFound
+		}
 		sealed := in(tx, bucket).Get(key)
 		if sealed == nil {
 			return ledger.ErrNotFound

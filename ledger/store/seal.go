@@ -53,7 +53,7 @@ func (s *Store) openShards() error {
 	}
 	next := uint64(len(s.shards))
 	for number := range next + 1 {
-		if err := removeFile(s.shardPath(number) + ".new"); err != nil {
+		if err := s.removeLeftover(s.shardPath(number) + ".new"); err != nil {
 			return err
 		}
 	}
@@ -65,7 +65,14 @@ func (s *Store) openShards() error {
 		return fmt.Errorf("%w: leaf %d is neither in the database nor in a shard", ErrCorrupt, next*s.width)
 	}
 	s.thinning = found && first < next*s.width
-	return removeFile(s.shardPath(next)) // its leaves are still in the database
+	return s.removeLeftover(s.shardPath(next)) // its leaves are still in the database
+}
+
+func (s *Store) removeLeftover(path string) error {
+	if s.readOnly {
+		return nil
+	}
+	return removeFile(path)
 }
 
 func removeFile(path string) error {

@@ -63,6 +63,8 @@ var (
 	ErrLocked = errors.New("another process holds the store: does its node run already?")
 	// ErrFormat: the file is not a store of this version and origin.
 	ErrFormat = errors.New("not this ledger's store")
+	// ErrUnused: a file that was opened read-only has never been written to.
+	ErrUnused = errors.New("the store is empty")
 	// ErrOrder: the write would contradict what is stored; nothing was written.
 	ErrOrder = errors.New("out of order with what is stored")
 	// ErrRecord: a kind, key or value is outside its limits; nothing was written.
@@ -79,6 +81,9 @@ type Options struct {
 	// Origin binds the file to one ledger: a new file records it, an existing
 	// one must have it. Empty accepts any.
 	Origin string
+	// ReadOnly opens an existing file without changing it or its directory, so that the release which wrote it finds it
+	// as it left it. Writes fail.
+	ReadOnly bool
 	// LockTimeout bounds the wait for another process to let go; 0 means 1 s.
 	LockTimeout time.Duration
 	// MaxBytes bounds the file; 0 means no bound. Reaching it poisons the store
@@ -107,6 +112,7 @@ type Options struct {
 // concurrent use.
 type Store struct {
 	path        string
+	readOnly    bool
 	markFrom    int64 // see closeDatabase; zero until Open has succeeded
 	lockTimeout time.Duration
 	maxBytes    int
@@ -171,7 +177,7 @@ func Open(path string, o Options) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{path: path, crash: o.Crash, onFailure: o.OnFailure, openFile: o.OpenFile, width: o.ShardLeaves,
-		lockTimeout: o.LockTimeout, maxBytes: o.MaxBytes, yield: o.Yield}
+		lockTimeout: o.LockTimeout, maxBytes: o.MaxBytes, yield: o.Yield, readOnly: o.ReadOnly}
 	s.run, s.stop = context.WithCancel(context.Background())
 	if s.crash == nil {
 		s.crash = func(string) {}
@@ -203,6 +209,9 @@ func Open(path string, o Options) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open store %s: %w", path, err), s.Close())
 	}
+	if s.readOnly {
+		return s, nil
+	}
 	if s.markFrom = markFrom; s.deferred.due {
 		s.recheckSoon()
 	}
@@ -220,7 +229,8 @@ func (s *Store) openDatabase() error {
 	var file *os.File
 	err := guard(func() error {
 		db, err := bbolt.Open(s.path, 0o600, &bbolt.Options{
-			Timeout: s.lockTimeout,
+			Timeout:  s.lockTimeout,
+			ReadOnly: s.readOnly,
 			// With a synced array freelist every commit rewrites the list of free
 			// pages: 11 times slower on an aged file.
 			NoFreelistSync:  true,
@@ -252,6 +262,19 @@ func (s *Store) openDatabase() error {
 // prepare makes the buckets of a new file, and of an older one those it lacks,
 // and refuses files of another format or ledger.
 func (s *Store) prepare(origin string, fresh bool) error {
+	if s.readOnly {
+		return s.view(func(tx *bbolt.Tx) (err error) {
+			meta := in(tx, bucketMeta)
+			if meta == nil { // the first start ended before its first write
+				return ErrUnused
+			}
+			if err := identify(meta, origin); err != nil {
+				return err
+			}
+			s.position, err = readPosition(meta)
+			return err
+		})
+	}
 	err := guard(func() error {
 		return s.update(func(tx *bbolt.Tx) error {
 			meta, err := tx.CreateBucketIfNotExists([]byte(bucketMeta))
@@ -484,7 +507,8 @@ func (s *Store) view(fn func(*bbolt.Tx) error) error {
 
 // poison has every later call fail, and returns with what.
 func (s *Store) poison(cause error) error {
-	if info, err := os.Stat(s.path); err == nil && info.Size() >= markFrom && errors.Is(cause, ErrCorrupt) {
+	if info, err := os.Stat(s.path); err == nil && info.Size() >= markFrom && errors.Is(cause, ErrCorrupt) &&
+		!s.readOnly {
 		_ = os.WriteFile(markPath(s.path), nil, 0o600) // a mark that does not fit makes the next Open check the file
 	}
 	s.mu.Lock()
@@ -516,6 +540,9 @@ func guard(fn func() error) (err error) {
 }
 
 func in(tx *bbolt.Tx, bucket string) *bbolt.Bucket { return tx.Bucket([]byte(bucket)) }
+
+// lacks reports whether a bucket is newer than a file that was opened read-only. Such a bucket counts as empty.
+func (s *Store) lacks(tx *bbolt.Tx, bucket string) bool { return s.readOnly && in(tx, bucket) == nil }
 
 // put writes a value behind its checksum.
 func put(tx *bbolt.Tx, bucket string, key, value []byte) error {

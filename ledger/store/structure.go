@@ -54,6 +54,12 @@ func (s *Store) checkStructure() error {
 	}
 	s.deferred.due = info.Size() >= markFrom
 	stored, err := os.ReadFile(markPath(s.path))
+	if s.readOnly {
+		if mark, err := markOf(f); err == nil && mark == string(stored) {
+			return nil
+		}
+		return asCorrupt(boltfile.Check(f, info.Size()))
+	}
 	if errors.Is(err, fs.ErrNotExist) && s.deferred.due && s.beginAttempt(info.Size()) {
 		s.deferred.crashPages, err = boltfile.ResetFreelist(f, info.Size(), sparePages)
 		return asCorrupt(err)
