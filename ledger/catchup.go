@@ -161,6 +161,9 @@ func (l *Ledger) adopt(ctx context.Context, m Manifest, from uint64, s Stretch) 
 	for i, f := range s.Frames {
 		for _, b := range f.Leaves {
 			n, err := l.state.restore(l.state.size, b, records[i])
+			if errors.Is(err, ErrTooOld) {
+				return l.haltLocked(err)
+			}
 			if err != nil {
 				return l.haltLocked(fmt.Errorf("the ledger of the leader's manifest does not hold: %w", err))
 			}

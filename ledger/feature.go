@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"xinqiao/exchange"
 )
 
 // A Feature names entry kinds, fact types or message fields that older nodes cannot read. Nodes use them only after
@@ -104,6 +106,34 @@ const (
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
 var ErrFeatureDisabled = errors.New("feature is not enabled")
 
+// ErrTooOld means that the ledger has enabled a feature that this program does not know. Nothing is damaged: a newer
+// program continues from what is stored.
+var ErrTooOld = errors.New("this program is too old")
+
+// A TooOldError is ErrTooOld with the name of the feature.
+type TooOldError struct{ Feature Feature }
+
+// Error names the feature and the remedy.
+func (e *TooOldError) Error() string { return e.Message().Error() }
+
+// Unwrap returns ErrTooOld.
+func (e *TooOldError) Unwrap() error { return ErrTooOld }
+
+// Message returns the error in translatable form.
+func (e *TooOldError) Message() *exchange.Message {
+	return exchange.Messagef("this program is too old for feature %s; install a newer one", e.Feature)
+}
+
+// Supported returns a TooOldError unless this program knows f.
+func (f Feature) Supported() error { return f.among(Features()) }
+
+func (f Feature) among(known []Feature) error {
+	if slices.Contains(known, f) {
+		return nil
+	}
+	return &TooOldError{Feature: f}
+}
+
 // A gate lists the entry kinds and fact types that require a feature. Code that sends a new message field checks
 // Ledger.Enabled itself.
 type gate struct {
@@ -196,7 +226,16 @@ func (s *State) enabled(f Feature) bool { return s.facts.get(FactFeature, string
 
 // checkGates refuses entries that require a disabled feature. Both the author and the leader call it before an
 // entry is proposed: once it is in the log, an older node halts at it, whatever the state machine decides.
+// It also refuses to enable a feature that this program does not know, because this node would halt at that entry.
 func (l *Ledger) checkGates(entries ...Entry) error {
+	for _, e := range entries {
+		if e.Fact == nil || e.Fact.Type != FactFeature {
+			continue
+		}
+		if err := Feature(e.Fact.Key).among(l.state.supported); err != nil {
+			return err
+		}
+	}
 	for _, g := range l.gates {
 		if slices.ContainsFunc(entries, g.covers) && !l.Enabled(g.feature) {
 			return fmt.Errorf("%w: %s", ErrFeatureDisabled, g.feature)

@@ -45,7 +45,7 @@ func TestFeatureFactFormat(t *testing.T) {
 }
 
 func TestGate(t *testing.T) {
-	const feature Feature = "example"
+	const feature = FeatureDataTime
 	for name, g := range map[string]gate{
 		"kind":      {feature: feature, kinds: []Kind{KindFact}},
 		"fact type": {feature: feature, facts: []FactType{FactAuthority}},
@@ -81,4 +81,61 @@ func TestGate(t *testing.T) {
 			})
 		})
 	}
+}
+
+// On every way by which a ledger reaches a program, an unknown feature gives a TooOldError and nothing else.
+func TestUnknownFeature(t *testing.T) {
+	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
+		const future Feature = "from-the-future"
+		requireTooOld := func(path string, err error) {
+			t.Helper()
+			const want = "this program is too old for feature from-the-future; install a newer one"
+			e, ok := errors.AsType[*TooOldError](err)
+			if !ok || e.Error() != want || !errors.Is(err, ErrTooOld) || errors.Is(err, ErrFormat) {
+				t.Errorf("%s: %v", path, err)
+			}
+		}
+		upgrade := func(n *node) {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			n.state.supported = append(Features(), future)
+		}
+		newer := w.leader()
+		older := w.node("zhujian")
+		upgrade(newer)
+		enabling := factEntry(exchange.Authority, label("enable"), future.Enable())
+		frame := w.realm.parties[exchange.Authority].frameOf(t, w.last(exchange.Authority), enabling)
+		requireTooOld("proposal", older.CheckFrame(frame))
+
+		w.write(exchange.Authority, enabling)
+		w.settle()
+		requireTooOld("replay", older.Halted())
+
+		stored := newer.storage.(*memStorage).clone()
+		_, err := Open(w.config("minzheng", stored))
+		requireTooOld("start", err)
+		_, err = Scrub(t.Context(), w.config("minzheng", stored))
+		requireTooOld("scrub", err)
+		_, _, err = rebuilt(w, stored, nil, func(int, *Carried) {})
+		requireTooOld("restore", err)
+
+		joining := w.fresh("gongan")
+		defer joining.Close()
+		fetch := archives(func(_ exchange.Dept, from, size uint64) (Stretch, error) {
+			return newer.Stretch(from, size, 1<<20)
+		})
+		requireTooOld("catch-up", joining.CatchUp(t.Context(), manifestOf(t, newer.Ledger), fetch, "minzheng"))
+
+		w.setCut("zhujian", true)
+		upgraded := w.open("zhujian", older.storage.(*memStorage).clone(), nil)
+		upgrade(upgraded)
+		defer upgraded.Close()
+		w.mu.Lock()
+		w.deliver(upgraded)
+		w.mu.Unlock()
+		w.settle()
+		if upgraded.Halted() != nil || !upgraded.Enabled(future) {
+			t.Errorf("the newer program does not continue: %v", upgraded.Halted())
+		}
+	})
 }

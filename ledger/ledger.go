@@ -160,7 +160,9 @@ type Stats struct {
 // behind AppliedIndex.
 func Open(cfg Config) (*Ledger, error) {
 	l := newLedger(cfg)
-	if err := l.takeUp(); err != nil {
+	if err := l.takeUp(); errors.Is(err, ErrTooOld) {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("read the stored ledger back: %w", err)
 	}
 	if err := l.openCosigned(); err != nil {

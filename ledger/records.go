@@ -89,6 +89,9 @@ func loadState(cfg Config, at Position) (s *State, err error) {
 	if err := eachStoredFact(disk, FactFeature, func(f *Fact) { s.put(f) }); err != nil { // they decide what is on disk
 		return nil, err
 	}
+	if s.tooOld != nil { // the other records may have a newer format
+		return nil, s.tooOld
+	}
 	for t := range factNames {
 		if s.onDisk(t) || t == FactFeature {
 			continue

@@ -81,6 +81,9 @@ func (s *State) put(f *Fact) (created bool) {
 		r.author = ""
 		s.rooms.facts[r]++
 	}
+	if f.Type == FactFeature && s.tooOld == nil {
+		s.tooOld = Feature(f.Key).among(s.supported)
+	}
 	if f.Type == FactEarlierStatus {
 		dept, _ := cutCatalogueKey(f.Key)
 		s.earlierStatus[dept] = max(s.earlierStatus[dept], f.Version)

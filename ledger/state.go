@@ -38,6 +38,8 @@ type State struct {
 	disk      recordReader        // where the rest of facts, ids, back and erased is; nil when they are whole
 	root      []byte              // the authority's first certificate, from genesis
 	broken    error               // disk could not be read while the state was brought forward
+	supported []Feature           // by this program; it never changes
+	tooOld    error               // names the first enabled feature that is not supported
 
 	earlierStatus map[exchange.Dept]uint64 // see View.EarlierStatusVersion
 	newest        map[FactType]uint64      // see View.Newest
@@ -93,7 +95,7 @@ func newState(e gm.Engine, origin string, authorityCert []byte) *State {
 	return &State{engine: e, origin: origin, root: authorityCert, facts: factTable{}, rooms: rooms{facts: map[room]int{}, written: map[exchange.Dept]int{}, daily: dailyCounts{}},
 		authors: map[exchange.Dept]authorState{}, ids: map[authorID]placed{}, back: map[tagKey]uint64{},
 		erased: map[authorID]uint64{}, earlierStatus: map[exchange.Dept]uint64{}, prints: &fingerprints{engine: e},
-		newest:   map[FactType]uint64{},
+		newest: map[FactType]uint64{}, supported: Features(),
 		counters: counters{unflushed: map[string]counterValue{}}, grants: newHeldGrants()}
 }
 

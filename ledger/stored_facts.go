@@ -98,8 +98,11 @@ func (c *factCache) fail(err error) {
 	}
 }
 
-// failure returns why the state could not be read. A fact that was reported missing may then exist.
+// failure returns why the state could not be read or understood. A fact that was reported missing may then exist.
 func (s *State) failure() error {
+	if s.tooOld != nil { // it explains whatever else has failed
+		return s.tooOld
+	}
 	s.cache.mu.Lock()
 	defer s.cache.mu.Unlock()
 	if err := errors.Join(s.broken, s.cache.err); err != nil {
