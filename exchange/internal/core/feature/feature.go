@@ -33,6 +33,8 @@ type Support struct {
 	Version    string           `json:"version,omitempty"`
 	Features   []ledger.Feature `json:"features,omitempty"`
 	Error      string           `json:"error,omitempty"` // why the node could not be queried
+	// Standby is what the member's other host reports, if it has one.
+	Standby *Support `json:"standby,omitempty"`
 }
 
 // Survey queries all members concurrently, and returns the results in the order of members.
@@ -44,13 +46,14 @@ func Survey(ctx context.Context, peers Peers, self exchange.Dept, members []exch
 			results[i] = Support{Department: self, Version: Version, Features: ledger.Features()}
 			continue
 		}
-		wg.Go(func() { results[i] = query(ctx, peers, dept) })
+		wg.Go(func() { results[i] = Query(ctx, peers, dept) })
 	}
 	wg.Wait()
 	return results
 }
 
-func query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
+// Query asks one host.
+func Query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
 	status, err := peers.Status(ctx, dept)
 	if err != nil {
 		return Support{Department: dept, Error: err.Error()}
@@ -62,24 +65,14 @@ func query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
 	return Support{Department: dept, Version: cmp.Or(status.Version, firstVersion), Features: features}
 }
 
-// Check returns an error that names every member that lacks one of the features or could not be queried.
+// Check returns an error that names every host that lacks one of the features or could not be queried.
 // An unreachable node may be too old, and would halt when it returns.
 func Check(members []Support, features ...ledger.Feature) error {
 	var blockers []string
 	for _, m := range members {
-		var missing []string
-		for _, f := range features {
-			if !slices.Contains(m.Features, f) {
-				missing = append(missing, string(f))
-			}
-		}
-		switch {
-		case len(missing) == 0:
-		case m.Error != "":
-			blockers = append(blockers, fmt.Sprintf("%s is unreachable", m.Department))
-		default:
-			blockers = append(blockers,
-				fmt.Sprintf("%s runs version %s, which lacks %s", m.Department, m.Version, strings.Join(missing, ", ")))
+		blockers = append(blockers, m.blocks(string(m.Department), features)...)
+		if m.Standby != nil {
+			blockers = append(blockers, m.Standby.blocks("the other host of "+string(m.Department), features)...)
 		}
 	}
 	if len(blockers) == 0 {
@@ -88,4 +81,21 @@ func Check(members []Support, features ...ledger.Feature) error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeConflict, Op: "feature.Check",
 		Msg:  "cannot enable features: " + strings.Join(blockers, "; "),
 		Hint: "upgrade and start these members' nodes, then submit the same file again"}
+}
+
+// blocks says why a host keeps the features from being enabled, if it does.
+func (s Support) blocks(host string, features []ledger.Feature) []string {
+	var missing []string
+	for _, f := range features {
+		if !slices.Contains(s.Features, f) {
+			missing = append(missing, string(f))
+		}
+	}
+	switch {
+	case len(missing) == 0:
+		return nil
+	case s.Error != "":
+		return []string{host + " is unreachable"}
+	}
+	return []string{fmt.Sprintf("%s runs version %s, which lacks %s", host, s.Version, strings.Join(missing, ", "))}
 }

@@ -1,6 +1,7 @@
 package feature
 
 import (
+	"strings"
 	"testing"
 
 	"xinqiao/exchange"
@@ -25,5 +26,15 @@ func TestCheck(t *testing.T) {
 		"gongan runs version 0.1.0, which lacks first, second; renshe is unreachable"
 	if !exchange.Is(err, exchange.Conflict) || exchange.AsError(err).Msg != want {
 		t.Errorf("got %v, want a conflict: %s", err, want)
+	}
+}
+
+func TestCheckNamesStandbyHosts(t *testing.T) {
+	for want, standby := range map[string]*Support{"the other host of aa is unreachable": {Error: "no route"},
+		"the other host of aa runs version 0.3.0, which lacks loads": {Version: "0.3.0"}} {
+		err := Check([]Support{{Department: "aa", Features: ledger.Features(), Standby: standby}}, ledger.FeatureLoads)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
 	}
 }

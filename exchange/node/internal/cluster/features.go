@@ -5,10 +5,13 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/feature"
+	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 )
 
@@ -18,8 +21,35 @@ func (c *Cluster) Features(ctx context.Context) (admin.FeatureReport, error) {
 	return admin.FeatureReport{Enabled: enabled, Members: c.survey(ctx)}, nil
 }
 
+// survey queries both hosts of every member: a standby follows the ledger too.
 func (c *Cluster) survey(ctx context.Context) []feature.Support {
-	return feature.Survey(ctx, c.host.Peers, c.host.Config.Department, slices.Sorted(maps.Keys(c.host.Members())))
+	members := c.host.Members()
+	depts := slices.Sorted(maps.Keys(members))
+	standbys := make([]*feature.Support, len(depts))
+	var wg sync.WaitGroup
+	for i, dept := range depts {
+		if m := members[dept]; m.Standby.Peer != "" {
+			wg.Go(func() { standbys[i] = queryOtherHost(ctx, c.host, dept, m) })
+		}
+	}
+	results := feature.Survey(ctx, c.host.Peers, c.host.Config.Department, depts)
+	wg.Wait()
+	for i := range results {
+		results[i].Standby = standbys[i]
+	}
+	return results
+}
+
+// queryOtherHost uses a connection of its own, because the node's client calls only active hosts.
+func queryOtherHost(ctx context.Context, h *host.Host, dept exchange.Dept, m ledger.Member) *feature.Support {
+	surveyed := h.ActiveHost(dept)
+	if dept == h.Config.Department {
+		surveyed = host.Number(h.Config)
+	}
+	client := peer.NewClient(peer.ClientConfig{Dial: h.Dial,
+		Address: func(exchange.Dept) (string, bool) { return m.Addresses(surveyed.Other()).Peer, true }})
+	defer client.Close()
+	return new(feature.Query(ctx, client, dept))
 }
 
 // checkFeatures refuses an order that enables a feature which some member does not support. No order can avoid this
