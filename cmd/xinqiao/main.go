@@ -55,7 +55,7 @@ func run(ctx context.Context, args []string) int {
 	err := root.ExecuteContext(ctx)
 	err = cmp.Or(err, handOver()) // also after a failure, which may leave files
 	if err != nil {
-		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", cli.ErrorText(cli.LocaleOf(root), withRepairHint(cmd, err)))
+		fmt.Fprintf(root.ErrOrStderr(), "xinqiao: %s\n", errorText(cmd, err))
 	}
 	return cli.ExitCode(err)
 }

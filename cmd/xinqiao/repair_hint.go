@@ -1,11 +1,27 @@
 package main
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange/node"
+	"xinqiao/ledger"
 )
+
+// errorText returns what is printed for a command's error.
+func errorText(cmd *cobra.Command, err error) string {
+	locale := cli.LocaleOf(cmd)
+	if tooOld, ok := errors.AsType[*ledger.TooOldError](err); ok { // the steps that met it would suggest damage
+		return cli.ErrorText(locale, tooOld.Message())
+	}
+	text := cli.ErrorText(locale, withRepairHint(cmd, err))
+	if cli.ExitCode(err) == cli.ExitUsage { // it quotes the usage line
+		return text
+	}
+	return cli.RunnableHints(cmd, text)
+}
 
 // withRepairHint adds the repair to an error that comes from a full disk or a damaged file of a node, unless the error
 // has a hint already.

@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
@@ -52,7 +50,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if err != nil && (len(h.Config.PersonCRLFrom) == 0 || !errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("person_crl: %w", err)
 	}
-	told, err := readNotices(h.ID.Engine, h.Config.Notices)
+	told, err := host.ReadNotices(h.ID.Engine, h.Config.Notices)
 	if err != nil {
 		return err
 	}
@@ -91,23 +89,4 @@ func (n *Node) openBroker(ctx context.Context) error {
 	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)
 	n.backlog = newBacklog(h, n.broker, n.publisher)
 	return nil
-}
-
-// readNotices reads the department's own texts for people who are to consent.
-func readNotices(e gm.Engine, files []string) (list []broker.ConsentNotice, err error) {
-	for _, file := range files {
-		raw, err := os.ReadFile(file)
-		if err != nil {
-			return nil, fmt.Errorf("notices: %w", err)
-		}
-		if err := exchange.CheckUTF8(raw); err != nil {
-			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
-		}
-		n, err := broker.ReadConsentNotice(e, exchange.Typed(raw))
-		if err != nil {
-			return nil, fmt.Errorf("notices: %s: %w", filepath.Base(file), err)
-		}
-		list = append(list, n)
-	}
-	return list, nil
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange/node/internal/host"
 )
 
 func TestNoticeEncodings(t *testing.T) {
@@ -21,7 +22,7 @@ func TestNoticeEncodings(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := readNotices(gm.Emmansun(), []string{path})
+		_, err := host.ReadNotices(gm.Emmansun(), []string{path})
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
 		}

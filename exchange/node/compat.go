@@ -519,3 +519,14 @@ const ReasonRaftLog = maintain.ReasonRaftLog
 
 // StorageReason calls [maintain.StorageReason].
 func StorageReason(err error) Reason { return maintain.StorageReason(err) }
+
+// Reasons of findings about the program's version.
+const (
+	ReasonTooOld           = maintain.ReasonTooOld
+	ReasonUpgradeData      = maintain.ReasonUpgradeData
+	ReasonUpgradeStep      = maintain.ReasonUpgradeStep
+	ReasonUpgradeUnchecked = maintain.ReasonUpgradeUnchecked
+)
+
+// CheckProgram calls [host.CheckProgram].
+func CheckProgram(c Config) error { return host.CheckProgram(c) }

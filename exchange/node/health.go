@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/status"
+	"xinqiao/ledger"
 )
 
 // Reasons of Doctor's findings about expiry, membership, quorums and the standby.
@@ -101,6 +102,9 @@ func allChecks(n *Node) []check {
 	facts := ""
 	if n.publisher != nil && !n.published.Load() {
 		facts = n.publisher.Blocker()
+	}
+	if tooOld, ok := errors.AsType[*ledger.TooOldError](n.host.Ledger.Halted()); ok { // the others would follow from it
+		return []check{{Name: "version", Why: tooOld.Error()}}
 	}
 	checks := []check{
 		{Name: "health", OK: sick == "", Why: sick},

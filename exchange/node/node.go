@@ -29,6 +29,7 @@ import (
 	"xinqiao/exchange/node/internal/standby"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/exchange/node/internal/systemlog"
+	"xinqiao/ledger"
 )
 
 // Node is one department's running node.
@@ -196,6 +197,8 @@ func (n *Node) watch(ctx context.Context) {
 			// A ledger that was forked or rots stays up to be looked at; it releases,
 			// applies and cosigns nothing. A failed write is the store's and ends the process.
 			if err := n.host.Store.Err(); err != nil {
+				n.host.Fail(err)
+			} else if err := n.host.Ledger.Halted(); errors.Is(err, ledger.ErrTooOld) { // there is nothing to look at
 				n.host.Fail(err)
 			}
 			return

@@ -34,7 +34,7 @@ func (n *Node) configureFrontends() error {
 	if err != nil {
 		return err
 	}
-	notices, err := readNotices(h.ID.Engine, h.Config.Notices)
+	notices, err := host.ReadNotices(h.ID.Engine, h.Config.Notices)
 	if err != nil {
 		return err
 	}

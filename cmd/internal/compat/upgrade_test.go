@@ -27,6 +27,7 @@ func TestRollingUpgrade(t *testing.T) {
 	c := bootstrap(t, release)
 	depts := []string{"minzheng", "gongan", "zhujian"}
 	c.start(release, depts...)
+	c.requireUpgradeCheck(release, current, "zhujian")
 	flows := []*flow{
 		{requester: c.system(release, "zhujian"), holder: c.system(release, "minzheng"), holderName: "minzheng"},
 		{requester: c.system(release, "minzheng"), holder: c.system(release, "zhujian"), holderName: "zhujian"},

@@ -17,15 +17,35 @@ func Of(f node.Finding) (a Advice, ok bool) {
 	if !f.Unpublished {
 		return For(f.Reason)
 	}
-	return Advice{"数据项尚未发布，或已被撤回", "由提供部门运行 xinqiao item add 和 xinqiao item publish；不再需要的授权可用 xinqiao share end 终止",
+	return Advice{"数据项尚未发布，或已被撤回", "请提供部门发布该目录项（xinqiao manual govern/catalogue）；不再需要的授权可用 xinqiao share end 终止",
 		"the item is not published yet, or was withdrawn",
-		"the holder publishes it with xinqiao item add and xinqiao item publish; " +
-			"xinqiao share end ends a grant that is not needed"}, true
+		"have the holder publish it (xinqiao manual govern/catalogue); " +
+			"to end a grant that is not needed, run xinqiao share end"}, true
 }
+
+const (
+	signAndPublishZH = "由业务负责人和安全管理员先后运行 xinqiao policy sign --keyring FILE，再运行 xinqiao policy publish；" +
+		"名册用 xinqiao roster sign --keyring FILE 和 xinqiao roster publish"
+	signAndPublish = "have both administrators run xinqiao policy sign --keyring FILE, then run xinqiao policy publish; " +
+		"for the roster, use xinqiao roster sign --keyring FILE and xinqiao roster publish"
+)
 
 var adviceByReason = map[node.Reason]Advice{
 	node.ReasonConfig: {"配置无法使用", "按提示修改配置文件；范例见 xinqiao manual config/node.yaml",
 		"invalid configuration", "fix the reported error; see the example in xinqiao manual config/node.yaml"},
+	node.ReasonTooOld: {"台账已启用本程序不支持的功能", "安装更新的版本，再启动节点；数据没有损坏",
+		"the ledger has enabled a feature that this program does not know",
+		"install a newer version and start the node; its data is intact"},
+	node.ReasonUpgradeData: {"升级会影响该目录项",
+		"现在更正数据或授权；新的配置项在即将重启时再添加；运行 xinqiao source check 可查看所有行和处理办法",
+		"the upgrade affects this item",
+		"correct the data or the grants now, and add new settings just before the restart; " +
+			"for every line and its remedy, run xinqiao source check"},
+	node.ReasonUpgradeStep: {"升级需要执行此步骤", "按提示处理：xinqiao manual operate/upgrade",
+		"the upgrade needs this step", "do as it says; see xinqiao manual operate/upgrade"},
+	node.ReasonUpgradeUnchecked: {"无法检查升级是否影响此项", "请人工核实是否适用：xinqiao manual operate/upgrade",
+		"could not check whether the upgrade affects this",
+		"find out whether it applies to you; see xinqiao manual operate/upgrade"},
 	node.ReasonUnpaired: {"两台主机未配对，不会自动接管", "确认两台主机都在运行；见 xinqiao standby status --config FILE",
 		"the hosts are not paired, so neither takes over",
 		"check that both are running; see xinqiao standby status --config FILE"},
@@ -84,9 +104,9 @@ var adviceByReason = map[node.Reason]Advice{
 		"bring back the missing nodes (xinqiao status) before restarting or upgrading another"},
 	node.ReasonCRL: {"吊销列表缺失、无效或过期", "向 CA 索取最新列表（xinqiao pki revoke --refresh）",
 		"the CRL is missing, invalid or expired", "get the latest from the CA (xinqiao pki revoke --refresh)"},
-	node.ReasonOwnFiles: {"规则或目录文件有误，节点不会启动", "按提示修改；xinqiao init 会生成范例",
+	node.ReasonOwnFiles: {"规则或目录文件有误，节点不会启动", "按提示修改：xinqiao manual govern/rules",
 		"invalid rules or catalogue: the node cannot start",
-		"fix the reported error; xinqiao init writes examples"},
+		"fix the reported error; see xinqiao manual govern/rules"},
 	node.ReasonSource: {"数据源的配置有误，节点不会启动", "按提示修改 node.yaml 的 sources 或其中提到的文件：xinqiao manual integrate/sources",
 		"invalid source configuration: the node cannot start",
 		"fix sources in node.yaml or the file it names; see xinqiao manual integrate/sources"},
@@ -110,18 +130,17 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonSourceUnchecked: {"无法确认数据库向节点提供了全部最新数据",
 		"按提示授权或声明，再运行 xinqiao source reload：xinqiao manual integrate/sources",
 		"the node cannot confirm that the database shows it all of the current data",
-		"apply one of the remedies named, then run xinqiao source reload: xinqiao manual integrate/sources"},
+		"apply one of the remedies named, then run xinqiao source reload; see xinqiao manual integrate/sources"},
 	node.ReasonSourceContract: {"数据有待答问题", "请数据负责人在控制台“本部门数据”中回答；xinqiao source check 也会给出建议",
 		"there is an open question about the data",
 		"have the data's owner answer on the item's page in the console; xinqiao source check shows the proposal"},
 	node.ReasonUnsigned: {"规则文本或经办人名册与两名管理员签名的版本不一致，或尚未签名：不生效",
-		"由业务负责人和安全管理员先后运行 xinqiao policy sign（名册为 xinqiao roster sign），再运行 xinqiao policy publish（xinqiao " +
-			"roster publish）",
+		signAndPublishZH,
 		"the rules or roster are not in effect: they lack two administrators' signatures",
-		"both administrators run xinqiao policy sign, then run xinqiao policy publish (likewise xinqiao roster)"},
-	node.ReasonRulesEnd: {"已签名的规则或名册已到期或将在 30 天内到期；到期后一律拒绝", "重新签名并发布：xinqiao policy（名册为 xinqiao roster）sign、publish",
+		signAndPublish},
+	node.ReasonRulesEnd: {"已签名的规则或名册已到期或将在 30 天内到期；到期后一律拒绝", signAndPublishZH,
 		"the signed rules or roster have expired or expire within 30 days; after expiry all requests are denied",
-		"run sign and publish again, with xinqiao policy or xinqiao roster"},
+		signAndPublish},
 	node.ReasonDataWrite: {"数据目录无法写入", "检查属主、挂载状态与剩余空间；以运行节点的用户执行本命令",
 		"the data directory is not writable",
 		"check its owner, mount and free space; run this as the service user"},
@@ -142,13 +161,13 @@ var adviceByReason = map[node.Reason]Advice{
 		"80% or more of a quota is used", "find the work that uses it; see xinqiao manual runbooks/XinqiaoQuota"},
 	node.ReasonVault: {"内置数据源与节点记录不符", "放回最新的文件，或运行 xinqiao licence repair：xinqiao manual operate/backup",
 		"the vault does not match the node's records",
-		"put the current files back, or run xinqiao licence repair: xinqiao manual operate/backup"},
-	node.ReasonUnsignedSystem: {"配置超出已签署的清单，已被拒绝或受限", "请两位管理员运行 xinqiao system sign 并发布，或撤回该配置",
+		"put the current files back, or run xinqiao licence repair; see xinqiao manual operate/backup"},
+	node.ReasonUnsignedSystem: {"配置超出已签署的清单，已被拒绝或受限", "请两位管理员运行 xinqiao system sign --keyring FILE 并发布，或撤回该配置",
 		"refused or limited, because the configuration exceeds the signed list",
-		"have two administrators run xinqiao system sign and publish it, or undo the change"},
-	node.ReasonSystemList: {"业务系统清单的签名无效，所有业务系统均被拒绝", "请两位管理员运行 xinqiao system sign 并发布",
+		"have two administrators run xinqiao system sign --keyring FILE and publish it, or undo the change"},
+	node.ReasonSystemList: {"业务系统清单的签名无效，所有业务系统均被拒绝", "请两位管理员运行 xinqiao system sign --keyring FILE 并发布",
 		"the list of systems is not validly signed, so no system may call",
-		"have two administrators run xinqiao system sign, and publish it"},
+		"have two administrators run xinqiao system sign --keyring FILE, and publish it"},
 	node.ReasonRestoreHold: {"恢复或回滚后被暂停或受限", "运行 xinqiao hold list",
 		"off or limited since a restore or rollback", "run xinqiao hold list"},
 	node.ReasonRestoreAwaits: {"恢复后该部门尚未返回较新的访问明细，按当事人查询的结果不完整", "请该部门启动其节点，本节点会自动重试",
@@ -195,9 +214,9 @@ var adviceByReason = map[node.Reason]Advice{
 		"用 xinqiao member inherit 生成草稿，再逐项生效：xinqiao manual operate/members",
 		"a succession is not finished",
 		"write drafts with xinqiao member inherit and put them in force; see xinqiao manual operate/members"},
-	node.ReasonMatterMoved: {"事项定义仍指向原部门", "在定义中改为承接部门，再运行 xinqiao matter sign 和 publish",
+	node.ReasonMatterMoved: {"事项定义仍指向原部门", "在定义中改为承接部门，再运行 xinqiao matter sign --keyring FILE 和 xinqiao matter publish",
 		"the matter's definition names the old department",
-		"name the successor in it, then run xinqiao matter sign and publish"},
+		"name the successor in it, then run xinqiao matter sign --keyring FILE and xinqiao matter publish"},
 	node.ReasonPredecessor: {"没有原部门的可用密钥库，无法证明个人查询记录没有遗漏",
 		"在 predecessors 中配置其密钥库并重启：xinqiao manual operate/members",
 		"without the predecessor's keyring, access lists cannot be proven complete",

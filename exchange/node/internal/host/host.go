@@ -73,6 +73,8 @@ type Host struct {
 	Subscribers Subscribers
 	Priority    *priority.Gate
 
+	// ReadOnly makes OpenStore and OpenLedger leave the data directory as it is.
+	ReadOnly bool
 	// Mode is final once Recall has returned.
 	Mode Mode
 	// DiskChecked is set if this process ruled out a rollback before it changed its role. A deposed host then keeps
@@ -217,7 +219,7 @@ func (h *Host) OpenStore() (err error) {
 // OpenStoreUnchecked opens the store without the checks of OpenStore, so that a restore can fill it.
 func (h *Host) OpenStoreUnchecked() (err error) {
 	options := store.Options{Origin: h.ID.Anchors.Origin, ShardLeaves: h.ShardLeaves, Archives: h.Config.Archives,
-		Yield: h.Priority.Yield}
+		Yield: h.Priority.Yield, ReadOnly: h.ReadOnly}
 	options.OnFailure = func(err error) { h.Fail(fmt.Errorf("%s: %w", LedgerFile(h.Config), err)) }
 	if h.Store, err = store.Open(LedgerFile(h.Config), options); err == nil {
 		h.OnClose("store", func(context.Context) error { return h.Store.Close() })
@@ -227,16 +229,21 @@ func (h *Host) OpenStoreUnchecked() (err error) {
 
 // OpenLedger sets Ledger. A caller that starts the ledger must also close it.
 func (h *Host) OpenLedger() (err error) {
-	forks, err := store.OpenEvidence(ForksDir(h.Config))
-	if err != nil {
-		return err
+	var forks ledger.Evidence
+	if !h.ReadOnly {
+		if forks, err = store.OpenEvidence(ForksDir(h.Config)); err != nil {
+			return err
+		}
 	}
 	h.Subscribe(Subscriber{Entry: h.learn, Keep: isFact(ledger.FactCert)},
 		Subscriber{Entry: h.tellRecovery, Keep: isFact(ledger.FactRecovery)}, Subscriber{Entry: h.followTakeover})
-	if h.Ledger, err = ledger.Open(h.LedgerConfig(forks)); err == nil {
-		h.Subscribe(Subscriber{Batch: prioritize(h.Priority, h.Ledger.Verified)})
+	if h.Ledger, err = ledger.Open(h.LedgerConfig(forks)); err != nil {
+		_ = h.markTooOld(err) // the stored ledger gives the same error again
+		return err
 	}
-	return err
+	h.Subscribe(Subscriber{Batch: prioritize(h.Priority, h.Ledger.Verified)})
+	h.OnClose("feature marker", func(context.Context) error { return h.markTooOld(h.Ledger.Halted()) })
+	return nil
 }
 
 // LedgerConfig returns the ledger's configuration. Tools that record no fork evidence pass nil.

@@ -122,7 +122,8 @@ func Reasons() []Reason {
 		ReasonEndpointItem, ReasonEndpointRule, ReasonEndpointGrant, ReasonEndpointStaff, ReasonEndpointScope,
 		ReasonEndpointsOff, ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
-		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending}
+		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending,
+		ReasonTooOld, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
 // When a look is not well.
@@ -142,6 +143,9 @@ type doctor struct {
 	log   *slog.Logger
 	found []Finding
 	runs  bool // a node answers its administrator in the data directory
+
+	upgradeFrom   string // the release from which an upgrade is checked; empty if none is
+	hasVaultItems bool   // the catalogue has an item that no source serves
 
 	status    admin.ClusterStatus // of a running node
 	diskHangs bool
@@ -196,6 +200,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 		return d.found
 	}
 	d.sources(ctx)
+	d.upgrade(ctx)
 	d.webhooks(ctx)
 	d.restoreHolds(ctx)
 	d.awaitedMembers(ctx)

@@ -39,6 +39,9 @@ func (d *doctor) notReady(check, why string) {
 		f.Reason = ReasonDeleted
 		d.found = slices.DeleteFunc(d.found, func(own Finding) bool { return own.Reason == ReasonDeleted }) // less exact
 	}
+	if check == "version" {
+		f.Reason = ReasonTooOld
+	}
 	for _, key := range d.status.ProblemKeys {
 		if key.Error() == why {
 			f.ValueKey = key

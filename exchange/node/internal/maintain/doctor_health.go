@@ -23,8 +23,12 @@ func (d *doctor) fetchStatus(ctx context.Context) {
 	d.nodeHangs = errors.Is(err, context.DeadlineExceeded)
 	if d.nodeHangs {
 		d.add("node status", FindingFail, ReasonNotReady, err.Error())
+	} else if errors.Is(err, admin.ErrUnknownOperation) {
+		d.runningRelease(firstRelease)
 	} else if err != nil {
 		d.add("expiry", FindingWarn, ReasonNotReady, err.Error())
+	} else {
+		d.runningRelease(ownVersion(s))
 	}
 	d.status = s
 }

@@ -302,14 +302,23 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	}
 	h := host.New(d.cfg, host.Options{Log: d.log, Clock: d.clock})
 	h.ID = id
-	if !hasLedger(d.cfg) {
+	h.ReadOnly = true
+	err := store.ErrUnused
+	if hasLedger(d.cfg) {
+		err = cmp.Or(host.CheckProgram(d.cfg), h.OpenStore())
+	}
+	if errors.Is(err, store.ErrUnused) {
 		d.add("ledger", FindingOK, "", "0")
 		d.stoppedHealth(ctx, h)
 		return
 	}
-	err := h.OpenStore()
 	if err == nil {
 		err = h.OpenLedger()
+	}
+	if tooOld, ok := errors.AsType[*ledger.TooOldError](err); ok {
+		d.addMessage("ledger", FindingFail, ReasonTooOld, tooOld.Message())
+		_ = h.Close(context.WithoutCancel(ctx)) // nothing was written
+		return
 	}
 	why, value, applied := cmp.Or(StorageReason(err), ReasonLedger), "", uint64(0)
 	if errors.Is(err, store.ErrLocked) {
@@ -318,6 +327,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if err == nil {
 		d.recorded = recordedMembers(h.Ledger)
 		d.stoppedHealth(ctx, h)
+		d.stoppedRelease(h.Ledger)
 		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 		applied = h.Ledger.AppliedIndex()

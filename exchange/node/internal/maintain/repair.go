@@ -38,6 +38,9 @@ type RepairedShard struct {
 // only this node knew, and the node fetches the ledger when it is started next, out of
 // elections until it has all of it, as after Rejoin.
 func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) (r Repaired, err error) {
+	if err := host.CheckProgram(c); err != nil {
+		return r, err
+	}
 	if r.Database, err = readApart(ctx, c, read); err != nil {
 		return r, err
 	}

@@ -77,6 +77,9 @@ func scrub(ctx context.Context, h *host.Host) (entries uint64, err error) {
 	if _, err = h.Store.Check(); err == nil {
 		entries, err = h.Store.Scrub(ctx, h.LedgerConfig(nil))
 	}
+	if errors.Is(err, ledger.ErrTooOld) {
+		return entries, err
+	}
 	if err != nil && ctx.Err() == nil && !errors.Is(err, ledger.ErrArchived) && !errors.Is(err, ledger.ErrScratch) {
 		err = fmt.Errorf("%w: %w", ErrDamaged, err)
 	}

@@ -82,19 +82,38 @@ func (d *doctor) sources(ctx context.Context) {
 		}
 		if running {
 			d.notLoaded(own.Reports(), loaded)
-			if readByOlderRelease(name, d.cfg.Sources[name], loaded) {
-				d.found = append(d.found, upgradeFindings(ctx, &own, loaded)...)
-			}
-		} else if err := own.Probe(ctx); errors.Is(err, source.ErrMapping) {
-			d.add("source "+name, FindingFail, ReasonSource, err.Error())
-		} else {
-			loaded = append(loaded, own.Reports()...)
+		}
+		if !running || d.upgradeFrom != "" {
+			loaded = d.readSource(ctx, name, &own, loaded, running)
 		}
 		_ = own.Close() // nothing was written
 	}
+	d.hasVaultItems = slices.ContainsFunc(items, func(item exchange.CatalogueItem) bool {
+		return !slices.ContainsFunc(loaded, func(r source.Report) bool { return r.Item == item.Item })
+	})
 	for _, r := range loaded {
 		d.found = append(d.found, sourceFindings(r)...)
 	}
+}
+
+// readSource reads a source as this release does. If no node has reported, it adds the reports to loaded.
+func (d *doctor) readSource(ctx context.Context, name string, own *source.Department, loaded []source.Report,
+	reported bool) []source.Report {
+	if err := own.Probe(ctx); errors.Is(err, source.ErrMapping) { // the reports carry its other errors
+		d.add("source "+name, FindingFail, ReasonSource, err.Error())
+		return loaded
+	}
+	next := own.Reports()
+	if reported {
+		d.found = append(d.found, upgradeFindings(loaded, next)...)
+		return loaded
+	}
+	if d.upgradeFrom != "" {
+		for _, r := range next {
+			d.found = append(d.found, upgradeWarnings(r, rowEffects(source.Report{}, r))...)
+		}
+	}
+	return append(loaded, next...)
 }
 
 // sourceFindings returns the state of an item's data, and a warning for each of its open questions.

@@ -47,24 +47,51 @@ func TestEachOpenCheckIsAFinding(t *testing.T) {
 	if got != "warn source-unchecked a/b: suspected\nfail source-unchecked a/b: withheld\n" {
 		t.Error(got)
 	}
-	database := source.Config{Database: &source.Database{}}
-	if readByOlderRelease("s", database, []source.Report{r}) ||
-		!readByOlderRelease("s", database, []source.Report{{Source: "s"}}) {
-		t.Error("only a report without checks is from an earlier release")
+}
+
+func TestUpgradeFindings(t *testing.T) {
+	t.Parallel()
+	masked := source.Finding{Kind: source.BadCell, Line: 2, Column: "phone", Cause: "masked", Remedy: "unmask"}
+	doubtful := source.Finding{Kind: source.Doubtful, Line: 5, Cause: "in a remark", Remedy: "declare"}
+	const denials = "a/b: after the upgrade, rows that cause denials: "
+	for _, c := range []struct {
+		now, next source.Report
+		want      string
+	}{
+		{next: source.Report{Incomplete: "short"}, want: `a/b: after the upgrade it gives no "no record": short`},
+		{now: source.Report{Incomplete: "short"}, next: source.Report{Incomplete: "short"}},
+		{next: source.Report{Error: "too large"}, want: "a/b: after the upgrade it cannot be read: too large"},
+		{next: source.Report{BadCells: 2, Findings: []source.Finding{masked, masked}},
+			want: denials + "2, first at line 2, column phone: masked; unmask"},
+		{now: source.Report{BadCells: 1}, next: source.Report{BadCells: 1, Findings: []source.Finding{masked}}},
+		{next: source.Report{Doubtful: 1, Findings: []source.Finding{doubtful}},
+			want: denials + "1, first at line 5: in a remark; declare"},
+		{next: source.Report{Repaired: 1, Findings: []source.Finding{{Kind: source.Repaired}}}},
+		{next: source.Report{Checks: []source.Check{{Result: source.CheckUnknown, Detail: "lag"}}},
+			want: "a/b: after the upgrade: lag"},
+		{now: source.Report{Scanned: true, NotInForce: 3}, next: source.Report{Scanned: true, NotInForce: 1},
+			want: "a/b: after the upgrade, not_in_force leaves out 1 rows instead of 3"},
+	} {
+		c.now.Item = "a/b"
+		c.next.Item = "a/b"
+		var got string
+		for _, f := range upgradeFindings([]source.Report{c.now}, []source.Report{c.next}) {
+			got += f.Value
+		}
+		if got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
 	}
 }
 
-func TestUpgradeEffect(t *testing.T) {
+func TestSourceSteps(t *testing.T) {
 	t.Parallel()
-	held := source.Report{Incomplete: "short", IncompleteKey: exchange.Messagef("short")}
-	for want, reports := range map[string][2]source.Report{
-		`after the upgrade it gives no "no record": short`: {{}, held},
-		"<nil>": {held, held},
-		"after the upgrade, 2 more cells are not given out; xinqiao source check lists them": {
-			{BadCells: 1}, {BadCells: 3}},
-	} {
-		if got := fmt.Sprint(upgradeEffect(reports[0], reports[1])); got != want {
-			t.Errorf("got %s, want %s", got, want)
+	queries := map[exchange.Item]source.Query{"a/plain": {}, "a/stored": {StoredRows: true}}
+	questions := map[exchange.Item]source.Question{"a/plain": {}, "a/coded": {Found: map[string]source.Literal{"c": "0"}}}
+	for name, c := range map[string]source.Config{"database": {Database: &source.Database{Queries: queries}},
+		"service": {Service: &source.Service{Items: questions}}} {
+		if steps := sourceSteps(c); len(steps) != 1 || steps[0].Args[0] != exchange.Item("a/plain") {
+			t.Errorf("%s: %v", name, steps)
 		}
 	}
 }

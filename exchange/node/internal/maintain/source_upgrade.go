@@ -1,55 +1,118 @@
 package maintain
 
 import (
-	"context"
-	"fmt"
+	"errors"
+	"maps"
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
 )
 
-// readByOlderRelease reports whether a running node of an earlier release has read one of a source's items. Its
-// reports lack an export's reading, and a database's checks.
-func readByOlderRelease(name string, c source.Config, loaded []source.Report) bool {
-	return slices.ContainsFunc(loaded, func(r source.Report) bool {
-		unread := c.Tables != nil && r.Scanned && (r.Profile == nil || r.Profile.Reading == nil)
-		unchecked := c.Database != nil && r.Error == "" && r.Checks == nil
-		return r.Source == name && (unread || unchecked)
-	})
-}
-
-// upgradeFindings reads a source as this release does, and warns of what will change when the node restarts with it.
-func upgradeFindings(ctx context.Context, own *source.Department, loaded []source.Report) (found []Finding) {
-	_ = own.Probe(ctx) // the reports carry its errors
-	for _, next := range own.Reports() {
-		at := slices.IndexFunc(loaded, func(r source.Report) bool { return r.Item == next.Item })
-		if at < 0 {
-			continue
+// upgradeFindings warns of what will change when the node restarts with this release. loaded are the reports of the
+// running node, and next are those of this program on the same data.
+func upgradeFindings(loaded, next []source.Report) (found []Finding) {
+	for _, r := range next {
+		var now source.Report
+		if at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item }); at >= 0 {
+			now = loaded[at]
+			loaded[at].Profile = r.Profile // which has the open questions
+			loaded[at].Checks = nil        // this release's follow
 		}
-		if change := upgradeEffect(loaded[at], next); change != nil {
-			found = append(found, Finding{Check: "source " + next.Source, State: FindingWarn, Reason: ReasonSourceData,
-				Value:    fmt.Sprintf("%s: %v", next.Item, change),
-				ValueKey: exchange.Messagef("%s: %v", next.Item, change)})
-		}
-		for _, c := range next.OpenChecks() {
-			message := exchange.Messagef("after the upgrade: %v", c.Message())
-			found = append(found, checkFinding(next, message, message.Error()))
-		}
-		loaded[at].Profile = next.Profile // which has the open questions
+		found = append(found, upgradeWarnings(r, slices.Concat(itemEffects(now, r), rowEffects(now, r)))...)
 	}
 	return found
 }
 
-func upgradeEffect(now, next source.Report) error {
-	switch {
-	case next.Error != "" && now.Error == "":
-		return exchange.Errorf("after the upgrade it cannot be read: %s", next.Error)
-	case next.IncompleteKey != nil && now.Incomplete == "":
-		return exchange.Errorf(`after the upgrade it gives no "no record": %v`, next.IncompleteKey)
-	case next.BadCells > now.BadCells:
-		return exchange.Errorf("after the upgrade, %d more cells are not given out; xinqiao source check lists them",
-			next.BadCells-now.BadCells)
+func upgradeWarnings(r source.Report, effects []*exchange.Message) (found []Finding) {
+	for _, effect := range effects {
+		message := exchange.Messagef("%s: %v", r.Item, effect)
+		found = append(found, Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonUpgradeData,
+			Value: message.Error(), ValueKey: message})
 	}
-	return nil
+	return found
+}
+
+// itemEffects describes the changes that concern all requests for an item.
+func itemEffects(now, next source.Report) (effects []*exchange.Message) {
+	if next.Error != "" && now.Error == "" {
+		effects = append(effects, exchange.Messagef("after the upgrade it cannot be read: %s", next.Error))
+	}
+	if next.Incomplete != "" && now.Incomplete == "" {
+		effects = append(effects, exchange.Messagef(`after the upgrade it gives no "no record": %v`,
+			translatable(next.Incomplete, next.IncompleteKey)))
+	}
+	for _, c := range next.OpenChecks() {
+		effects = append(effects, exchange.Messagef("after the upgrade: %v", c.Message()))
+	}
+	if next.Warning != "" && now.Warning == "" && next.Error == "" {
+		effects = append(effects, exchange.Messagef("after the upgrade: %v", translatable(next.Warning, next.WarningKey)))
+	}
+	if now.Scanned && next.Scanned && now.Rows == next.Rows && now.NotInForce != next.NotInForce {
+		effects = append(effects, exchange.Messagef("after the upgrade, not_in_force leaves out %d rows instead of %d",
+			next.NotInForce, now.NotInForce))
+	}
+	return effects
+}
+
+// rowEffects describes the kinds of row that cause more denials than now, with the first such row in each column. It
+// compares counts, because a running node does not send its findings.
+func rowEffects(now, next source.Report) (effects []*exchange.Message) {
+	type group struct {
+		kind   source.FindingKind
+		column string
+	}
+	counts := map[group]int{}
+	for _, f := range next.Findings {
+		counts[group{f.Kind, f.Column}]++
+	}
+	for _, f := range next.Findings {
+		rows := counts[group{f.Kind, f.Column}]
+		delete(counts, group{f.Kind, f.Column})
+		if rows == 0 || f.Kind == source.Repaired || next.Count(f.Kind) <= now.Count(f.Kind) {
+			continue
+		}
+		place := exchange.Messagef("line %d", f.Line)
+		if f.Column != "" {
+			place = exchange.Messagef("line %d, column %s", f.Line, f.Column)
+		}
+		effects = append(effects, exchange.Messagef("after the upgrade, rows that cause denials: %d, first at %v: %v; %v",
+			rows, place, translatable(f.Cause, f.CauseKey), translatable(f.Remedy, nil)))
+	}
+	return effects
+}
+
+// translatable returns the key of a report's text. A fixed text is its own key.
+func translatable(text string, key *exchange.Message) error {
+	if key != nil {
+		return key
+	}
+	return errors.New(text)
+}
+
+// sourceSteps names the settings that version 0.4.0 may need, where only a request about a subject would show it.
+func sourceSteps(c source.Config) (steps []*exchange.Message) {
+	if db := c.Database; db != nil {
+		for _, item := range slices.Sorted(maps.Keys(db.Queries)) {
+			if !db.Queries[item].StoredRows {
+				steps = append(steps, exchange.Messagef("%s: if its query computes no totals, set stored_rows: true "+
+					"when you restart; otherwise its rows wait for the first scan", item))
+			}
+		}
+	}
+	service := c.Service
+	if service == nil {
+		return steps
+	}
+	for _, item := range slices.Sorted(maps.Keys(service.Items)) {
+		if len(service.Found) == 0 && len(service.Items[item].Found) == 0 {
+			steps = append(steps, exchange.Messagef("%s: if the service can return an empty result, list its success "+
+				"code under found; otherwise such requests fail", item))
+		}
+	}
+	if service.Login != nil && len(service.Login.RejectedStatus) == 0 {
+		steps = append(steps, exchange.Messagef("if the login rejects a password with nothing but a redirect, a page "+
+			"or status 400, 403 or 500, set login.rejected_status when you restart"))
+	}
+	return steps
 }

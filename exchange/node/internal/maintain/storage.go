@@ -7,18 +7,21 @@ import (
 	"syscall"
 
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 	"xinqiao/ledger/store"
 )
 
-// StorageReason returns ReasonSpace, ReasonLedger or ReasonRaftLog if err comes from a full disk or a damaged file, and
-// "" otherwise.
+// StorageReason returns ReasonSpace, ReasonLedger or ReasonRaftLog if err comes from a full disk or a damaged file,
+// ReasonTooOld if the ledger needs a newer program, and "" otherwise.
 func StorageReason(err error) Reason {
 	// bbolt and Raft keep only the text of some errors.
 	says := func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) }
 	switch {
 	case err == nil:
 		return ""
+	case errors.Is(err, ledger.ErrTooOld):
+		return ReasonTooOld
 	case says(syscall.ENOSPC), says(syscall.EDQUOT):
 		return ReasonSpace
 	case errors.Is(err, store.ErrCorrupt):

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
@@ -45,12 +46,19 @@ func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) 
 			if !slices.Contains(m.Features, f) {
 				waiting = append(waiting, string(m.Department))
 			}
+			if m.Standby != nil && !slices.Contains(m.Standby.Features, f) {
+				waiting = append(waiting, cli.Sprintf(cmd, "the other host of %s", m.Department))
+			}
 		}
 		cli.Printf(cmd, w, "%s\tdisabled\t%s\n", f, cmp.Or(strings.Join(waiting, ", "), "-"))
 	}
 	cli.NextHeader(cmd, w, "DEPARTMENT\tVERSION")
 	for _, m := range report.Members {
 		fmt.Fprintf(w, "%s\t%s\n", m.Department, cmp.Or(strings.Map(cli.SafeRune, m.Version), "unreachable"))
+		if m.Standby != nil {
+			cli.Row(w, cli.Sprintf(cmd, "the other host of %s", m.Department),
+				cmp.Or(strings.Map(cli.SafeRune, m.Standby.Version), "unreachable"))
+		}
 	}
 }
 
@@ -58,13 +66,24 @@ func newFeatureEnable() *cobra.Command {
 	return cli.New(&cobra.Command{
 		Use:   "enable [FEATURE…] --standing FILE --keyring FILE --out FILE",
 		Short: "Sign a change that enables features, as the sharing authority",
-		Long: `Sign a change that enables the named features, or all of them. Submitting it is refused while any
-member is too old or unreachable. A feature cannot be disabled again.`,
+		Long: `Sign a change that enables the named features, or all of them. A feature cannot be disabled again.
+
+Before it signs, the command names what has to be upgraded first: the nodes and standby hosts that
+are too old or whose version is unknown, and the programs and pages that no node can check.
+Submitting the change is refused while any node or standby host is too old or unreachable.`,
 		Example: `  xinqiao member list --config node.yaml -o json > standing.json
   xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao member submit --config node.yaml order.xq`,
 		Args: cobra.ArbitraryArgs,
-		RunE: cli.With(snapshot.Read, func(cmd *cobra.Command, s governance.Standing, names []string) error {
+		RunE: func(cmd *cobra.Command, names []string) error {
+			content, err := fileio.ReadTextFile(cli.Flag(cmd, "standing"))
+			if err != nil {
+				return err
+			}
+			s, err := governance.ReadStanding(content)
+			if err != nil {
+				return err
+			}
 			changes, err := s.EnableFeatures(names...)
 			if err != nil {
 				return cli.UsageError(cmd, err)
@@ -72,7 +91,8 @@ member is too old or unreachable. A feature cannot be disabled again.`,
 			if len(changes) == 0 {
 				return errors.New("nothing to sign: the features are already enabled")
 			}
+			sayNeeds(cmd, hostVersions(cmd, s, versionsIn(content)), changes)
 			return snapshot.SignChange(cmd, s, changes...)
-		}),
+		},
 	}, snapshot.ChangeFlags)
 }

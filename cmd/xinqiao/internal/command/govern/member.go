@@ -43,7 +43,7 @@ func newMemberList() *cobra.Command {
 				return err
 			}
 			if cli.WantsJSON(cmd) {
-				return cli.WriteRaw(cmd, b)
+				return cli.WriteRaw(cmd, withVersions(cmd, b))
 			}
 			s, err := governance.ReadStanding(b)
 			if err != nil {

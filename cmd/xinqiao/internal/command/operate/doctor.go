@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,7 +27,10 @@ and data sources. Run it before the first start and when troubleshooting. The no
 Nothing is changed, and only requests that the node itself would make are sent.
 
 Each check reports ok, warn or fail; fixes go to standard error. The exit code is 1 if any check
-fails. Use --wait after starting a node to wait until it is healthy.`,
+fails. Use --wait after starting a node to wait until it is healthy.
+
+Before an upgrade, run the new program's doctor beside the old node. It lists what would stop or
+needs a decision; see xinqiao manual operate/upgrade.`,
 		Example: `  xinqiao doctor --config /etc/xinqiao/node.yaml
   xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -42,7 +44,7 @@ fails. Use --wait after starting a node to wait until it is healthy.`,
 			if !up {
 				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
 			}
-			if err := sayFindings(cmd, path, found); err != nil {
+			if err := sayFindings(cmd, found); err != nil {
 				return err
 			}
 			if failed == 0 {
@@ -83,7 +85,7 @@ type explained struct {
 	Do  string `json:"do,omitempty"`
 }
 
-func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error {
+func sayFindings(cmd *cobra.Command, found []node.Finding) error {
 	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
 	states := map[string]lang.Text{
 		node.FindingOK:   {ZH: "正常", EN: "ok  "},
@@ -95,9 +97,9 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 		row := explained{Finding: f}
 		if a, ok := diagnosis.Of(f); ok {
 			row.Why = lang.Text{ZH: a.Why, EN: a.WhyEN}.In(language)
-			row.Do = lang.Text{ZH: a.Do, EN: a.DoEN}.In(language)
-			row.Do = strings.ReplaceAll(row.Do, "--config FILE", "--config "+config)
+			row.Do = cli.Runnable(cmd, lang.Text{ZH: a.Do, EN: a.DoEN}.In(language))
 		}
+		row.Value = cli.Runnable(cmd, f.Value)
 		rows = append(rows, row)
 		if asJSON {
 			continue
@@ -114,6 +116,7 @@ func sayFindings(cmd *cobra.Command, config string, found []node.Finding) error 
 			}
 			value = locale.Field(value, f.ValueKey)
 		}
+		value = cli.Runnable(cmd, value)
 		if row.Why != "" {
 			value = row.Why + " (" + value + ")"
 		}

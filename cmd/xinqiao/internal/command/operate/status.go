@@ -63,6 +63,8 @@ func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, err
 	defer cancel()
 	s, err := cli.CallNode(ctx, cfg, admin.Status(), admin.None{})
 	switch {
+	case nodeIsStopped(err) && node.CheckProgram(cfg) != nil:
+		err = node.CheckProgram(cfg)
 	case nodeIsStopped(err):
 		err = cli.Hint(cli.Errorf("the node of %s is not running", cfg.Department),
 			"start it (systemctl start xinqiao, or xinqiao serve); if it does not start, run xinqiao doctor")
@@ -85,7 +87,8 @@ func printReadiness(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 		cli.Printf(cmd, w, "Node\t%s, NOT READY\n", s.Department)
 	}
 	for i, problem := range s.Problems {
-		fmt.Fprintf(w, "\t%s\n", cli.OneLine(cli.LocaleOf(cmd).Field(problem, s.ProblemKeys[i])))
+		text := cli.OneLine(cli.LocaleOf(cmd).Field(problem, s.ProblemKeys[i]))
+		fmt.Fprintf(w, "\t%s\n", cli.Runnable(cmd, text))
 	}
 }
 
@@ -164,6 +167,7 @@ func printExpiries(cmd *cobra.Command, w io.Writer, list []admin.Expiry) {
 		} else if e.Due {
 			state = cli.Sprintf(cmd, "RENEW NOW")
 		}
-		cli.Row(w, e.Expires.Local().Format(time.DateOnly), state, e.Kind, e.Renew, cli.OneLine(e.Name))
+		cli.Row(w, e.Expires.Local().Format(time.DateOnly), state, e.Kind, cli.Runnable(cmd, e.Renew),
+			cli.OneLine(e.Name))
 	}
 }

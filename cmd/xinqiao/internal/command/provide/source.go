@@ -124,8 +124,8 @@ func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
 			fmt.Fprintln(w, l.Text("no sources are configured"))
 		}
 		for _, r := range reports {
-			render.SourceReport(l, w, r)
-			render.SourceProfile(l, w, r.Profile)
+			render.SourceReport(l, cli.RunnableWriter(cmd, w), r)
+			render.SourceProfile(l, cli.RunnableWriter(cmd, w), r.Profile)
 		}
 	})
 }

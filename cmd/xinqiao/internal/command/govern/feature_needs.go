@@ -1,0 +1,133 @@
+package govern
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
+)
+
+// withVersions adds the members' versions to a governance snapshot while a feature is disabled, because the sharing
+// authority signs offline. If the node cannot tell them, feature enable reports them as unknown.
+func withVersions(cmd *cobra.Command, snapshot []byte) []byte {
+	s, err := governance.ReadStanding(snapshot)
+	if disabled, _ := s.EnableFeatures(); err != nil || len(disabled) == 0 {
+		return snapshot
+	}
+	var fields map[string]json.RawMessage
+	report, err := cli.Call(cmd, admin.ListFeatures().Raw(), admin.None{})
+	if err != nil || json.Unmarshal(snapshot, &fields) != nil {
+		return snapshot
+	}
+	fields["versions"] = report
+	extended, err := json.MarshalIndent(fields, "", "  ")
+	if err != nil {
+		return snapshot
+	}
+	return append(extended, '\n')
+}
+
+// versionsIn returns what withVersions has added.
+func versionsIn(snapshot []byte) admin.FeatureReport {
+	var fields struct{ Versions admin.FeatureReport }
+	_ = json.Unmarshal(snapshot, &fields) // what is unreadable stays unknown
+	return fields.Versions
+}
+
+// A hostVersion is what is known of one host's program. An empty version is unknown.
+type hostVersion struct {
+	name     string
+	version  string
+	features []ledger.Feature
+}
+
+// hostVersions lists both hosts of every active member.
+func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.FeatureReport) (hosts []hostVersion) {
+	for _, m := range s.Members {
+		if !m.Active {
+			continue
+		}
+		first := hostVersion{name: string(m.Department)}
+		other := hostVersion{name: cli.Sprintf(cmd, "the other host of %s", m.Department)}
+		for _, r := range report.Members {
+			if r.Department != m.Department {
+				continue
+			}
+			first.version = r.Version
+			first.features = r.Features
+			if r.Standby != nil {
+				other.version = r.Standby.Version
+				other.features = r.Standby.Features
+			}
+		}
+		hosts = append(hosts, first)
+		if m.Standby.Peer != "" {
+			hosts = append(hosts, other)
+		}
+	}
+	return hosts
+}
+
+// A dependant is something that features need upgraded, and whose version no node can see.
+type dependant struct {
+	name     string
+	features []ledger.Feature
+}
+
+func dependants(cmd *cobra.Command) []dependant {
+	return []dependant{
+		{cli.Sprintf(cmd, "xqverify and the offline verify page, wherever they are used"), []ledger.Feature{
+			ledger.FeatureListNames, ledger.FeatureLoads, ledger.FeatureSuccessions, ledger.FeatureMatches,
+			ledger.FeatureOwnRecords, ledger.FeatureRepresentatives, ledger.FeatureCourtOrders,
+			ledger.FeatureSignedSystems, ledger.FeatureParts, ledger.FeatureRuleIsolation}},
+		{cli.Sprintf(cmd, "every saved copy of the signer page"), []ledger.Feature{ledger.FeatureSignedReviews,
+			ledger.FeatureMatches, ledger.FeatureOwnRecords, ledger.FeatureParts}},
+		{cli.Sprintf(cmd, "the xinqiao program of everyone who signs with it"), []ledger.Feature{ledger.FeatureParts,
+			ledger.FeatureRuleIsolation, ledger.FeatureEndpoints}},
+		{cli.Sprintf(cmd, "the xinqiao program with which the sharing authority audits"),
+			[]ledger.Feature{ledger.FeatureTableIndexes}},
+		{cli.Sprintf(cmd, "calling systems that assume 18 characters in subject.id"),
+			[]ledger.Feature{ledger.FeatureDocuments}},
+		{cli.Sprintf(cmd, "calling systems that read about in the catalogue"), []ledger.Feature{ledger.FeatureDeliveries}},
+		{cli.Sprintf(cmd, "the nginx configuration in front of each node"), []ledger.Feature{ledger.FeatureMatches}},
+	}
+}
+
+// sayNeeds names what has to be upgraded before the changes are submitted.
+func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChange) {
+	enabling := func(keep func(ledger.Feature) bool) string {
+		var names []string
+		for _, c := range changes {
+			if keep(ledger.Feature(c.Key)) {
+				names = append(names, c.Key)
+			}
+		}
+		return strings.Join(names, ", ")
+	}
+	var nodes, others string
+	for _, h := range hosts {
+		if h.version == "" {
+			nodes += cli.Sprintf(cmd, "  %s: version unknown (unreachable, or not in the snapshot)\n", h.name)
+		} else if lacks := enabling(func(f ledger.Feature) bool { return !slices.Contains(h.features, f) }); lacks != "" {
+			nodes += cli.Sprintf(cmd, "  %s: version %s, which lacks %s\n", h.name, cli.OneLine(h.version), lacks)
+		}
+	}
+	for _, d := range dependants(cmd) {
+		if needed := enabling(func(f ledger.Feature) bool { return slices.Contains(d.features, f) }); needed != "" {
+			others += cli.Sprintf(cmd, "  %s: for %s\n", d.name, needed)
+		}
+	}
+	if nodes != "" {
+		cli.Notef(cmd, "Upgrade and start these nodes first, or submitting the change will be refused:\n%s",
+			strings.Map(cli.SafeRune, nodes))
+	}
+	if others != "" {
+		cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s", others)
+	}
+}
