@@ -2,11 +2,10 @@ package maintain
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
-
-	"golang.org/x/mod/semver"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -31,7 +30,10 @@ const firstRelease = "0.1.0"
 
 // precedes compares two releases. Their programs add "-dev" to the version, which does not count.
 func precedes(a, b string) bool {
-	return semver.IsValid("v"+a) && semver.Compare(semver.MajorMinor("v"+a), semver.MajorMinor("v"+b)) < 0
+	var x, y [2]int
+	_, errA := fmt.Sscanf(a, "%d.%d", &x[0], &x[1])
+	_, errB := fmt.Sscanf(b, "%d.%d", &y[0], &y[1])
+	return errA == nil && errB == nil && slices.Compare(x[:], y[:]) < 0
 }
 
 // ownVersion returns the version of the host that sent a status, or "".
