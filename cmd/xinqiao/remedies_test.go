@@ -51,7 +51,8 @@ func TestDoctorCommandsWorkAsPrinted(t *testing.T) {
 	checked := map[string]bool{}
 	for _, text := range texts {
 		printed := strings.ReplaceAll(cli.Runnable(doctor, text), quotedConfig, "OWN")
-		for _, m := range command.FindAllStringSubmatch(regexp.MustCompile(` and | or `).ReplaceAllString(printed, ";"), -1) {
+		printed = strings.NewReplacer(" and ", ";", " or ", ";").Replace(printed)
+		for _, m := range command.FindAllStringSubmatch(printed, -1) {
 			if checked[m[1]] {
 				continue
 			}
@@ -88,7 +89,7 @@ func TestDoctorCompletesCommandsInSentences(t *testing.T) {
 	for text, want := range map[string]string{
 		"run xinqiao source accept a/b --rows 7)":     "run xinqiao source accept a/b --rows 7 --config OWN)",
 		"运行 xinqiao source accept a/b --rows 7。":      "运行 xinqiao source accept a/b --rows 7 --config OWN。",
-		"run xinqiao hold list and xinqiao status.":   "run xinqiao hold list --config OWN and xinqiao status --config OWN.",
+		"xinqiao hold list or xinqiao status.":        "xinqiao hold list --config OWN or xinqiao status --config OWN.",
 		"xinqiao rejoin --config " + awkwardConfig:    "xinqiao rejoin --config OWN",
 		"xinqiao policy standing --config node.yaml":  "xinqiao policy standing --config OWN",
 		"xinqiao status --config /srv/other.yaml now": "xinqiao status --config /srv/other.yaml now",
@@ -105,7 +106,8 @@ func TestDoctorCompletesCommandsInSentences(t *testing.T) {
 func TestUnknownFeatureIsTheWholeError(t *testing.T) {
 	t.Parallel()
 	err := fmt.Errorf("%w: %w", ledger.ErrHalted, &ledger.TooOldError{Feature: "later"})
-	if got := errorText(doctorWithConfig(t), err); got != "this program is too old for feature later; install a newer one" {
+	got := errorText(doctorWithConfig(t), err)
+	if got != "this program is too old for feature later; install a newer one" {
 		t.Error(got)
 	}
 }

@@ -26,7 +26,8 @@ func Of(f node.Finding) (a Advice, ok bool) {
 const (
 	signAndPublishZH = "由业务负责人和安全管理员先后运行 xinqiao policy sign --keyring FILE，再运行 xinqiao policy publish；" +
 		"名册用 xinqiao roster sign --keyring FILE 和 xinqiao roster publish"
-	signAndPublish = "have both administrators run xinqiao policy sign --keyring FILE, then run xinqiao policy publish; " +
+	signAndPublish = "have both administrators run xinqiao policy sign --keyring FILE, " +
+		"then run xinqiao policy publish; " +
 		"for the roster, use xinqiao roster sign --keyring FILE and xinqiao roster publish"
 )
 

@@ -46,7 +46,8 @@ func itemEffects(now, next source.Report) (effects []*exchange.Message) {
 		effects = append(effects, exchange.Messagef("after the upgrade: %v", c.Message()))
 	}
 	if next.Warning != "" && now.Warning == "" && next.Error == "" {
-		effects = append(effects, exchange.Messagef("after the upgrade: %v", translatable(next.Warning, next.WarningKey)))
+		effects = append(effects, exchange.Messagef("after the upgrade: %v",
+			translatable(next.Warning, next.WarningKey)))
 	}
 	if now.Scanned && next.Scanned && now.Rows == next.Rows && now.NotInForce != next.NotInForce {
 		effects = append(effects, exchange.Messagef("after the upgrade, not_in_force leaves out %d rows instead of %d",
@@ -76,7 +77,8 @@ func rowEffects(now, next source.Report) (effects []*exchange.Message) {
 		if f.Column != "" {
 			place = exchange.Messagef("line %d, column %s", f.Line, f.Column)
 		}
-		effects = append(effects, exchange.Messagef("after the upgrade, rows that cause denials: %d, first at %v: %v; %v",
+		effects = append(effects, exchange.Messagef(
+			"after the upgrade, rows that cause denials: %d, first at %v: %v; %v",
 			rows, place, translatable(f.Cause, f.CauseKey), translatable(f.Remedy, nil)))
 	}
 	return effects

@@ -94,7 +94,8 @@ func dependants(cmd *cobra.Command) []dependant {
 			[]ledger.Feature{ledger.FeatureTableIndexes}},
 		{cli.Sprintf(cmd, "calling systems that assume 18 characters in subject.id"),
 			[]ledger.Feature{ledger.FeatureDocuments}},
-		{cli.Sprintf(cmd, "calling systems that read about in the catalogue"), []ledger.Feature{ledger.FeatureDeliveries}},
+		{cli.Sprintf(cmd, "calling systems that read about in the catalogue"),
+			[]ledger.Feature{ledger.FeatureDeliveries}},
 		{cli.Sprintf(cmd, "the nginx configuration in front of each node"), []ledger.Feature{ledger.FeatureMatches}},
 	}
 }
@@ -112,9 +113,10 @@ func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChan
 	}
 	var nodes, others string
 	for _, h := range hosts {
+		lacks := enabling(func(f ledger.Feature) bool { return !slices.Contains(h.features, f) })
 		if h.version == "" {
 			nodes += cli.Sprintf(cmd, "  %s: version unknown (unreachable, or not in the snapshot)\n", h.name)
-		} else if lacks := enabling(func(f ledger.Feature) bool { return !slices.Contains(h.features, f) }); lacks != "" {
+		} else if lacks != "" {
 			nodes += cli.Sprintf(cmd, "  %s: version %s, which lacks %s\n", h.name, cli.OneLine(h.version), lacks)
 		}
 	}
@@ -128,6 +130,7 @@ func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChan
 			strings.Map(cli.SafeRune, nodes))
 	}
 	if others != "" {
-		cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s", others)
+		cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s",
+			others)
 	}
 }
