@@ -751,6 +751,25 @@ tests:
               runbook: deploy/runbooks/XinqiaoSyslogBehind.md
       - {eval_time: 10m, alertname: XinqiaoSyslogBehind}
 
+  - name: dropped log lines are one alert for each node, which ends when no more are dropped
+    interval: 1m
+    input_series:
+      - series: xinqiao_log_dropped_total{level="info", instance="zhujian:8443", job="xinqiao"}
+        values: 0 0 500x12
+      - series: xinqiao_log_dropped_total{level="warn", instance="zhujian:8443", job="xinqiao"}
+        values: 0 0 3x12
+    alert_rule_test:
+      - {eval_time: 1m, alertname: XinqiaoLogDropped}
+      - eval_time: 3m
+        alertname: XinqiaoLogDropped
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node zhujian:8443 drops log lines, because its log cannot be written"
+              summary_zh: "节点 zhujian:8443：日志无法写入，部分日志行已被丢弃"
+              runbook: deploy/runbooks/XinqiaoLogDropped.md
+      - {eval_time: 13m, alertname: XinqiaoLogDropped}
+
   - name: a notice that waits over a weekend is no alert, one that nobody delivers is
     interval: 1m
     input_series:

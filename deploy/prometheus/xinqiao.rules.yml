@@ -428,6 +428,15 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：审计事件未能送达日志平台"
           runbook: deploy/runbooks/XinqiaoSyslogBehind.md
 
+      - alert: XinqiaoLogDropped
+        expr: sum without (level) (increase(xinqiao_log_dropped_total[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} drops log lines, because its log cannot be written"
+          summary_zh: "节点 {{ $labels.instance }}：日志无法写入，部分日志行已被丢弃"
+          runbook: deploy/runbooks/XinqiaoLogDropped.md
+
       # People have a right to be told what a department has got about them. Three days
       # are longer than a weekend: nobody fetches the notices, or nobody sends them.
       - alert: XinqiaoNoticeOverdue

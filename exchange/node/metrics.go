@@ -23,9 +23,10 @@ func (n *Node) sample(s metrics.Scrape) {
 				float64(*check.Tolerance))
 		}
 	}
-	for level, lines := range n.host.LogDropped() {
+	dropped := n.host.LogDropped()
+	for _, level := range []string{"debug", "info", "warn", "error"} {
 		s.Counter("log_dropped_total", "Log lines that were dropped because the log could not be written, by level.",
-			float64(lines), "level", level)
+			float64(dropped[level]), "level", level)
 	}
 	s.Replay(status.Promptly(n.monitor, &n.breakers.metrics, metricsTimeout,
 		func() metrics.Recording { return metrics.Record(func(s metrics.Scrape) { sampleState(n, s) }) },

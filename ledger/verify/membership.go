@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -134,9 +133,7 @@ func (h *history) addLeaf(p historyPart) error {
 		}
 	}
 	c, isChange := h.pool.changeOf(h.v.engines[0], ledger.Recorded{Index: p.Index, Leaf: leaf, Entry: entry})
-	if err := h.frame.holds(leaf, entry, h.signerKey); errors.Is(err, ledger.ErrTooOld) {
-		return err
-	} else if err != nil {
+	if err := h.frame.holds(leaf, entry, h.signerKey); err != nil {
 		return badHistory("entry %d: %v", p.Index, err)
 	}
 	if entry.Author == exchange.Authority {

@@ -563,25 +563,11 @@ func (f *frame) holds(leaf ledger.Leaf, entry ledger.Entry, key keyOf) error {
 	if end, expired := ledger.LastValid(err); expired && entry.IsRenewal() {
 		signer, err = key(f.body.Dept, hex.EncodeToString(f.body.Cert[:]), end)
 	}
-	if err == nil && !f.signed {
-		f.signed = true
-		err = f.v.signed(ReasonFrameSignature, f.name, signer, ledger.DomainFrame, f.Body, f.Sig)
-	}
-	if err != nil {
+	if err != nil || f.signed {
 		return err
 	}
-	return checkFeature(f.name, leaf, entry)
-}
-
-// checkFeature refuses an entry that enables an unknown feature, which may change what the later entries mean.
-func checkFeature(file string, leaf ledger.Leaf, entry ledger.Entry) error {
-	if entry.Fact == nil || entry.Fact.Type != ledger.FactFeature || leaf.Result != ledger.Committed {
-		return nil
-	}
-	if err := ledger.Feature(entry.Fact.Key).Supported(); err != nil {
-		return fail(ReasonFormat, file, "%w", err)
-	}
-	return nil
+	f.signed = true
+	return f.v.signed(ReasonFrameSignature, f.name, signer, ledger.DomainFrame, f.Body, f.Sig)
 }
 
 // checkBody compares a disclosed body, if there is one, with the entry's

@@ -34,7 +34,7 @@ import (
 type Options struct {
 	Clock func() time.Time // time.Now when nil
 	Log   *slog.Logger     // required
-	// LogDropped, if set, returns how many lines Log has lost, by level.
+	// LogDropped, if set, returns how many lines Log has lost, by level: debug, info, warn and error.
 	LogDropped func() map[string]uint64
 	// Crash is called at named points and may end the process there; tests of
 	// crashes set it.

@@ -19,6 +19,7 @@ func KeysInForce(ctx context.Context, c host.Config, o host.Options) (keys []str
 		return nil, ErrNoLedger
 	}
 	h := host.New(c, o)
+	h.ReadOnly = true
 	defer func() { err = errors.Join(err, h.Close(context.WithoutCancel(ctx))) }()
 	for _, open := range []func() error{h.OpenIdentity, h.OpenStore, h.OpenLedger} {
 		if err := open(); err != nil {

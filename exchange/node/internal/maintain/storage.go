@@ -32,7 +32,8 @@ func StorageReason(err error) Reason {
 	return ""
 }
 
-// NeedsRepair reports whether err means that a node's stored data is damaged, does not verify, or is not its own.
+// NeedsRepair reports whether err means that a node's stored data is damaged, does not verify, is not its own, or
+// needs a newer program.
 func NeedsRepair(err error) bool {
 	if reason := StorageReason(err); reason != "" {
 		return reason != ReasonSpace
@@ -41,7 +42,7 @@ func NeedsRepair(err error) bool {
 		return false
 	}
 	causes := []error{replica.ErrForgotten, replica.ErrLogBehind, store.ErrFormat, host.ErrForeignData,
-		host.ErrHalfRestored, host.ErrOlderKeys}
+		host.ErrHalfRestored, host.ErrOlderKeys, ledger.ErrTooOld}
 	return doubtful(err) || slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
