@@ -57,12 +57,17 @@ func activations(t *testing.T, n *network) {
 		t.Errorf("%+v, %v", c, err)
 	}
 	offered(true)
+	approval := items[1].Approval
 	items[1].Approval = "" // nobody has agreed to it any more
 	var wrong *rule.Error
 	if _, err := publish(); !errors.As(err, &wrong) {
 		t.Errorf("an item without its approval: %v", err)
 	}
 	offered(true)
+	items[1].Approval = approval // a later scenario restarts the node
+	if _, err := publish(); err != nil {
+		t.Error(err)
+	}
 
 	rules, err := filepath.Glob(filepath.Join(cfg.Rules, "*.yaml"))
 	if err != nil || len(rules) < 2 {
