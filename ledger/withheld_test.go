@@ -36,7 +36,8 @@ func TestOnlyALeaderWithTheWholeWaitIsSuspected(t *testing.T) {
 			w.term.Store(c.before)
 			time.AfterFunc(giveUpAfter/2, func() { w.term.Store(c.after) })
 			counted := n.Stats().GivenUp
-			if _, err := n.Append(t.Context(), ackEntry("zhujian", label(c.name), "minzheng")); !errors.Is(err, ErrUndetermined) {
+			_, err := n.Append(t.Context(), ackEntry("zhujian", label(c.name), "minzheng"))
+			if !errors.Is(err, ErrUndetermined) {
 				t.Errorf("%s: %v", c.name, err)
 			}
 			if got := n.Stats().GivenUp - counted; got != c.want {

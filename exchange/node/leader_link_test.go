@@ -56,6 +56,6 @@ func brokenLeaderLink(t *testing.T, n *network) {
 		return false
 	})
 	n.Ready(t)
-	c := n.consent(t, form(demo.Wife(), "ZJ-LINK", 1))
+	c := n.consent(t, form(demo.Husband(), "ZJ-LINK", 1))
 	n.reaches(t, demo.Weijian, c.Receipt.Index)
 }

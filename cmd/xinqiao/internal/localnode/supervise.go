@@ -43,7 +43,8 @@ func Supervised(ctx context.Context, path string) error {
 	switch {
 	case node.NeedsRepair(err):
 		return cli.Exit(systemd.ExitData, err)
-	case errors.Is(err, keyring.ErrPassphrase), errors.Is(err, keyring.ErrPermissions), errors.Is(err, keyring.ErrDamaged):
+	case errors.Is(err, keyring.ErrPassphrase), errors.Is(err, keyring.ErrPermissions),
+		errors.Is(err, keyring.ErrDamaged):
 		return cli.Exit(systemd.ExitConfig, err)
 	}
 	return err

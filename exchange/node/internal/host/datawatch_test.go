@@ -24,7 +24,8 @@ func TestDataWatch(t *testing.T) {
 		{"a new vote", "raft/votes", "raft/votes", ""},
 		{"the snapshots", "raft/snapshots", "", "raft/snapshots"},
 		{"a newer snapshot", "raft/snapshots/2-10-99", "raft/snapshots/2-20-100/meta.json", ""},
-		{"everything", ".", "", "ledger.db ledger.db.00000.shard raft/log/wal-meta.db raft/votes raft/log raft/snapshots"},
+		{"everything", ".", "",
+			"ledger.db ledger.db.00000.shard raft/log/wal-meta.db raft/votes raft/log raft/snapshots"},
 	} {
 		data := filepath.Join(t.TempDir(), "data [1]")
 		create := func(name string) {
@@ -36,7 +37,8 @@ func TestDataWatch(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = file.Close() }) // an open file keeps its inode, as in a node
 		}
-		for _, name := range []string{ledgerName, "ledger.db.00000.shard", logListName, segment, "raft/votes", snapshot} {
+		files := []string{ledgerName, "ledger.db.00000.shard", logListName, segment, "raft/votes", snapshot}
+		for _, name := range files {
 			create(name)
 		}
 		watch := newDataWatch(Config{Data: data})

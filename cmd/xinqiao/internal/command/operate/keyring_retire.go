@@ -79,7 +79,8 @@ func checkUnused(use keyUse, key keyring.Key) error {
 	case !use.hasSibling(key):
 		return keystore.Advise(cli.Errorf("cannot retire %s: %w", key.ID, keyring.ErrLast))
 	case state == keyActive:
-		return cli.Hint(cli.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID]),
+		err := cli.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
+		return cli.Hint(err,
 			"first install the certificate of another key, and run xinqiao renew; see xinqiao manual operate/keys")
 	case state == keyUnknown && use.newest(key):
 		return cli.Hint(cli.Errorf("cannot retire %s: it is the newest key of its kind, and may be in use", key.ID),

@@ -125,7 +125,7 @@ func serveKeys(ctx context.Context, f keystore.Flags, socket, engine string) err
 	return err
 }
 
-// stayStopped gives the error of a keyring that does not open the exit code for which the agent's unit is not restarted.
+// stayStopped keeps systemd from restarting an agent whose keyring does not open.
 func stayStopped(err error) error {
 	if systemd.Supervises() {
 		return cli.Exit(systemd.ExitConfig, err)
