@@ -17,7 +17,7 @@ func TestOperatorManualCommands(t *testing.T) {
 	t.Parallel()
 	pages, _ := filepath.Glob("../../deploy/docs/operate/*.md")
 	runbooks, _ := filepath.Glob("../../deploy/runbooks/*.md")
-	command := regexp.MustCompile(`(?m)^ *(?:sudo -u xinqiao )?xinqiao ([^>|#&\n]*)`)
+	command := regexp.MustCompile(`(?m)^ *(?:sudo -u xinqiao )?xinqiao ([^<>|#&\n]*)`)
 	joinLines := strings.NewReplacer("\\\n", "", `"`, "'")
 	pageOf := map[string]string{}
 	for _, page := range append(pages, runbooks...) {

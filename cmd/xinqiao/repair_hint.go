@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"io/fs"
 
 	"github.com/spf13/cobra"
 
@@ -34,6 +35,8 @@ func withRepairHint(cmd *cobra.Command, err error) error {
 	case reason == node.ReasonSpace && cmd.CommandPath() == "xinqiao serve":
 		return cli.Hintf(err, "the disk is full: free at least 1 GiB without deleting the node's files, "+
 			"then run xinqiao serve --config %s", config)
+	case errors.Is(err, fs.ErrPermission) && cmd.CommandPath() == "xinqiao serve":
+		return cli.Hint(err, "run this command as the node's service user, and chown the file to that user")
 	case reason == node.ReasonSpace:
 		return cli.Hint(err, "the disk is full: free some space and run the command again")
 	case reason == node.ReasonLedger && config != "":

@@ -85,6 +85,8 @@ func TestHangupReloads(t *testing.T) {
 	untilLogged(t, log, `"settings":["log_level"]`)
 	admits("first")
 
+	h.retiresAuthorityKeyAfterRenewal()
+
 	t.Log("an invalid configuration changes nothing")
 	writeFile(t, config, withSystem("second")+"typo: 1\n")
 	hangUp()

@@ -99,6 +99,14 @@ func TestDamagedFiles(t *testing.T) {
 	h.kill(demo.Gongan)
 	h.run(scrub...)
 
+	noError(t, os.RemoveAll(filepath.Join(h.dir, "gongan/data/raft")))
+	repairCommand(t, h.failure(doctor...), "gongan/data/raft/log")
+	catalogue := filepath.Join(h.dir, "gongan/catalogue.json")
+	intact := read(t, catalogue)
+	h.run("rejoin", "--config", config)
+	writeFile(t, catalogue, "[{")
+	h.startUnit(serve...).exits(systemd.ExitConfig, "catalogue.json")
+	writeFile(t, catalogue, intact)
 	h.empty(demo.Gongan)
 	h.startUnit(serve...).exits(systemd.ExitData, "is the volume with the data directory mounted?")
 	t.Run("as root", func(t *testing.T) {

@@ -159,3 +159,37 @@ func (h *handmade) retiresOnlyUnusedKeys(dept exchange.Dept, renew func()) {
 		}
 	}
 }
+
+// retiresAuthorityKeyAfterRenewal tries to retire the sharing authority's first key at each step of a renewal.
+func (h *handmade) retiresAuthorityKeyAfterRenewal() {
+	t := h.t
+	const ring = "authority/keys.xq"
+	h.standing()
+	h.run("keyring", "rotate", "--keyring", ring, "--sign", "--enc")
+	h.run("pki", "issue", "--ca", "ca", "--dept", "authority", "--keyring", ring, "--out", "authority")
+	var keys []keyRow
+	noError(t, json.Unmarshal([]byte(h.run("keyring", "show", "--keyring", ring, "-o", "json")), &keys))
+	if table := h.run("keyring", "show", "--keyring", ring); strings.Count(table, "unknown") != 2 {
+		t.Errorf("the old keys look unused:\n%s", table)
+	}
+	retire := func(row int, flags ...string) []string {
+		return append([]string{"keyring", "retire", "--keyring", ring, "--key-id", keys[row].Key}, flags...)
+	}
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{retire(0), "may still need"},
+		{retire(0, "--standing", "standing.json"), "is in use"},
+		{retire(1, "--standing", "standing.json"), "may still need"},
+	} {
+		if out := h.failure(c.args...); !strings.Contains(out, c.want) {
+			t.Errorf("%q: %s", c.args, out)
+		}
+	}
+	h.run("authority", "renew", "--sign-cert", "authority/sign.pem", "--enc-cert", "authority/enc.pem",
+		"--standing", "standing.json", "--keyring", ring, "--out", "renewal.xq")
+	h.run("member", "submit", "--config", "minzheng/node.yaml", "renewal.xq")
+	h.standing()
+	h.run(retire(0, "--standing", "standing.json")...)
+}

@@ -78,6 +78,8 @@ func (x *export) refresh() error {
 	}
 	if err == nil && info.ModTime().Equal(x.loaded.Load().modified) {
 		stale = nil
+	} else if errors.Is(err, fs.ErrNotExist) {
+		stale = exchange.Messagef("%s is missing: put it back, or its item fails when the node restarts", x.File)
 	}
 	x.warning.Store(stale)
 	return nil

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/go-hclog"
@@ -72,7 +74,7 @@ func (s sink) Accept(name string, level hclog.Level, msg string, args ...any) {
 	switch {
 	case msg == "Election timeout reached, restarting election":
 		s.outages.electionFailed()
-	case isRetry(msg):
+	case isRetry(msg), slices.ContainsFunc(args, isClosed):
 	case level == hclog.Warn, level == hclog.Info:
 		to = slog.LevelInfo
 	case level == hclog.Error:
@@ -96,6 +98,12 @@ func (s sink) Accept(name string, level hclog.Level, msg string, args ...any) {
 		return
 	}
 	s.log.Log(context.Background(), to, msg, attrs...)
+}
+
+// isClosed recognises the error of a connection that this node has closed itself, as it does when it stops.
+func isClosed(arg any) bool {
+	err, ok := arg.(error)
+	return ok && errors.Is(err, net.ErrClosed)
 }
 
 // isRetry recognises the library's lines about each attempt to reach a member or to be elected. The transport and the

@@ -64,14 +64,17 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonKeyring: {"密钥库无法打开", "确认路径；从异地副本取回 keys.xq，或运行 xinqiao init；已封装的密钥库须经密钥代理使用",
 		"cannot open the keyring",
 		"check the path, restore keys.xq from its off-site copy, or run xinqiao init; if wrapped, use the key agent"},
-	node.ReasonKeyringMode: {"密钥库文件权限过宽，或属于其他用户", "chown 给运行节点的用户，chmod 600，并以该用户运行本命令",
+	node.ReasonKeyringMode: {"密钥库文件权限过宽，或属于其他用户",
+		"以服务用户的身份运行本命令（sudo -u xinqiao）；仍未通过的，把密钥库 chown 给该用户，并 chmod 600",
 		"the keyring has the wrong owner or permissions",
-		"chown it to the service user, chmod 600, and run this as that user"},
+		"run this as the service user, with sudo -u xinqiao; if it still fails, chown the keyring to that user, " +
+			"and chmod 600"},
 	node.ReasonPassphrase: {"没有口令，或口令不对", "检查 passphrase_file 或环境变量 XINQIAO_PASSPHRASE",
 		"the passphrase is missing or wrong", "check passphrase_file or XINQIAO_PASSPHRASE"},
-	node.ReasonAgent: {"密钥代理没有应答", "systemctl start xinqiao-keyring，并以同一用户运行；代理已在运行的，检查密码设备",
+	node.ReasonAgent: {"密钥代理没有应答",
+		"systemctl enable --now xinqiao-keyring，并以同一用户运行；代理已在运行的，检查密码设备",
 		"the key agent is not responding",
-		"run systemctl start xinqiao-keyring, and use the same user; if it runs, check its key device"},
+		"run systemctl enable --now xinqiao-keyring, and use the same user; if it runs, check its key device"},
 	node.ReasonCert: {"证书文件缺失或无法读取", "从 CA 取回证书；尚未签发时先运行 xinqiao pki csr",
 		"a certificate is missing or unreadable", "get it from the CA, or request one with xinqiao pki csr"},
 	node.ReasonCertForeign: {"证书不属于本部门、本用途或本交换网络", "核对是否放错文件；证书须由 genesis.json 中的根签发",
@@ -240,10 +243,12 @@ var adviceByReason = map[node.Reason]Advice{
 		"both the owner and the security administrator of this member were replaced",
 		"confirm it with the department by telephone; see xinqiao manual runbooks/XinqiaoSignersReplaced"},
 	node.ReasonForgotten: {"数据目录是空的，或比节点曾经记录的要旧",
-		"先确认数据卷已经挂载；若已挂载，查明原因后运行 xinqiao rejoin --config FILE；见 xinqiao manual operate/members",
+		"先确认数据卷已经挂载；若已挂载，查明原因，再从备份恢复（xinqiao manual operate/backup）。没有更新的备份时才运行 " +
+			"xinqiao rejoin --config FILE，它只能找回台账，不能找回本部门自己的记录",
 		"the data directory is empty, or was rolled back",
-		"check first that the data volume is mounted; if it is, find the cause, then run " +
-			"xinqiao rejoin --config FILE; see xinqiao manual operate/members"},
+		"check first that the data volume is mounted. If it is, find the cause, and restore a backup " +
+			"(xinqiao manual operate/backup). Without a newer backup, run xinqiao rejoin --config FILE: " +
+			"it recovers the ledger, but not this department's own records"},
 	node.ReasonDeleted: {"节点的数据文件已被删除；节点一旦停止，其中的数据就会丢失",
 		"不要停止或重启节点，先运行 xinqiao backup --config FILE --out /var/tmp/xinqiao-rescue.xqb；" +
 			"见 xinqiao manual runbooks/XinqiaoNotReady",

@@ -5,14 +5,17 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"slices"
 	"syscall"
 	"time"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/logs"
 	"xinqiao/cmd/xinqiao/internal/systemd"
+	"xinqiao/crypto/cert"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange/node"
+	"xinqiao/policy/rule"
 )
 
 const (
@@ -43,11 +46,19 @@ func Supervised(ctx context.Context, path string) error {
 	switch {
 	case node.NeedsRepair(err):
 		return cli.Exit(systemd.ExitData, err)
-	case errors.Is(err, keyring.ErrPassphrase), errors.Is(err, keyring.ErrPermissions),
-		errors.Is(err, keyring.ErrDamaged):
+	case hasInvalidFile(err):
 		return cli.Exit(systemd.ExitConfig, err)
 	}
 	return err
+}
+
+// hasInvalidFile recognises a keyring, certificate, catalogue or rule that a person has to correct. A file that is
+// missing or expired does not count: its volume may be mounted late, and the clock may not be set yet.
+func hasInvalidFile(err error) bool {
+	causes := []error{keyring.ErrPassphrase, keyring.ErrPermissions, keyring.ErrDamaged, cert.ErrFile, cert.ErrProfile,
+		cert.ErrForeign}
+	return errors.As(err, new(*rule.Error)) ||
+		slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
 func servePatiently(ctx context.Context, path string, invalid int, find func(node.Config, error) *obstacle) error {

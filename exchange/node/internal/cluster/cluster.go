@@ -192,7 +192,8 @@ func ForgottenError(err error) error {
 	return &exchange.Error{Kind: exchange.Integrity, Code: exchange.CodeLedgerBroken, Op: "node.Start", Err: err,
 		Msg: "this node's data directory was rolled back or emptied, so it must not vote",
 		Hint: "is the volume with the data directory mounted? If it is not, mount it and start the node. If it is, " +
-			"find the cause, run xinqiao rejoin --config FILE and start the node; it votes again after catching up"}
+			"find the cause, and restore a backup (xinqiao manual operate/backup). Without a newer backup, " +
+			"run xinqiao rejoin --config FILE and start the node; it votes again after catching up"}
 }
 
 // statusWithin is how long a leader's status waits for committed entries to be applied.

@@ -2,6 +2,10 @@ package maintain
 
 import (
 	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -50,6 +54,10 @@ func NeedsRepair(err error) bool {
 func (d *doctor) raftLog(applied uint64) {
 	dir := host.RaftDir(d.cfg)
 	err := replica.Check(dir, applied)
+	_, statErr := os.Stat(filepath.Join(dir, "log"))
+	if errors.Is(statErr, fs.ErrNotExist) && applied > 0 && !replica.Rejoining(dir) { // a restored node has none yet
+		err = fmt.Errorf("%w: %w", replica.ErrLogBehind, statErr)
+	}
 	why := StorageReason(err)
 	switch {
 	case errors.Is(err, replica.ErrLocked):

@@ -39,8 +39,8 @@ waits for its certificate.
 
 A signing or encryption key is in use if the node's configuration or the ledger has its certificate.
 The command finds the configuration beside the keyring, in XINQIAO_CONFIG or in /etc/xinqiao.
-Without a node it reads sign.pem and enc.pem beside the keyring. If it finds no certificate, the
-state is unknown: give --config or --cert.`,
+Without a node it reads sign.pem and enc.pem beside the keyring. If it cannot read the ledger, the
+state of an older key is unknown: give --config, or for the sharing authority --standing.`,
 		Example: `  xinqiao keyring show --keyring minzheng/keys.xq
   xinqiao keyring show --keyring unix:/run/xinqiao-keyring/agent.sock -o json`,
 	}, &f)
@@ -64,7 +64,7 @@ type shownKey struct {
 	Kind   string     `json:"kind"`
 	Made   *time.Time `json:"made,omitempty"`
 	From   string     `json:"from_epoch,omitempty"`
-	Active bool       `json:"active"` // if the state is unknown, set for the key that is used by default
+	Active bool       `json:"active"` // without any certificate, set for the key that is used by default
 	State  string     `json:"state"`
 	Public string     `json:"public_key,omitempty"` // uncompressed point, hexadecimal
 }
@@ -95,7 +95,7 @@ func shownKeys(k *keyring.Keyring, use keyUse, epoch string) []shownKey {
 			state = keyActive
 		}
 		row.State = state.String()
-		if state != keyUnknown {
+		if state != keyUnknown || use.anyCertified(key.Kind) {
 			row.Active = state == keyActive
 		}
 		if !key.Made.IsZero() {
@@ -116,7 +116,8 @@ func showKeys(cmd *cobra.Command, k *keyring.Keyring, path string, certs []strin
 	}
 	rows := shownKeys(k, use, ledger.Epoch(now))
 	if slices.ContainsFunc(rows, func(r shownKey) bool { return r.State == keyUnknown.String() }) {
-		cli.Notef(cmd, "no certificate was found: to see which keys are in use, give --config or --cert\n")
+		cli.Notef(cmd,
+			"to see whether the unknown keys are in use, give --config, or for the sharing authority --standing\n")
 	}
 	return cli.Show(cmd, rows, func(w io.Writer) {
 		cli.Header(cmd, w, "KEY\tKIND\tMADE\tFROM EPOCH\tSTATE")

@@ -82,6 +82,10 @@ func checkUnused(use keyUse, key keyring.Key) error {
 		err := cli.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
 		return cli.Hint(err,
 			"first install the certificate of another key, and run xinqiao renew; see xinqiao manual operate/keys")
+	case use.authority && !use.ledgerRead:
+		err := cli.Errorf("cannot retire %s: the ledger may still need this key of the sharing authority", key.ID)
+		return cli.Hint(err,
+			"once the renewal is submitted, give a new snapshot (xinqiao member list -o json) with --standing")
 	case state == keyUnknown && use.newest(key):
 		return cli.Hint(cli.Errorf("cannot retire %s: it is the newest key of its kind, and may be in use", key.ID),
 			"to show that it is not, give the node's configuration with --config, or the certificates with --cert")

@@ -3,6 +3,7 @@ package operate
 import (
 	"cmp"
 	"encoding/hex"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,8 +13,10 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/localnode"
+	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
 	"xinqiao/exchange/node"
 )
 
@@ -21,7 +24,7 @@ import (
 type keyState int
 
 const (
-	keyUnknown keyState = iota // no certificate was found for any key of its kind
+	keyUnknown keyState = iota
 	keyActive
 	keyHeld
 )
@@ -36,11 +39,14 @@ type keyUse struct {
 	certified map[keyring.ID]string
 	// ledgerRead is set if the certificates on the ledger were among those considered.
 	ledgerRead bool
+	// authority is set for the sharing authority's keyring. Nobody can replace a key that it loses.
+	authority bool
 }
 
 // addKeyUseFlags adds the flags with which findKeyUse can be pointed to the certificates.
 func addKeyUseFlags(cmd *cobra.Command) (certs *[]string) {
 	cmd.Flags().String("config", "", "configuration file of the node that uses the keyring, if it is not found")
+	cmd.Flags().String("standing", "", "for the sharing authority: a current snapshot (xinqiao member list -o json)")
 	return cmd.Flags().StringArray("cert", nil, "current department certificate, PEM; repeatable")
 }
 
@@ -66,7 +72,27 @@ func findKeyUse(cmd *cobra.Command, k *keyring.Keyring, path string, certs []str
 	for _, name := range []string{"sign.pem", "enc.pem"} {
 		_ = use.addCertificate(filepath.Join(dir, name)) // without them, the state is unknown
 	}
+	if cli.Flag(cmd, "standing") != "" {
+		return use, use.addStanding(cmd)
+	}
 	return use, nil
+}
+
+// addStanding adds the sharing authority's signing key on the ledger. A snapshot does not name the encryption key, so
+// it settles the question only when the ledger has the certificates that were found.
+func (u *keyUse) addStanding(cmd *cobra.Command) error {
+	s, err := snapshot.Read(cmd)
+	if err != nil {
+		return err
+	}
+	known := len(u.certified)
+	inForce, ok := s.Authority()
+	if !ok || !u.add(hex.EncodeToString(inForce.Key.Bytes()), cli.Flag(cmd, "standing")) {
+		return errors.New("the keyring lacks the key of the authority's certificate in the ledger")
+	}
+	u.authority = true
+	u.ledgerRead = len(u.certified) == known
+	return nil
 }
 
 func (u *keyUse) addCertificate(path string) error {
@@ -81,6 +107,7 @@ func (u *keyUse) addCertificate(path string) error {
 	if !u.add(hex.EncodeToString(who.Key.Bytes()), path) {
 		return cli.Errorf("the key of the certificate %s is not in this keyring: %w", path, keyring.ErrNoKey)
 	}
+	u.authority = u.authority || who.Dept == string(exchange.Authority)
 	return nil
 }
 
@@ -123,25 +150,34 @@ func (u keyUse) hasSibling(key keyring.Key) bool {
 		slices.ContainsFunc(u.keys, func(other keyring.Key) bool { return other.Kind == key.Kind && other.ID != key.ID })
 }
 
-// state is for a signing or encryption key.
+// state is for a signing or encryption key. One that is older than a certified key may still be in force on the ledger.
 func (u keyUse) state(key keyring.Key) keyState {
 	if u.certified[key.ID] != "" || !u.hasSibling(key) {
 		return keyActive
 	}
-	for _, other := range u.keys {
+	for _, other := range slices.Backward(u.keys) {
 		if other.Kind == key.Kind && u.certified[other.ID] != "" {
-			return keyHeld
+			if u.ledgerRead || u.position(key) > u.position(other) {
+				return keyHeld
+			}
+			break
 		}
 	}
 	return keyUnknown
 }
 
+func (u keyUse) position(key keyring.Key) int {
+	return slices.IndexFunc(u.keys, func(other keyring.Key) bool { return other.ID == key.ID })
+}
+
+// anyCertified reports whether a certificate was found for a key of this kind.
+func (u keyUse) anyCertified(kind keyring.Kind) bool {
+	certified := func(key keyring.Key) bool { return key.Kind == kind && u.certified[key.ID] != "" }
+	return slices.ContainsFunc(u.keys, certified)
+}
+
 // newest reports whether no key of its kind was added after key.
 func (u keyUse) newest(key keyring.Key) bool {
-	for _, other := range slices.Backward(u.keys) {
-		if other.Kind == key.Kind {
-			return other.ID == key.ID
-		}
-	}
-	return false
+	later := u.keys[u.position(key)+1:]
+	return !slices.ContainsFunc(later, func(other keyring.Key) bool { return other.Kind == key.Kind })
 }

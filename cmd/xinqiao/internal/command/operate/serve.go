@@ -23,8 +23,8 @@ invalid keeps its previous state. The log lists the changed settings that need a
 
 With --wait, and under a systemd unit of Type=notify, the node waits for its keys, its network
 addresses and disk space instead of exiting. It then exits with code 78 for an invalid configuration
-file or keyring, and with code 65 if its data needs a repair. A restart cannot help in these
-two cases.`,
+file, keyring, certificate or catalogue, and with code 65 if its data needs a repair. A restart
+cannot help in these two cases.`,
 		Annotations: map[string]string{cli.ServerAnnotation: ""},
 		Example:     "  xinqiao serve --config /etc/xinqiao/node.yaml",
 		RunE: func(cmd *cobra.Command, _ []string) error {

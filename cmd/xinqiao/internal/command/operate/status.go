@@ -67,7 +67,8 @@ func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, err
 		err = node.CheckProgram(cfg)
 	case nodeIsStopped(err):
 		err = cli.Hint(cli.Errorf("the node of %s is not running", cfg.Department),
-			"start it (systemctl start xinqiao, or xinqiao serve); if it does not start, run xinqiao doctor")
+			"systemctl status xinqiao shows whether it waits for disk space, its address or its keys. Otherwise "+
+				"start it (systemctl start xinqiao, or xinqiao serve); if it does not start, run xinqiao doctor")
 	case errors.Is(err, context.DeadlineExceeded):
 		err = cli.Hint(cli.Errorf("the node of %s is running but does not respond", cfg.Department),
 			"check its log and the machine's load, then restart it")
