@@ -93,6 +93,10 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 	}
 	h.want(numbered(49_999), "v", "a value that is long enough to fill a file")
 
+	h.must(os.Rename(file, file+".away"))
+	h.wantVersion("first", first, "is missing")
+	h.must(os.Rename(file+".away", file))
+
 	h.must(os.WriteFile(file+".sm3", nil, 0o600))
 	h.wantVersion("first", first, "is not loaded until")
 
