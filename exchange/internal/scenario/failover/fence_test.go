@@ -38,6 +38,8 @@ func control(t *testing.T) {
 	for _, patch := range []struct{ file, function, body string }{
 		{"ledger/hosts.go", "func (l *Ledger) fenced() bool {", "return false;"},
 		{standby + "active.go", "func (a *Active) resign(cause error) {", "return;"},
+		// The lease would refuse the writes until the session ends, which may be after the trial has sent them.
+		{standby + "session.go", "func (s *session) leaseExpired() bool {", "return false;"},
 	} {
 		source, patched := must(filepath.Abs(moduleRoot+patch.file))(t), filepath.Join(dir, filepath.Base(patch.file))
 		run(t, "cp", source, patched)
