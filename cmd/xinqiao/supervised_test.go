@@ -148,16 +148,22 @@ func (h *handmade) retiresOnlyUnusedKeys(dept exchange.Dept, renew func()) {
 		t.Errorf("after the renewal: %s", got)
 	}
 	refused(5, 6)
-	retire := fmt.Sprintf("%s keyring retire --lang en --keyring %s --key-id %s", fastProgram(t), ring, keys[1].Key)
 	for _, c := range []struct{ answer, want string }{{"no", "cancelled"}, {"yes", "retired the enc key"}} {
-		cmd := exec.CommandContext(t.Context(), "script", "--quiet", "--command", retire, os.DevNull)
-		cmd.Env = append(os.Environ(), "XINQIAO_PASSPHRASE=a passphrase for this test")
-		cmd.Stdin = strings.NewReader(c.answer + "\n")
-		out, _ := cmd.Output()
-		if !strings.Contains(string(out), "can never be opened") || !strings.Contains(string(out), c.want) {
+		out := h.retireOnTerminal(ring, keys[1].Key, c.answer)
+		if !strings.Contains(out, "can never be opened") || !strings.Contains(out, c.want) {
 			t.Errorf("after %q:\n%s", c.answer, out)
 		}
 	}
+}
+
+// retireOnTerminal gives an answer to the question of keyring retire, and returns what the terminal shows.
+func (h *handmade) retireOnTerminal(ring, key, answer string) string {
+	retire := fmt.Sprintf("%s keyring retire --lang en --keyring %s --key-id %s", fastProgram(h.t), ring, key)
+	cmd := exec.CommandContext(h.t.Context(), "script", "--quiet", "--command", retire, os.DevNull)
+	cmd.Env = append(os.Environ(), "XINQIAO_PASSPHRASE=a passphrase for this test")
+	cmd.Stdin = strings.NewReader(answer + "\n")
+	out, _ := cmd.Output()
+	return string(out)
 }
 
 // retiresAuthorityKeyAfterRenewal tries to retire the sharing authority's first key at each step of a renewal.
@@ -172,6 +178,10 @@ func (h *handmade) retiresAuthorityKeyAfterRenewal() {
 	if table := h.run("keyring", "show", "--keyring", ring); strings.Count(table, "unknown") != 2 {
 		t.Errorf("the old keys look unused:\n%s", table)
 	}
+	out := h.retireOnTerminal(filepath.Join(h.dir, ring), keys[0].Key, "no")
+	if !strings.Contains(out, "Nobody can replace") || !strings.Contains(out, "cancelled") {
+		t.Errorf("without a snapshot:\n%s", out)
+	}
 	retire := func(row int, flags ...string) []string {
 		return append([]string{"keyring", "retire", "--keyring", ring, "--key-id", keys[row].Key}, flags...)
 	}
@@ -179,7 +189,6 @@ func (h *handmade) retiresAuthorityKeyAfterRenewal() {
 		args []string
 		want string
 	}{
-		{retire(0), "may still need"},
 		{retire(0, "--standing", "standing.json"), "is in use"},
 		{retire(1, "--standing", "standing.json"), "may still need"},
 	} {
@@ -192,4 +201,5 @@ func (h *handmade) retiresAuthorityKeyAfterRenewal() {
 	h.run("member", "submit", "--config", "minzheng/node.yaml", "renewal.xq")
 	h.standing()
 	h.run(retire(0, "--standing", "standing.json")...)
+	h.run(retire(1)...) // as a script for an earlier release does
 }

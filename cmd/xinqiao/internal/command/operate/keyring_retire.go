@@ -82,7 +82,7 @@ func checkUnused(use keyUse, key keyring.Key) error {
 		err := cli.Errorf("cannot retire %s: the key is in use, according to %s", key.ID, use.certified[key.ID])
 		return cli.Hint(err,
 			"first install the certificate of another key, and run xinqiao renew; see xinqiao manual operate/keys")
-	case use.authority && !use.ledgerRead:
+	case use.renewalPending:
 		err := cli.Errorf("cannot retire %s: the ledger may still need this key of the sharing authority", key.ID)
 		return cli.Hint(err,
 			"once the renewal is submitted, give a new snapshot (xinqiao member list -o json) with --standing")
@@ -98,6 +98,10 @@ func losses(cmd *cobra.Command, use keyUse, key keyring.Key) (list []string) {
 	if !use.ledgerRead {
 		list = append(list, cli.Sprintf(cmd, "The ledger could not be checked. If it still has a certificate for this "+
 			"key, the key's owner can no longer sign or decrypt."))
+	}
+	if use.authority && !use.ledgerRead {
+		list = append(list, cli.Sprintf(cmd, "Nobody can replace a key that the sharing authority loses. To check that "+
+			"its renewal is in the ledger, give a new snapshot (xinqiao member list -o json) with --standing."))
 	}
 	if key.Kind == keyring.KindEnc {
 		list = append(list, cli.Sprintf(cmd, "Whatever was encrypted to this key can never be opened with this "+

@@ -41,6 +41,8 @@ type keyUse struct {
 	ledgerRead bool
 	// authority is set for the sharing authority's keyring. Nobody can replace a key that it loses.
 	authority bool
+	// renewalPending is set if a snapshot shows that the ledger does not have the authority's current certificates.
+	renewalPending bool
 }
 
 // addKeyUseFlags adds the flags with which findKeyUse can be pointed to the certificates.
@@ -91,7 +93,8 @@ func (u *keyUse) addStanding(cmd *cobra.Command) error {
 		return errors.New("the keyring lacks the key of the authority's certificate in the ledger")
 	}
 	u.authority = true
-	u.ledgerRead = len(u.certified) == known
+	u.renewalPending = len(u.certified) != known
+	u.ledgerRead = !u.renewalPending
 	return nil
 }
 
