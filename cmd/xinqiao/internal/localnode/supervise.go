@@ -23,7 +23,8 @@ const (
 	checkEvery = 2 * time.Second
 	// minRoom is the free disk space, in bytes, below which a start cannot succeed for long.
 	minRoom = 16 << 20
-	// retryDiskAfter is when a node tries a disk again that has not gained room. Its quota or inodes may have been full.
+	// retryDiskAfter is when a node tries a disk again that has not gained room. Its quota or inodes may have been
+	// full.
 	retryDiskAfter = 30 * time.Second
 )
 

@@ -106,8 +106,8 @@ func warnOfNewNode(cmd *cobra.Command) {
 		return
 	}
 	if packaged, err := user.Lookup(packagedUser); err == nil && packaged.Uid == strconv.Itoa(ownerOf(dir).uid) {
-		cli.Notef(cmd, "warning: root owns the node's new files, so its service cannot open them. Before you start it, "+
-			"run: chown -R xinqiao: /etc/xinqiao /var/lib/xinqiao\n")
+		cli.Notef(cmd, "warning: root owns the node's new files, so its service cannot open them. Before you start "+
+			"it, run: chown -R xinqiao: /etc/xinqiao /var/lib/xinqiao\n")
 	}
 }
 

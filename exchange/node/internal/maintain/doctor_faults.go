@@ -37,7 +37,8 @@ func (d *doctor) notReady(check, why string) {
 		f.Reason = ReasonSick
 	case "files":
 		f.Reason = ReasonDeleted
-		d.found = slices.DeleteFunc(d.found, func(own Finding) bool { return own.Reason == ReasonDeleted }) // less exact
+		// The node's own report is more exact.
+		d.found = slices.DeleteFunc(d.found, func(own Finding) bool { return own.Reason == ReasonDeleted })
 	}
 	if check == "version" {
 		f.Reason = ReasonTooOld

@@ -100,8 +100,8 @@ func losses(cmd *cobra.Command, use keyUse, key keyring.Key) (list []string) {
 			"key, the key's owner can no longer sign or decrypt."))
 	}
 	if use.authority && !use.ledgerRead {
-		list = append(list, cli.Sprintf(cmd, "Nobody can replace a key that the sharing authority loses. To check that "+
-			"its renewal is in the ledger, give a new snapshot (xinqiao member list -o json) with --standing."))
+		list = append(list, cli.Sprintf(cmd, "Nobody can replace a key that the sharing authority loses. To check "+
+			"that its renewal is in the ledger, give a new snapshot (xinqiao member list -o json) with --standing."))
 	}
 	if key.Kind == keyring.KindEnc {
 		list = append(list, cli.Sprintf(cmd, "Whatever was encrypted to this key can never be opened with this "+

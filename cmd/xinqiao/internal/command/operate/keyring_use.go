@@ -149,8 +149,8 @@ func (u *keyUse) add(public, source string) (found bool) {
 
 // hasSibling reports whether key is one of several signing or encryption keys.
 func (u keyUse) hasSibling(key keyring.Key) bool {
-	return !key.Public.IsZero() &&
-		slices.ContainsFunc(u.keys, func(other keyring.Key) bool { return other.Kind == key.Kind && other.ID != key.ID })
+	sibling := func(other keyring.Key) bool { return other.Kind == key.Kind && other.ID != key.ID }
+	return !key.Public.IsZero() && slices.ContainsFunc(u.keys, sibling)
 }
 
 // state is for a signing or encryption key. One that is older than a certified key may still be in force on the ledger.

@@ -39,6 +39,7 @@ cannot help in these two cases.`,
 	}
 	cli.RequiredString(cmd, &path, "config", "node configuration file (see xinqiao manual config/node.yaml)")
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait for the keys, network addresses and disk space instead of exiting")
-	cmd.Flags().BoolVar(&waitForKeys, "wait-for-keys", false, "wait for the key agent and its device instead of exiting")
+	cmd.Flags().BoolVar(&waitForKeys, "wait-for-keys", false,
+		"wait for the key agent and its device instead of exiting")
 	return cmd
 }
