@@ -66,12 +66,13 @@ func Query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
 }
 
 // Check returns an error that names every host that lacks one of the features or could not be queried.
-// An unreachable node may be too old, and would halt when it returns.
+// An unreachable node may be too old, and would halt when it returns. An unreachable standby is not a reason to refuse,
+// because its member works without it.
 func Check(members []Support, features ...ledger.Feature) error {
 	var blockers []string
 	for _, m := range members {
 		blockers = append(blockers, m.blocks(string(m.Department), features)...)
-		if m.Standby != nil {
+		if m.Standby != nil && m.Standby.Error == "" {
 			blockers = append(blockers, m.Standby.blocks("the other host of "+string(m.Department), features)...)
 		}
 	}

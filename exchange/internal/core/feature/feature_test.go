@@ -29,12 +29,15 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-func TestCheckNamesStandbyHosts(t *testing.T) {
-	for want, standby := range map[string]*Support{"the other host of aa is unreachable": {Error: "no route"},
-		"the other host of aa runs version 0.3.0, which lacks loads": {Version: "0.3.0"}} {
-		err := Check([]Support{{Department: "aa", Features: ledger.Features(), Standby: standby}}, ledger.FeatureLoads)
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %s", err, want)
-		}
+func TestCheckRefusesOnlyStandbysKnownToBeTooOld(t *testing.T) {
+	check := func(standby Support) error {
+		return Check([]Support{{Department: "aa", Features: ledger.Features(), Standby: &standby}}, ledger.FeatureLoads)
+	}
+	const want = "the other host of aa runs version 0.3.0, which lacks loads"
+	if err := check(Support{Version: "0.3.0"}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+	if err := check(Support{Error: "no route"}); err != nil {
+		t.Errorf("with an unreachable standby: %v", err)
 	}
 }

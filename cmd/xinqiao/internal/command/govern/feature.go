@@ -70,7 +70,7 @@ func newFeatureEnable() *cobra.Command {
 
 Before it signs, the command names what has to be upgraded first: the nodes and standby hosts that
 are too old or whose version is unknown, and the programs and pages that no node can check.
-Submitting the change is refused while any node or standby host is too old or unreachable.`,
+Submitting the change is refused while a node or standby host is too old, or a node is unreachable.`,
 		Example: `  xinqiao member list --config node.yaml -o json > standing.json
   xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq
   xinqiao member submit --config node.yaml order.xq`,

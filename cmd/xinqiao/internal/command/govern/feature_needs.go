@@ -45,6 +45,7 @@ type hostVersion struct {
 	name     string
 	version  string
 	features []ledger.Feature
+	standby  bool
 }
 
 // hostVersions lists both hosts of every active member.
@@ -54,7 +55,7 @@ func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.Featur
 			continue
 		}
 		first := hostVersion{name: string(m.Department)}
-		other := hostVersion{name: cli.Sprintf(cmd, "the other host of %s", m.Department)}
+		other := hostVersion{name: cli.Sprintf(cmd, "the other host of %s", m.Department), standby: true}
 		for _, r := range report.Members {
 			if r.Department != m.Department {
 				continue
@@ -114,9 +115,13 @@ func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChan
 	var nodes, others string
 	for _, h := range hosts {
 		lacks := enabling(func(f ledger.Feature) bool { return !slices.Contains(h.features, f) })
-		if h.version == "" {
-			nodes += cli.Sprintf(cmd, "  %s: version unknown (unreachable, or not in the snapshot)\n", h.name)
-		} else if lacks != "" {
+		unknown := cli.Sprintf(cmd, "  %s: version unknown (unreachable, or not in the snapshot)\n", h.name)
+		switch {
+		case h.version == "" && h.standby:
+			others += unknown
+		case h.version == "":
+			nodes += unknown
+		case lacks != "":
 			nodes += cli.Sprintf(cmd, "  %s: version %s, which lacks %s\n", h.name, cli.OneLine(h.version), lacks)
 		}
 	}
@@ -131,6 +136,6 @@ func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChan
 	}
 	if others != "" {
 		cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s",
-			others)
+			strings.Map(cli.SafeRune, others))
 	}
 }

@@ -38,6 +38,7 @@ func TestFeatureNeedsNameHosts(t *testing.T) {
 	want := `Upgrade and start these nodes first, or submitting the change will be refused:
   the other host of aa: version 0.3.0, which lacks bystanders
   bb: version unknown (unreachable, or not in the snapshot)
+No node can check these. Confirm that they are upgraded before you submit the change:
   the other host of bb: version unknown (unreachable, or not in the snapshot)
 `
 	if got != want {
