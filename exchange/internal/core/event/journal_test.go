@@ -26,6 +26,14 @@ type fixture struct {
 	t           testing.TB
 	now         time.Time
 	beforeWrite func([]records.Change) error
+	beforeRead  func()
+}
+
+func (f *fixture) Get(kind string, key []byte) ([]byte, bool, error) {
+	if f.beforeRead != nil {
+		f.beforeRead()
+	}
+	return f.Store.Get(kind, key)
 }
 
 func (f *fixture) Update(changes []records.Change) error {
@@ -137,6 +145,46 @@ func TestCursorsExpire(t *testing.T) {
 	_, err = f.Journal.Read(start, 1, everybody)
 	if err == nil || exchange.AsError(err).Code != exchange.CodeCursorExpired {
 		t.Errorf("an expired cursor: %v", err)
+	}
+}
+
+// expiringFixture has the events a, b and c. A and b expire just before the nth record is read from the store.
+func expiringFixture(t *testing.T, nth int) (f *fixture, start string) {
+	f = newFixture(t)
+	start = f.want("", "")
+	f.add("a", "b")
+	f.now = f.now.Add(Retention + time.Hour)
+	f.add("c")
+	f.beforeRead = func() {
+		nth--
+		if nth == 0 {
+			f.ok(f.Expire(t.Context()))
+		}
+	}
+	return f, start
+}
+
+func TestEventsExpireDuringARead(t *testing.T) {
+	t.Parallel()
+	for nth := 1; nth <= 2; nth++ {
+		f, _ := expiringFixture(t, nth)
+		f.want(f.want("", "c"), "")
+
+		f, start := expiringFixture(t, nth)
+		_, err := f.Journal.Read(start, 100, everybody)
+		if !exchange.Is(err, exchange.Expired) {
+			t.Errorf("a reader with a cursor missed events and got %v", err)
+		}
+	}
+}
+
+func TestALostEventFailsARead(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.add("a")
+	f.ok(f.cfg.DB.Commit(f.events.Unset(f.index[0].id[:])))
+	if page, err := f.Journal.Read("", 100, everybody); err == nil {
+		t.Errorf("read %+v", page)
 	}
 }
 

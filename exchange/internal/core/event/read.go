@@ -42,7 +42,21 @@ func (r Reader) Sees(a Audience) bool {
 }
 
 // Read returns up to limit events behind a cursor whose audience passes sees.
+//
+// Events can expire while a page is read. A reader with a cursor has then missed them, and gets an error. A reader
+// without one asked for the oldest events that are left, so its page is read again.
 func (j *Journal) Read(cursor string, limit int, sees func(Audience) bool) (exchange.EventPage, error) {
+	for {
+		horizon := j.Horizon()
+		page, err := j.readPage(cursor, limit, sees)
+		expiredMeanwhile := exchange.Is(err, exchange.Expired) && j.Horizon().After(horizon)
+		if cursor != "" || !expiredMeanwhile {
+			return page, err
+		}
+	}
+}
+
+func (j *Journal) readPage(cursor string, limit int, sees func(Audience) bool) (exchange.EventPage, error) {
 	page := exchange.EventPage{Events: []exchange.Event{}}
 	j.mu.Lock()
 	after, err := j.resolve(cursor)
