@@ -131,7 +131,7 @@ func (s *simulation) suspendJointClerk(st step) {
 // checkStop makes a change that stops a department's case. Its lists and events must soon say so too.
 func (s *simulation) checkStop(c *jointCase, p *part, change func()) {
 	check(s.soon(func() error { return s.compareLists(c, p) }))
-	before := s.countEvents(p)
+	before := must(s.system(p.dept).Events(s.ctx, exchange.Page{Cursor: "latest"})).Next
 	s.epoch++
 	change()
 	s.sync()
@@ -140,7 +140,7 @@ func (s *simulation) checkStop(c *jointCase, p *part, change func()) {
 	}
 	s.expectSoon(truthful, "a list does not agree with the case, or no event is sent", func() error {
 		err := s.compareLists(c, p)
-		if s.countEvents(p) == before {
+		if s.countEvents(p, before) == 0 {
 			return errors.Join(err, errors.New("no event"))
 		}
 		return err
@@ -165,9 +165,9 @@ func (s *simulation) compareLists(c *jointCase, p *part) error {
 	return nil
 }
 
-// countEvents counts the events that say that a department's case has changed or stopped.
-func (s *simulation) countEvents(p *part) (n int) {
-	for page := (exchange.EventPage{More: true}); page.More; {
+// countEvents counts the events behind a cursor that say that a department's case has changed or stopped.
+func (s *simulation) countEvents(p *part, cursor string) (n int) {
+	for page := (exchange.EventPage{Next: cursor, More: true}); page.More; {
 		page = must(s.system(p.dept).Events(s.ctx, exchange.Page{Limit: 200, Cursor: page.Next}))
 		n += len(filter(page.Events, func(e exchange.Event) bool {
 			return e.Ref == p.id && (e.Type == exchange.EventCaseStopped || e.Type == exchange.EventCaseChanged)
