@@ -154,11 +154,14 @@ type LedgerQuery struct {
 	Page      Page
 	// Partial accepts a result that lacks the accesses of members that a restored node still awaits. See Missing.
 	Partial bool `json:",omitempty"`
+	// NoCase selects this department's requests under a number that none of its cases had. Only the console sets it.
+	NoCase bool `json:"-"`
 }
 
 // ByDetail reports whether only rows can match whose body this node may open.
 func (q LedgerQuery) ByDetail() bool {
-	return q.OfPerson() || q.Item != "" || q.Purpose != "" || q.About != "" || q.Unit != "" || q.Reason != ""
+	return q.OfPerson() || q.Item != "" || q.Purpose != "" || q.About != "" || q.Unit != "" || q.Reason != "" ||
+		q.NoCase
 }
 
 // OfPerson reports whether what is looked for leads to one person: such a search is recorded.

@@ -55,6 +55,9 @@ func (q LedgerQuery) Looked() map[string]string {
 	if q.Outcome != Undecided {
 		looked["outcome"] = q.Outcome.String()
 	}
+	if q.NoCase {
+		looked["cases"] = "none"
+	}
 	if !q.From.IsZero() {
 		looked["from"] = q.From.UTC().Format("2006-01-02T15:04:05Z")
 	}

@@ -186,6 +186,9 @@ func TestHeadersOnEveryPage(t *testing.T) {
 				t.Errorf("%s: policy lacks %s", target, want)
 			}
 		}
+		if !regexp.MustCompile(`; script-src 'sha256-[^ ]+'$`).MatchString(csp) {
+			t.Errorf("%s: the policy admits more than one script: %s", target, csp)
+		}
 		if strings.Contains(csp, "unsafe") || h.Get("X-Content-Type-Options") != "nosniff" || h.Get("Referrer-Policy") == "" {
 			t.Errorf("%s: %v", target, h)
 		}
@@ -231,10 +234,11 @@ func TestLedgerSearch(t *testing.T) {
 			}
 		}
 	}
-	for _, bad := range []string{"department=A", "outcome=x", "kind=x", "from=x", "to=x", "item=x", "case=%3Cscript%3E", "operator=%3Cscript%3E", "unit=%3Cscript%3E", "reason=x", "purpose=%3Cscript%3E", "authority=x"} {
+	for _, bad := range []string{"department=A", "outcome=x", "kind=x", "from=x", "to=x", "item=x", "case=%3Cscript%3E", "operator=%3Cscript%3E", "unit=%3Cscript%3E", "reason=x", "purpose=%3Cscript%3E", "authority=x",
+		"period=x", "cases=x", "sort=x"} {
 		g.query = exchange.LedgerQuery{}
 		w := g.do(t, "GET", "/console/ledger?"+bad, nil)
-		if w.Code != 400 || !cmp.Equal(g.query, exchange.LedgerQuery{}) || strings.Contains(w.Body.String(), "<script") {
+		if w.Code != 400 || !cmp.Equal(g.query, exchange.LedgerQuery{}) || strings.Contains(w.Body.String(), "<script>") {
 			t.Errorf("%s: %d", bad, w.Code)
 		}
 	}
@@ -374,7 +378,7 @@ func TestHostileValuesAreText(t *testing.T) {
 	g.enter(t)
 	for _, target := range []string{"/console/entries/8", "/console/ledger", "/console/ledger?operator=" + url.QueryEscape(evil), "/console/login?code=" + url.QueryEscape(evil)} {
 		body := g.do(t, "GET", target, nil).Body.String()
-		if strings.Contains(body, "<script") || strings.Contains(body, "<img src=x") {
+		if strings.Contains(body, "<script>") || strings.Contains(body, "<img src=x") {
 			t.Errorf("%s: not escaped", target)
 		}
 	}
@@ -500,6 +504,8 @@ func TestTemplatesHoldNoWordsAndNoStrayKeys(t *testing.T) {
 				t.Errorf("%s uses %s.*, which has no words", name, m[1])
 			}
 		}
+		// The keyboard's script is the only one, and the policy admits it by its hash.
+		raw = []byte(strings.Replace(string(raw), `<script type="module" src="{{.Script.Address}}"`, "", 1))
 		if regexp.MustCompile(`(?i)<script|style=|\son[a-z]+=|https?://`).Match(raw) {
 			t.Errorf("%s has a script, an inline style or an outside address", name)
 		}

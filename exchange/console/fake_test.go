@@ -245,14 +245,19 @@ func (l *lockedBuffer) String() string {
 	return l.b.String()
 }
 
-func newRig(t testing.TB, r *replica) *rig {
+func newRig(t testing.TB, r *replica, changes ...func(*console.Config)) *rig {
 	t.Helper()
 	g := &rig{replica: r, clock: &clock{now: time.Date(2026, 11, 23, 4, 0, 0, 0, time.UTC)}, log: &lockedBuffer{}}
 	g.codes = console.NewCodes(g.clock.Now)
-	h, err := console.New(console.Config{Self: "zhujian", Ledger: r, Login: g.codes, Admits: func(context.Context, string) bool { return !g.ended }, Engines: []gm.Engine{gm.Emmansun(), gm.Tjfoc()},
+	cfg := console.Config{Self: "zhujian", Ledger: r, Login: g.codes,
+		Admits: func(context.Context, string) bool { return !g.ended }, Engines: []gm.Engine{gm.Emmansun(), gm.Tjfoc()},
 		Members: func(context.Context) (map[string]gm.PublicKey, error) { return r.keys, nil }, Explain: explain, Name: department, Purpose: purpose,
 		Catalogue: r, Clock: g.clock.Now, Log: slog.New(slog.NewJSONHandler(g.log, nil)),
-		Observe: g.observe})
+		Observe: g.observe}
+	for _, change := range changes {
+		change(&cfg)
+	}
+	h, err := console.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,17 +17,35 @@ import (
 const monthFormat = "2006-01"
 
 type reportView struct {
-	Month, Latest string
-	Year, Number  int
-	Partial       bool // the month has not ended
-	Created       time.Time
-	Totals        []web.Figure
-	Days          *view.Chart
-	Traffic       []web.FigureGroup
-	Oversight     []web.FigureGroup
-	Decisions     []review.Decision
-	Unsearched    exchange.Unsearched
-	Missing       exchange.Missing
+	Month, Latest    string
+	Previous, Next   string // months; Next is empty for the running one
+	Year, Number     int
+	Partial          bool // the month has not ended
+	Created          time.Time
+	Findings         []web.Finding
+	Found, Unchecked int // findings
+	Totals           []web.Figure
+	Days             *view.Chart
+	Operators        string // address of the page that compares them
+	Traffic          figureGroups
+	Oversight        figureGroups
+	Decisions        []review.Decision
+	Unsearched       exchange.Unsearched
+	Missing          exchange.Missing
+}
+
+// figureGroups is a section of the report. It keeps the groups that count nothing apart, so that the page can fold them.
+type figureGroups struct{ Shown, Empty []web.FigureGroup }
+
+func (s *figureGroups) add(groups ...web.FigureGroup) {
+	for _, g := range groups {
+		counted := slices.DeleteFunc(slices.Clone(g.Figures), func(f web.Figure) bool { return f.Count == 0 })
+		if len(counted) == 0 {
+			s.Empty = append(s.Empty, g)
+		} else {
+			s.Shown = append(s.Shown, web.FigureGroup{Title: g.Title, Figures: counted})
+		}
+	}
 }
 
 // report shows a month of this department's accesses and of their review.
@@ -40,93 +59,116 @@ func (c *pages) report(r *web.Request) error {
 		v.Month = v.Latest
 		return r.Render("report", v, web.Invalid("month", "report.bad", v.Latest))
 	}
-	to := from.AddDate(0, 1, 0)
-	v.Month, v.Partial = from.Format(monthFormat), now.Before(to)
-	v.Year, v.Number = from.Year(), int(from.Month())
-	if err := c.reportTraffic(r, audit.Periods{Start: from, Length: audit.Day, Count: int(to.Sub(from) / audit.Day)},
-		&v); err != nil {
+	m := reportMonth{Period: view.Period{From: from, To: from.AddDate(0, 1, 0)}}
+	v.Month = from.Format(monthFormat)
+	v.Previous = from.AddDate(0, -1, 0).Format(monthFormat)
+	v.Partial = now.Before(m.To)
+	if !v.Partial {
+		v.Next = m.To.Format(monthFormat)
+	}
+	v.Year = from.Year()
+	v.Number = int(from.Month())
+	if err := c.reportTraffic(r, &m, &v); err != nil {
 		return err
 	}
-	for _, a := range c.areas {
-		for _, figures := range a.Figures {
-			groups, err := figures(r, from, to)
+	if err := c.reportOversight(r, m.Period, &v); err != nil {
+		return err
+	}
+	m.complete = v.Unsearched.Entries == 0 && v.Missing.IsZero()
+	return r.Render("report", v, c.reportFindings(r, m, &v))
+}
+
+// reportFindings runs the checks. What they have found comes first, and then what they could not check.
+func (c *pages) reportFindings(r *web.Request, m reportMonth, v *reportView) error {
+	for _, a := range slices.Backward(c.areas) { // flags and reviews before the ledger's proof
+		for _, check := range a.Findings {
+			findings, err := check(r, m.From, m.To)
 			if err != nil {
 				return err
 			}
-			v.Oversight = append(v.Oversight, groups...)
+			v.Findings = append(v.Findings, findings...)
 		}
 	}
-	if v.Decisions, err = c.Decided(review.Scope{From: from, To: to}); err != nil {
-		return err
+	changes, err := c.changeFinding(r, m)
+	v.Findings = append(v.Findings, noCaseFinding(r, m), changes)
+	rank := map[web.FindingStatus]int{web.Found: 0, web.Unchecked: 1, web.Clear: 2}
+	slices.SortStableFunc(v.Findings, func(a, b web.Finding) int { return rank[a.Status] - rank[b.Status] })
+	for _, f := range v.Findings {
+		switch f.Status {
+		case web.Found:
+			v.Found++
+		case web.Unchecked:
+			v.Unchecked++
+		}
 	}
-	other, err := c.otherEntries(r, from, to, &v)
-	v.Oversight = append(v.Oversight, other)
-	return r.Render("report", v, err)
+	return err
 }
 
-func (c *pages) reportTraffic(r *web.Request, days audit.Periods, v *reportView) error {
+// reportTraffic counts the month's accesses into m, and presents them in v.
+func (c *pages) reportTraffic(r *web.Request, m *reportMonth, v *reportView) error {
 	self := string(r.Self)
-	month := view.Filter{}.During(days.Start, days.At(days.Count))
+	month := view.Filter{}.During(m.From, m.To)
 	own := month.With("department", self)
-	chart, counts, err := c.ChartOf(r, r.T("report.days"), own, days)
+	chart, counts, err := c.ChartOf(r, r.T("report.days"), own, m.Days())
 	if err != nil {
 		return err
 	}
-	v.Days, v.Totals = chart, view.Totals(r, own, audit.Sum(counts))
-	usage, err := c.Usage(r, own, days, map[string]string{"report": v.Month})
-	if err != nil {
+	m.counts = audit.Sum(counts)
+	if m.usage, err = c.Usage(r, own, m.Period, map[string]string{"report": v.Month}); err != nil {
 		return err
 	}
-	v.Missing = usage.Missing
 	titles, err := c.Titles(r)
 	if err != nil {
 		return err
 	}
-	// Every access has this department on one side, so the other side's counts are those of a pair.
-	delete(usage.Holders, r.Self)
-	delete(usage.Requesters, r.Self)
+	v.Days = chart
+	v.Totals = view.Totals(r, own, m.counts)
+	v.Missing = m.usage.Missing
+	v.Operators = month.At("/console/operators")
 	var operators []web.Figure
-	for _, a := range usage.Operators[:min(len(usage.Operators), view.MaxFigures)] {
+	for _, a := range m.usage.Operators[:min(len(m.usage.Operators), view.MaxFigures)] {
 		who := r.Name(a.Department) + " " + r.OperatorName(a.Department, a.Operator)
 		operators = append(operators, web.Figure{Label: who, Count: a.Total(),
 			Address: month.With("department", string(a.Department), "operator", string(a.Operator)).Address()})
 	}
-	v.Traffic = []web.FigureGroup{
-		{Title: r.T("report.requested"),
-			Figures: view.Ranking(month.With("requester", self), "holder", usage.Holders, r.Name)},
-		{Title: r.T("report.provided"),
-			Figures: view.Ranking(month.With("holder", self), "requester", usage.Requesters, r.Name)},
-		{Title: r.T("report.items"), Figures: view.Ranking(own, "item", usage.Items, titles.Item)},
-		{Title: r.T("report.operators"), Figures: operators},
-		{Title: r.T("report.reasons"), Figures: view.Ranking(own, "reason", usage.Reasons, r.Denial)},
-		noCaseShares(r, usage.Operators),
+	// Every access has this department on one side, so the other side's counts are those of a pair.
+	pairs := func(ownSide, otherSide string, counts map[exchange.Dept]int) []web.Figure {
+		others := maps.Clone(counts)
+		delete(others, r.Self)
+		return view.Ranking(month.With(ownSide, self), otherSide, others, r.Name)
 	}
+	v.Traffic.add(
+		web.FigureGroup{Title: r.T("report.requested"), Figures: pairs("requester", "holder", m.usage.Holders)},
+		web.FigureGroup{Title: r.T("report.provided"), Figures: pairs("holder", "requester", m.usage.Requesters)},
+		web.FigureGroup{Title: r.T("report.items"), Figures: view.Ranking(own, "item", m.usage.Items, titles.Item)},
+		web.FigureGroup{Title: r.T("report.operators"), Figures: operators},
+		web.FigureGroup{Title: r.T("report.reasons"), Figures: view.Ranking(own, "reason", m.usage.Reasons, r.Denial)})
 	return nil
 }
 
-// noCaseShares lists every operator who has read under a case number that no case had, the largest share first.
-func noCaseShares(r *web.Request, operators []audit.Activity) web.FigureGroup {
-	group := web.FigureGroup{Title: r.T("report.no_case")}
-	slices.SortStableFunc(operators,
-		func(a, b audit.Activity) int { return cmp.Compare(b.NoCasePercent(), a.NoCasePercent()) })
-	for _, a := range operators {
-		if a.NoCase > 0 {
-			group.Figures = append(group.Figures, web.Figure{Count: a.NoCase,
-				Label: r.T("report.no_case.share", r.OperatorName("", a.Operator), a.NoCasePercent(), a.Total())})
+// reportOversight counts flags, reviews and the entries besides accesses that a reader of the report asks about.
+func (c *pages) reportOversight(r *web.Request, p view.Period, v *reportView) error {
+	for _, a := range c.areas {
+		for _, figures := range a.Figures {
+			groups, err := figures(r, p.From, p.To)
+			if err != nil {
+				return err
+			}
+			v.Oversight.add(groups...)
 		}
 	}
-	return group
-}
-
-// otherEntries counts the entries besides accesses that a reader of the report asks about.
-func (c *pages) otherEntries(r *web.Request, from, to time.Time, v *reportView) (web.FigureGroup, error) {
-	counts, err := c.Ledger.Count(r.Context(), exchange.LedgerQuery{Dept: r.Self, From: from, To: to})
+	counts, err := c.Ledger.Count(r.Context(), exchange.LedgerQuery{Dept: r.Self, From: p.From, To: p.To})
+	if err != nil {
+		return err
+	}
 	v.Unsearched = counts.Unsearched
-	own := view.Filter{"department": string(r.Self)}.During(from, to)
-	group := web.FigureGroup{Title: r.T("report.other")}
+	own := view.Filter{"department": string(r.Self)}.During(p.From, p.To)
+	other := web.FigureGroup{Title: r.T("report.other")}
 	for _, kind := range []string{"view", "denials", "erase", "rules", "roster"} {
-		group.Figures = append(group.Figures, web.Figure{Label: r.T("kind." + kind), Count: counts.Kinds[kind],
+		other.Figures = append(other.Figures, web.Figure{Label: r.T("kind." + kind), Count: counts.Kinds[kind],
 			Address: own.With("kind", kind).Address()})
 	}
-	return group, err
+	v.Oversight.add(other)
+	v.Decisions, err = c.Decided(review.Scope{From: p.From, To: p.To})
+	return err
 }

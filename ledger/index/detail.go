@@ -27,6 +27,9 @@ const (
 	wordRest      = "x" // see packRest
 )
 
+// wordNoCase is inside the packed word of a row whose Detail has NoCase. Filters of older files lack it.
+const wordNoCase word = "n"
+
 func wordOf[T ~string](kind string, text T) word {
 	if text == "" {
 		return ""
@@ -166,7 +169,7 @@ func (d *details) record(at int) *record {
 
 // holders marks the words that are one of the wanted, or that have one inside. It returns nil if there are none.
 func (d *details) holders(wanted term) (marks []bool) {
-	inside := wanted[0].kind() == wordReason || wanted[0].kind() == wordOperator
+	inside := wanted[0].kind() == wordReason || wanted[0].kind() == wordOperator || wanted[0] == wordNoCase
 	for n := 1; n < len(d.ends); n++ {
 		w := word(d.text[d.ends[n-1]:d.ends[n]])
 		if slices.Contains(wanted, w) || inside && slices.Contains(w.inner(), wanted[0]) {
@@ -179,7 +182,7 @@ func (d *details) holders(wanted term) (marks []bool) {
 	return marks
 }
 
-// inner returns the searchable words inside a packed one: reasons of a denial, and the names of who looked.
+// inner returns the searchable words inside a packed one: reasons of a denial, who looked, and wordNoCase.
 func (w word) inner() (words []word) {
 	if w.kind() != wordRest {
 		return nil
@@ -190,6 +193,9 @@ func (w word) inner() (words []word) {
 	}
 	for _, name := range viewers {
 		words = append(words, wordOf(wordOperator, name))
+	}
+	if d.NoCase {
+		words = append(words, wordNoCase)
 	}
 	return words
 }

@@ -278,6 +278,19 @@ func (x *Index) Row(index uint64) (exchange.LedgerRow, bool) {
 	return row, ok
 }
 
+// NoCase returns the NoCase of the detail at a ledger index, or false if the node lacks the detail.
+func (x *Index) NoCase(index uint64) (noCase bool) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	_, _, _ = x.rowAt(index, func(v *view, at int) (none exchange.LedgerRow) { // Guard reports the error
+		if r := v.record(at); r != nil {
+			noCase = slices.Contains(r.words[colRest].inner(), wordNoCase)
+		}
+		return none
+	})
+	return noCase
+}
+
 // Lookup returns the row of author's entry. Those who feed the index depend on it, so a failed read damages the index.
 func (x *Index) Lookup(author exchange.Dept, entry string) (row exchange.LedgerRow, ok bool) {
 	return x.lookup(author, entry, (*view).row)

@@ -98,6 +98,9 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 					Case: rapid.SampledFrom([]exchange.Case{"c1", "c2"}).Draw(rt, "case"), Reasons: rapid.SampledFrom([][]exchange.Reason{nil, {{Code: "XQ-DENY-A"}}, {{Code: "XQ-DENY-A"}, {Code: "XQ-DENY-B"}}}).Draw(rt, "reasons"),
 					Operator: "op1", Unit: rapid.SampledFrom([]exchange.Unit{"", "城关镇"}).Draw(rt, "unit"), Supervisor: rapid.SampledFrom([]exchange.Operator{"", "op2"}).Draw(rt, "supervisor"), Subject: rapid.SampledFrom(subjects).Draw(rt, "subject")}
 			}
+			if f.d != nil {
+				f.d.NoCase = rapid.Bool().Draw(rt, "no case")
+			}
 			if f.d != nil && i%2 == 0 {
 				x.Open(r.Author, r.Entry, *f.d) // before its row
 			}
@@ -118,6 +121,7 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 			Subject:   rapid.SampledFrom(append(subjects, "C")).Draw(rt, "q subject"),
 			Case:      rapid.SampledFrom([]exchange.Case{"", "", "c1", "c3"}).Draw(rt, "q case"),
 			Reason:    rapid.SampledFrom([]exchange.Code{"", "", "XQ-DENY-A", "XQ-DENY-B"}).Draw(rt, "q reason"),
+			NoCase:    rapid.IntRange(0, 3).Draw(rt, "q no case") == 3,
 			Page:      exchange.Page{Limit: rapid.IntRange(1, 7).Draw(rt, "limit")},
 		}
 		if rapid.Bool().Draw(rt, "bounded") {
@@ -137,11 +141,17 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 				q.Unit != "" && (f.d == nil || f.d.Unit != q.Unit) ||
 				q.Case != "" && (f.d == nil || f.d.Case != q.Case) ||
 				q.Reason != "" && (f.d == nil || !slices.ContainsFunc(f.d.Reasons, func(r exchange.Reason) bool { return r.Code == q.Reason })) ||
+				q.NoCase && (f.d == nil || !f.d.NoCase) ||
 				q.Subject != "" && (f.d == nil || f.d.Subject != q.Subject) {
 				continue
 			}
 			want = append(want, f.Index)
+			if x.NoCase(f.Index) != (f.d != nil && f.d.NoCase) {
+				rt.Fatalf("entry %d has the wrong NoCase", f.Index)
+			}
 		}
+		checkSummaries(rt, x, q, want)
+		checkSummaries(rt, x, exchange.LedgerQuery{}, all(rt, x, exchange.LedgerQuery{}))
 		counts := x.Count(q)
 		if counts.Rows != len(want) {
 			rt.Fatalf("query %+v counts %d rows, found %d", q, counts.Rows, len(want))
@@ -166,6 +176,38 @@ func TestSearchAgreesWithAScan(t *testing.T) {
 			rt.Fatalf("query %+v (-want +got):\n%s", q, diff)
 		}
 	})
+}
+
+// checkSummaries compares Breakdown and Span with the rows that a query must find, newest first.
+func checkSummaries(t *rapid.T, x *Index, q exchange.LedgerQuery, found []uint64) {
+	want := Breakdown{Holders: map[exchange.Dept]int{}, Items: map[exchange.Item]int{},
+		Operators: map[exchange.Dept]map[exchange.Operator]int{}}
+	var first, last time.Time
+	for i, index := range found {
+		r, _ := x.Row(index)
+		first = r.Time
+		if i == 0 {
+			last = r.Time
+		}
+		want.Holders[r.Holder]++
+		if !r.Open {
+			continue
+		}
+		want.Items[r.Item]++
+		if want.Operators[r.Requester] == nil {
+			want.Operators[r.Requester] = map[exchange.Operator]int{}
+		}
+		want.Operators[r.Requester][r.Operator]++
+		if r.Supervisor != "" {
+			want.Operators[r.Requester][r.Supervisor]++
+		}
+	}
+	if diff := cmp.Diff(want, x.WithTables(nil).Breakdown(q)); diff != "" {
+		t.Fatalf("breakdown of %+v (-want +got):\n%s", q, diff)
+	}
+	if gotFirst, gotLast := x.WithTables(nil).Span(q); !gotFirst.Equal(first) || !gotLast.Equal(last) {
+		t.Fatalf("query %+v spans %s to %s, want %s to %s", q, gotFirst, gotLast, first, last)
+	}
 }
 
 func TestPagesDoNotMoveWhenRowsArrive(t *testing.T) {

@@ -44,6 +44,9 @@ func (x *Index) matcher(q exchange.LedgerQuery) *matcher {
 		{wordOf(wordAuthority, q.Authority)}, {wordOf(wordOperator, q.Operator)}, {wordOf(wordReason, q.Reason)},
 		{wordOf(wordUnit, q.Unit)}, anyOf(q.Item, wordItem), anyOf(q.Purpose, wordPurpose),
 		anyOf(q.About, wordItem, wordPurpose)}
+	if q.NoCase {
+		terms = append(terms, term{wordNoCase})
+	}
 	return &matcher{x: x, q: q, terms: slices.DeleteFunc(terms, func(t term) bool { return t[0] == "" })}
 }
 

@@ -74,7 +74,7 @@ func (v *view) details() *details {
 
 // mayHave reports false if no row of the segment has one of the words.
 func (v *view) mayHave(t term) bool {
-	if v.held != nil {
+	if v.held != nil || t[0] == wordNoCase {
 		return true
 	}
 	f := stored[filter](v, partFilter)
@@ -103,6 +103,14 @@ func (v *view) row(at int) exchange.LedgerRow {
 		private.fill(&r)
 	}
 	return r
+}
+
+// record returns the private part of a row, or nil.
+func (v *view) record(at int) *record {
+	if v.held != nil {
+		return v.held.record(at)
+	}
+	return v.details().record(at)
 }
 
 // header builds the part of a row that the summary and the public columns hold.

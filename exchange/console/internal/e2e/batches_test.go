@@ -46,8 +46,10 @@ func confirmBatch(w workbench) {
 	}
 	b.inspectBoth("flag-confirmed")
 	b.open("/console/report")
-	b.wants(by + "（占其 9 次的 100%）")
-	b.lacks(firstClerk + "）（占其") // who works in cases
+	b.wants(by + "：9 次查询中有 9 次")
+	if got := eval[string](b, `document.querySelector("#no-case").innerText`); strings.Contains(got, firstClerk) {
+		b.t.Errorf("a clerk who works in cases is listed: %s", got)
+	}
 }
 
 // declareTies declares that an operator has a relative and is also the audit administrator.

@@ -53,7 +53,11 @@ func TestFlags(t *testing.T) {
 	b.click("#flags a")
 	b.wants("阈值：1 分钟内 12 个", "在同一个办件中查询了 12 个", "共 12 条", "ZJ-SNOOP")
 	b.lacks(people[0].ID)
+	b.wants("12 个不同的当事人", "当时本节点没有使用此编号的办件", "公共租赁住房管理办法 第七条", "与本人以往和同事比较")
 	b.inspectBoth("flag")
+	b.click("#groups .head a")
+	b.wants("只列出了其中一组", "本页 12 条")
+	b.click("#rows p a")
 
 	muteAndUnmute(b)
 	watchList(w, b.newTab(), people[12])
@@ -110,6 +114,10 @@ func watchList(w world, b *tab, subject exchange.Subject) {
 	w.lookUp(clerk, subject, "ZJ-WATCHED")
 	b.await("/console/flags", "查询了关注名单上的当事人")
 	b.wants("待处理 1") // the same operator went on, so the incident grew
+	b.click("#flags a")
+	b.wants("只有需求部门能够核实", "法定职责", "日均查询次数")
+	b.lacks(subject.ID, "/console/entries/", "/console/operators")
+	b.inspectBoth("flag-security")
 	b.open("/console/watchlist")
 	b.confirm("#watched button")
 	b.wants("已移出名单", "名单上还没有任何人")

@@ -63,6 +63,9 @@ func TestLedgerPages(t *testing.T) {
 		b.open(address)
 		b.wants(empty)
 	}
+	b.await("/console/report", "未发现问题。以下 7 项检查均已完成")
+	b.wants("当月没有产生预警", "预警规则包括：", "台账核验通过")
+	b.inspectBoth("report-clean")
 	tr := newTraffic(w)
 	for _, job := range []struct {
 		name string
@@ -144,7 +147,8 @@ func (tr traffic) search(b *tab) {
 	if got := b.followCounts(".plot a"); got != 14 {
 		b.t.Errorf("the histogram has %d accesses, want 14", got)
 	}
-	b.followCounts(".counts a")
+	b.followCounts(".counts li a")
+	tr.steer(b)
 	for text, rows := range map[string]int{"民政": 14, " 住建局 ": 14, "civil affairs": 14, "税务": 0, "婚姻登记信": 14,
 		"op-0502": 1, "ＺＪ－３": 12, "000417": 1, "OP-0502": 1, "zj-3": 12, "民政 婚姻登记信 op-0502": 1,
 		"民政 婚姻": 14, "marriage op-0417": 13, "婚姻 登记": 14, "公安 民政": 14, "公安 税务": 0, "登记": 14, "资格": 14,
@@ -179,6 +183,37 @@ func (tr traffic) search(b *tab) {
 		b.t.Errorf("a reversed range has status %d, or the form lost it", b.status())
 	}
 	b.inspect("search-refused")
+}
+
+// steer narrows and sorts a search without its form.
+func (tr traffic) steer(b *tab) {
+	b.open("/console/ledger")
+	b.click(`.presets a[href$="last-7-days"]`)
+	b.wants("期间：最近 7 天", "本次检索的链接", "无论导出多少条，都可能触发预警")
+	b.click(`.counts a[href*="department=minzheng"]`)
+	b.followCounts(".counts li a")
+	operators := `[...document.querySelectorAll(".rows .who a")].map(a => a.innerText)`
+	for _, last := range []exchange.Operator{"op-0502", clerk} {
+		b.click(`th:nth-child(2) a`)
+		if got := eval[[]string](b, operators); len(got) != 14 || !strings.Contains(got[13], string(last)) {
+			b.t.Errorf("sorted by operator, the list does not end with %s: %q", last, got)
+		}
+	}
+	b.inspectBoth("search-sorted")
+	b.click(`th:first-child a`)
+	b.click(".rows .when a")
+	b.wants(fmt.Sprint("条目 ", tr.consented))
+	b.navigate(func() { b.do(chromedp.KeyEvent("/")) })
+	b.until(`document.activeElement.id === "q"`)
+	eval[bool](b, "document.activeElement.blur(), true")
+	b.navigate(func() { b.do(chromedp.KeyEvent("/last 7 days denied\r")) })
+	b.wantsRows(1)
+	for text, rows := range map[string]int{"最近7天民政被拒绝的查询": 1, "2020-12": 0, "查无办件 op-0417": 13} {
+		b.searchFor(text)
+		b.wantsRows(rows)
+	}
+	b.searchFor("2026-13")
+	b.wants("不是有效的日期")
 }
 
 func (tr traffic) why(b *tab) {
@@ -258,7 +293,8 @@ func (tr traffic) operator(b *tab) {
 	b.click("tbody a")
 	b.wants("经办人 op-0417", "同事中位数（1 人）")
 	if got := eval[string](b,
-		"subjects_per_case.innerText"); !slices.Equal(strings.Fields(got)[1:], []string{"偏高", "6.5", "—", "1.0"}) {
+		`document.querySelector(".subjects_per_case-row").innerText`); !slices.Equal(strings.Fields(got)[1:],
+		[]string{"偏高", "6.5", "—", "1.0"}) {
 		b.t.Errorf("subjects per case: %q", got)
 	}
 	b.followCounts(".ranking a")
@@ -308,7 +344,8 @@ func (tr traffic) report(b *tab) {
 	b.open(fmt.Sprint("/console/entries/", tr.denied)) // its month, in case that has just ended
 	b.open("/console/report?month=" + eval[string](b, `document.querySelector("time").innerText.slice(0, 7)`))
 	b.wants("数据共享安全月报", "婚姻登记", "op-0417", "最常见的拒绝理由", "编制人")
-	b.followCounts(".totals a, .report .two:first-of-type .ranking a")
+	b.wants("项需要关注", "批量查询", "台账核验通过", "14 次查询中，有 14 次查无办件", "当月没有记录的统计")
+	b.followCounts(`.totals a, .report .two:first-of-type .ranking a, .findings a[href^="/console/ledger"]`)
 	b.inspectBoth("report")
 	pdf, err := chromedp.Call(b.ctx, page.PrintToPDF, page.PrintToPDFParams{PreferCSSPageSize: new(true)})
 	if pages := strings.Count(string(pdf.Data), "/Type /Page\n"); err != nil || pages < 1 || pages > 2 {

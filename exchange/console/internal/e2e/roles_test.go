@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/chromedp/chromedp"
+
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 )
@@ -52,6 +54,10 @@ func (tr traffic) roles(b *tab) {
 	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin,
 		exchange.SystemAdmin} {
 		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
+		b.do(chromedp.EmulateViewport(1366, 640)) // what a browser leaves of a screen of 768 pixels
+		if !eval[bool](b, `document.querySelector(".menu a:last-child").getBoundingClientRect().bottom <= innerHeight`) {
+			b.t.Errorf("the menu of %s does not fit the screen", role)
+		}
 		for _, address := range eval[[]string](b, links) {
 			if status, _ := tr.fetch(b, "GET", address, nil); status != http.StatusOK {
 				b.t.Errorf("%s is offered %s, which has status %d", role, address, status)
@@ -69,6 +75,6 @@ func (tr traffic) roles(b *tab) {
 	}
 	b.lacks("op-0417")
 	b.open("/console/ledger")
-	b.wants("您的角色无权")
+	b.wants("您的角色无权", "您是系统管理员，此页面仅限审计管理员使用")
 	b.inspectBoth("forbidden")
 }

@@ -44,6 +44,10 @@ func Area(d Deps) *web.Area {
 		a.Tasks(investigators, c.flagTasks)
 		a.Tasks(web.RoleAudit, c.sampleTasks)
 		a.Figures = append(a.Figures, c.flagFigures)
+		a.Findings = append(a.Findings, c.flagFindings)
+	}
+	if d.Decisions != nil {
+		a.Findings = append(a.Findings, c.verdictFindings)
 	}
 	if d.Reviews != nil {
 		a.Page(web.Oversight, "menu.reviews", reviewsAddress, investigators|web.RoleOwner, c.reviewList)
@@ -51,12 +55,14 @@ func Area(d Deps) *web.Area {
 		a.Form("/console/reviews/{id}", investigators|web.RoleOwner, c.reviewPage, c.reviewStep)
 		a.Tasks(web.AnyAdministrator, c.reviewTasks)
 		a.Figures = append(a.Figures, c.reviewFigures)
+		a.Findings = append(a.Findings, c.overdueFindings)
 	}
 	if d.Emergencies != nil {
 		a.Page(web.Oversight, "menu.emergencies", emergenciesAddress, investigators, c.emergencyList)
 		a.Form("/console/emergencies/{id}", investigators, c.emergencyPage, c.reviewEmergency)
 		a.Tasks(investigators, c.emergencyTasks)
 		a.Figures = append(a.Figures, c.emergencyFigures)
+		a.Findings = append(a.Findings, c.emergencyFindings)
 	}
 	return a
 }

@@ -209,7 +209,7 @@ func (c *pages) flagFigures(r *web.Request, from, to time.Time) ([]web.FigureGro
 	if err != nil {
 		return nil, err
 	}
-	period := flagFilter{"from": web.When(from).Date(), "to": web.When(to.Add(-time.Second)).Date()}
+	period := flagPeriod(from, to)
 	byRule := web.FigureGroup{Title: r.T("flags.report.rules")}
 	for _, rule := range misuse.Rules() {
 		if n := counts.ByRule[string(rule)]; n > 0 {

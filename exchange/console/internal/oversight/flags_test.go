@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/console/internal/view"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/misuse"
 )
 
 func TestEveryFlagReasonIsExplained(t *testing.T) {
-	site, err := web.Load(Area(Deps{}))
+	site, err := web.Load(view.Area(), Area(Deps{}))
 	if err != nil {
 		t.Fatal(err)
 	}

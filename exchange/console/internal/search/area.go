@@ -37,13 +37,14 @@ func Area(d Deps) *web.Area {
 	a.Handle("GET /console/entries/{index}", web.RoleAudit, c.entry)
 	a.Handle("GET /console/entries/{index}/evidence", web.RoleAudit, c.evidence).Audited = true
 	if d.Audit != nil {
-		a.Page(web.Ledger, "menu.operators", "/console/operators", web.RoleAudit, c.operators)
+		a.Page(web.Ledger, "menu.operators", operatorsAddress, web.RoleAudit, c.operators)
 		a.Submit("GET /console/ledger/csv", web.RoleAudit, c.search, c.exportCSV).Audited = true
 		a.Submit("POST /console/ledger/evidence", web.RoleAudit, c.search, c.exportEvidence)
 		a.Submit("POST /console/entries/{index}/evidence", web.RoleAudit, c.entry, c.evidence)
 		a.Submit("POST /console/entries/{index}/reveal", web.RoleAudit, c.entry, c.reveal)
 		a.Handle("POST /console/entries/{index}/person", web.RoleAudit, c.personOfEntry)
 	}
+	a.Findings = append(a.Findings, c.ledgerFindings)
 	if d.HasReviews && d.Decisions != nil {
 		a.Submit("POST /console/ledger/review", web.RoleAudit, c.search, c.reviewSearch)
 	}

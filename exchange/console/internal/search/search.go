@@ -1,7 +1,6 @@
 package search
 
 import (
-	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -21,14 +20,18 @@ type searchView struct {
 	Text     string                  // of the search box, if it was refused
 	Choices  map[string][]web.Option // by parameter
 	Chips    []link                  // each leads to the search without one parameter
+	Presets  []view.Preset
+	Link     string // of the search, if it names no person, operator or case
 
 	Table      view.Rows
 	Chart      *view.Chart
-	Facets     []web.FigureGroup
+	Facets     []facet
+	Uncounted  int // rows whose operator and item this node does not know
 	Unsearched exchange.Unsearched
 	Missing    exchange.Missing
 	First      string // address of the first page, on a later page
 	Next       string
+	Pages      web.Pager // instead of First and Next, in a sorted search
 	CSV        string
 	Evidence   string
 	Review     string
@@ -38,12 +41,14 @@ type link struct{ Text, Address string }
 
 // Lists, Fields and Hidden name the parameters that the form has as lists, as text fields, and without showing them.
 func (searchView) Lists() []string {
-	return []string{"department", "outcome", "purpose", "kind", "scope"}
+	return []string{"department", "outcome", "purpose", "cases", "kind", "scope"}
 }
 func (searchView) Fields() []string {
 	return []string{"operator", "case", "unit", "authority", "reason"}
 }
-func (searchView) Hidden() []string { return []string{"person", "requester", "holder", "about"} }
+func (searchView) Hidden() []string {
+	return []string{"person", "requester", "holder", "about", "period", "sort"}
+}
 
 // Input returns the type of the field for a time, which shows the clock only if the filter has one.
 func (v searchView) Input(name string) string {
@@ -54,19 +59,24 @@ func (v searchView) Input(name string) string {
 }
 
 func newSearchView(r *web.Request, f view.Filter, d view.Directory) searchView {
-	v := searchView{Filter: f, Choices: choices(r, f, d), ItemName: f["item"]}
+	v := searchView{Filter: f, Choices: choices(r, f, d), ItemName: f["item"],
+		Presets: view.Presets(r, f, "/console/ledger")}
 	if name := d.Names(r, "item", f["item"]); f["item"] != "" && len(view.Meanings(d.Items, name)) == 1 {
 		v.ItemName = name
 	}
 	for _, name := range view.FilterNames() {
 		r.Form.Set(name, f[name])
-		if f[name] == "" {
+		if f[name] == "" || name == "sort" {
 			continue
 		}
 		value := d.Names(r, name, f[name])
 		switch name {
-		case "outcome", "kind", "scope":
+		case "outcome", "cases", "kind", "scope":
 			value = r.T(name + "." + value)
+		case "period":
+			if p, ok := view.NamedPeriod(value, r.Clock()); ok {
+				value = r.T("period.named", view.PeriodTitle(r, value), p.Name(r))
+			}
 		case "from", "to":
 			value = strings.Replace(value, "T", " ", 1)
 		case "person":
@@ -82,6 +92,7 @@ func newSearchView(r *web.Request, f view.Filter, d view.Directory) searchView {
 func choices(r *web.Request, f view.Filter, d view.Directory) map[string][]web.Option {
 	anyValue := web.Option{Value: "", Label: r.T("filter.any")}
 	all := map[string][]web.Option{"department": {anyValue}, "purpose": {anyValue}, "outcome": {anyValue},
+		"cases": {anyValue, {Value: view.NoCase, Label: r.T("cases.none")}},
 		"kind":  {{Value: "", Label: r.T("kind.access")}, {Value: view.AllKinds, Label: r.T("kind.all")}},
 		"scope": {{Value: "", Label: r.T("scope.own")}, {Value: view.AllScopes, Label: r.T("scope.all")}}}
 	all["outcome"] = append(all["outcome"], r.Options("outcome", view.Outcomes()...)...)
@@ -123,33 +134,56 @@ func (c *pages) search(r *web.Request) error {
 		return refuseSearch(r, f, d, "", err)
 	}
 	v := newSearchView(r, f, d)
-	rows, next, counts, err := c.find(r, q)
+	counts, err := c.findPage(r, q, &v)
 	if err != nil {
 		return err
 	}
-	v.Table = view.Rows{Caption: r.T("ledger.caption", len(rows), counts.Rows), Rows: rows,
-		Empty: r.T("ledger.nomatch")}
+	v.Table.Empty = r.T("ledger.nomatch")
 	if len(f) == 0 {
 		v.Table.Empty = r.T("ledger.empty")
 	}
-	v.Facets, v.Unsearched = facets(r, f, counts), counts.Unsearched
+	v.Unsearched = counts.Unsearched
 	v.Missing = counts.Missing
+	if v.Facets, v.Uncounted, err = c.detailFacets(r, f, q, counts.Rows); err != nil {
+		return err
+	}
+	v.Facets = append(v.Facets, publicFacets(r, f, counts)...)
+	if !q.OfPerson() && len(f) > 0 {
+		v.Link = f.Address()
+	}
+	shown := f.Fixed(r.Clock()) // an export after midnight still has these rows
+	if c.Audit != nil && counts.Rows > 0 {
+		v.CSV = shown.At("/console/ledger/csv")
+		v.Evidence = shown.At("/console/ledger/evidence")
+		if v.Chart, err = c.histogram(r, shown, q); err != nil {
+			return err
+		}
+	}
+	if c.Decisions != nil && counts.Rows > 0 {
+		v.Review = shown.At("/console/ledger/review")
+	}
+	return r.Render("ledger", v, nil)
+}
+
+// findPage puts the requested page of a search into v, and returns the search's counts.
+func (c *pages) findPage(r *web.Request, q exchange.LedgerQuery, v *searchView) (exchange.LedgerCounts, error) {
+	f := v.Filter
+	if analysis, ok := c.Audit.(view.Analysis); ok {
+		v.Table.Headings = headings(f)
+		if f["sort"] != "" && f["sort"] != newestFirst {
+			return c.findSorted(r, analysis, q, v)
+		}
+	}
+	rows, next, counts, err := c.find(r, q)
+	v.Table.Caption = r.T("ledger.caption", len(rows), counts.Rows)
+	v.Table.Rows = rows
 	if next != "" {
 		v.Next = f.With("cursor", next).Address()
 	}
 	if r.URL.Query().Has("cursor") {
 		v.First = f.Address()
 	}
-	if c.Audit != nil && counts.Rows > 0 {
-		v.CSV, v.Evidence = f.At("/console/ledger/csv"), f.At("/console/ledger/evidence")
-		if v.Chart, err = c.histogram(r, f, q); err != nil {
-			return err
-		}
-	}
-	if c.Decisions != nil && counts.Rows > 0 {
-		v.Review = f.At("/console/ledger/review")
-	}
-	return r.Render("ledger", v, nil)
+	return counts, err
 }
 
 // readSearch reads the filter in the request's address.
@@ -194,20 +228,4 @@ func (c *pages) histogram(r *web.Request, f view.Filter, q exchange.LedgerQuery)
 		return nil, err
 	}
 	return view.TimeChart(r, r.T("chart.search"), f, periods, counts), nil
-}
-
-// facets lists the ways to narrow a search, except by parameters that it has already.
-func facets(r *web.Request, f view.Filter, n exchange.LedgerCounts) (groups []web.FigureGroup) {
-	add := func(parameter string, figures []web.Figure) {
-		if (f[parameter] == "" || f[parameter] == view.AllKinds) && len(figures) > 1 {
-			groups = append(groups, web.FigureGroup{Title: r.T("filter." + parameter), Figures: figures})
-		}
-	}
-	add("outcome", view.Ranking(f,
-		"outcome", n.Outcomes, func(o exchange.Outcome) string { return r.T("outcome." + o.String()) }))
-	maps.DeleteFunc(n.Depts, func(d exchange.Dept, count int) bool { return d == r.Self && count == n.Rows })
-	add("department", view.Ranking(f, "department", n.Depts, r.Name))
-	add("kind", view.Ranking(f, "kind", n.Kinds, func(kind string) string { return r.T("kind." + kind) }))
-	add("purpose", view.Ranking(f, "purpose", n.Purposes, r.Purpose))
-	return groups
 }

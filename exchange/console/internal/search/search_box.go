@@ -43,7 +43,7 @@ func (c *pages) followSearch(r *web.Request, typed url.Values) error {
 	if m := entryNumber.FindStringSubmatch(width.Fold.String(text)); m != nil {
 		return r.Redirect("/console/entries/" + m[1])
 	}
-	found, why := c.interpretAll(r, text, f, d)
+	found, why := c.interpretText(r, text, f, d)
 	if why == nil {
 		why = c.resolveOperator(r, found)
 	}
@@ -99,7 +99,37 @@ var (
 	likeIdentifier = regexp.MustCompile(`^[0-9][0-9A-Z]{14,18}$`)
 )
 
-// interpretAll returns f with the text of the search box, read as one name or else as several.
+// interpretText returns f with the text of the search box. It takes out periods and outcomes, unless they are a name
+// or a part of one, and reads the rest as names.
+func (c *pages) interpretText(r *web.Request, text string, f view.Filter, d view.Directory) (view.Filter, error) {
+	isName := func(text string) bool {
+		parameter, _, err := c.knownValue(r.Context(), text) // after an error, interpret meets it again
+		_, item := view.LookUp(d.Items, text)
+		_, purpose := view.LookUp(d.Purposes, text)
+		return parameter != "" || err != nil || item || purpose || r.OperatorsNamed(text) != nil
+	}
+	if text == "" || isName(text) {
+		return c.interpretAll(r, text, f, d)
+	}
+	said, rest, why := readWords(text, r.Clock(), isName)
+	if why == nil && len(said) > 0 {
+		narrowed := f.With()
+		if said["period"] != "" || said["from"] != "" {
+			narrowed = f.With("period", "", "from", "", "to", "")
+		}
+		maps.Copy(narrowed, said)
+		if narrowed, why = c.interpretAll(r, rest, narrowed, d); !refused(why) {
+			return narrowed, why
+		}
+	}
+	whole, err := c.interpretAll(r, text, f, d)
+	if refused(err) && why != nil && !likeIdentifier.MatchString(strings.Join(strings.Fields(text), "")) {
+		return whole, why
+	}
+	return whole, err
+}
+
+// interpretAll returns f with a text, read as one name or else as several.
 func (c *pages) interpretAll(r *web.Request, text string, f view.Filter, d view.Directory) (view.Filter, error) {
 	const maxWords = 5
 	whole := f.With()

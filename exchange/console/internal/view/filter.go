@@ -20,6 +20,9 @@ const (
 	AllScopes = "all" // includes the accesses between other departments
 )
 
+// NoCase is the only value of the parameter "cases". It selects the requests under a number that no case had.
+const NoCase = "none"
+
 // A Filter is a search as it appears in an address: parameters by name, none of them empty. The parameter "person"
 // is a session's token for a subject, never an identifier.
 type Filter map[string]string
@@ -27,7 +30,12 @@ type Filter map[string]string
 // FilterNames lists the parameters.
 func FilterNames() []string {
 	return []string{"person", "department", "requester", "holder", "operator", "unit", "case", "item", "purpose",
-		"about", "authority", "outcome", "reason", "kind", "scope", "from", "to"}
+		"about", "authority", "outcome", "reason", "cases", "kind", "scope", "period", "from", "to", "sort"}
+}
+
+// SortColumns are the values of the parameter "sort". A minus sign before one reverses the order.
+func SortColumns() []string {
+	return web.AsTexts[string]([]audit.Column{audit.ByTime, audit.ByOperator, audit.ByItem, audit.ByOutcome})
 }
 
 // namedFilters are the parameters that take names from the directory.
@@ -58,6 +66,9 @@ func ReadFilter(values url.Values) Filter {
 			f[name] = value
 		}
 	}
+	if f["from"] != "" || f["to"] != "" {
+		delete(f, "period")
+	}
 	return f
 }
 
@@ -72,7 +83,7 @@ func (f Filter) With(pairs ...string) Filter {
 	return changed
 }
 
-// During returns a copy that is narrowed to the period [from, to).
+// During returns a copy that is narrowed to the period [from, to). A named period must be Fixed first.
 func (f Filter) During(from, to time.Time) Filter {
 	if start, _, ok := parseTime(f["from"]); ok && start.After(from) {
 		from = start
@@ -127,12 +138,13 @@ func Query(r *web.Request, f Filter, d Directory) (q exchange.LedgerQuery, err e
 		Holder: exchange.Dept(of["holder"]), Item: exchange.Item(of["item"]), Purpose: exchange.Purpose(of["purpose"]),
 		Authority: f["authority"], Case: normalize.Case(exchange.Case(f["case"])), Reason: exchange.Code(f["reason"]),
 		Operator: exchange.Operator(f["operator"]), Unit: exchange.Unit(f["unit"]), Kind: cmp.Or(f["kind"], "access"),
-		About: of["about"]}
+		About: of["about"], NoCase: f["cases"] == NoCase}
 	valid := map[string]bool{"authority": exchange.ValidID(q.Authority),
 		"case": q.Case.Valid(), "operator": q.Operator.Valid(), "unit": q.Unit.Valid(),
 		"reason": strings.HasPrefix(f["reason"], "XQ-DENY-"), "outcome": slices.Contains(Outcomes(), f["outcome"]),
 		"kind": q.Kind == AllKinds || slices.Contains(Kinds(), q.Kind), "person": true,
-		"scope": f["scope"] == AllScopes}
+		"scope": f["scope"] == AllScopes, "cases": q.NoCase,
+		"sort": slices.Contains(SortColumns(), strings.TrimPrefix(f["sort"], "-"))}
 	if q.Kind == "access" && f["scope"] == "" {
 		q.Party = r.Self
 	}
@@ -142,8 +154,10 @@ func Query(r *web.Request, f Filter, d Directory) (q exchange.LedgerQuery, err e
 	if valid["outcome"] {
 		q.Outcome, _ = exchange.ParseOutcome(f["outcome"])
 	}
-	q.From, _, valid["from"] = parseTime(f["from"])
-	_, q.To, valid["to"] = parseTime(f["to"])
+	dated := f.Fixed(r.Clock())
+	valid["period"] = dated["period"] == ""
+	q.From, _, valid["from"] = parseTime(dated["from"])
+	_, q.To, valid["to"] = parseTime(dated["to"])
 	for _, name := range FilterNames() {
 		if f[name] != "" && of[name] == "" && !valid[name] {
 			return q, web.Invalid(name, "filter.bad", r.T("filter."+name))

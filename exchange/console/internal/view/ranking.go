@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/core/audit"
 )
@@ -13,14 +14,36 @@ import (
 const MaxFigures = 10
 
 // Ranking lists the largest counts, each with the search that narrows f to it.
-func Ranking[K comparable](f Filter, parameter string, counts map[K]int, name func(K) string) (figures []web.Figure) {
-	for key, count := range counts {
-		figures = append(figures,
-			web.Figure{Label: name(key), Count: count, Address: f.With(parameter, fmt.Sprint(key)).Address()})
+func Ranking[K comparable](f Filter, parameter string, counts map[K]int, name func(K) string) []web.Figure {
+	return Largest(f, parameter, counts, name, MaxFigures)
+}
+
+// Largest is Ranking with another limit.
+func Largest[K comparable](f Filter, parameter string, counts map[K]int, name func(K) string,
+	limit int) (figures []web.Figure) {
+	type count struct {
+		key  K
+		code string
+		rows int
 	}
-	slices.SortFunc(figures,
-		func(a, b web.Figure) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Address, b.Address)) })
-	return figures[:min(len(figures), MaxFigures)]
+	var list []count
+	for key, n := range counts {
+		list = append(list, count{key, fmt.Sprint(key), n})
+	}
+	slices.SortFunc(list, func(a, b count) int { return cmp.Or(b.rows-a.rows, cmp.Compare(a.code, b.code)) })
+	for _, c := range list[:min(len(list), limit)] {
+		address := f.With(parameter, c.code).Address()
+		figures = append(figures, web.Figure{Label: name(c.key), Count: c.rows, Address: address})
+	}
+	return figures
+}
+
+// StaffName returns what people call an operator, with their department if it is another.
+func StaffName(r *web.Request, dept exchange.Dept, id exchange.Operator) string {
+	if dept == r.Self {
+		return r.OperatorName(dept, id)
+	}
+	return r.Name(dept) + " " + string(id)
 }
 
 // share returns a figure as a percentage of the group's largest, for the width of its bar.
@@ -36,8 +59,8 @@ func LastDays(r *web.Request, n int) audit.Periods {
 }
 
 // Usage counts the accesses that match f during p. about describes the read in its record.
-func (c *Reader) Usage(r *web.Request, f Filter, p audit.Periods, about map[string]string) (audit.Usage, error) {
-	q, err := Query(r, f.During(p.Start, p.At(p.Count)), Directory{})
+func (c *Reader) Usage(r *web.Request, f Filter, p Period, about map[string]string) (audit.Usage, error) {
+	q, err := Query(r, f.During(p.From, p.To), Directory{})
 	if err != nil {
 		return audit.Usage{}, err
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/oversight/review/emergency"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
+	"xinqiao/ledger/index"
 )
 
 //go:embed templates static i18n
@@ -71,6 +72,12 @@ type Audit interface {
 	Span(q exchange.LedgerQuery) (first, last time.Time, err error)
 	Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error)
 	Usage(ctx context.Context, officer string, q exchange.LedgerQuery, about map[string]string) (audit.Usage, error)
+}
+
+// Analysis is the optional part of Audit: the counts and orders of a search that need every matching row.
+type Analysis interface {
+	Breakdown(q exchange.LedgerQuery) (index.Breakdown, error)
+	Sorted(ctx context.Context, officer string, q exchange.LedgerQuery, o audit.Order) ([]exchange.LedgerRow, error)
 }
 
 // Catalogue names items and fields for people.

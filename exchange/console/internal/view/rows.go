@@ -20,7 +20,24 @@ type Rows struct {
 	Caption string
 	Empty   string // shown if there are no rows
 	Rows    []Row
+	// Headings, by column, make the table sortable.
+	Headings map[string]Heading
 }
+
+// A Heading is the link at the top of a column that the table can be sorted by.
+type Heading struct {
+	State   string // as in aria-sort
+	Address string
+}
+
+// A headingView is the input of the template "heading".
+type headingView struct {
+	Heading
+	Key string // of its text
+}
+
+// Heading returns the heading of a column. It has no address if the table is not sortable.
+func (v Rows) Heading(column, key string) headingView { return headingView{v.Headings[column], key} }
 
 // A Row is a ledger entry in the officer's language.
 type Row struct {
@@ -32,6 +49,7 @@ type Row struct {
 	Alias          string
 	Table          bool
 	Match          string // as in audit.Summary
+	NoCase         bool   // as in audit.Summary
 	Basis          string
 	EmergencyState string
 	Reviewed       review.Outcome
@@ -90,6 +108,7 @@ func (c *Reader) Describe(r *web.Request, rows []exchange.LedgerRow) ([]Row, err
 			views[i].Subject, views[i].Alias = summary.Subject, summary.Alias
 			views[i].Table = summary.Table
 			views[i].Match = summary.Match
+			views[i].NoCase = summary.NoCase
 			if summary.Roll > 0 {
 				views[i].Subject = r.T("row.roll", summary.Roll)
 			}
@@ -145,7 +164,7 @@ func Parameter(r *web.Request, name, value string) string {
 		return Parameter(r, name, first) + r.T("comma") + Parameter(r, name, rest)
 	}
 	switch name {
-	case "kind", "outcome":
+	case "kind", "outcome", "cases":
 		return r.T(name + "." + value)
 	case "department", "requester", "holder":
 		return r.Name(exchange.Dept(value))

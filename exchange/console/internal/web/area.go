@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 
@@ -18,6 +19,8 @@ type Area struct {
 	Funcs template.FuncMap // for the templates
 	// Figures each return a part of the report on the period [from, to).
 	Figures []func(r *Request, from, to time.Time) ([]FigureGroup, error)
+	// Findings each run some of the report's checks on that period.
+	Findings []func(r *Request, from, to time.Time) ([]Finding, error)
 	// OnLogout, if set, is called when an officer's session in this browser is closed or replaced.
 	OnLogout func(*Request)
 	// AuditClerks records the acts of clerks too. Otherwise that is left to the ledger.
@@ -111,11 +114,26 @@ const (
 	everyone         = AnyOfficer | roleGuest
 )
 
-// Is reports whether the caller has one of the roles.
-func (r *Request) Is(roles Roles) bool {
+func (roles Roles) has(role exchange.AdminRole) bool {
 	own := map[exchange.AdminRole]Roles{exchange.AuditAdmin: RoleAudit, exchange.SecurityAdmin: RoleSecurity,
 		exchange.OwnerAdmin: RoleOwner, exchange.SystemAdmin: RoleSystem, signing.Clerk: RoleClerk, "": roleGuest}
-	return roles&own[r.Role] != 0
+	return roles&own[role] != 0
+}
+
+// Is reports whether the caller has one of the roles.
+func (r *Request) Is(roles Roles) bool { return roles.has(r.Role) }
+
+// reservedFor refuses a request because of the officer's role, and names the roles that may make it.
+func (r *Request) reservedFor(roles Roles) error {
+	var names []string
+	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin,
+		exchange.SystemAdmin, signing.Clerk} {
+		if roles.has(role) {
+			names = append(names, r.T("role."+string(role)))
+		}
+	}
+	return webui.Refuse(exchange.Denied, "", "problem.role", r.T("role."+string(r.Role)),
+		strings.Join(names, r.T("comma")))
 }
 
 // A Task is something that waits for an officer. Its texts are in the officer's language.

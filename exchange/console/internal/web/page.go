@@ -55,6 +55,7 @@ type layout struct {
 	Main      template.HTML
 	Menu      []menuItem
 	CSS, Icon string
+	Script    script
 }
 
 // Asking returns the colleagues who wait for the officer's signature.
@@ -95,7 +96,7 @@ func (r *Request) render(name string, view any) error {
 		r.keep(r.input())
 	}
 	s := r.server
-	around := layout{Page: Page{r, view}, Menu: r.menu(), CSS: s.css, Icon: s.icon}
+	around := layout{Page: Page{r, view}, Menu: r.menu(), CSS: s.css, Icon: s.icon, Script: s.script}
 	var b bytes.Buffer // so that a failing page is not half sent
 	// The main part comes first: the layout lists the refusals under the labels of the fields that it has.
 	if err := s.pages.Render(&b, name, "main", around.Page); err != nil {

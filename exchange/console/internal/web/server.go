@@ -123,6 +123,7 @@ func (s *server) serve(next http.Handler, w http.ResponseWriter, q *http.Request
 	r.Response = recorder{w, r}
 	r.Form = newForm(r.Locale)
 	webui.SetHeaders(w.Header())
+	w.Header()["Content-Security-Policy"][0] += "; script-src '" + s.script.Integrity + "'"
 	w.Header().Set("Trace-Id", r.trace)
 	defer s.finish(r, s.Clock())
 	defer func() {
@@ -168,7 +169,7 @@ func (s *server) dispatch(r *Request, route *Route) {
 		err = s.handle(r, route)
 	case r.Officer != "":
 		s.recordRefusal(r, adminlog.Console, r.Officer)
-		err = &exchange.Error{Kind: exchange.Denied}
+		err = r.reservedFor(route.roles)
 	case r.Method == http.MethodGet && route.pattern != "/console/":
 		err = r.Redirect("/console/login?next=" + url.QueryEscape(r.URL.RequestURI()))
 	case r.Posted():

@@ -1,7 +1,9 @@
 package web
 
 import (
+	"crypto/sha256"
 	"embed"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"html/template"
@@ -24,6 +26,13 @@ type Site struct {
 	pages     webui.Pages
 	assets    map[string][]byte // by address
 	css, icon string            // addresses
+	script    script
+}
+
+// A script is the console's only one, for the keyboard. The content security policy admits it by its hash.
+type script struct {
+	Address   string
+	Integrity string // browsers take only SHA-2 here
 }
 
 // Load reads the areas' files. Their texts, template parts and styles are each joined.
@@ -35,11 +44,14 @@ func Load(areas ...*Area) (*Site, error) {
 		all = append(all, a.Files)
 		maps.Copy(funcs, a.Funcs)
 	}
-	var pagesErr, cssErr, iconErr error
+	var pagesErr, cssErr, iconErr, scriptErr error
 	s.pages, pagesErr = webui.ParsePages(funcs, all...)
 	s.css, cssErr = s.addAsset(all, "console", ".css")
 	s.icon, iconErr = s.addAsset(all, "icon", ".svg")
-	return s, errors.Join(pagesErr, cssErr, iconErr, s.addTexts(all))
+	s.script.Address, scriptErr = s.addAsset(all, "console", ".js")
+	sum := sha256.Sum256(s.assets[s.script.Address])
+	s.script.Integrity = "sha256-" + base64.StdEncoding.EncodeToString(sum[:])
+	return s, errors.Join(pagesErr, cssErr, iconErr, scriptErr, s.addTexts(all))
 }
 
 // Locale returns the texts in a language.

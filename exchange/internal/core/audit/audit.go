@@ -27,6 +27,7 @@ type Summary struct {
 	Table   bool             // the subject is an area
 	Roll    int              // the number of people, if the subject is a roll
 	Match   string           // then "admission" or "result"
+	NoCase  bool             // this department requested it under a number that none of its cases had
 }
 
 // Names lists the terms that officers can search by.

@@ -77,6 +77,22 @@ func TestCounting(t *testing.T) {
 	if usage.Requesters["zhujian"] != 4 || usage.Holders["minzheng"] != 5 || usage.Reasons[exchange.DenyField] != 1 {
 		t.Errorf("got %+v", usage)
 	}
+	byName := func(_ exchange.Dept, value string) string { return value }
+	for _, test := range []struct {
+		order audit.Order
+		want  []uint64
+	}{
+		{audit.Order{By: audit.ByTime, Skip: 1, Limit: 3}, []uint64{1, 2, 3}},
+		{audit.Order{By: audit.ByOperator, Limit: 9}, []uint64{3, 2, 1, 0, 4}},
+		{audit.Order{By: audit.ByOperator, Descending: true, Skip: 2, Limit: 9}, []uint64{0, 3, 4}},
+		{audit.Order{By: audit.ByOutcome, Limit: 4}, []uint64{4, 3, 0, 2}},
+		{audit.Order{By: audit.ByItem, Skip: 5, Limit: 4}, nil},
+	} {
+		test.order.SortKey = byName
+		if got := audit.Sort(all, test.order); !slices.Equal(got, test.want) {
+			t.Errorf("%+v gives %v, want %v", test.order, got, test.want)
+		}
+	}
 	for q, want := range map[exchange.LedgerQuery]int{{Requester: "renshe"}: 1, {Requester: "minzheng"}: 0,
 		{Holder: "minzheng", Requester: "zhujian"}: 4, {Holder: "zhujian"}: 0} {
 		if got := x.Count(q).Rows; got != want {

@@ -75,16 +75,6 @@ func Covering(first, last time.Time) Periods {
 	return p
 }
 
-// Span returns the times of the first and last row, or zero times without rows.
-func Span(rows iter.Seq[index.Match]) (first, last time.Time) {
-	for row := range rows {
-		if last = row.Time(); first.IsZero() {
-			first = last
-		}
-	}
-	return first, last
-}
-
 // Histogram counts the rows in each period.
 func Histogram(rows iter.Seq[index.Match], p Periods) []Counts {
 	counts := make([]Counts, p.Count)

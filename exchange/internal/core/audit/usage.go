@@ -17,6 +17,7 @@ type Usage struct {
 	Items               map[exchange.Item]int
 	Reasons             map[exchange.Code]int // denials that name each
 	Operators           []Activity            // busiest first
+	NoCase              int                   // this department's requests under a number that no case had
 	Missing             exchange.Missing      // whose accesses Items, Reasons and Operators may lack
 }
 
@@ -35,6 +36,12 @@ type Activity struct {
 // NoCasePercent returns the share of NoCase.
 func (a Activity) NoCasePercent() float64 {
 	return 100 * float64(a.NoCase) / float64(max(a.Total(), 1))
+}
+
+// OffHoursPercent returns the share of accesses before 07:00 and from 20:00 on.
+func (a Activity) OffHoursPercent() float64 {
+	const start, end = 7, 20
+	return 100 * float64(Sum(a.Hours[:start]).Total()+Sum(a.Hours[end:]).Total()) / float64(max(a.Total(), 1))
 }
 
 // Tally counts accesses.
@@ -56,6 +63,7 @@ type tally struct {
 	items   map[index.Key]*counter[exchange.Item]
 	denials map[index.Key]*counter[[]exchange.Reason]
 	noCase  map[index.Key]bool // by decision
+	noCases int                // rows
 	largest index.Key          // of subjects and cases
 }
 
@@ -111,16 +119,24 @@ func (t *tally) add(row index.Match) {
 		t.denials[k.Decision].count++
 	}
 	t.largest = max(t.largest, k.Subject, k.Case)
+	noCase, known := t.noCase[k.Decision]
+	if !known {
+		noCase = row.NoCase()
+		t.noCase[k.Decision] = noCase
+	}
+	if noCase {
+		t.noCases++
+	}
 	if k.Operator != 0 {
-		t.credit(row, g, k.Operator, &k).Unit = exchange.Unit(row.Text(k.Unit))
+		t.credit(row, g, k.Operator, &k, noCase).Unit = exchange.Unit(row.Text(k.Unit))
 	}
 	if k.Supervisor != 0 && k.Supervisor != k.Operator {
-		t.credit(row, g, k.Supervisor, &k)
+		t.credit(row, g, k.Supervisor, &k, noCase)
 	}
 }
 
 // credit counts a row for one of the people whom it names.
-func (t *tally) credit(row index.Match, g *group, who index.Key, k *index.Keys) *worker {
+func (t *tally) credit(row index.Match, g *group, who index.Key, k *index.Keys, noCase bool) *worker {
 	w := g.staff[who]
 	if w == nil {
 		w = &worker{Activity: Activity{Department: g.requester, Operator: exchange.Operator(row.Text(who))}}
@@ -128,11 +144,6 @@ func (t *tally) credit(row index.Match, g *group, who index.Key, k *index.Keys) 
 	}
 	hour := (row.Time().Unix() + int64(t.offset)) / 3600
 	w.Counts.add(row.Outcome())
-	noCase, known := t.noCase[k.Decision]
-	if !known {
-		noCase = row.NoCase()
-		t.noCase[k.Decision] = noCase
-	}
 	if noCase {
 		w.NoCase++
 	}
@@ -154,7 +165,7 @@ func appendNew(keys []index.Key, key index.Key) []index.Key {
 
 func (t *tally) usage() Usage {
 	u := Usage{Requesters: map[exchange.Dept]int{}, Holders: map[exchange.Dept]int{}, Items: map[exchange.Item]int{},
-		Reasons: map[exchange.Code]int{}}
+		Reasons: map[exchange.Code]int{}, NoCase: t.noCases}
 	for _, g := range t.groups {
 		if g != nil {
 			u.Requesters[g.requester] += g.count

@@ -52,6 +52,17 @@ func (a Auditor) Names(ctx context.Context) (audit.Names, error) {
 // Rows returns the entries at the indices, except those that the index lacks. about describes the read.
 func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
 	about map[string]string) ([]exchange.LedgerRow, error) {
+	rows, err := a.rowsAt(indices)
+	if err != nil || len(rows) == 0 {
+		return nil, err
+	}
+	if err := a.record(ctx, officer, "search", len(rows), about, ""); err != nil {
+		return nil, err
+	}
+	return rows, nil
+}
+
+func (a Auditor) rowsAt(indices []uint64) ([]exchange.LedgerRow, error) {
 	l := a.reader.query
 	check, err := l.guard("node.Rows")
 	if err != nil {
@@ -63,10 +74,7 @@ func (a Auditor) Rows(ctx context.Context, officer string, indices []uint64,
 			rows = append(rows, row)
 		}
 	}
-	if err := cmp.Or(check(), l.shown(rows)); err != nil || len(rows) == 0 {
-		return nil, err
-	}
-	if err := a.record(ctx, officer, "search", len(rows), about, ""); err != nil {
+	if err := cmp.Or(check(), l.shown(rows)); err != nil {
 		return nil, err
 	}
 	return rows, nil
@@ -114,18 +122,23 @@ func (a Auditor) prepare(ctx context.Context, q *exchange.LedgerQuery, details b
 
 // scan passes the rows that match q to read. After an error, read may have got only some of them.
 func (a Auditor) scan(q exchange.LedgerQuery, details bool, read func(iter.Seq[index.Match]) error) error {
+	return a.find(q, details, func(f index.Finder, q exchange.LedgerQuery) error { return read(f.Matches(q)) })
+}
+
+// find is scan for a read that searches the index itself.
+func (a Auditor) find(q exchange.LedgerQuery, details bool, read func(index.Finder, exchange.LedgerQuery) error) error {
 	check := a.reader.query.index.Guard()
 	finder, err := a.prepare(context.Background(), &q, details)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(read(finder.Matches(q)), check())
+	return cmp.Or(read(finder, q), check())
 }
 
 // Span returns the times of the first and last row that match q, or zero times.
 func (a Auditor) Span(q exchange.LedgerQuery) (first, last time.Time, err error) {
-	err = a.scan(q, false, func(rows iter.Seq[index.Match]) error {
-		first, last = audit.Span(rows)
+	err = a.find(q, false, func(f index.Finder, q exchange.LedgerQuery) error {
+		first, last = f.Span(q)
 		return nil
 	})
 	return first, last, err
@@ -141,6 +154,42 @@ func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) (counts []au
 		return nil
 	})
 	return counts, err
+}
+
+// Breakdown counts the accesses that match q by holder, item and operator.
+func (a Auditor) Breakdown(q exchange.LedgerQuery) (b index.Breakdown, err error) {
+	err = a.find(q, true, func(f index.Finder, q exchange.LedgerQuery) error {
+		b = f.Breakdown(q)
+		return nil
+	})
+	return b, err
+}
+
+// Sorted returns a page of the rows that match q. Like a search, it is recorded if it leads to a person.
+func (a Auditor) Sorted(ctx context.Context, officer string, q exchange.LedgerQuery,
+	order audit.Order) ([]exchange.LedgerRow, error) {
+	var indices []uint64
+	details := order.By == audit.ByOperator || order.By == audit.ByItem
+	err := a.scan(q, details, func(rows iter.Seq[index.Match]) error {
+		indices = audit.Sort(rows, order)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	rows, err := a.rowsAt(indices)
+	if err != nil {
+		return nil, err
+	}
+	if q.ByDetail() {
+		rows = slices.DeleteFunc(rows, func(r exchange.LedgerRow) bool { return !known(r) })
+	}
+	if q.OfPerson() {
+		if err := a.record(ctx, officer, "search", len(rows), q.Looked(), q.Subject); err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
 }
 
 // Usage counts the accesses that match q by party, item, reason and operator. about describes the read.

@@ -68,6 +68,7 @@ func (a Auditor) Summary(row exchange.LedgerRow) (audit.Summary, error) {
 	tag := gm.HMAC(a.reader.query.host.ID.Engine, a.aliasKey[:], []byte(body.Subject.Key()))
 	s := audit.Summary{Subject: audit.Mask(body.Subject.Key()), Alias: base32.StdEncoding.EncodeToString(tag[:5])[:4]}
 	s.Table = body.Subject.Kind == exchange.Area
+	s.NoCase = a.reader.query.index.NoCase(row.Index)
 	q, basis := requestOf(body)
 	if basis != nil {
 		s.Basis = basis.Basis
