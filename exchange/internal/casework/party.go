@@ -23,6 +23,7 @@ type PartyCase struct {
 	MatterTitle lang.Text            `json:"matterTitle"`
 	NeedTitles  map[string]lang.Text `json:"needTitles"`
 	StepTitles  map[string]lang.Text `json:"stepTitles"`
+	Name        cases.NameState      `json:"nameCheck,omitempty"` // 0.4.0 sends none
 }
 
 // OfPerson returns a person's newest submitted cases that this department leads, at most limit. The caller has verified
@@ -58,6 +59,14 @@ func (s *Service) partyCase(ctx context.Context, who exchange.Subject, id ledger
 	c := PartyCase{ID: id.String(), Created: time.Unix(r.Created, 0).UTC(), Ready: r.Ready,
 		MatterTitle: lang.Text(r.Matter.Title), NeedTitles: map[string]lang.Text{}, StepTitles: map[string]lang.Text{}}
 	c.Progress, err = s.progress(ctx, r, p, lang.ZH)
+	name := r.nameOf(p.Party)
+	c.Name = name.State
+	c.Bring = slices.DeleteFunc(c.Bring, func(b cases.Bring) bool {
+		return name.failed() || r.need(b.Ref).Cause == cause(exchange.DenyUnsigned) // the clerk has to act
+	})
+	if name.failed() {
+		c.Steps = pendingWithdrawals(c.Steps)
+	}
 	for _, b := range c.Bring {
 		c.NeedTitles[b.Need] = lang.Text(r.spec(b.Need).Title)
 	}
@@ -65,6 +74,30 @@ func (s *Service) partyCase(ctx context.Context, who exchange.Subject, id ledger
 		c.StepTitles[st.ID] = lang.Text(r.stepSpec(st.ID).Title)
 	}
 	return c, err
+}
+
+// pendingWithdrawals is all that a possible stranger sees of the steps. An officer's reason may name the applicant.
+func pendingWithdrawals(steps []cases.Step) []cases.Step {
+	list := []cases.Step{}
+	for _, st := range steps {
+		if st.WithdrawalPending {
+			list = append(list, cases.Step{ID: st.ID, Department: st.Department, State: st.State, Changed: st.Changed,
+				WithdrawalPending: true})
+		}
+	}
+	return list
+}
+
+// NameIn returns the state of the name that was given with a person's number in a case. It is empty if this department
+// has no such case.
+func (s *Service) NameIn(m exchange.Matter, number exchange.Case, who exchange.Subject) (cases.NameState, error) {
+	list, err := s.cited(number)
+	for _, r := range list {
+		if p := r.personOf(who); p != nil && r.Matter.Matter == m {
+			return r.nameOf(p.Party).State, nil
+		}
+	}
+	return "", err
 }
 
 func (r *record) personOf(who exchange.Subject) *person {

@@ -3,12 +3,14 @@ package casework
 import (
 	"log/slog"
 	"path/filepath"
+	"reflect"
 	"testing"
 	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
@@ -30,6 +32,14 @@ func (s flakyStore) Update(changes []records.Change) error {
 		list[i] = store.Record(c)
 	}
 	return s.Store.Update(list)
+}
+
+func TestStrangerSeesOnlyPendingWithdrawals(t *testing.T) {
+	got := pendingWithdrawals([]cases.Step{{ID: "a", Reason: "张三"},
+		{ID: "b", Department: "gongan", Result: cases.Rejected, Reason: "张三", WithdrawalPending: true}})
+	if want := []cases.Step{{ID: "b", Department: "gongan", WithdrawalPending: true}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }
 
 func TestEarlierCasesAreIndexedByParty(t *testing.T) {

@@ -53,6 +53,18 @@ type Consent struct {
 	Case       exchange.Case   `json:"case"`
 	From       time.Time       `json:"from"`
 	Until      time.Time       `json:"until"`
+	NameCheck  NameCheck       `json:"nameCheck,omitempty"` // in its case
+}
+
+// A NameCheck is the cases.NameState of the name that was given with the person's number. It is empty if unknown.
+type NameCheck cases.NameState
+
+// Differs reports whether a holder has the number under another name.
+func (n NameCheck) Differs() bool { return cases.NameState(n) == cases.NameDiffers }
+
+// Failed reports whether the name differs or could not be compared. Either stops the case.
+func (n NameCheck) Failed() bool {
+	return n.Differs() || cases.NameState(n) == cases.NameIncomparable || cases.NameState(n) == cases.NameRefused
 }
 
 // An Item is a catalogue item. Here and elsewhere, a name is the identifier if nobody has published one.
@@ -86,7 +98,8 @@ type Case struct {
 	Bring      []Material      `json:"bring"` // what this person still has to hand in
 	Steps      []Step          `json:"steps"` // of a joint case
 
-	Decision *cases.Decision `json:"decision,omitempty"`
+	Decision  *cases.Decision `json:"decision,omitempty"`
+	NameCheck NameCheck       `json:"nameCheck,omitempty"`
 }
 
 // A Material is something to hand in.
@@ -131,6 +144,16 @@ type Deposit struct {
 	Provenance  exchange.Provenance   `json:"provenance"`
 	DepositedAt time.Time             `json:"depositedAt"`
 	KeepUntil   time.Time             `json:"keepUntil"`
+}
+
+// MustBring lists the materials without which the case cannot go on.
+func (c Case) MustBring() []Material {
+	return slices.DeleteFunc(slices.Clone(c.Bring), func(m Material) bool { return !m.Required })
+}
+
+// NeedsSupplement reports whether a department has asked for more in its step. That may concern another party.
+func (c Case) NeedsSupplement() bool {
+	return slices.ContainsFunc(c.Steps, func(st Step) bool { return st.State == string(cases.SupplementNeeded) })
 }
 
 // PendingAt lists the departments at which a withdrawal or the closing is not in effect yet.

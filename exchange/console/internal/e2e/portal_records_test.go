@@ -154,12 +154,19 @@ func (c *city) downloadCertificate(b *tab) {
 	dir := c.t.TempDir()
 	must(chromedp.Call(b.ctx, browser.SetDownloadBehavior,
 		browser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: dir}))
-	b.click(`a[href^="/login/oidc/city"]`)
-	b.fill("#number", demo.Wife().ID)
-	b.press("button")
+	b.confirmAs(demo.Wife())
+	b.wants("证明已开具", "xinqiao-verify.html", "核验通过")
+	b.lacks("请至少勾选")
+	b.inspect("portal-certificate-issued")
+	b.do(chromedp.EmulateViewport(375, 800))
+	eval[bool](b, `document.querySelector("#save").click(), true`)
+	name := eval[string](b, `document.querySelector("#save").download`)
+	if !strings.HasPrefix(name, "记录证明-") {
+		c.t.Errorf("the certificate's file is named %q", name)
+	}
 	var file []byte
 	wait.For(c.t, "the certificate's download", func() (err error) {
-		file, err = os.ReadFile(filepath.Join(dir, "my-certificate.html"))
+		file, err = os.ReadFile(filepath.Join(dir, name))
 		if err == nil && len(file) == 0 {
 			return errors.New("it is empty")
 		}
@@ -177,7 +184,8 @@ func (c *city) verifyCertificate(file []byte) {
 	b.openOffline(offline.Verify)
 	b.drop(map[string][]byte{"mine.html": file, "trust.json": must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))})
 	b.untilShown(".verdict.ok")
-	b.wants("仍在有效期内", "民政出具的记录证明", "已婚", "请核对身份证件")
+	b.wants("仍在有效期内", "民政出具的记录证明", "已婚", "请核对身份证件", "证明编号：")
+	b.inspect("verify-certificate")
 	b.drop(map[string][]byte{"edited.html": bytes.ReplaceAll(file, []byte("已婚"), []byte("未婚"))})
 	b.untilShown(".verdict.bad")
 	b.wants("“edited.html”被改动")
@@ -248,8 +256,9 @@ func (c *city) actForChild(b *tab) {
 	b.open("/accesses")
 	b.inspectPhone("acting-accesses")
 	b.unfold("details")
-	b.wants("人社申请核实", "可以代办", "公安收到 1 次查询，查的是户籍信息，由代办人", "在门户代办")
-	b.lacks("我要投诉")
+	b.wants("人社申请核实", "可以代办", "公安收到 1 次查询，查的是孩子的户籍信息，由您", "在门户代办",
+		"您（尾号 "+demo.Wife().ID[14:]+"）为孩子代办")
+	b.lacks("我要投诉", "为您代办", "我的", "以您的身份", "***")
 	b.inspect("portal-acting-accesses-open")
 	b.do(chromedp.EmulateViewport(375, 800))
 	for _, path := range []string{"/my-accesses.zip", "/my-accesses.html", "/consents", "/corrections"} {
@@ -259,7 +268,7 @@ func (c *city) actForChild(b *tab) {
 	}
 	b.click("#acting button")
 	b.click(`a[href="/accesses"]`)
-	b.wants("您为 ", "在门户代办")
+	b.wants("您为号码尾号 "+child[14:], "在门户代办")
 	b.lacks("回到本人")
 }
 

@@ -37,7 +37,10 @@ func TestCitizenPortal(t *testing.T) {
 		demo.SignOnPaper(must(housing.PlanCase(t.Context(), demo.HousingPlan("ZJ-2026-0416"))))))
 
 	b.open("/accesses") // leads to the login
+	b.lacks("/login/key")
 	b.inspectPhone("login")
+	b.unfold("#verify details")
+	b.wants("xinqiao-verify.html", "运行本门户的人社", "不要使用出示人提供的")
 	b.click(`a[href="/login/oidc/city"]`)
 	b.fill("#number", demo.Wife().ID)
 	b.click("button")
@@ -63,6 +66,7 @@ func TestCitizenPortal(t *testing.T) {
 	c.readLongList(b)
 	c.rateCase(b, filed.ID)
 	c.showDeposit(b)
+	c.wrongName(b)
 	c.proposeTopic(b)
 	c.hideOthersCase()
 	c.ownRecords(b)
@@ -160,7 +164,7 @@ func (c *city) complain(b *tab) {
 
 func (c *city) rateCase(b *tab, id string) {
 	b.open("/cases")
-	b.wants("申请公共租赁住房", "正在办理")
+	b.wants("申请公共租赁住房", "办理中", "不需要交材料")
 	b.inspectPhone("cases")
 	must(c.Clients[demo.Zhujian].CloseCase(c.t.Context(), id, clerk))
 	b.click("article a")

@@ -73,6 +73,13 @@ func TestVerifyPage(t *testing.T) {
 	b.press("#full-numbers")
 	b.until(`document.querySelector("#report").textContent.includes("990102199403120023")`)
 
+	for name, start := range map[string]string{"a.pdf": "%PDF-1.7", "a.png": "\x89PNG", "a.jpg": "\xff\xd8\xff"} {
+		b.drop(map[string][]byte{name: []byte(start)})
+		b.until(`document.querySelector(".verdict.wait")?.innerText.includes(` + quote(name) + `)`)
+		b.wants("是 PDF 或图片", ".html 结尾")
+	}
+	b.inspect("verify-picture")
+
 	b.choose("#evidence", writeTemp(t, "letter.txt", []byte("not evidence")))
 	b.untilShown("#problem")
 	b.wants("这不是证据文件")

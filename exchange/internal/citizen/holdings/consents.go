@@ -108,11 +108,20 @@ func (s *Service) ownConsents(ctx context.Context, who citizen.Login, _ string) 
 		return nil, err
 	}
 	for _, r := range records {
-		if info, err := s.cfg.Consents.Status(ctx, ledger.ID(r.ID).String()); err == nil {
-			list = append(list, consentOf(who, r, info))
-		} else if !exchange.Is(err, exchange.NotFound) { // its registration did not reach the ledger
+		info, err := s.cfg.Consents.Status(ctx, ledger.ID(r.ID).String())
+		if exchange.Is(err, exchange.NotFound) { // its registration did not reach the ledger
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
+		name, err := s.cfg.Cases.NameIn(r.Matter, r.Case, who.Subject)
+		if err != nil {
+			return nil, err
+		}
+		c := consentOf(who, r, info)
+		c.NameCheck = citizen.NameCheck(name)
+		list = append(list, c)
 	}
 	return list, nil
 }

@@ -2,6 +2,7 @@ package portal
 
 import (
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
@@ -86,5 +87,31 @@ func (q *request) actingFor() string {
 	}
 	return numberEnd(q.login.Subject)
 }
+
+// adultAge is the age from which the pages no longer call a person a child.
+const adultAge = 18
+
+// nounFor returns the key of what the pages call somebody for whom the person acts.
+func nounFor(s exchange.Subject, now time.Time) string {
+	born, known := s.Born()
+	switch {
+	case s.Kind != exchange.Person:
+		return "them.organisation"
+	case known && exchange.FullYears(born, now) < adultAge:
+		return "them.child"
+	}
+	return "them.ward"
+}
+
+// Who names somebody by their masked number. "You" keeps the digits, because another number may end in the same ones.
+func (f frame) Who(masked string) (string, error) {
+	if f.ActingFor != "" && masked == f.self {
+		return f.T("who.you", f.End(masked))
+	}
+	return f.T("who.other", f.End(masked))
+}
+
+// End returns the visible end of a masked number.
+func (frame) End(masked string) string { return strings.TrimLeft(masked, "*") }
 
 func numberEnd(s exchange.Subject) string { return s.ID[max(0, len(s.ID)-4):] }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
@@ -29,6 +30,7 @@ func TestActingSession(t *testing.T) {
 			http.StatusOK, `"actingFor":"1234"`)
 	}
 	act()
+	f.expect(f.send(token, "GET /", ""), http.StatusOK, "您正在为孩子", "谁查过孩子的信息", "孩子的同意书")
 	open := []string{"GET /{$}", "GET /accesses", "GET /accesses/{id}", "GET /my-accesses.zip", "GET /my-accesses.html",
 		"GET /consents", "POST /consents/{id}/withdrawal", "POST /acting/end"}
 	var p portal
@@ -47,6 +49,19 @@ func TestActingSession(t *testing.T) {
 		f.send(token, "GET /api/v1/missing", "")
 	}
 	f.expect(f.send(f.login("A"), "GET /", ""), http.StatusTooManyRequests)
+}
+
+func TestRepresentedAreNamed(t *testing.T) {
+	now := time.Date(2026, time.December, 1, 2, 0, 0, 0, time.UTC)
+	for want, s := range map[string]exchange.Subject{
+		"them.child":        {Kind: exchange.Person, ID: "990102200812020010"},
+		"them.ward":         {Kind: exchange.Person, ID: "990102200812010010"},
+		"them.organisation": {Kind: exchange.Organisation, ID: "11990100MB1A000110"},
+	} {
+		if got := nounFor(s, now); got != want {
+			t.Errorf("%s is %s, want %s", s.ID, got, want)
+		}
+	}
 }
 
 func TestOtherSubject(t *testing.T) {

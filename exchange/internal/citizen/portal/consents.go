@@ -7,7 +7,8 @@ import (
 )
 
 // A consentCase has the consents that a person gave for one case. A joint case has several grantees, but two
-// departments may also use the same number, so each grantee gets its own.
+// departments may also use the same number, so each grantee gets its own. A representative sees no numbers, so the name
+// check also separates cases.
 type consentCase struct {
 	citizen.Consent // the first
 	Consents        []citizen.Consent
@@ -18,7 +19,7 @@ type consentCase struct {
 func (frame) ByCase(consents []citizen.Consent) (groups []consentCase) {
 	for _, c := range consents {
 		i := slices.IndexFunc(groups, func(g consentCase) bool {
-			return g.Case == c.Case && g.Matter == c.Matter && g.Grantee == c.Grantee
+			return g.Case == c.Case && g.Matter == c.Matter && g.Grantee == c.Grantee && g.NameCheck == c.NameCheck
 		})
 		if i < 0 {
 			i = len(groups)

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/lang"
 )
 
@@ -17,6 +18,8 @@ import (
 type frame struct {
 	texts       lang.Catalogue
 	departments map[exchange.Dept]lang.Text
+	self        string // the masked number of who has logged in
+	them        string // what the pages call whom they act for
 
 	Lang, Other lang.Language
 	Page        string
@@ -25,6 +28,8 @@ type frame struct {
 	ActingFor   string    // the end of the number of whom they act for
 	Expires     time.Time // of the session
 	Now         time.Time
+	Centre      exchange.Dept
+	Contact     string // the centre's; may be empty
 	Done        string // confirms the form that led here
 	V           any    // nil on the pages of most refused forms
 	ID          string // in the path
@@ -34,8 +39,8 @@ type frame struct {
 
 func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) error {
 	f := frame{texts: p.texts, departments: p.Departments(), Lang: q.language, Other: lang.EN, Page: page, Here: "/",
-		Expires: q.login.Expires, Now: p.Clock(), Done: p.texts["done."+q.URL.Query().Get("done")].In(q.language),
-		V: view, ID: q.PathValue("id"), refusal: q.refusal, Fault: p.texts[q.refusal.Key].In(q.language)}
+		Expires: q.login.Expires, Now: p.Clock(), Centre: p.Centre, Contact: p.Contact, V: view, ID: q.PathValue("id"),
+		refusal: q.refusal}
 	if q.language == lang.EN {
 		f.Other = lang.ZH
 	}
@@ -48,25 +53,41 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 	if q.loggedIn {
 		f.Person = numberEnd(q.login.Person())
 		f.ActingFor = q.actingFor()
+		f.self = viewlog.Masked(q.login.Person())
 	}
+	if f.ActingFor != "" {
+		f.them = p.texts[nounFor(q.login.Subject, f.Now)].In(q.language)
+	}
+	f.Done, _ = f.text("done." + q.URL.Query().Get("done"))
+	f.Fault, _ = f.text(q.refusal.Key)
 	q.header.Set("Content-Type", "text/html; charset=utf-8")
 	q.header.Set("Content-Language", string(q.language))
 	return p.pages.Render(body, page, "layout", f)
 }
 
+// text returns the text for a key. While the person acts for another, the key "for.KEY" takes precedence. In such a
+// text, "you" is still who has logged in, and {them} is the other.
+func (f frame) text(key string) (string, bool) {
+	text, ok := f.texts["for."+key]
+	if !ok || f.ActingFor == "" {
+		text, ok = f.texts[key]
+	}
+	return strings.ReplaceAll(text.In(f.Lang), "{them}", f.them), ok
+}
+
 // T returns the text for a key, with the arguments in its verbs. An unknown key is an error.
 func (f frame) T(key string, args ...any) (string, error) {
-	text, ok := f.texts[key]
+	text, ok := f.text(key)
 	if !ok {
 		return "", fmt.Errorf("the message catalogue has no key %q", key)
 	}
-	return fmt.Sprintf(text.In(f.Lang), args...), nil
+	return fmt.Sprintf(text, args...), nil
 }
 
 // Label returns the text for a value of an enumeration, or the value itself if a newer member has sent an unknown one.
 func (f frame) Label(enumeration string, value any) string {
-	if text, ok := f.texts[fmt.Sprint(enumeration, ".", value)]; ok {
-		return text.In(f.Lang)
+	if text, ok := f.text(fmt.Sprint(enumeration, ".", value)); ok {
+		return text
 	}
 	return fmt.Sprint(value)
 }

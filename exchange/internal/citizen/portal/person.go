@@ -71,12 +71,16 @@ func (p *portal) cases(q *request) (any, error) { return p.Records.Cases(q.Conte
 type caseView struct {
 	citizen.Case
 	Rating *citizen.Rating `json:"rating,omitempty"`
+	Access string          `json:"-"` // to complain about, if the name has failed its check
 }
 
 func (p *portal) oneCase(q *request) (any, error) {
 	c, err := p.Records.Case(q.Context(), q.login, q.PathValue("id"))
 	v := caseView{Case: c}
-	if err != nil || !c.Closed {
+	if c.NameCheck.Failed() && q.format == asHTML {
+		v.Access = p.accessIn(q, c)
+	}
+	if err != nil || !c.Closed || c.NameCheck.Differs() {
 		return v, err
 	}
 	rating, found, err := p.Feedback.Rating(q.Context(), q.login, c.ID)
@@ -84,6 +88,20 @@ func (p *portal) oneCase(q *request) (any, error) {
 		v.Rating = &rating
 	}
 	return v, err
+}
+
+// accessIn returns the ID of a case's newest access. Without one, the page links to the whole list.
+func (p *portal) accessIn(q *request, c citizen.Case) string {
+	list, err := p.Accesses.List(q.Context(), q.login)
+	if err != nil {
+		p.Log.Warn("failed to find a case's access for a complaint", "err", err)
+	}
+	for _, a := range list.Accesses {
+		if a.Matter == c.Matter && a.Case == c.Number {
+			return a.ID
+		}
+	}
+	return ""
 }
 
 func (p *portal) rate(q *request) (any, error) {

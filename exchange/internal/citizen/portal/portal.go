@@ -28,12 +28,14 @@ var files embed.FS
 
 const apiPrefix = "/api/v1"
 
-// Config is what the portal needs. Every field but ClientSecrets is required.
+// Config is what the portal needs. Every field but ClientSecrets and Contact is required.
 type Config struct {
 	URL           string            // at which people reach the portal, without a trailing slash
 	ClientSecrets map[string]string // by the issuer's code; without one, the portal is a public client
 	Transport     http.RoundTripper // reaches the issuers
 	Population    exchange.Population
+	Centre        exchange.Dept // this department
+	Contact       string        // its telephone number or address
 
 	Logins   citizen.Logins
 	Visits   citizen.Visits

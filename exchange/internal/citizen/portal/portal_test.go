@@ -322,7 +322,8 @@ func TestIncompleteList(t *testing.T) {
 func TestJointCase(t *testing.T) {
 	f := newFixture(t)
 	midnight := time.Date(2026, time.December, 9, 0, 0, 0, 0, exchange.Zone())
-	f.oneCase = citizen.Case{Matter: "m", Bring: []citizen.Material{{ID: "photo", Title: lang.Text{ZH: "照片"}}},
+	f.oneCase = citizen.Case{Matter: "m",
+		Bring: []citizen.Material{{ID: "photo", Title: lang.Text{ZH: "照片"}, Required: true}},
 		Steps: []citizen.Step{{ID: "a", State: "supplement_needed", Due: midnight, Overdue: true},
 			{ID: "b", State: "decided", Result: "rejected", Reason: "不符合条件"}}}
 	token := f.login("A")
@@ -334,4 +335,36 @@ func TestJointCase(t *testing.T) {
 	f.oneCase.Steps[0].WithdrawalPending = true
 	f.expect(f.send(token, "GET /cases/1", ""), http.StatusOK, "撤回尚未在公安局生效")
 	f.expect(f.send(token, "GET /api/v1/cases/1", ""), http.StatusOK, `"withdrawalPending":true`)
+}
+
+func TestCaseSaysWhatToDo(t *testing.T) {
+	f := newFixture(t)
+	token := f.login("A")
+	f.list = func() citizen.AccessList {
+		return citizen.AccessList{Accesses: []citizen.Access{{ID: "6", Case: "another"}, {ID: "7"}}}
+	}
+	optional := []citizen.Material{{ID: "lease"}}
+	required := []citizen.Material{{ID: "lease"}, {ID: "photo", Required: true}}
+	for _, c := range []struct {
+		is          citizen.Case
+		want, lacks string
+	}{
+		{citizen.Case{NameCheck: "matched", Bring: optional}, "办理中 不需要交材料", "等您交材料 lease 投诉"},
+		{citizen.Case{NameCheck: "confirmed", Bring: required, Ready: true}, "等您交材料 photo", "lease 姓名"},
+		{citizen.Case{Steps: []citizen.Step{{State: "supplement_needed"}}}, "需要补材料", "不需要交材料"},
+		{citizen.Case{Bring: required}, "等您交材料 没有提供姓名核对结果", "姓名不符"}, // from a lead of 0.4.0
+		{citizen.Case{NameCheck: "differs"}, "姓名不符 已暂停 不需要交任何材料 /accesses/7", "办理中"},
+		{citizen.Case{NameCheck: "differs", Closed: true}, "姓名不符 已办结 /accesses/7", "已暂停 满意"},
+		{citizen.Case{NameCheck: "incomparable"}, "姓名未能核对 已暂停", "姓名不符 不一致"},
+		{citizen.Case{NameCheck: "refused"}, "姓名未能核对 已暂停", "姓名不符 不一致"},
+	} {
+		f.oneCase = c.is
+		w := f.send(token, "GET /cases/1", "")
+		f.expect(w, http.StatusOK, strings.Fields(c.want)...)
+		for _, text := range strings.Fields(c.lacks) {
+			if strings.Contains(w.Body.String(), text) {
+				t.Errorf("the page of %+v has %q", c.is, text)
+			}
+		}
+	}
 }

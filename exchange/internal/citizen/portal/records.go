@@ -6,7 +6,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/lang"
-	"xinqiao/ledger/verify"
 )
 
 // recordRoutes lists the routes with which people see, certify and correct their own records.
@@ -86,8 +85,7 @@ func (p *portal) fetch(q *request, form recordForm, proof citizen.Credentials) (
 		return nil, explainFetch(err)
 	}
 	if r.Certificate != nil {
-		file, err := verify.PrintableCertificate(record.Certificate, string(q.language))
-		return download{"my-certificate.html", "text/html; charset=utf-8", file}, err
+		return p.certificate(q, record)
 	}
 	form.Certificate = true
 	form.Until = dateIn(p.Clock(), defaultCertificateDays)

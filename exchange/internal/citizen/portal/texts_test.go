@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange/lang"
@@ -18,6 +19,11 @@ func TestTemplatesHaveTheirTexts(t *testing.T) {
 	for key, text := range texts {
 		if !slices.Equal(verbs.FindAllString(text.ZH, -1), verbs.FindAllString(text.EN, -1)) {
 			t.Errorf("%s has other verbs in English than in Chinese", key)
+		}
+		base, acting := strings.CutPrefix(key, "for.")
+		own, known := texts[base]
+		if acting && (!known || !slices.Equal(verbs.FindAllString(own.ZH, -1), verbs.FindAllString(text.ZH, -1))) {
+			t.Errorf("%s cannot stand for %s", key, base)
 		}
 	}
 	err = fs.WalkDir(files, "templates", func(name string, e fs.DirEntry, err error) error {

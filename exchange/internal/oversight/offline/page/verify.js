@@ -1,7 +1,7 @@
 // The verify page: passes an evidence file and a trust file to the Go program, and shows its verdict.
 
 /**
- * @typedef {{proven: boolean, fork: boolean, certificate: boolean, reason: string, cosigners: number,
+ * @typedef {{proven: boolean, fork: boolean, certificate: string, reason: string, cosigners: number,
  *   report: Bilingual}} Verdict
  */
 
@@ -54,6 +54,9 @@
       showResult('bad', message('failed'), message(explanations[verdict.reason] ?? 'failed.changed', name));
     } else if (verdict.certificate) {
       showResult('ok', message('proven'), message('proven.certificate', name));
+      const number = verdict.certificate.replace(/(.{4})(?=.)/g, '$1 ');
+      byId('result').firstElementChild?.append(
+        element('p', '', message('proven.number', number)), element('p', '', message('proven.next')));
     } else if (verdict.fork) {
       showResult('wait', message('fork'), message('fork.text', name));
     } else {
@@ -66,6 +69,17 @@
     byId('details').hidden = false;
   }
 
+  /**
+   * Recognises a PDF, PNG, JPEG, GIF, WebP or HEIF file by its first bytes.
+   * @param {File} file
+   * @returns {Promise<boolean>}
+   */
+  async function isPicture(file) {
+    const start = await file.slice(0, 12).arrayBuffer().catch(() => new ArrayBuffer(0));
+    const text = String.fromCharCode(...new Uint8Array(start));
+    return /^(%PDF|\x89PNG|\xff\xd8\xff|GIF8|RIFF.{4}WEBP|.{4}ftyp)/s.test(text);
+  }
+
   async function check() {
     running?.stop();
     running = undefined;
@@ -74,8 +88,16 @@
     byId('result').replaceChildren();
     const evidence = evidenceInput.files?.[0];
     const trust = trustInput.files?.[0];
+    const picture = evidence && await isPicture(evidence);
+    if (evidence !== evidenceInput.files?.[0] || trust !== trustInput.files?.[0]) {
+      return; // a later choice has its own check
+    }
+    if (picture) {
+      showResult('wait', message('picture'), message('picture.text', evidence.name));
+      return;
+    }
     if (!evidence || !trust) {
-      byId('result').append(element('p', 'note', message(evidence ? 'need.trust' : 'need.evidence')));
+      byId('result').replaceChildren(element('p', 'note', message(evidence ? 'need.trust' : 'need.evidence')));
       return;
     }
     showResult('', message('checking'), message('checking.text', evidence.name));

@@ -19,7 +19,7 @@ import (
 type verdict struct {
 	Proven      bool          `json:"proven"`
 	Fork        bool          `json:"fork"`
-	Certificate bool          `json:"certificate"`
+	Certificate string        `json:"certificate"` // its ledger entry; empty for other evidence
 	Reason      verify.Reason `json:"reason"`
 	Cosigners   int           `json:"cosigners"`
 	Report      lang.Text     `json:"report"`
@@ -37,7 +37,10 @@ func check(args []js.Value) (any, error) {
 	if errors.Is(err, verify.ErrNotZip) {
 		return nil, errors.New("not-evidence")
 	}
-	return verdict{Proven: err == nil, Fork: r.Fork != nil, Reason: r.Reason, Cosigners: len(r.Cosigners),
-		Certificate: r.Certificate != nil,
-		Report:      lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}, nil
+	v := verdict{Proven: err == nil, Fork: r.Fork != nil, Reason: r.Reason, Cosigners: len(r.Cosigners),
+		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}
+	if r.Certificate != nil {
+		v.Certificate = r.Certificate.Entry
+	}
+	return v, nil
 }
