@@ -101,6 +101,8 @@ const (
 	FeatureMovedMatters Feature = "moved-matters"
 	// FeatureEndpoints adds endpoints to the recorded and the signed lists of calling systems.
 	FeatureEndpoints Feature = "endpoints"
+	// FeatureCertificateGuide has a person's certificate say how its recipient checks it.
+	FeatureCertificateGuide Feature = "certificate-guide"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -189,6 +191,7 @@ func gates() []gate {
 		{feature: FeatureSubjectBlocks},
 		{feature: FeatureMovedMatters},
 		{feature: FeatureEndpoints},
+		{feature: FeatureCertificateGuide},
 	}
 }
 

@@ -105,7 +105,7 @@ func (v *verifier) certificateSteps(page []byte) []step {
 }
 
 func (c *certificateCheck) read() (err error) {
-	if c.embedded, err = proofIn(c.page, certificateStart); err == nil {
+	if c.embedded, err = proofIn(c.page, startOf(c.page)); err == nil {
 		c.proof, c.record, err = decodeCertificate(c.embedded)
 	}
 	if err != nil {

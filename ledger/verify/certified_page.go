@@ -34,15 +34,24 @@ func certificateIn(file io.ReaderAt, size int64) ([]byte, error) {
 	page := withPlainLineEnds(bytes.TrimPrefix(raw, []byte("\ufeff")))
 	// A page that an editor has saved as UTF-16 is still recognised, and then fails as altered.
 	ascii := withPlainLineEnds(bytes.ReplaceAll(page, []byte{0}, nil))
-	if err != nil || !bytes.Contains(ascii, []byte(certificateStart)) {
+	if err != nil || !bytes.Contains(ascii, []byte(startOf(ascii))) {
 		return nil, err
 	}
 	return page, nil
 }
 
+// startOf returns the line before a page's proof.
+func startOf(page []byte) string {
+	if bytes.Contains(page, []byte(guidedStart)) {
+		return guidedStart
+	}
+	return certificateStart
+}
+
 func (c *certificateCheck) checkPage() error {
 	for _, lang := range []string{"zh", "en"} {
-		if bytes.Equal(c.page, c.record.in(lang).page(c.embedded)) {
+		w := c.record.in(lang)
+		if bytes.Equal(c.page, w.page(c.embedded)) || bytes.Equal(c.page, w.guidedPage(c.embedded)) {
 			return nil
 		}
 	}

@@ -71,6 +71,7 @@ func TestCertificates(t *testing.T) {
 	signed := func(change func(*CertifiedRecord)) string { return signedBy("minzheng", change) }
 	proof, _ := proofIn([]byte(page), certificateStart)
 	rewritten, _ := PrintableCertificate(bytes.Replace(proof, []byte("120.00"), []byte("920.00"), 1), "zh")
+	guided, _ := GuidedCertificate(proof, "zh")
 	withoutProof, _, _ := strings.Cut(page, certificateStart)
 	g.renew("minzheng", "minzheng")
 	g.join("a1")
@@ -82,6 +83,9 @@ func TestCertificates(t *testing.T) {
 		want Reason
 	}{
 		"as issued":            {page, ""},
+		"with its guide":       {string(guided), ""},
+		"another guide":        {strings.Replace(string(guided), "12345 政务", "12346 政务", 1), ReasonAltered},
+		"the other marker":     {replace(certificateStart, guidedStart), ReasonAltered},
 		"with BOM and CRLF":    {"\ufeff" + strings.ReplaceAll(page, "\n", "\r\n"), ""},
 		"after a renewal":      {g.certificate(g.depts["minzheng"], record), ""},
 		"of a later member":    {signedBy("a1", func(*CertifiedRecord) {}), ""},
@@ -131,6 +135,9 @@ func TestFormatOfCertificates(t *testing.T) {
 		}
 	}
 	golden.Value(t, "certificate-page-digest", engine.Sum(pages...))
+	record = sampleRecord()
+	guided := engine.Sum(record.in("zh").guidedPage([]byte{1}), record.in("en").guidedPage([]byte{1}))
+	golden.Value(t, "guided-certificate-digest", guided)
 }
 
 // FuzzCertificate changes a certificate's page and, separately, its proof.

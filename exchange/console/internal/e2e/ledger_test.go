@@ -97,7 +97,8 @@ func (b *tab) followCounts(selector string) (sum int) {
 		Address string
 		Count   int
 	}](b, `[...document.querySelectorAll(`+quote(selector)+`)].map(a => ({Address: a.getAttribute("href"),
-		Count: Number((a.closest("svg") ? a.ariaLabel.match(/：(\d+)/) : a.innerText.match(/(\d+)/))[1])}))`)
+		Count: Number((a.closest("svg") ? a.ariaLabel.match(/：(\d+)/) : (a.querySelector("span")?.innerText.match(/^(\d+)$/) ??
+			a.innerText.match(/(\d+)/)))[1])}))`)
 	if len(links) == 0 {
 		b.t.Errorf("the page has no %s", selector)
 	}
@@ -206,7 +207,11 @@ func (tr traffic) steer(b *tab) {
 	b.navigate(func() { b.do(chromedp.KeyEvent("/")) })
 	b.until(`document.activeElement.id === "q"`)
 	eval[bool](b, "document.activeElement.blur(), true")
-	b.navigate(func() { b.do(chromedp.KeyEvent("/last 7 days denied\r")) })
+	if eval[bool](b, `document.body.dispatchEvent(new KeyboardEvent("keydown",
+		{key: "/", bubbles: true, cancelable: true}))`) {
+		b.t.Error("the slash would be typed into the box")
+	}
+	b.navigate(func() { b.do(chromedp.KeyEvent("last 7 days denied\r")) })
 	b.wantsRows(1)
 	for text, rows := range map[string]int{"最近7天民政被拒绝的查询": 1, "2020-12": 0, "查无办件 op-0417": 13} {
 		b.searchFor(text)

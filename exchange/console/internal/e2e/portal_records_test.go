@@ -175,6 +175,9 @@ func (c *city) downloadCertificate(b *tab) {
 	if !bytes.Contains(file, []byte("已婚")) || bytes.Contains(file, []byte("配偶姓名")) {
 		c.t.Errorf("the certificate does not have just the ticked field:\n%s", file)
 	}
+	if !bytes.Contains(file, []byte("如何核验本证明")) {
+		c.t.Errorf("the certificate does not say how to check it:\n%s", file)
+	}
 	c.verifyCertificate(file)
 }
 

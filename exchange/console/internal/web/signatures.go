@@ -78,7 +78,7 @@ type signatureView struct {
 	Failure string
 }
 
-// signaturePage waits for a signature. The console has no script, so the page reloads until the request has ended.
+// signaturePage waits for a signature. No page relies on a script, so the page reloads until the request has ended.
 func (s *server) signaturePage(r *Request) (err error) {
 	v := signatureView{Status: s.Signatures.Status(r.Officer, r.PathValue("id")), Paused: r.URL.Query().Has("paused")}
 	v.Back = local(v.Back)

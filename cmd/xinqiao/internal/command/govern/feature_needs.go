@@ -86,7 +86,8 @@ func dependants(cmd *cobra.Command) []dependant {
 		{cli.Sprintf(cmd, "xqverify and the offline verify page, wherever they are used"), []ledger.Feature{
 			ledger.FeatureListNames, ledger.FeatureLoads, ledger.FeatureSuccessions, ledger.FeatureMatches,
 			ledger.FeatureOwnRecords, ledger.FeatureRepresentatives, ledger.FeatureCourtOrders,
-			ledger.FeatureSignedSystems, ledger.FeatureParts, ledger.FeatureRuleIsolation}},
+			ledger.FeatureSignedSystems, ledger.FeatureParts, ledger.FeatureRuleIsolation,
+			ledger.FeatureCertificateGuide}},
 		{cli.Sprintf(cmd, "every saved copy of the signer page"), []ledger.Feature{ledger.FeatureSignedReviews,
 			ledger.FeatureMatches, ledger.FeatureOwnRecords, ledger.FeatureParts}},
 		{cli.Sprintf(cmd, "the xinqiao program of everyone who signs with it"), []ledger.Feature{ledger.FeatureParts,
