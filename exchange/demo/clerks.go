@@ -3,13 +3,12 @@ package demo
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange"
 	"xinqiao/exchange/node"
+	"xinqiao/policy"
 )
 
 // clerks work at the counters of housing and of the service centre. One witnesses for the other.
@@ -20,12 +19,27 @@ func clerks() []node.Operator {
 	}
 }
 
-// enrolClerks makes the keys of a department's clerks, if it has any, and adds them to its configuration.
+// chief is the supervisor of the clerks. Unlike the roster's other supervisor, they have a key to sign with.
+const chief = "chief-1"
+
+// handlers work in the case systems of housing and of the service centre, and so have no keys.
+func handlers() []node.Operator {
+	return []node.Operator{
+		{ID: "op-0421", Name: "孙丽", Role: "case_handler"},
+		{ID: "op-0436", Name: "吴刚", Role: "case_handler"},
+		{ID: "op-0458", Name: "郑洁", Role: "case_handler"},
+		{ID: "op-0462", Name: "何伟", Role: "case_handler"},
+	}
+}
+
+// enrolClerks adds the staff of a department with a counter to its configuration, and makes their keys.
 func (f *founder) enrolClerks(cfg *node.Config, dir string) error {
 	if !f.counters || cfg.Department != Zhujian && cfg.Department != centre {
 		return nil
 	}
-	for _, clerk := range clerks() {
+	cfg.Operators = append(cfg.Operators, handlers()...)
+	approver := node.Operator{ID: chief, Name: "刘建华", Role: policy.Supervisor, Key: chief + "/public.pem"}
+	for _, clerk := range append(clerks(), approver) {
 		if err := f.makeOperatorKey(clerk, dir); err != nil {
 			return err
 		}
@@ -50,28 +64,10 @@ func (s *story) tryCounter(ctx context.Context) error {
 		"Take an application from "+UnmarriedName+" ("+Unmarried().ID+") at housing's counter. Open the signer page\n"+
 			"  in two tabs: one clerk logs in, and the other witnesses. The node and their keys:",
 		s.cluster.Site(Zhujian).URL)
-	if err := s.showClerks(ctx, Zhujian); err != nil {
+	if err := s.showKeys(ctx, Zhujian, "clerk-1", "clerk-2"); err != nil {
 		return err
 	}
 	s.suggest("服务中心的窗口还可以代群众查询：", "The service centre's counter also takes citizens' inquiries:",
 		s.cluster.Site(centre).URL)
-	return s.showClerks(ctx, centre)
-}
-
-// showClerks prints the clerks' keys, after it has checked that each can log in.
-func (s *story) showClerks(ctx context.Context, dept exchange.Dept) error {
-	site := s.cluster.Site(dept)
-	for _, clerk := range clerks() {
-		dir := filepath.Join(filepath.Dir(site.Config), string(clerk.ID))
-		keys, err := openKeys(dir)
-		if err != nil {
-			return err
-		}
-		_, err = node.LogIn(ctx, s.cluster.http, site.URL, keys)
-		if err := errors.Join(err, keys.Close()); err != nil {
-			return fmt.Errorf("log in as %s: %w", clerk.ID, err)
-		}
-		s.showKey(dir)
-	}
-	return nil
+	return s.showKeys(ctx, centre, "clerk-1", "clerk-2")
 }

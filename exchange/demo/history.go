@@ -20,15 +20,85 @@ import (
 	"xinqiao/policy/calendar"
 )
 
-// historyDays is how long before the story the synthetic history begins.
-const historyDays = 21
+// recentDays is how many days before the story have routine requests, for the console's daily charts.
+const recentDays = 21
 
-// makeHistory gives the console's charts something to show. Before their processes start, the nodes run in this one, on
-// a clock that jumps from one past working day to the next.
+// An event is something that happened in the synthetic history. Events of the same time run concurrently.
+type event struct {
+	at  time.Time
+	run func(context.Context) error
+}
+
+// A history is the work of the two months before the story, and of the story's own month so far.
+type history struct {
+	*story
+	people        *Population
+	unused        []exchange.Subject // adults who have no part in it yet
+	earlier, last []time.Time        // the working days of the month before last, and of last month
+	events        []event
+	nodes         map[exchange.Dept]*node.Node
+	behind        atomic.Int64 // how far the nodes' clock is behind, as a time.Duration
+	requests      atomic.Int64
+}
+
+// monthStart returns the beginning of the month that is n months after that of t.
+func monthStart(t time.Time, n int) time.Time {
+	year, month, _ := t.In(exchange.Zone()).Date()
+	return time.Date(year, month+time.Month(n), 1, 0, 0, 0, 0, exchange.Zone())
+}
+
+// workdays lists the beginnings of the working days from one midnight to another.
+func workdays(from, to time.Time) (days []time.Time) {
+	for day := from; day.Before(to); day = day.AddDate(0, 0, 1) {
+		if working, _ := calendar.Shipped().Workday(day); working {
+			days = append(days, day)
+		}
+	}
+	return days
+}
+
+// planHistory returns the history with its events in order of time. It needs no running node.
+func (s *story) planHistory() (*history, error) {
+	h := &history{story: s, earlier: workdays(monthStart(s.start, -2), monthStart(s.start, -1)),
+		last: workdays(monthStart(s.start, -1), monthStart(s.start, 0))}
+	var err error
+	if h.people, err = People(); err != nil {
+		return nil, err
+	}
+	if h.unused, err = adults(); err != nil {
+		return nil, err
+	}
+	h.planCases()
+	h.planMisuse()
+	h.planShares()
+	h.add(h.last[2], 15, h.answerTopics)
+	err = h.planRoutine()
+	slices.SortStableFunc(h.events, func(a, b event) int { return a.at.Compare(b.at) })
+	return h, err
+}
+
+// add plans an event at an hour of a day.
+func (h *history) add(day time.Time, hour time.Duration, run func(context.Context) error) {
+	h.events = append(h.events, event{day.Add(hour * time.Hour), run})
+}
+
+// take returns n people who have no other part in the history.
+func (h *history) take(n int) []exchange.Subject {
+	taken := h.unused[:n]
+	h.unused = h.unused[n:]
+	return taken
+}
+
+func (h *history) now() time.Time { return time.Now().Add(-time.Duration(h.behind.Load())) }
+
+// makeHistory gives the console and the public site something to show. Before their processes start, the nodes run in
+// this one, on a clock that jumps from one past event to the next.
 func (s *story) makeHistory(ctx context.Context) (err error) {
-	var behind atomic.Int64
-	behind.Store(int64(time.Since(s.founded)))
-	clock := func() time.Time { return time.Now().Add(-time.Duration(behind.Load())) }
+	h, err := s.planHistory()
+	if err != nil {
+		return err
+	}
+	h.behind.Store(int64(time.Since(s.founded)))
 	nodes := make([]*node.Node, len(s.cluster.Sites))
 	defer func() {
 		s.cluster.http.CloseIdleConnections()
@@ -36,38 +106,30 @@ func (s *story) makeHistory(ctx context.Context) (err error) {
 		err = errors.Join(err, allAtOnce(len(nodes), func(i int) error { return nodes[i].Stop(ctx) }))
 	}()
 	if err := allAtOnce(len(nodes), func(i int) (err error) {
-		nodes[i], err = s.startInProcess(ctx, s.cluster.Sites[i], clock)
+		nodes[i], err = s.startInProcess(ctx, s.cluster.Sites[i], h.now)
 		return err
 	}); err != nil {
 		return err
 	}
-	uses, usesErr := routineUses()
-	subjects, err := adults()
-	if err := errors.Join(usesErr, err); err != nil {
-		return err
+	h.nodes = map[exchange.Dept]*node.Node{}
+	for i, site := range s.cluster.Sites {
+		h.nodes[site.Dept] = nodes[i]
 	}
-	first, total := s.founded.In(exchange.Zone()), 0
-	for n := 1; n < historyDays; n++ {
-		day := time.Date(first.Year(), first.Month(), first.Day()+n, 9+n%3, 30, 0, 0, first.Location())
-		if working, _ := calendar.Shipped().Workday(day); !working {
-			continue
+	for rest := h.events; len(rest) > 0; {
+		at := rest[0].at
+		n := 1
+		for n < len(rest) && rest[n].at.Equal(at) {
+			n++
 		}
-		behind.Store(int64(time.Since(day)))
-		count := 3 + n*5%7
-		if err := allAtOnce(count, func(i int) error {
-			serial := total + i
-			covered := uses[serial%len(uses)]
-			covered.Subject, covered.NotAfter = subjects[serial], day.Add(time.Hour)
-			covered.Case = exchange.Case(fmt.Sprintf("SYNTHETIC-%03d", serial))
-			return s.useRoutinely(ctx, covered)
-		}); err != nil {
-			return err
+		h.behind.Store(int64(time.Since(at)))
+		if err := allAtOnce(n, func(i int) error { return rest[i].run(ctx) }); err != nil {
+			return fmt.Errorf("the history at %s: %w", at.Format(time.DateTime), err)
 		}
-		total += count
+		rest = rest[n:]
 	}
 	s.say("已生成过去 %d 天的虚构历史：%d 次查询，办件编号均以 SYNTHETIC 开头",
 		"%d days of synthetic history are recorded: %d requests, whose case numbers start with SYNTHETIC",
-		historyDays, total)
+		int(s.start.Sub(s.founded).Hours()/24), h.requests.Load())
 	return nil
 }
 
@@ -123,12 +185,34 @@ func routineUses() (uses []routineUse, err error) {
 	return uses, err
 }
 
-func (s *story) useRoutinely(ctx context.Context, use routineUse) error {
-	act, article, _ := strings.Cut(use.statute, " ")
-	duty, err := s.cluster.Client(use.requester).RegisterDuty(ctx, client.NewKey(), exchange.DutyForm{
-		Covered: use.Covered, Statutes: []exchange.Statute{{Act: act, Article: article, Duty: "虚构的演示记录"}}})
-	if err == nil {
-		_, err = s.ask(ctx, use.requester, requestUnder(use.Covered, duty.ID), exchange.Allowed, exchange.NoRecord)
+// planRoutine adds two requests under a statutory duty to each recent working day.
+func (h *history) planRoutine() error {
+	uses, err := routineUses()
+	if err != nil {
+		return err
 	}
+	midnight := monthStart(h.start, 0).AddDate(0, 0, h.start.In(exchange.Zone()).Day()-1)
+	days := workdays(midnight.AddDate(0, 0, -recentDays), midnight)
+	for i, subject := range h.take(2 * len(days)) {
+		use := uses[i%len(uses)]
+		use.Subject = subject
+		use.Case = exchange.Case(fmt.Sprintf("SYNTHETIC-%03d", i))
+		h.add(days[i/2], 14, func(ctx context.Context) error { return h.useRoutinely(ctx, use, operator) })
+	}
+	return nil
+}
+
+func (h *history) useRoutinely(ctx context.Context, use routineUse, by exchange.Operator) error {
+	act, article, _ := strings.Cut(use.statute, " ")
+	use.NotAfter = h.now().Add(time.Hour)
+	duty, err := h.cluster.Client(use.requester).RegisterDuty(ctx, client.NewKey(), exchange.DutyForm{
+		Covered: use.Covered, Statutes: []exchange.Statute{{Act: act, Article: article, Duty: "虚构的演示记录"}}})
+	if err != nil {
+		return err
+	}
+	q := requestUnder(use.Covered, duty.ID)
+	q.Operator = by
+	h.requests.Add(1)
+	_, err = h.ask(ctx, use.requester, q, exchange.Allowed, exchange.NoRecord)
 	return err
 }

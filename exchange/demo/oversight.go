@@ -39,20 +39,28 @@ func (s *story) snoop(ctx context.Context) error {
 			return err
 		}
 	}
-	var flags []exchange.Flag
-	err = poll(ctx, "the operator's flag", func() (bool, error) {
-		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
-		flags = slices.DeleteFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator != snooper })
-		return len(flags) > 0, err
-	})
+	flag, err := s.awaitFlag(ctx, snooper)
 	if err != nil {
 		return err
 	}
 	s.say("住建经办人 %s 以法定职责为由，在一个办件中查询了 %d 人。每次查询都符合规则，但节点发出预警：%s",
 		"Housing operator %s cites a statutory duty to look up %d people in one case.\n"+
 			"The rules permit each request, but the node raises a flag: %s",
-		snooper, victims, flags[0].Rule)
+		snooper, victims, flag.Rule)
 	return nil
+}
+
+// awaitFlag returns housing's newest open flag about an operator, once there is one.
+func (s *story) awaitFlag(ctx context.Context, about exchange.Operator) (flag exchange.Flag, err error) {
+	err = poll(ctx, "the operator's flag", func() (bool, error) {
+		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
+		i := slices.IndexFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator == about })
+		if i >= 0 {
+			flag = page.Flags[i]
+		}
+		return i >= 0, err
+	})
+	return flag, err
 }
 
 // askByDuty has a housing operator register a statutory duty and request a marriage record under it, as ask does.
@@ -87,15 +95,13 @@ func (s *story) tryConsole(ctx context.Context) error {
 		"To sign a verdict (it needs two people), or to find, apply for and share data as the owner,\n"+
 			"  open the signer page, enter the node "+site.URL+" and use these keys:",
 		s.signerPage())
-	for _, role := range []exchange.AdminRole{exchange.AuditAdmin, exchange.SecurityAdmin, exchange.OwnerAdmin} {
-		s.showKey(filepath.Join(filepath.Dir(site.Config), string(role)))
+	if err := s.showKeys(ctx, Zhujian, "audit", "security", "owner"); err != nil {
+		return err
 	}
-	return s.tryCounter(ctx)
-}
-
-func (s *story) showKey(dir string) {
-	fmt.Fprintf(s.Out, "    %s  %s %s\n", filepath.Join(dir, "keys.xq"), s.text("口令见", "passphrase in"),
-		filepath.Join(dir, "passphrase"))
+	if err := s.tryCounter(ctx); err != nil || !s.Tour {
+		return err
+	}
+	return s.tryOtherJobs(ctx)
 }
 
 // signerPage returns the address of the signer page that was built or installed with this program.

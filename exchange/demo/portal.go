@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"strings"
+
+	"xinqiao/exchange"
 )
 
 // centre hosts the citizen portal, as the baseline says.
@@ -14,16 +16,11 @@ const centre = Renshe
 
 // listAccesses logs in to the portal as the wife, and has her list of accesses verified.
 func (s *story) listAccesses(ctx context.Context) error {
-	var session struct{ Data struct{ Token string } }
-	raw, err := s.callPortal(ctx, http.MethodPost, "/login", "",
-		fmt.Sprintf(`{"method": "demo", "subject": %q}`, Wife().ID))
-	if err == nil {
-		err = json.Unmarshal(raw, &session)
-	}
+	token, err := s.enterPortal(ctx, Wife())
 	if err != nil {
 		return err
 	}
-	file, err := s.callPortal(ctx, http.MethodGet, "/my-accesses.zip", session.Data.Token, "")
+	file, err := s.callPortal(ctx, http.MethodGet, "/my-accesses.zip", token, "")
 	if err != nil {
 		return err
 	}
@@ -31,6 +28,27 @@ func (s *story) listAccesses(ctx context.Context) error {
 		"%s logs in to the citizen portal at %s and downloads the list of accesses to her data",
 		WifeName, s.cluster.Portal)
 	return s.verifyFile("my-accesses.zip", file, "")
+}
+
+// enterPortal logs a person in, and returns the session's token.
+func (s *story) enterPortal(ctx context.Context, who exchange.Subject) (string, error) {
+	session, err := portalData[struct{ Token string }](ctx, s, "/login", "",
+		fmt.Sprintf(`{"method": "demo", "subject": %q}`, who.ID))
+	return session.Token, err
+}
+
+// portalData posts a JSON body to the portal, or gets the path if there is none. It returns the response's data.
+func portalData[T any](ctx context.Context, s *story, path, token, body string) (T, error) {
+	method := http.MethodPost
+	if body == "" {
+		method = http.MethodGet
+	}
+	var response struct{ Data T }
+	raw, err := s.callPortal(ctx, method, path, token, body)
+	if err == nil {
+		err = json.Unmarshal(raw, &response)
+	}
+	return response.Data, err
 }
 
 func (s *story) callPortal(ctx context.Context, method, path, token, body string) ([]byte, error) {

@@ -56,7 +56,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer func() { err = errors.Join(err, s.close()) }()
 	var scenes []func(context.Context) error
 	if o.Tour { // the history does not fit into the short demo's 15 seconds
-		s.founded, scenes = s.start.AddDate(0, 0, -historyDays), append(scenes, s.makeHistory)
+		s.founded = monthStart(s.start, -2)
+		scenes = append(scenes, s.makeHistory)
 	}
 	if err := s.bootstrap(); err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 // tour are the scenes that `make demo-tour` adds to the story.
 func (s *story) tour() []func(context.Context) error {
 	return []func(context.Context) error{s.atWindow, s.byLaw, s.childsRecord, s.ownWord, s.ownKey, s.listEmergencies,
-		s.askToShare, s.dueSoon, s.tooBroad, s.draft, s.matchRoll, s.takeover}
+		s.askToShare, s.dueSoon, s.tooBroad, s.draft, s.matchRoll, s.wrongName, s.buildSite, s.takeover}
 }
 
 // byLaw: what the law gives a department to do needs no consent, but an article that the

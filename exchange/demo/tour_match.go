@@ -6,26 +6,28 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/matches"
 	"xinqiao/exchange/node"
-	"xinqiao/policy"
 )
 
 const (
 	deathsMatch   = "civil/deaths-match"
 	pensionMatter = "000714009000"
-	matchApprover = "chief-1"
+	rollFile      = "pensioners.csv"
 )
 
 // matchRoll checks the pensioners against the deaths, so that none of them has to come and prove that they are alive.
 func (s *story) matchRoll(ctx context.Context) error {
 	roll, deaths := pensionFiles()
+	if err := os.WriteFile(s.path(rollFile), []byte(roll), 0o600); err != nil {
+		return err
+	}
 	if err := s.offerDeaths(ctx, deaths); err != nil {
 		return err
 	}
@@ -35,7 +37,7 @@ func (s *story) matchRoll(ctx context.Context) error {
 	at := s.cluster.Client(Renshe)
 	m, err := at.PrepareMatch(ctx, client.NewKey(), matches.Form{Holder: Minzheng, Item: deathsMatch,
 		Purpose: "retirement", Matter: pensionMatter, Case: "RS-MATCH-1", Operator: clerks()[0].ID,
-		Supervisor: matchApprover, NotAfter: time.Now().AddDate(0, 0, 30),
+		Supervisor: chief, NotAfter: time.Now().AddDate(0, 0, 30),
 		Statutes: []exchange.Statute{{Act: "社会保险经办条例", Article: "第二十六条", Duty: "核验社会保险待遇享受资格"}},
 	}, strings.NewReader(roll))
 	if err != nil {
@@ -96,7 +98,7 @@ func (s *story) offerDeaths(ctx context.Context, deaths string) error {
 	if err != nil {
 		return err
 	}
-	if err := s.signAndPublish(ctx, Minzheng, "policy", "item"); err != nil {
+	if err := s.signAndPublish(ctx, Minzheng, "item"); err != nil {
 		return err
 	}
 	out, err := s.quietly(ctx, Renshe, "share", "request", "wanted-match.yaml",
@@ -112,25 +114,19 @@ func (s *story) offerDeaths(ctx context.Context, deaths string) error {
 	return err
 }
 
-// allowRolls has social security enrol a supervisor with a key, and let its roll out.
+// allowRolls has social security let its roll out.
 func (s *story) allowRolls(ctx context.Context) error {
-	approver := node.Operator{ID: matchApprover, Role: policy.Supervisor, Key: matchApprover + "/public.pem"}
-	f := founder{engine: gm.Emmansun(), now: time.Now()}
-	if err := f.makeOperatorKey(approver, s.path(string(Renshe))); err != nil {
+	if err := node.DraftTrialMatch(s.cluster.Site(Renshe).Config, deathsMatch, nil); err != nil {
 		return err
 	}
-	if err := node.DraftTrialMatch(s.cluster.Site(Renshe).Config, deathsMatch, []node.Operator{approver}); err != nil {
-		return err
-	}
-	return errors.Join(s.signAndPublish(ctx, Renshe, "policy", "policy"),
-		s.signAndPublish(ctx, Renshe, "roster", "roster"))
+	return s.signAndPublish(ctx, Renshe, "policy")
 }
 
-// signAndPublish runs "SIGNED sign" as two administrators, and then "PUBLISHED publish".
-func (s *story) signAndPublish(ctx context.Context, dept exchange.Dept, signed, published string) error {
+// signAndPublish runs "policy sign" as two administrators, and then "PUBLISHED publish".
+func (s *story) signAndPublish(ctx context.Context, dept exchange.Dept, published string) error {
 	for _, role := range administering[:2] {
 		dir := string(dept) + "/" + string(role)
-		_, err := s.quietly(ctx, dept, signed, "sign",
+		_, err := s.quietly(ctx, dept, "policy", "sign",
 			"--keyring", dir+"/keys.xq", "--passphrase-file", dir+"/passphrase")
 		if err != nil {
 			return err

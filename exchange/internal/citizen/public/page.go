@@ -110,6 +110,32 @@ type needGroup struct {
 	Needs []matter.Need
 }
 
+// distinct lists a material once for each person, however many steps need it. It is optional only if it is in every
+// step. Different exceptions stay apart, so that each reason is shown.
+func distinct(needs []matter.Need) (list []matter.Need) {
+	type material struct {
+		title     string
+		exception matter.Exception
+	}
+	listed := map[material][]string{} // roles
+	for _, optional := range []bool{false, true} {
+		for _, n := range needs {
+			if n.Optional != optional {
+				continue
+			}
+			m := material{n.Title.ZH, *cmp.Or(n.Exception, &matter.Exception{})}
+			roles, known := listed[m]
+			n.Parties = slices.DeleteFunc(slices.Clone(n.Parties),
+				func(role string) bool { return slices.Contains(roles, role) })
+			listed[m] = append(roles, n.Parties...)
+			if !known || len(n.Parties) > 0 {
+				list = append(list, n)
+			}
+		}
+	}
+	return list
+}
+
 // Needs groups a matter's materials, beginning with those to bring.
 func (page) Needs(d matter.Definition) []needGroup {
 	groups := []needGroup{{Key: "bring"}, {Key: "deposit"}, {Key: "state"}, {Key: "spared"}}
@@ -117,6 +143,9 @@ func (page) Needs(d matter.Definition) []needGroup {
 		matter.Own: 3}
 	for _, n := range d.Needs {
 		groups[at[n.Origin]].Needs = append(groups[at[n.Origin]].Needs, n)
+	}
+	for i := range groups {
+		groups[i].Needs = distinct(groups[i].Needs)
 	}
 	var first []needGroup
 	if len(groups[0].Needs)+len(groups[1].Needs) == 0 {
