@@ -23,6 +23,13 @@ import (
 // recentDays is how many days before the story have routine requests, for the console's daily charts.
 const recentDays = 21
 
+// Every jump of the clock costs each node a ledger entry that is slow to verify. So most events share the same hour
+// of a few days in each month.
+const (
+	busyDays = 5
+	busyHour = 10
+)
+
 // An event is something that happened in the synthetic history. Events of the same time run concurrently.
 type event struct {
 	at  time.Time
@@ -34,7 +41,7 @@ type history struct {
 	*story
 	people        *Population
 	unused        []exchange.Subject // adults who have no part in it yet
-	earlier, last []time.Time        // the working days of the month before last, and of last month
+	earlier, last []time.Time        // the busy days of the month before last, and of last month
 	events        []event
 	nodes         map[exchange.Dept]*node.Node
 	behind        atomic.Int64 // how far the nodes' clock is behind, as a time.Duration
@@ -47,20 +54,24 @@ func monthStart(t time.Time, n int) time.Time {
 	return time.Date(year, month+time.Month(n), 1, 0, 0, 0, 0, exchange.Zone())
 }
 
-// workdays lists the beginnings of the working days from one midnight to another.
-func workdays(from, to time.Time) (days []time.Time) {
+// spread returns the beginnings of busyDays working days, evenly spaced from one midnight to another.
+func spread(from, to time.Time) (chosen []time.Time) {
+	var days []time.Time
 	for day := from; day.Before(to); day = day.AddDate(0, 0, 1) {
 		if working, _ := calendar.Shipped().Workday(day); working {
 			days = append(days, day)
 		}
 	}
-	return days
+	for i := range busyDays {
+		chosen = append(chosen, days[(2*i+1)*len(days)/(2*busyDays)])
+	}
+	return chosen
 }
 
 // planHistory returns the history with its events in order of time. It needs no running node.
 func (s *story) planHistory() (*history, error) {
-	h := &history{story: s, earlier: workdays(monthStart(s.start, -2), monthStart(s.start, -1)),
-		last: workdays(monthStart(s.start, -1), monthStart(s.start, 0))}
+	h := &history{story: s, earlier: spread(monthStart(s.start, -2), monthStart(s.start, -1)),
+		last: spread(monthStart(s.start, -1), monthStart(s.start, 0))}
 	var err error
 	if h.people, err = People(); err != nil {
 		return nil, err
@@ -71,7 +82,7 @@ func (s *story) planHistory() (*history, error) {
 	h.planCases()
 	h.planMisuse()
 	h.planShares()
-	h.add(h.last[2], 15, h.answerTopics)
+	h.add(h.last[0], busyHour, h.answerTopics)
 	err = h.planRoutine()
 	slices.SortStableFunc(h.events, func(a, b event) int { return a.at.Compare(b.at) })
 	return h, err
@@ -185,19 +196,19 @@ func routineUses() (uses []routineUse, err error) {
 	return uses, err
 }
 
-// planRoutine adds two requests under a statutory duty to each recent working day.
+// planRoutine adds a few requests under a statutory duty to some recent days.
 func (h *history) planRoutine() error {
 	uses, err := routineUses()
 	if err != nil {
 		return err
 	}
 	midnight := monthStart(h.start, 0).AddDate(0, 0, h.start.In(exchange.Zone()).Day()-1)
-	days := workdays(midnight.AddDate(0, 0, -recentDays), midnight)
-	for i, subject := range h.take(2 * len(days)) {
+	days := spread(midnight.AddDate(0, 0, -recentDays), midnight)
+	for i, subject := range h.take(3*busyDays + 2) {
 		use := uses[i%len(uses)]
 		use.Subject = subject
 		use.Case = exchange.Case(fmt.Sprintf("SYNTHETIC-%03d", i))
-		h.add(days[i/2], 14, func(ctx context.Context) error { return h.useRoutinely(ctx, use, operator) })
+		h.add(days[i%busyDays], busyHour, func(ctx context.Context) error { return h.useRoutinely(ctx, use, operator) })
 	}
 	return nil
 }

@@ -11,14 +11,11 @@ import (
 	"xinqiao/exchange/internal/citizen"
 )
 
-// The public site suppresses a month with fewer than 10 cases, and a count of fewer than 20 ratings or complaints.
-const (
-	fewestCases   = 10
-	fewestRatings = 20
-)
+// fewestPublished is the least number of ratings or complaints that the public site does not suppress.
+const fewestPublished = 20
 
-// planCases adds the applications. Housing has twice as many in the last month as in the one before. The earlier month
-// has enough for every declared indicator, because the nodes declare the last one only an hour after its end.
+// planCases adds the applications. Housing has far more in the last month than in the one before. The retirements
+// are in the earlier month, so that the public site has figures even in the hour before the last one is declared.
 func (h *history) planCases() {
 	staff := handlers()
 	serial := 0
@@ -28,8 +25,7 @@ func (h *history) planCases() {
 			serial++
 			plan := cases.Plan{Case: exchange.Case(fmt.Sprintf("SYNTHETIC-CASE-%03d", serial)),
 				Parties: []cases.Person{{Role: "applicant", Name: h.people.residents[who].name, Subject: who}}}
-			first := i - i%len(staff) // each handler has one case on the same day
-			h.add(days[first*len(days)/len(people)], 10, func(ctx context.Context) error {
+			h.add(days[i%busyDays], busyHour, func(ctx context.Context) error {
 				if err := handle(ctx, plan, staff[i%len(staff)].ID); err != nil || !rated {
 					return err
 				}
@@ -40,11 +36,11 @@ func (h *history) planCases() {
 	slices.SortStableFunc(h.unused, func(a, b exchange.Subject) int { // the oldest retire
 		return h.people.residents[a].born.Compare(h.people.residents[b].born)
 	})
-	apply(h.earlier, h.take(fewestRatings), true, h.retire)
-	apply(h.earlier, h.take(fewestCases), false, h.house)
-	apply(h.last, h.take(fewestRatings), true, h.house)
+	apply(h.earlier, h.take(fewestPublished), true, h.retire)
+	apply(h.earlier, h.take(busyDays), false, h.house)
+	apply(h.last, h.take(fewestPublished), true, h.house)
 	for i, who := range h.take(3) {
-		h.add(h.last[3+4*i], 11, func(ctx context.Context) error { // the handler has forgotten the consent
+		h.add(h.last[2*i], busyHour, func(ctx context.Context) error { // the handler has forgotten the consent
 			q := requestUnder(consentFor(who, exchange.Case(fmt.Sprint("SYNTHETIC-DENIED-", i)), 1).Covered, "")
 			q.Operator = staff[i].ID
 			h.requests.Add(1)

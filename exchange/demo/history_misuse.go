@@ -14,17 +14,17 @@ import (
 // Another reads a record at night, and that flag stays open.
 func (h *history) planMisuse() {
 	curious := handlers()[3].ID
-	victims := h.take(fewestRatings)
+	victims := h.take(fewestPublished)
 	for _, who := range victims {
-		h.add(h.last[4], 16, func(ctx context.Context) error { return h.lookUp(ctx, who, "SYNTHETIC-666", curious) })
+		h.add(h.last[0], 16, func(ctx context.Context) error { return h.lookUp(ctx, who, "SYNTHETIC-666", curious) })
 	}
-	h.add(h.last[5], 9, func(ctx context.Context) error { return h.findMisuse(ctx, curious) })
-	h.add(h.last[5], 9, func(ctx context.Context) error { return h.upholdComplaints(ctx, victims) })
+	h.add(h.last[1], 9, func(ctx context.Context) error { return h.findMisuse(ctx, curious) })
+	h.add(h.last[1], 9, func(ctx context.Context) error { return h.upholdComplaints(ctx, victims) })
 	// The centre records a complaint at noon on the next day. The clock must not pass its deadline before that.
-	h.add(h.last[9], 17, func(ctx context.Context) error { return h.awaitFigures(ctx, public.ComplaintsClosed) })
+	h.add(h.last[2], busyHour, func(ctx context.Context) error { return h.awaitFigures(ctx, public.ComplaintsClosed) })
 
 	neighbour := h.take(1)[0]
-	h.add(h.last[10], 23, func(ctx context.Context) error {
+	h.add(h.last[3], 23, func(ctx context.Context) error {
 		return h.lookUp(ctx, neighbour, "SYNTHETIC-777", handlers()[1].ID)
 	})
 }

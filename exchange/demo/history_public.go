@@ -42,7 +42,7 @@ func (h *history) planShares() {
 		{Weijian, Shuiwu, IncomeCertificate, "taxable_income:value", "医疗救助对象筛查", "收入金额超出履职所需，请改为申请是否低于标准的核验结果"},
 		{Minzheng, Weijian, BirthCertificate, "child_name:value", "儿童福利对象摸排", "申请未说明具体事项，且涉及未成年人的敏感个人信息"},
 	} {
-		h.add(h.earlier[2*i], 15, func(ctx context.Context) error { return h.answerShare(ctx, share) })
+		h.add(h.earlier[i%busyDays], busyHour, func(ctx context.Context) error { return h.answerShare(ctx, share) })
 	}
 }
 
