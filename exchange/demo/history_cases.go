@@ -132,7 +132,7 @@ func (h *history) rate(ctx context.Context, who exchange.Subject, level citizen.
 // wrongName: somebody gives the wife's number with another name, and the case stops.
 func (s *story) wrongName(ctx context.Context) error {
 	c, err := s.submit(ctx, Zhujian, cases.Plan{Matter: StoryMatter, Case: "ZJ-2026-0421",
-		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: Wife()}}}, operator)
+		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: Wife()}}}, handlers()[0].ID)
 	if err != nil {
 		return err
 	}

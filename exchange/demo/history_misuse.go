@@ -15,28 +15,34 @@ import (
 func (h *history) planMisuse() {
 	curious := handlers()[3].ID
 	victims := h.take(fewestPublished)
-	for _, who := range victims {
-		h.add(h.last[0], 16, func(ctx context.Context) error { return h.lookUp(ctx, who, "SYNTHETIC-666", curious) })
-	}
+	h.add(h.last[0], 16, func(ctx context.Context) error { return h.lookUp(ctx, victims, "SYNTHETIC-666", curious) })
 	h.add(h.last[1], 9, func(ctx context.Context) error { return h.findMisuse(ctx, curious) })
 	h.add(h.last[1], 9, func(ctx context.Context) error { return h.upholdComplaints(ctx, victims) })
 	// The centre records a complaint at noon on the next day. The clock must not pass its deadline before that.
 	h.add(h.last[2], busyHour, func(ctx context.Context) error { return h.awaitFigures(ctx, public.ComplaintsClosed) })
 
-	neighbour := h.take(1)[0]
+	neighbour := h.take(1)
 	h.add(h.last[3], 23, func(ctx context.Context) error {
 		return h.lookUp(ctx, neighbour, "SYNTHETIC-777", handlers()[1].ID)
 	})
 }
 
-// lookUp has a housing operator read a marriage record under a statutory duty.
-func (h *history) lookUp(ctx context.Context, who exchange.Subject, number exchange.Case, by exchange.Operator) error {
-	return h.useRoutinely(ctx, routineUse{consentFor(who, number, 1).Covered, Zhujian, "公共租赁住房管理办法 第七条"}, by)
+// lookUp has a housing operator read marriage records under a statutory duty. It waits for the flag, which would
+// otherwise be dated after the clock's next jump.
+func (h *history) lookUp(ctx context.Context, people []exchange.Subject, number exchange.Case,
+	by exchange.Operator) error {
+	err := allAtOnce(len(people), func(i int) error {
+		return h.useRoutinely(ctx, routineUse{consentFor(people[i], number, 1).Covered, Zhujian, "公共租赁住房管理办法 第七条"}, by)
+	})
+	if err == nil {
+		_, err = h.awaitFlag(ctx, by, len(people))
+	}
+	return err
 }
 
 // findMisuse has housing's security administrator and auditor review an operator's flag, and sign the verdict.
 func (h *history) findMisuse(ctx context.Context, of exchange.Operator) error {
-	flag, err := h.awaitFlag(ctx, of)
+	flag, err := h.awaitFlag(ctx, of, 1)
 	if err != nil {
 		return err
 	}

@@ -28,19 +28,22 @@ const siteDir = "site"
 type pastShare struct {
 	requester, provider exchange.Dept
 	item                exchange.Item
-	view, scenario      string
-	refusal             string
+	view                string
+	purpose             exchange.Purpose
+	scenario, refusal   string
 }
 
-// planShares has every department answer a share request.
+// planShares has every department answer a share request. The rules already permit those that are granted.
 func (h *history) planShares() {
 	for i, share := range []pastShare{
-		{Minzheng, Gongan, HouseholdRecord, "name:value", "低保申请人身份核对", ""},
-		{Shuiwu, Minzheng, MarriageRecord, "marital_status:value", "专项附加扣除核对", ""},
-		{Minzheng, Renshe, InsuranceRecord, "status:value", "低保申请人参保情况核对", ""},
-		{Shuiwu, Zhujian, PropertyRecord, "status:value", "住房租金扣除核对", ""},
-		{Weijian, Shuiwu, IncomeCertificate, "taxable_income:value", "医疗救助对象筛查", "收入金额超出履职所需，请改为申请是否低于标准的核验结果"},
-		{Minzheng, Weijian, BirthCertificate, "child_name:value", "儿童福利对象摸排", "申请未说明具体事项，且涉及未成年人的敏感个人信息"},
+		{Zhujian, Gongan, HouseholdRecord, "name:value", StoryPurpose, "公租房年度复核", ""},
+		{Gongan, Minzheng, MarriageRecord, "marital_status:value", "birth-registration", "出生户口补登", ""},
+		{Zhujian, Renshe, InsuranceRecord, "status:value", "retirement", "退休提取住房公积金", ""},
+		{Minzheng, Zhujian, PropertyRecord, "status:value", "social-subsidy", "低保家庭财产核对", ""},
+		{Weijian, Shuiwu, IncomeCertificate, "taxable_income:value", "social-subsidy", "医疗救助对象筛查",
+			"收入金额超出履职所需，请改为申请核验收入是否低于标准"},
+		{Minzheng, Weijian, BirthCertificate, "child_name:value", "social-subsidy", "儿童福利对象摸排",
+			"申请未说明具体事项，且涉及未成年人的敏感个人信息"},
 	} {
 		h.add(h.earlier[i%busyDays], busyHour, func(ctx context.Context) error { return h.answerShare(ctx, share) })
 	}
@@ -49,7 +52,7 @@ func (h *history) planShares() {
 func (h *history) answerShare(ctx context.Context, share pastShare) error {
 	request, err := h.nodes[share.requester].Share(ctx, governance.ShareAct{Kind: "request", Document: "虚构函1号",
 		Wanted: &governance.CharterGrant{Provider: share.provider, Requester: share.requester, Item: share.item,
-			Views: []string{share.view}, Purposes: []exchange.Purpose{"social-subsidy"}, Scenario: share.scenario,
+			Views: []string{share.view}, Purposes: []exchange.Purpose{share.purpose}, Scenario: share.scenario,
 			Basis: "政务数据共享条例 第二十条", From: h.now(), To: h.now().Add(year)}})
 	if err != nil {
 		return err

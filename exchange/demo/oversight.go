@@ -39,7 +39,7 @@ func (s *story) snoop(ctx context.Context) error {
 			return err
 		}
 	}
-	flag, err := s.awaitFlag(ctx, snooper)
+	flag, err := s.awaitFlag(ctx, snooper, 1)
 	if err != nil {
 		return err
 	}
@@ -50,15 +50,15 @@ func (s *story) snoop(ctx context.Context) error {
 	return nil
 }
 
-// awaitFlag returns housing's newest open flag about an operator, once there is one.
-func (s *story) awaitFlag(ctx context.Context, about exchange.Operator) (flag exchange.Flag, err error) {
+// awaitFlag returns housing's newest open flag about an operator, once it has at least n entries.
+func (s *story) awaitFlag(ctx context.Context, about exchange.Operator, n int) (flag exchange.Flag, err error) {
 	err = poll(ctx, "the operator's flag", func() (bool, error) {
 		page, err := s.cluster.Client(Zhujian).Flags(ctx, exchange.FlagQuery{State: exchange.FlagOpen})
 		i := slices.IndexFunc(page.Flags, func(f exchange.Flag) bool { return f.Operator == about })
 		if i >= 0 {
 			flag = page.Flags[i]
 		}
-		return i >= 0, err
+		return len(flag.Entries) >= n, err
 	})
 	return flag, err
 }
