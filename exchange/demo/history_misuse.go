@@ -32,7 +32,8 @@ func (h *history) planMisuse() {
 func (h *history) lookUp(ctx context.Context, people []exchange.Subject, number exchange.Case,
 	by exchange.Operator) error {
 	err := allAtOnce(len(people), func(i int) error {
-		return h.useRoutinely(ctx, routineUse{consentFor(people[i], number, 1).Covered, Zhujian, "公共租赁住房管理办法 第七条"}, by)
+		use := routineUse{consentFor(people[i], number, 1).Covered, Zhujian, "公共租赁住房管理办法 第七条"}
+		return h.useRoutinely(ctx, use, by)
 	})
 	if err == nil {
 		_, err = h.awaitFlag(ctx, by, len(people))

@@ -114,7 +114,7 @@ func (h *history) disclose(ctx context.Context, reviewer *browser) (id string, e
 	draft, err := author.submit(ctx, "/console/disclosures/new", url.Values{"title": {"退休一件事办事指南"},
 		"audience": {"社会公众"}, "form": {"政府网站"}, "feedback": {"12345 热线"},
 		"until":   {h.now().Add(year).Format(time.DateOnly)},
-		"content": {"请带身份证到服务中心办理。户籍和参保信息由部门调取，无需提交。\n申领独生子女父母奖励的，请另带光荣证。"}})
+		"content": {"请带身份证到服务中心办理。户籍和参保信息由部门调取，无需提交。"}})
 	if err != nil {
 		return "", err
 	}

@@ -27,7 +27,8 @@ func (s *story) tryOtherJobs(ctx context.Context) error {
 			"After housing applies for data of civil affairs, approve it as their owner.\n" +
 				"  A change of their rules also needs their security administrator:",
 			Minzheng, []string{"owner", "security"}},
-		{"以卫健业务负责人身份答复一份待审批的共享申请：", "As health's owner, answer a share request that is already waiting:",
+		{"以卫健业务负责人身份答复一份待审批的共享申请：",
+			"As health's owner, answer a share request that is already waiting:",
 			Weijian, []string{"owner"}},
 		{"在人社比对名单 " + roll + " ：经办人在“数据比对”上传并签署，再由负责人签署：",
 			"Match the list " + roll + " at social security.\n" +
