@@ -234,11 +234,13 @@ func TestLedgerSearch(t *testing.T) {
 			}
 		}
 	}
-	for _, bad := range []string{"department=A", "outcome=x", "kind=x", "from=x", "to=x", "item=x", "case=%3Cscript%3E", "operator=%3Cscript%3E", "unit=%3Cscript%3E", "reason=x", "purpose=%3Cscript%3E", "authority=x",
-		"period=x", "cases=x", "sort=x"} {
+	for _, bad := range []string{"department=A", "outcome=x", "kind=x", "from=x", "to=x", "item=x",
+		"case=%3Cscript%3E", "operator=%3Cscript%3E", "unit=%3Cscript%3E", "reason=x", "purpose=%3Cscript%3E",
+		"authority=x", "period=x", "cases=x", "sort=x"} {
 		g.query = exchange.LedgerQuery{}
 		w := g.do(t, "GET", "/console/ledger?"+bad, nil)
-		if w.Code != 400 || !cmp.Equal(g.query, exchange.LedgerQuery{}) || strings.Contains(w.Body.String(), "<script>") {
+		if w.Code != 400 || !cmp.Equal(g.query, exchange.LedgerQuery{}) ||
+			strings.Contains(w.Body.String(), "<script>") {
 			t.Errorf("%s: %d", bad, w.Code)
 		}
 	}

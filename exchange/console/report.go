@@ -34,7 +34,7 @@ type reportView struct {
 	Missing          exchange.Missing
 }
 
-// figureGroups is a section of the report. It keeps the groups that count nothing apart, so that the page can fold them.
+// figureGroups is a section of the report. The page folds the groups that count nothing.
 type figureGroups struct{ Shown, Empty []web.FigureGroup }
 
 func (s *figureGroups) add(groups ...web.FigureGroup) {

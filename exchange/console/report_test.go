@@ -142,7 +142,8 @@ func followFindings(t *testing.T, g *rig, body string) {
 func TestOperatorCountsKeepTheHolder(t *testing.T) {
 	t.Parallel()
 	_, g := newHistory(t, 4, work{10, "li", 3, false}, work{10, "", 2, false})
-	body := html.UnescapeString(g.do(t, "GET", "/console/ledger?department=minzheng&period=last-month", nil).Body.String())
+	page := g.do(t, "GET", "/console/ledger?department=minzheng&period=last-month", nil)
+	body := html.UnescapeString(page.Body.String())
 	for _, want := range []string{`?department=zhujian&holder=minzheng&operator=li&period=last-month">li <span>3<`,
 		"其中 2 条访问的明细", `id="keep" href="/console/ledger?department=minzheng&period=last-month"`} {
 		if !strings.Contains(body, want) {

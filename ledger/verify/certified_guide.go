@@ -24,7 +24,8 @@ func GuidedCertificate(signed []byte, lang string) ([]byte, error) {
 // guidedPage is part of the format, as page is.
 func (w certificateWriter) guidedPage(proof []byte) []byte {
 	claim := w.text("收到本证明的单位：请按下方“如何核验本证明”的步骤核验，通过后再采信。",
-		"To whoever receives this certificate: follow the steps under “How to check this certificate” before you rely on it.")
+		"To whoever receives this certificate: follow the steps under “How to check this certificate” "+
+			"before you rely on it.")
 	summary := w.summary()
 	summary.lines = slices.Insert(summary.lines, 0, line{w.text("证明编号", "Number"), w.number()})
 	sections := slices.Concat([]section{summary}, w.content(), []section{w.guide(), w.limits()})
@@ -55,8 +56,9 @@ func (w certificateWriter) guide() section {
 		step(2, "向出具地的政务数据共享主管部门索取两个文件：核验页（xinqiao-verify.html）和信任文件（trust.json）。"+
 			"以后核验其他证明时可以继续使用。不知道如何联系的，请询问"+holder+"，或拨打出具地的 12345 政务服务便民热线。",
 			"Ask the authority for government data sharing of the place of issue for two files: the verify page "+
-				"(xinqiao-verify.html) and the trust file (trust.json). You can use them again for other certificates. "+
-				"To reach the authority, ask "+holder+", or call the government service hotline 12345 of that place."),
+				"(xinqiao-verify.html) and the trust file (trust.json). "+
+				"You can use them again for other certificates. To reach the authority, ask "+holder+
+				", or call the government service hotline 12345 of that place."),
 		step(3, "在电脑上用浏览器打开核验页，把本证明和信任文件拖进去。不需要联网。",
 			"On a computer, open the verify page in a browser. Drop this certificate and the trust file on it. "+
 				"You need no network."),

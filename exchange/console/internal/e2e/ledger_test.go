@@ -97,8 +97,8 @@ func (b *tab) followCounts(selector string) (sum int) {
 		Address string
 		Count   int
 	}](b, `[...document.querySelectorAll(`+quote(selector)+`)].map(a => ({Address: a.getAttribute("href"),
-		Count: Number((a.closest("svg") ? a.ariaLabel.match(/：(\d+)/) : (a.querySelector("span")?.innerText.match(/^(\d+)$/) ??
-			a.innerText.match(/(\d+)/)))[1])}))`)
+		Count: Number((a.closest("svg") ? a.ariaLabel.match(/：(\d+)/) :
+			(a.querySelector("span")?.innerText.match(/^(\d+)$/) ?? a.innerText.match(/(\d+)/)))[1])}))`)
 	if len(links) == 0 {
 		b.t.Errorf("the page has no %s", selector)
 	}

@@ -55,7 +55,7 @@ func (tr traffic) roles(b *tab) {
 		exchange.SystemAdmin} {
 		tr.login(b, demo.Zhujian, role).inspect("today-" + string(role))
 		b.do(chromedp.EmulateViewport(1366, 640)) // what a browser leaves of a screen of 768 pixels
-		if !eval[bool](b, `document.querySelector(".menu a:last-child").getBoundingClientRect().bottom <= innerHeight`) {
+		if eval[float64](b, `document.querySelector(".menu a:last-child").getBoundingClientRect().bottom`) > 640 {
 			b.t.Errorf("the menu of %s does not fit the screen", role)
 		}
 		for _, address := range eval[[]string](b, links) {

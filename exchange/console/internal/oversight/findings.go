@@ -175,7 +175,8 @@ func verdictSentence(r *web.Request, d review.Decision) web.Sentence {
 	case d.Review != "":
 		s.Links = []web.Figure{{Label: r.T("flag.review.show"), Address: reviewsAddress + "/" + d.Review}}
 	case len(d.Operators) > 0: // the review itself stays with the other department
-		theirs := view.Filter{"department": string(d.Operators[0].Department), "operator": string(d.Operators[0].Operator)}
+		first := d.Operators[0]
+		theirs := view.Filter{"department": string(first.Department), "operator": string(first.Operator)}
 		s.Links = []web.Figure{{Label: r.T("flag.compare"), Address: theirs.At("/console/operators")}}
 	}
 	return s

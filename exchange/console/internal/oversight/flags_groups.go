@@ -27,7 +27,7 @@ type rowGroup struct {
 	Bases     int      // different consents or other legal bases
 	Reasons   []string // that an administrator gave for revealing numbers
 
-	// Of the oldest row. A legal basis also has the subject's notice and people's names, which stay on the entry's page.
+	// Of the oldest row. The notice and the names in its legal basis stay on the entry's page.
 	Matter    string
 	Assurance string
 	Statutes  []exchange.Statute

@@ -105,7 +105,8 @@ func operatorFacet(r *web.Request, f view.Filter, q exchange.LedgerQuery,
 		name := func(id exchange.Operator) string { return view.StaffName(r, dept, id) }
 		figures = append(figures, figuresOf(theirs, "operator", staff, name)...)
 	}
-	slices.SortFunc(figures, func(a, b web.Figure) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Label, b.Label)) })
+	slices.SortFunc(figures,
+		func(a, b web.Figure) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.Label, b.Label)) })
 	v := newFacet(r.T("col.operator"), figures[:min(len(figures), mostCounts)], operators)
 	v.Compare = view.Filter{}.With("period", f["period"], "from", f["from"], "to", f["to"]).At(operatorsAddress)
 	return v

@@ -27,7 +27,8 @@ func (c *pages) ledgerFindings(r *web.Request, _, to time.Time) ([]web.Finding, 
 	if r.Clock().Before(to) { // the newest entries of a running month still await their checkpoint
 		row = rows[max(0, slices.IndexFunc(rows, func(row exchange.LedgerRow) bool { return row.Cosigned }))]
 	}
-	finding.Links = []web.Figure{{Label: r.T("finding.ledger.proof"), Address: fmt.Sprint("/console/entries/", row.Index)}}
+	address := fmt.Sprint("/console/entries/", row.Index)
+	finding.Links = []web.Figure{{Label: r.T("finding.ledger.proof"), Address: address}}
 	var checked proofView
 	proof, err := c.Ledger.Proof(r.Context(), row.Index)
 	if err == nil {

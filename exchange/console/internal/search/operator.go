@@ -76,7 +76,8 @@ func (c *pages) operators(r *web.Request) error {
 	for _, a := range usage.Operators[:min(v.Total, maxOperators)] {
 		f := operatorFilter(a.Department, a.Operator)
 		page := f.With("period", given["period"], "from", given["from"], "to", given["to"]).At(operatorsAddress)
-		v.Operators = append(v.Operators, operatorRow{a, page, f.During(p.From, p.To).Address(), a.Department != r.Self})
+		rows := f.During(p.From, p.To).Address()
+		v.Operators = append(v.Operators, operatorRow{a, page, rows, a.Department != r.Self})
 	}
 	return r.Render("operators", v, nil)
 }

@@ -48,7 +48,8 @@ const caseSeparator = "_"
 func caseOf(lead exchange.Dept, c casework.PartyCase) citizen.Case {
 	out := citizen.Case{ID: string(lead) + caseSeparator + c.ID, Lead: lead, Matter: c.Matter,
 		MatterName: c.MatterTitle, Number: c.Case, Created: c.Created, Closed: c.State == cases.Closed, Ready: c.Ready,
-		Bring: []citizen.Material{}, Steps: []citizen.Step{}, Decision: c.Decision, NameCheck: citizen.NameCheck(c.Name)}
+		Bring: []citizen.Material{}, Steps: []citizen.Step{}, Decision: c.Decision,
+		NameCheck: citizen.NameCheck(c.Name)}
 	for _, b := range c.Bring {
 		out.Bring = append(out.Bring, citizen.Material{ID: b.Need, Title: glossary.Names(c.NeedTitles).Of(b.Need),
 			Required: b.Required, Department: b.Department})
