@@ -54,7 +54,7 @@ func (c *pages) report(r *web.Request) error {
 	v := reportView{Latest: now.Format(monthFormat), Created: now}
 	v.Month = cmp.Or(strings.TrimSpace(r.Query("month")), v.Latest)
 	from, err := time.ParseInLocation("2006-1", v.Month, exchange.Zone())
-	if err != nil || from.After(now) {
+	if err != nil || from.After(now) || from.Year() == 0 {
 		r.Form.Set("month", v.Month)
 		v.Month = v.Latest
 		return r.Render("report", v, web.Invalid("month", "report.bad", v.Latest))

@@ -55,8 +55,12 @@ func (c *pages) changeFinding(r *web.Request, m reportMonth) (web.Finding, error
 	if err != nil || !m.complete || before.Unsearched.Entries > 0 {
 		return finding, err
 	}
-	if before.Rows == 0 && m.counts.Total() > 0 {
+	if before.Rows == 0 {
 		finding.Text = r.T("finding.changes.first", previous.Name(r))
+		if m.counts.Total() == 0 {
+			finding.Status = web.Clear
+			finding.Text = r.T("finding.changes.idle")
+		}
 		return finding, nil
 	}
 	changes, detailed, err := c.detailedRises(r, m, q, before.Rows)

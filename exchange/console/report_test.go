@@ -101,7 +101,7 @@ func TestReportFindings(t *testing.T) {
 			"66 次查询中，有 2 次查无办件", "wu：31 次查询中有 2 次", "有 1 处明显变化", "wu 的查询从 10 次变为 31 次"}},
 		"a fall": {[]work{{9, "li", 50, false}, {10, "li", 25, false}}, "10", 4, nil, []string{"查询总数从 50 次变为 25 次"}},
 		"a running month": {usual, "11", 4, nil,
-			[]string{"（2026-10-01 至 2026-10-23）相比，没有明显变化", "本部门没有发起查询"}},
+			[]string{"（2026-10-01 至 2026-10-23）相比，没有明显变化", "本部门当月没有发起查询"}},
 		"the first month": {usual, "09", 4, nil, []string{"已完成的检查未发现问题", `"changes" class="unchecked"`}},
 		"erased details": {[]work{{9, "", 40, false}, {10, "li", 40, false}}, "10", 4, nil,
 			[]string{`"changes" class="unchecked"`, "未比较各经办人和目录项"}},

@@ -213,12 +213,16 @@ func (tr traffic) steer(b *tab) {
 	}
 	b.navigate(func() { b.do(chromedp.KeyEvent("last 7 days denied\r")) })
 	b.wantsRows(1)
-	for text, rows := range map[string]int{"最近7天民政被拒绝的查询": 1, "2020-12": 0, "查无办件 op-0417": 13} {
+	for text, rows := range map[string]int{"最近7天民政被拒绝的查询": 1, "2020-12": 0, "查无办件 op-0417": 13,
+		"op-0502，婚姻": 1} {
 		b.searchFor(text)
 		b.wantsRows(rows)
 	}
-	b.searchFor("2026-13")
-	b.wants("不是有效的日期")
+	for text, why := range map[string]string{"2026-13": "不是有效的日期", "op-0417 op-0502": "一次只能检索一名经办人",
+		"op-0417 xyz": "没有名为“xyz”", audit.Mask(demo.Wife().ID): "脱敏号码"} {
+		b.searchFor(text)
+		b.wants(why)
+	}
 }
 
 func (tr traffic) why(b *tab) {

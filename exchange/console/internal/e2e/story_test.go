@@ -94,6 +94,8 @@ func shareFromNothing(w workbench) {
 	b.fill("#q", "周洁 帮扶金")
 	b.click("#search")
 	b.wants("ZJ-STORY-1")
+	b.searchFor("周洁（story-1），帮扶金")
+	b.wants("ZJ-STORY-1", "：周洁（story-1）")
 	w.citizenSees(citizen, "/accesses", title, "住建")
 	w.citizenSees(citizen, "/cases", "租房补贴", "已享受同类补贴")
 

@@ -75,7 +75,7 @@ func (c *pages) operators(r *web.Request) error {
 		Total: len(usage.Operators), Missing: usage.Missing}
 	for _, a := range usage.Operators[:min(v.Total, maxOperators)] {
 		f := operatorFilter(a.Department, a.Operator)
-		page := f.With("period", given["period"], "from", given["from"], "to", given["to"]).At(operatorsAddress)
+		page := f.With("period", named["period"], "from", named["from"], "to", named["to"]).At(operatorsAddress)
 		rows := f.During(p.From, p.To).Address()
 		v.Operators = append(v.Operators, operatorRow{a, page, rows, a.Department != r.Self})
 	}

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -79,6 +80,11 @@ func newSearchView(r *web.Request, f view.Filter, d view.Directory) searchView {
 			}
 		case "from", "to":
 			value = strings.Replace(value, "T", " ", 1)
+		case "operator":
+			dept := cmp.Or(f["requester"], f["department"])
+			if dept != "" { // without one, the ID may be another department's too
+				value = r.OperatorName(exchange.Dept(dept), exchange.Operator(value))
+			}
 		case "person":
 			value = audit.Mask(r.Session.Recall(value))
 		}

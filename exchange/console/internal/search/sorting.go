@@ -66,7 +66,8 @@ func (c *pages) findSorted(r *web.Request, analysis view.Analysis, q exchange.Le
 	if page < last {
 		v.Pages.Next = v.Filter.With("page", strconv.Itoa(page+1)).Address()
 	}
-	v.Table.Caption = r.T("ledger.sorted", len(rows), counts.Rows, r.T("sort."+column), page, last)
+	v.Table.Caption = r.T("ledger.sorted", len(rows), counts.Rows, r.T("sort."+column),
+		r.T("sort."+v.Table.Headings[column].State), page, last)
 	v.Table.Rows, err = c.Describe(r, rows)
 	return counts, err
 }

@@ -43,13 +43,16 @@ const (
 // phrases are tried in this order, so one that contains another comes first.
 var phrases = []phrase{
 	saying(`(?:最近|近|过去|last|past)\s*`+numeral+`\s*(天|日|周|个?星期|个月|年|days?|weeks?|months?)`, (*words).recent),
+	saying(`past\s+()(week|month)`, (*words).recent),
+	saying(`(?:(\d{4}|今|去)\s*年\s*)?第?([1-4一二三四])季度`, (*words).quarter),
 	saying(`(?:(\d{4}|今|去)\s*年\s*)?`+numeral+`\s*月份?(?:\s*`+numeral+`\s*[日号])?`, (*words).date),
 	saying(`(\d{4})[-/.](\d{1,2})(?:[-/.](\d{1,2}))?`, (*words).date),
-	saying(englishMonth+`(?:\s+(\d{1,2})\b,?)?(?:\s+(\d{4}))?`, func(w *words, m []string) bool {
-		month, _ := time.Parse("Jan", m[1][:3]) // the pattern has only months
-		return w.date([]string{"", m[3], strconv.Itoa(int(month.Month())), m[2]})
-	}),
+	saying(`(?:\b(\d{1,2})\s+)?`+englishMonth+`(?:\s+(\d{1,2})\b,?)?(?:\s+(\d{4}))?`, (*words).englishDate),
+	saying(`[至到~～-]\s*`+numeral+`\s*[日号]`, (*words).lastDay),
 	saying(`(20\d\d)(?:\s*年度?)?()()`, (*words).date),
+	saying(`前天`, func(w *words, _ []string) bool { return w.earlier("yesterday", 0, 1) }),
+	saying(`上上个?月份?`, func(w *words, _ []string) bool { return w.earlier("last-month", 1, 0) }),
+	saying(`以来|至今|since`, (*words).since),
 	meaning("period", "today", `今天|今日|当天|today`),
 	meaning("period", "yesterday", `昨天|昨日|yesterday`),
 	meaning("period", "this-week", `[本这]个?(?:周|星期|礼拜)|this\s+week`),
@@ -60,17 +63,19 @@ var phrases = []phrase{
 	meaning("period", "last-quarter", `上一?个?季度?|(?:last|previous)\s+quarter`),
 	meaning("period", "this-year", `[今本]年度?|this\s+year`),
 	meaning("period", "last-year", `去年|上一?年度?|(?:last|previous)\s+year`),
-	meaning("cases", view.NoCase, `(?:查?无|没有?)办件|(?:no|without(?:\s+a)?|unknown)\s+case`),
+	meaning("cases", view.NoCase, `(?:查?无此?|没有?)办件|(?:no|without(?:\s+a)?|unknown)\s+case`),
 	meaning("outcome", "no_record", `(?:查?无|没有?)记录|查无此人|[未没]查到|no[\s_-]record|not\s+found`),
-	meaning("outcome", "denied", `被?拒绝|被拒|驳回|[未不]通过|未获准|不允许|denied|denials?|refused|refusals?|rejected`),
+	meaning("outcome", "denied", `被?拒绝|被拒|驳回|[未不](?:通过|获准|允许|准予|成功)|`+
+		`denied|denials?|refused|refusals?|rejected|not\s+allowed`),
 	meaning("outcome", "allowed", `准予|允许|获准|通过|成功|allowed|permitted|granted`),
 }
 
 var (
 	// A phrase does not count inside an ID such as ZJ-2026-12, after a negation, or after "before last".
-	wordEnd   = regexp.MustCompile(`[\w/-]$`)
+	wordEnd   = regexp.MustCompile(`\w[/-]*$`)
 	wordStart = regexp.MustCompile(`^[\w/-]`)
 	modified  = regexp.MustCompile(`(?i)(?:[未不非没上]|没有|\bnot\s+)被?$`)
+	rangeWord = regexp.MustCompile(`(?i)(?:^|\s)(?:[-~～–—至到]+|\.\.|to)(?:\s|$)`)
 	// filler is what remains of a sentence once its phrases are taken out.
 	filler = regexp.MustCompile(`(?i)^(?:[-~～–—、，,.从至到在和与]+|to|in|on|from|and|the|requests|accesses)$|` +
 		`^[的被]+|[的被]*(?:查询|访问|记录)*$`)
@@ -81,12 +86,12 @@ type words struct {
 	now    time.Time
 	values map[string][]string // by parameter
 	dates  []view.Period
-	year   int // of the last date that had one
+	year   int  // of the last date that had one
+	ranged bool // two periods are the ends of a range
 }
 
 // readWords takes the periods and outcomes out of the text of the search box. It returns their parameters, and the
-// rest of the text. Several periods select everything from the earliest to the latest. A phrase for which isName is
-// true stays in the text.
+// rest of the text. A phrase for which isName is true stays in the text.
 func readWords(text string, now time.Time, isName func(string) bool) (f view.Filter, rest string, err error) {
 	w := words{now: now.In(exchange.Zone()), values: map[string][]string{}}
 	rest = strings.Map(narrow, text)
@@ -103,6 +108,7 @@ func readWords(text string, now time.Time, isName func(string) bool) (f view.Fil
 			rest = before + strings.Repeat(" ", len(found)) + after
 		}
 	}
+	w.ranged = w.ranged || rangeWord.MatchString(rest)
 	f, err = w.filter()
 	var names []string
 	for name := range strings.FieldsSeq(rest) {
@@ -129,6 +135,9 @@ func (w *words) filter() (view.Filter, error) {
 	for parameter, values := range w.values {
 		f[parameter] = values[0]
 	}
+	if w.ranged && slices.Equal(w.values["period"], []string{"today"}) && len(w.dates) == 0 { // "since" what?
+		return nil, web.Invalid("q", "search.periods")
+	}
 	if len(slices.Compact(w.values["outcome"])) > 1 {
 		return nil, web.Invalid("q", "search.outcomes")
 	}
@@ -139,14 +148,60 @@ func (w *words) filter() (view.Filter, error) {
 		p, _ := view.NamedPeriod(name, w.now) // the phrases have only valid names
 		w.dates = append(w.dates, p)
 	}
-	first := slices.MinFunc(w.dates, func(a, b view.Period) int { return a.From.Compare(b.From) })
-	last := slices.MaxFunc(w.dates, func(a, b view.Period) int { return a.To.Compare(b.To) })
-	return f.With("period", "").During(first.From, last.To), nil
+	slices.SortFunc(w.dates, func(a, b view.Period) int { return a.From.Compare(b.From) })
+	whole := w.dates[0]
+	for _, p := range w.dates[1:] {
+		if p.From.After(whole.To) && !(w.ranged && len(w.dates) == 2) { // a search cannot leave out the days between
+			return nil, web.Invalid("q", "search.periods")
+		}
+		if p.To.After(whole.To) {
+			whole.To = p.To
+		}
+	}
+	return f.With("period", "").During(whole.From, whole.To), nil
+}
+
+// since makes today the end of a range.
+func (w *words) since([]string) bool {
+	w.values["period"] = append(w.values["period"], "today")
+	w.ranged = true
+	return true
+}
+
+// earlier adds the period before a named one.
+func (w *words) earlier(name string, months, days int) bool {
+	p, ok := view.NamedPeriod(name, w.now)
+	w.dates = append(w.dates, view.Period{From: p.From.AddDate(0, -months, -days), To: p.From})
+	return ok
+}
+
+// lastDay reads a day that ends a range, in the month of the date before it.
+func (w *words) lastDay(m []string) bool {
+	if len(w.dates) == 0 {
+		return false
+	}
+	year, month, _ := w.dates[len(w.dates)-1].From.Date()
+	w.ranged = true
+	return w.date([]string{"", strconv.Itoa(year), strconv.Itoa(int(month)), m[1]})
+}
+
+// quarter reads a year, which may be missing, and the number of a quarter.
+func (w *words) quarter(m []string) bool {
+	ok := w.date([]string{"", m[1], strconv.Itoa(3*number(m[2]) - 2), ""})
+	p := &w.dates[len(w.dates)-1]
+	p.To = p.From.AddDate(0, 3, 0)
+	return ok
+}
+
+// englishDate reads a day, the name of a month, a day and a year. Only the month is required.
+func (w *words) englishDate(m []string) bool {
+	month, err := time.Parse("Jan", m[2][:3])
+	return err == nil && w.date([]string{"", m[4], strconv.Itoa(int(month.Month())), cmp.Or(m[1], m[3])})
 }
 
 // recent reads a number and a unit. A month counts as 30 days.
 func (w *words) recent(m []string) bool {
-	days := number(m[1])
+	days := number(cmp.Or(m[1], "1"))
 	switch unit := strings.ToLower(m[2]); {
 	case strings.ContainsAny(unit, "周星") || strings.HasPrefix(unit, "week"):
 		days *= 7

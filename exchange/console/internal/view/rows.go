@@ -3,8 +3,10 @@ package view
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
@@ -176,6 +178,10 @@ func Parameter(r *web.Request, name, value string) string {
 		return r.T("counter.act." + value)
 	case "purpose", "about":
 		return r.Purpose(exchange.Purpose(value))
+	case "from", "to":
+		if t, err := time.Parse(time.RFC3339, value); err == nil {
+			return web.When(t).Local
+		}
 	}
 	return value
 }
@@ -225,6 +231,9 @@ func (t Titles) Row(r exchange.LedgerRow) Row {
 	if r.Outcome != exchange.Undecided {
 		v.Outcome = r.Outcome.String()
 	}
+	if r.Viewing != nil {
+		v.Viewing = t.viewing(*r.Viewing)
+	}
 	if r.Erasure != nil {
 		v.Erased, v.Other = web.When(r.Erasure.Time), r.Erasure.Entry
 		if v.Other == r.Index {
@@ -249,6 +258,22 @@ func (t Titles) Row(r exchange.LedgerRow) Row {
 		v.Fields = append(v.Fields, f)
 	}
 	return v
+}
+
+// viewing returns an audited read with the titles of the items that it looked for.
+func (t Titles) viewing(v exchange.Viewing) *exchange.Viewing {
+	v.For = maps.Clone(v.For)
+	for _, name := range []string{"item", "about"} {
+		if v.For[name] == "" {
+			continue
+		}
+		var titles []string
+		for code := range strings.SplitSeq(v.For[name], ",") {
+			titles = append(titles, t.Item(exchange.Item(code)))
+		}
+		v.For[name] = strings.Join(titles, ",")
+	}
+	return &v
 }
 
 // emergencyStates returns the state of each emergency by its ID, as authority.Emergency.State names it.
