@@ -27,6 +27,17 @@ func MatchChunks(n *Node) (rolls, hits int, err error) {
 	return rolls, hits, err
 }
 
+// MatchNameChunks counts a node's stored chunks of the names on bad lines.
+func MatchNameChunks(n *Node) (names int, err error) {
+	err = n.pair.records().Each(store.KindMatchFile, func(key, _ []byte) error {
+		if key[len(key)-5] == 'n' {
+			names++
+		}
+		return nil
+	})
+	return names, err
+}
+
 // AskAsNode sends a request that only a node can build.
 func AskAsNode(ctx context.Context, n *Node, key string, q exchange.Question) (exchange.Answer, error) {
 	return n.broker.Ask(ctx, "counter", key, q)

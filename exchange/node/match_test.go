@@ -462,7 +462,10 @@ func (m *matching) admissionErased(t *testing.T) {
 
 // expired moves the clock, so nothing can be recorded afterwards.
 func (m *matching) expired(t *testing.T) {
-	done := m.run(t, m.prepare(t, deathsMatch, rollOf(140, 2)), matches.Done)
+	done := m.run(t, m.prepare(t, deathsMatch, rollOf(140, 2)+"9.80001E+17,舍入\n"), matches.Done)
+	if got(node.MatchNameChunks(m.Nodes[demo.Zhujian]))(t) == 0 {
+		t.Error("the result has deleted the names on the bad lines")
+	}
 	unsigned := m.prepare(t, deathsMatch, rollOf(150, 2))
 	// The rules change too, but that is not why the result ends.
 	replaceInFile(t, filepath.Join(m.Config(t, demo.Minzheng).Rules, "unlisted.yaml"), "P30D", "P20D")
@@ -477,6 +480,9 @@ func (m *matching) expired(t *testing.T) {
 	check(t, node.ExpireMatches(t.Context(), m.Nodes[demo.Zhujian]))
 	if rolls, hits := m.chunks(t, demo.Zhujian); rolls != 0 || hits == 0 {
 		t.Errorf("after a day the requester has %d chunks of rolls and %d of hits", rolls, hits)
+	}
+	if names := got(node.MatchNameChunks(m.Nodes[demo.Zhujian]))(t); names != 0 {
+		t.Errorf("after a day the requester has %d chunks of names on bad lines", names)
 	}
 	if state := got(m.api().Match(soon(t), unsigned.ID))(t).State; state != matches.Failed {
 		t.Errorf("the unsigned match is %s", state)

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"regexp"
+	"slices"
 
 	"xinqiao/exchange"
 )
@@ -46,6 +47,19 @@ func isCompound(data []byte) bool {
 	return bytes.HasPrefix(data, []byte("\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"))
 }
 
+// isPicture recognises PNG, JPEG, GIF, TIFF, BMP, WebP and HEIF.
+func isPicture(data []byte) bool {
+	after := func(n int) []byte { return data[min(n, len(data)):] }
+	return hasPrefix(data, "\x89PNG\r\n\x1a\n", "\xff\xd8\xff", "GIF87a", "GIF89a", "II*\x00", "MM\x00*") ||
+		hasPrefix(data, "BM") && hasPrefix(after(6), "\x00\x00\x00\x00") ||
+		hasPrefix(data, "RIFF") && hasPrefix(after(8), "WEBP") ||
+		hasPrefix(data, "\x00\x00") && hasPrefix(after(4), "ftyphei", "ftypmif1", "ftypavif")
+}
+
+func hasPrefix(data []byte, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) })
+}
+
 func isWorkbook(data []byte) bool { return isZip(data) || isCompound(data) }
 
 // checkBinaryFormat names the unsupported formats that are commonly mistaken for a table. data is the
@@ -57,9 +71,13 @@ func checkBinaryFormat(data []byte, file io.Reader) error {
 		if at, _ := lastIndex(file, "E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00"); at >= 0 {
 			return exchange.Errorf("the workbook is encrypted: save it without a password")
 		}
-		return unsupported("an Excel 97-2003 (.xls) or WPS (.et) workbook")
+		return exchange.Errorf("the file is an Excel 97-2003 (.xls) or WPS (.et) workbook: save it as .xlsx or CSV")
 	case bytes.HasPrefix(data, []byte("%PDF-")):
-		return unsupported("a PDF document")
+		return exchange.Errorf("the file is a PDF document: export the table as .xlsx or CSV")
+	case isPicture(data):
+		return exchange.Errorf("the file is a picture: export the table as .xlsx or CSV")
+	case hasPrefix(data, "Rar!\x1a\x07", "7z\xbc\xaf\x27\x1c"):
+		return exchange.Errorf("the file is a RAR or 7z archive: unpack it")
 	case bytes.HasPrefix(data, []byte("\x1f\x8b\x08")):
 		return exchange.Errorf("the file is compressed with gzip: unpack it")
 	}

@@ -150,6 +150,12 @@ func TestTextErrors(t *testing.T) {
 		"too wide":         {"$H\n" + strings.Repeat(",", 20000), "", "more than 16384"},
 		"HTML":             {"\n<html><table>", "", "HTML"},
 		"xls":              {"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "", ".xls)"},
+		"PNG":              {"\x89PNG\r\n\x1a\n\x00\x00", "", "is a picture"},
+		"JPEG":             {"\xff\xd8\xff\xe0", "", "is a picture"},
+		"BMP":              {"BM\x36\x10\x00\x00\x00\x00\x00\x00", "", "is a picture"},
+		"HEIF":             {"\x00\x00\x00\x18ftypheic", "", "is a picture"},
+		"PDF":              {"%PDF-1.7", "", "is a PDF document"},
+		"RAR":              {"Rar!\x1a\x07\x00", "", "unpack it"},
 	} {
 		wantError(t, name, []byte(expand(c.file)), table.Options{Encoding: c.encoding, Columns: columns}, c.want)
 	}

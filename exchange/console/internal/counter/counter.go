@@ -42,7 +42,8 @@ type Deps struct {
 
 // Area returns the pages for which d has what they need.
 func Area(d Deps) *web.Area {
-	a := &web.Area{Files: files, Funcs: template.FuncMap{"cells": cells, "remedy": remedy, "formField": formField},
+	a := &web.Area{Files: files,
+		Funcs:    template.FuncMap{"cells": cells, "hasUnmet": hasUnmet, "remedy": remedy, "formField": formField},
 		OnLogout: func(r *web.Request) { counter{Request: r, Deps: d}.endInquiry() }}
 	if d.Counter == nil || !d.CanSign {
 		return a

@@ -15,7 +15,21 @@ import (
 )
 
 // A materialCell is one released value.
-type materialCell struct{ Label, Text, File string }
+type materialCell struct {
+	Label, Text, File string
+	Unmet             bool
+}
+
+// isUnmet reports whether a value says that a condition fails. An age is no condition: a case may include children.
+func isUnmet(d exchange.Disclosed) bool {
+	return d.View.Mode == exchange.Predicate && !d.Holds && !strings.HasPrefix(d.View.Predicate, "age>") &&
+		!strings.HasPrefix(d.View.Predicate, "age<")
+}
+
+// hasUnmet reports whether a condition on the whole material fails.
+func hasUnmet(m casework.MaterialView) bool {
+	return m.Answer != nil && slices.ContainsFunc(m.Answer.Fields, isUnmet)
+}
 
 // cells words a material's values. The first list is about the whole material, and each other one is a row.
 func cells(r *web.Request, m casework.MaterialView) (rows [][]materialCell) {
@@ -30,6 +44,9 @@ func cells(r *web.Request, m casework.MaterialView) (rows [][]materialCell) {
 			case isFile:
 				cell.Text = r.T("counter.download", part.Size>>10+1)
 				cell.File = fmt.Sprint(counterPath, "/files/", m.Answer.ID, "/", field)
+			case i == 0 && isUnmet(d):
+				cell.Text = r.T("counter.unmet")
+				cell.Unmet = true
 			case d.View.Mode < exchange.Mask:
 				cell.Text = r.T(fmt.Sprint("counter.holds.", d.Holds))
 			case m.Status == cases.Reused && d.View.Field == exchange.DepositProvenance:

@@ -44,6 +44,7 @@ func counterFamily(w workbench) {
 	w.submitFamily()
 	b.wants("材料齐备", demo.HusbandName, "<b>路 1 号", "已核对原件", "18周岁")
 	b.lacks("spouse_name", "original_seen")
+	b.require("#need-child-1-household .badge.allowed") // being under 18 is no unmet condition
 	b.wantsValue("#form-child-1-child-name", demo.ChildName)
 	download := eval[string](b, `document.querySelector("#need-applicant-lease a").pathname`)
 	if status, zip := w.fetch(b, "GET", download, nil); !bytes.Contains(zip, []byte(leaseScan)) {
@@ -422,6 +423,13 @@ func counterName(w workbench) {
 	b.click(`[value="retry applicant household"]`)
 	w.s.sign(b, "李新名")
 	b.require("#need-applicant-household[data-status=fetched]")
+	w.closeCase()
+
+	w.openCase(demo.StoryMatter, "ZJ-UNMET-1", demo.UnmarriedName, demo.Unmarried())
+	b.wants("缴费月数是否不少于 12\n否，不满足条件", "“社会保险缴费”不满足条件")
+	b.require("#need-applicant-contributions .unmet")
+	b.wantsChinese()
+	b.inspectBoth("counter-unmet")
 	w.closeCase()
 
 	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)

@@ -52,7 +52,7 @@ func TestEmergencyReview(t *testing.T) {
 	w := newWorld(t, demo.Weijian)
 	id := w.declareAndRead()
 	address := "/console/emergencies/" + id
-	details := []string{"unconscious", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限",
+	details := []string{"当事人意识不清", "120-2026-0077", string(clerk), "op-0601", "姓名", "出生日期", "准予", "复核期限",
 		"院前医疗急救"}
 
 	signer := w.loginWithSigner(b, demo.Minzheng, exchange.SecurityAdmin)
@@ -64,7 +64,8 @@ func TestEmergencyReview(t *testing.T) {
 	b.click(`a[href="` + address + `"]`)
 	b.wants(details...)
 	b.wants("有效期结束后才能认定为正当")
-	b.lacks(demo.Husband().ID, "JJ-0120")
+	b.lacks(demo.Husband().ID, "JJ-0120", "unconscious")
+	b.wantsChinese()
 	b.inspectBoth("emergency-open")
 	w.Sync(t, demo.Gongan)
 	views, _, err := w.Clients[demo.Gongan].Search(t.Context(), exchange.LedgerQuery{Kind: "view", Dept: demo.Gongan})

@@ -122,7 +122,10 @@ func matchRoll(w workbench) {
 	b.wants("有 2 行未送出", "7\t没有姓名", "<b>复核</b>")
 	b.lacks("将被拒绝")
 	b.inspectBoth("match-prepared")
-	w.wantsSheet(address+"/not-sent", "行号|原因\n6|公民身份号码不完整", "7|没有姓名\n")
+	w.wantsSheet(address+"/not-sent", "行号|姓名|原因\n6|测一|公民身份号码不完整", "7||没有姓名\n")
+	b.lacks("测一", demo.WifeName)
+	w.wantsReport("#show-not-sent", "6\t测一\t公民身份号码不完整")
+	w.wantsReport("#show-roll", demo.Elder().ID+"\t"+demo.ElderName)
 	w.wantsSheet(address+"/roll", "|姓名\n")
 	b.click("#sign")
 	w.s.untilShown("#sign:enabled")
@@ -134,6 +137,7 @@ func matchRoll(w workbench) {
 	w.asClerk(demo.Zhujian, townWitness) // at the same counter
 	w.counterStatus("GET", address, http.StatusNotFound)
 	w.counterStatus("GET", address+"/not-sent", http.StatusNotFound)
+	w.counterStatus("GET", address+"/not-sent?page=1", http.StatusNotFound)
 	w.counterStatus("POST", address+"/cancel", http.StatusNotFound)
 	w.counterStatus("GET", matchForm, http.StatusNotFound)
 	b.open("/console/matches")
@@ -144,6 +148,13 @@ func matchRoll(w workbench) {
 	b.wants("在册\n1", "无法排除\n1", "不在册\n2", "只有经办人")
 	w.wantsSheet(address+"/hits", "公民身份号码|姓名|", demo.Wife().ID+"|"+demo.WifeName+"|在册|2\n",
 		demo.Husband().ID+"|"+formulaName+"|无法排除|3\n")
+	b.lacks(demo.WifeName, demo.Wife().ID)
+	w.wantsReport("#show-hits", demo.Wife().ID+"\t"+demo.WifeName+"\t在册\t2", formulaName+"\t无法排除")
+	w.wantsSheet(address+"/not-sent", "6|测一|")
+	b.open(address + "/hits?page=2")
+	b.lacks(demo.WifeName)
+	b.require(`a[href$="/hits?page=1"]`)
+	w.counterStatus("GET", address+"/confirmed?page=1", http.StatusForbidden)
 	w.counterStatus("POST", address+"/confirm", http.StatusForbidden)
 	w.counterStatus("GET", address+"/confirmed", http.StatusForbidden)
 
@@ -207,6 +218,16 @@ func (w workbench) superviseMatch(address string) {
 	w.s.sign(w.b, "用名单进行数据比对")
 }
 
+// wantsReport follows a link of a match's page, finds texts in the report, and returns to the match.
+func (w workbench) wantsReport(link string, texts ...string) {
+	w.t.Helper()
+	w.b.click(link)
+	w.b.wants(texts...)
+	w.b.wantsChinese()
+	w.b.inspect("match-" + link[1:])
+	w.b.click(".crumb a")
+}
+
 // wantsSheet downloads a workbook and finds texts in it, with | between the cells.
 func (w workbench) wantsSheet(address string, texts ...string) {
 	w.t.Helper()
@@ -243,6 +264,8 @@ func (w workbench) confirmHits(address string) {
 	w.s.sign(b, "逐人查询", "配偶姓名")
 	b.await(address, "已答复 2 人")
 	b.inspectBoth("match-confirmed")
+	b.lacks(demo.HusbandName)
+	w.wantsReport("#show-confirmed", demo.WifeName, "已取得记录", demo.HusbandName)
 	w.wantsSheet(address+"/confirmed", "|配偶姓名\n", "|在册|2|已取得记录|", "|"+demo.HusbandName+"\n")
 
 	b.unfold("#confirmation details")
@@ -268,7 +291,11 @@ func (w workbench) auditMatch(address string) {
 	b := w.b
 	w.Sync(w.t, w.Running()...)
 	w.login(b, demo.Zhujian, exchange.AuditAdmin).open("/console/adminlog")
-	b.wants("上传比对名单", "用名单进行数据比对", "下载比对报表", path.Base(address)+" hits")
+	b.wants("上传比对名单", "用名单进行数据比对", "查看或下载比对报表", path.Base(address)+" 未送出的行")
+	b.wantsChinese()
+	if n := strings.Count(b.text(), path.Base(address)+" 命中名单"); n != 3 {
+		w.t.Errorf("%d reads of the hits are recorded, want one download and two pages:\n%s", n, b.text())
+	}
 	b.await("/console/flags?rule=children", "共 4 行，其中 1 行")
 	b.open("/console/ledger?case=ZJ-MATCH")
 	b.wants("4 人的名单", "比对准入", "比对结果")
@@ -325,6 +352,8 @@ func (w workbench) cancelMatch(file string) {
 	w.b.inspectBoth("match-waiting")
 	w.b.confirm("#cancel")
 	w.b.wants("已取消", "没有结果")
+	w.b.click("#show-not-sent")
+	w.b.wants("6\t—\t公民身份号码不完整") // the name is deleted with the roll
 }
 
 func (w workbench) exceedRule(file string) {

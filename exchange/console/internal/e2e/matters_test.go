@@ -33,12 +33,24 @@ func editMatters(w workbench) {
 	b.open("/console/matters")
 	b.inspectBoth("matters")
 	b.open(matterForm)
+	b.lacks(" open=")
+	b.inspectBoth("matter-form")
+	title := eval[string](b, `document.querySelector("#field-1-title").value`)
+	b.fill("#field-1-title", "")
+	b.click("#preview")
+	b.require("#field-1[open] [aria-invalid]")
+	b.fill("#field-1-title", title)
 	b.click("#add-party")
 	party := eval[string](b, "location.hash")
 	b.fill(party+"-remove", "") // so its empty title is not checked
 	b.fill("#source", "upload")
 	b.click("#add-need")
 	need := eval[string](b, "location.hash")
+	got := eval[string](b, `[...document.querySelectorAll("details[open]")].map(e => "#" + e.id).join()`)
+	if got != party+","+need {
+		w.t.Errorf("the open rows are %s, want only the added ones", got)
+	}
+	b.until("document.querySelector(" + quote(need+"-title") + ").getBoundingClientRect().bottom < innerHeight")
 	b.fill(need+"-title", `结婚证: "原件" #1`)
 	b.fill(need+"-material-type", "marriage-certificate")
 	b.click("#preview")
@@ -56,7 +68,19 @@ func editMatters(w workbench) {
 	other := strings.Replace(w.nodeFile(demo.Zhujian, "rules/matters/public-rental-housing.yaml"), "\n", "\n# x\n", 1)
 	w.WriteMatter(w.t, demo.Zhujian, "public-rental-housing.yaml", other)
 	b.click("#sign")
-	w.signPreview("早年的登记尚未补录")
+	b.wantsChinese()
+	if strings.Contains(b.text(), "户籍信息") {
+		w.t.Errorf("the preview does not fold an unchanged material:\n%s", b.text())
+	}
+	b.click("#sign")
+	w.s.untilShown("#sign:enabled")
+	w.s.inspectOffline("matter-signer")
+	if strings.Contains(w.s.text(), "户籍信息") {
+		w.t.Errorf("the signer page does not fold an unchanged material:\n%s", w.s.text())
+	}
+	w.s.require(".counts + .sentences > h3 + .diff > ins")
+	w.s.unfold(".rest")
+	w.s.sign(b, "早年的登记尚未补录", "户籍信息")
 	w.countersign(demo.Zhujian, exchange.SecurityAdmin, mattersPage, `结婚证: "原件" #1`)
 }
 

@@ -79,8 +79,9 @@ func editOwnRule(w workbench) {
 	b.press(`#representatives [value=ethnicity]`)
 	b.press(`#representatives [value=sex]`)
 	b.click("#preview")
+	b.unfold("#exact")
 	b.wants("logins: [key]", "representatives: [birth_date, name]")
-	w.signPreview("当事人本人或代办人", "代办人可以查看")
+	w.signPreview("本人每次查询", "代办人可以查看")
 	w.countersign(demo.Gongan, exchange.SecurityAdmin, rulesPage, "本人数字证书")
 }
 
@@ -93,18 +94,25 @@ func editRules(w workbench) {
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
 	b.open("/console/rules")
 	b.click(`a[href="` + form + `"]`)
+	b.lacks(" open=")
 	b.inspectBoth("rule-form")
 	w.refusedRules(form)
 
 	// The change contradicts most of the rule's examples.
+	b.open(form)
+	b.unfold(".form-part:not([open])")
 	b.press(`#field-marital_status [value=value]`)
 	b.fill(`#field-marital_status [value=compare]`, "")
 	b.click("#preview")
 	b.click("#edit")
+	b.require("#changed:target + #part-fields[open]")
+	b.require("#part-why:not([open])")
 	b.click("#preview")
 	eval[string](b, `document.querySelector("#edit").value = "further"`) // a busier ledger has this button
 	b.click("#edit")
 	b.require("#replay .denied")
+	b.wantsChinese()
+	b.unfold("#exact")
 	b.wants("marital_status: compare", "最近 30 天")
 	b.inspect("rule-preview")
 	if w.nodeFile(demo.Minzheng, file) != original {
@@ -116,6 +124,7 @@ func editRules(w workbench) {
 	b.open("/console/rules")
 	b.require("#drafts ins")
 	b.lacks("(zhujian)", "marital_status")
+	b.wantsChinese()
 	b.inspectBoth("rules")
 
 	// A file edit overtakes a change that waits in the signer page.
@@ -203,12 +212,14 @@ func breakAndRepair(w workbench) {
 	replacePurpose := func(from, to string) {
 		w.as(demo.Minzheng, exchange.OwnerAdmin)
 		b.open("/console/rules/edit/minzheng-marriage-01")
+		b.unfold(".form-part:not([open])")
 		b.press(`#purposes [value=` + from + `]`)
 		b.fill(`#purposes [value=`+to+`]`, "")
 		b.click("#preview")
 	}
 	replacePurpose("housing-eligibility", "social-subsidy")
 	b.wants(fault)
+	b.wantsChinese()
 	b.inspect("rule-breaks")
 	w.signPreview()
 	w.countersign(demo.Minzheng, exchange.SecurityAdmin, rulesPage, fault)

@@ -48,7 +48,7 @@ func Area(d Deps) *web.Area {
 	a.Submit("POST /console/matches/{id}/sign", web.RoleClerk, show, d.onMatch(clerk.sign))
 	a.Submit("POST /console/matches/{id}/cancel", web.RoleClerk, show, d.onMatch(clerk.cancel))
 	a.Submit("POST /console/matches/{id}/confirm", web.RoleClerk, show, d.onMatch(clerk.confirm))
-	a.Handle("GET /console/matches/{id}/{report}", web.RoleClerk, d.onMatch(clerk.download)).Audited = true
+	a.Handle("GET /console/matches/{id}/{report}", web.RoleClerk, d.onMatch(clerk.report)).Audited = true
 	a.Tasks(web.RoleClerk, d.tasks)
 	return a
 }

@@ -90,7 +90,7 @@ func (r clerk) viewLabel(item exchange.CatalogueItem, v exchange.View) string {
 	if v.Mode == exchange.Value {
 		return label
 	}
-	return r.T("form.about", label, strings.TrimSpace(r.T("mode."+v.Mode.String())+" "+v.Predicate))
+	return r.T("form.about", label, r.Discloses(&item, v))
 }
 
 // confirm starts or resumes the requests about the hits. They are sent in the operator's name, so nobody else can.

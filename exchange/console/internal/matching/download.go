@@ -10,8 +10,8 @@ import (
 	"xinqiao/exchange/matches"
 )
 
-// download streams a report as a workbook in the clerk's language.
-func (r clerk) download(m ownMatch) error {
+// report shows a page of a report, or else downloads all of it. Both are the same recorded read.
+func (r clerk) report(m ownMatch) error {
 	report := matches.Report(r.PathValue("report"))
 	if r.Optional("match.download."+string(report)) == "" {
 		return web.NotFound()
@@ -21,6 +21,14 @@ func (r clerk) download(m ownMatch) error {
 	}
 	r.SetTarget(m.ID + " " + string(report))
 	r.AllowSlow()
+	if r.URL.Query().Has("page") {
+		return r.showReport(m, report)
+	}
+	return r.download(m, report)
+}
+
+// download streams a report as a workbook in the clerk's language.
+func (r clerk) download(m ownMatch, report matches.Report) error {
 	h := r.Response.Header()
 	h.Set("Content-Type", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet")
 	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="match-%.8s-%s.xlsx"`, m.ID, report))
@@ -35,11 +43,8 @@ func (r clerk) download(m ownMatch) error {
 func (r clerk) rows(m ownMatch, report matches.Report) matches.Rows {
 	return func(write func([]string) error) error {
 		var columns []column
-		return r.service.Report(r.Context(), m.by, m.ID, report, func(cells []string) error {
+		translate := func(cells []string) error {
 			isHeader := columns == nil
-			if report == matches.NotSent {
-				cells = cells[:2] // the description is in English
-			}
 			row := make([]string, len(cells))
 			for i, cell := range cells {
 				if isHeader {
@@ -50,7 +55,11 @@ func (r clerk) rows(m ownMatch, report matches.Report) matches.Rows {
 				}
 			}
 			return write(row)
-		})
+		}
+		if report == matches.NotSent {
+			return r.service.NamedBadLines(m.by, m.ID, translate)
+		}
+		return r.service.Report(r.Context(), m.by, m.ID, report, translate)
 	}
 }
 

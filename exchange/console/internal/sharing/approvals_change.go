@@ -2,7 +2,6 @@ package sharing
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -79,11 +78,8 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	return v, err
 }
 
-// markedName matches a name from the node with the code after it, as the signer page shows them.
-var markedName = regexp.MustCompile(`〖([^〗]*)〗 \([^()]*\)`)
-
 // Sentence returns a text of the signer page without its codes.
-func (changeView) Sentence(text string) string { return markedName.ReplaceAllString(text, "$1") }
+func (changeView) Sentence(text string) string { return signing.NamesOnly(text) }
 
 // List returns the address of the page where the bundle is edited.
 func (v changeView) List() string {

@@ -27,7 +27,7 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 	action := r.Form.Get("action")
 	step := r.Form.Get("step")
 	if r.Posted() && step == "back" {
-		return r.Resume("main")
+		return r.Resume("changed")
 	}
 	if r.Form.Submitted() && (action == "remove" || action == "reinstate") {
 		r.Form.Accept()

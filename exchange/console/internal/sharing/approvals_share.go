@@ -134,7 +134,7 @@ func answerStatement(r *web.Request, v shareView, kind approval.AnswerKind,
 		var lines []string
 		for _, field := range i.Fields {
 			for _, view := range field.Views {
-				lines = append(lines, r.T("approvals.share.field", field.Title, modeTitle(r, i.Item, view)))
+				lines = append(lines, r.T("approvals.share.field", field.Title, r.Discloses(i.Item, view)))
 			}
 		}
 		add("item", i.Title+" ("+string(i.Item.Item)+")")

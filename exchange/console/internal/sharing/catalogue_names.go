@@ -2,7 +2,6 @@ package sharing
 
 import (
 	"cmp"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
@@ -49,21 +48,4 @@ func itemTitle(r *web.Request, item *exchange.CatalogueItem) string {
 func fieldTitle(r *web.Request, item *exchange.CatalogueItem, name exchange.Field) string {
 	field, _ := item.Field(name)
 	return cmp.Or(r.Either(field.Label(), field.LabelEN()), string(name))
-}
-
-// modeTitle says what a view discloses of its field.
-func modeTitle(r *web.Request, item *exchange.CatalogueItem, v exchange.View) string {
-	if zh, en, ok := item.DescribeTotal(v); ok {
-		return r.Either(zh, en)
-	}
-	signs := strings.NewReplacer(">=", "≥ ", "<=", "≤ ", ">", "> ", "<", "< ")
-	if at := strings.IndexAny(v.Predicate, "<>"); at > 0 {
-		switch v.Predicate[:at] {
-		case "age":
-			return r.T("catalogue.predicate.age", signs.Replace(v.Predicate[at:]))
-		case string(v.Field):
-			return r.T("catalogue.predicate.value", signs.Replace(v.Predicate[at:]))
-		}
-	}
-	return strings.TrimSpace(r.T("mode."+v.Mode.String()) + " " + v.Predicate)
 }

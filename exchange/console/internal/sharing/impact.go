@@ -2,6 +2,7 @@ package sharing
 
 import (
 	"context"
+	"regexp"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/console/internal/web"
@@ -25,6 +26,19 @@ type breakage struct {
 	Lines []string
 	More  int
 }
+
+// Shown returns the lines for a page. A signed statement has them with their codes.
+func (b *breakage) Shown() (lines []string) {
+	for _, line := range b.Lines {
+		lines = append(lines, withoutCodes(line))
+	}
+	return lines
+}
+
+var codeAfterTitle = regexp.MustCompile(`(["”])(?:（[\w./-]+）| \([\w./-]+\))`)
+
+// withoutCodes drops the code that follows each quoted title.
+func withoutCodes(line string) string { return codeAfterTitle.ReplaceAllString(line, "$1") }
 
 func (c *pages) breakageOf(r *web.Request, change approval.Change) (*breakage, error) {
 	finder, ok := c.Approvals.(impactFinder)
@@ -87,7 +101,8 @@ func (c *pages) brokenTasks(r *web.Request) (tasks []web.Task, err error) {
 	}
 	lines, err := c.describeUses(r, uses)
 	for i, line := range lines {
-		tasks = append(tasks, web.Task{Kind: r.T("approvals.task.broken"), Title: line, Address: useAddress(uses[i])})
+		tasks = append(tasks, web.Task{Kind: r.T("approvals.task.broken"), Title: withoutCodes(line),
+			Address: useAddress(uses[i])})
 	}
 	return tasks, err
 }

@@ -198,7 +198,7 @@ func fieldTerms(r *web.Request, item *exchange.CatalogueItem, field exchange.Cat
 	terms := []string{r.T("catalogue.type." + field.Type), strings.Join(modes, r.T("comma"))}
 	for _, p := range field.Predicates {
 		view := exchange.View{Field: field.Name, Mode: exchange.Predicate, Predicate: p}
-		terms = append(terms, modeTitle(r, item, view))
+		terms = append(terms, r.Discloses(item, view))
 	}
 	if field.Sensitive {
 		terms = append(terms, r.T("items.terms.sensitive", r.T("items.category."+cmp.Or(field.Category, "other"))))

@@ -32,6 +32,8 @@ type matterForm struct {
 	items   itemIndex
 	saved   []matter.Need
 	granted map[heldItem][]exchange.View
+
+	savedRows map[string]int // of each kind
 }
 
 // edit shows a matter's form, previews the change, or asks for the first signature. The parameter grant adds a need for
@@ -89,6 +91,7 @@ func newMatterForm(r *web.Request, d approval.MatterDraft) (*matterForm, error) 
 	for _, f := range slices.Concat(d.Files, d.Removed) {
 		if string(f.Matter) == r.Query("id") { // a deep copy, because the draft compares the edit with its own
 			v.saved = f.Needs
+			v.savedRows = map[string]int{"party": len(f.Parties), "need": len(f.Needs), "field": len(f.Form)}
 			return v, canon.Unmarshal(canon.MustMarshal(f.Definition), &v.Definition)
 		}
 	}
@@ -129,11 +132,12 @@ func freshID[T any](prefix string, list []T, idOf func(T) string) string {
 }
 
 // bindRows binds each element of a list, and drops those that are removed. bind gets the prefix of its fields' names.
-func bindRows[T any](r *web.Request, kind string, list *[]T, bind func(prefix string, element *T)) (rows []web.Row) {
+func bindRows[T any](v *matterForm, kind string, list *[]T, bind func(prefix string, element *T)) (rows []web.Row) {
 	var kept []T
 	for i, element := range *list {
 		id := fmt.Sprint(kind, "-", i+1)
-		row := r.BindRow(id, r.T("matters.row."+kind, i+1), func() { bind(id+"-", &element) })
+		row := v.r.BindRow(id, v.r.T("matters.row."+kind, i+1), func() { bind(id+"-", &element) })
+		row.New = i >= v.savedRows[kind]
 		rows = append(rows, row)
 		if !row.Removed {
 			kept = append(kept, element)
@@ -203,7 +207,7 @@ func (v *matterForm) bindBasics(files []matter.File) {
 
 func (v *matterForm) bindParties() {
 	d := &v.Definition
-	v.Parties = bindRows(v.r, "party", &d.Parties, func(prefix string, p *matter.Party) {
+	v.Parties = bindRows(v, "party", &d.Parties, func(prefix string, p *matter.Party) {
 		p.Title = v.bindTitle(prefix, p.Title)
 		p.Min = int(v.field(prefix, "min", "number*").BindNumber(uint32(p.Min), 0, matter.MaxPeople))
 		least := min(max(1, p.Min), matter.MaxPeople)
@@ -232,7 +236,7 @@ func (v *matterForm) bindFields() {
 			parties[from] = n.Parties
 		}
 	}
-	v.Fields = bindRows(r, "field", &v.Definition.Form, func(prefix string, f *matter.Field) {
+	v.Fields = bindRows(v, "field", &v.Definition.Form, func(prefix string, f *matter.Field) {
 		f.Title = v.bindTitle(prefix, f.Title)
 		f.Party = v.field(prefix, "party", "select*", r.Blank("matters.choose"), v.partyOptions()).BindText(f.Party)
 		f.Required = v.field(prefix, "required", "select",

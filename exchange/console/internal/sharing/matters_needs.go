@@ -87,7 +87,7 @@ func (v *matterForm) bindNeeds() {
 	r := v.r
 	all := v.Definition.Needs
 	types := r.Terms(v.facts.Baseline.Materials, nil)
-	v.Needs = bindRows(r, "need", &v.Definition.Needs, func(prefix string, n *matter.Need) {
+	v.Needs = bindRows(v, "need", &v.Definition.Needs, func(prefix string, n *matter.Need) {
 		n.Title = v.bindTitle(prefix, n.Title)
 		n.Type = v.bindTerm(prefix, "material-type", types, n.Type)
 		n.Optional = !v.field(prefix, "needed", "select",
@@ -133,7 +133,7 @@ func (v *matterForm) bindViews(prefix string, n *matter.Need) {
 			continue
 		}
 		views[value] = choice
-		label := v.r.T("form.about", fieldTitle(v.r, item, choice.Field), modeTitle(v.r, item, choice))
+		label := v.r.T("form.about", fieldTitle(v.r, item, choice.Field), v.r.Discloses(item, choice))
 		f.Options = append(f.Options, web.Option{Value: value, Label: label})
 		if i < len(n.Views) {
 			ticked = append(ticked, value)

@@ -102,11 +102,12 @@ func newRuleCard(r *web.Request, p policy.Rule, words rule.Vocabulary) ruleCard 
 	text = strings.ReplaceAll(text, "\n    ", r.Either("；", ". ")) // an indented line continues the previous one
 	for _, to := range p.To {
 		text = strings.ReplaceAll(text, " ("+string(to.Dept)+r.Either(") ", ")"), "")
+		text = strings.ReplaceAll(text, " ("+string(to.Dept)+")", "")
 	}
 	for _, views := range p.Fields {
 		for _, v := range views {
 			if v.Mode == exchange.Predicate { // the paraphrase already has totals in words
-				text = strings.ReplaceAll(text, "("+v.Predicate+")", "("+modeTitle(r, &exchange.CatalogueItem{}, v)+")")
+				text = strings.ReplaceAll(text, "("+v.Predicate+")", "("+r.Discloses(&exchange.CatalogueItem{}, v)+")")
 			}
 		}
 	}

@@ -22,6 +22,23 @@ type ruleForm struct {
 	withoutRoles []string // the names of empty fields, which only some bases require
 }
 
+// A rulePart is a section of a rule's form.
+type rulePart struct {
+	Name string
+	Open bool
+}
+
+// Parts returns the sections. Those of a saved rule are folded until they are edited or refused.
+func (v ruleForm) Parts() []rulePart {
+	unsaved := v.Rule.ID == "" || v.Notice != "" // a request may have filled in any part
+	part := func(name string, fields []web.Field) rulePart { return rulePart{name, unsaved || web.Touched(fields)} }
+	return []rulePart{part("who", slices.Concat(v.Recipients...)), part("why", v.Why), part("fields", v.Fields),
+		part("limits", v.Limits)}
+}
+
+// Touched is web.Touched for the template.
+func (ruleForm) Touched(fields []web.Field) bool { return web.Touched(fields) }
+
 // editRule shows a rule's form, previews the change, or asks for the first signature.
 func (c *pages) editRule(r *web.Request) error {
 	q := r.URL.Query()
@@ -121,9 +138,10 @@ func (v *ruleForm) bindFields(r *web.Request, out *policy.Rule) {
 		var ticked []string
 		offer := func(view exchange.View) {
 			value, label := cmp.Or(view.Predicate, view.Mode.String()), r.T("mode."+view.Mode.String())
-			zh, en, _ := v.Item.DescribeTotal(view)
 			if field.Permits(view) {
-				label += " " + cmp.Or(r.Either(zh, en), strings.TrimPrefix(view.Predicate, string(field.Name)))
+				if view.Mode == exchange.Predicate {
+					label += " " + r.Discloses(&v.Item, view)
+				}
 				views[value], f.Options = view, append(f.Options, web.Option{Value: value, Label: label})
 			}
 			if slices.Contains(v.Rule.Fields[field.Name], view) {

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
 )
 
 // AdminLog records logins and administrators' acts.
@@ -63,13 +64,12 @@ func (s *server) record(r *Request, kind string, act func() error) error {
 }
 
 // signatureRecorder marks the request's act as pending. The result runs the signed action once it is on record.
-func (r *Request) signatureRecorder(p signing.Payload) func(signer string, run func(*adminlog.Event) error) error {
+func (r *Request) signatureRecorder(title lang.Text) func(signer string, run func(*adminlog.Event) error) error {
 	if r.act == nil {
 		return func(_ string, run func(*adminlog.Event) error) error { return run(nil) }
 	}
-	view, _ := r.ViewPayload(p) // the waiting page reports the error
 	r.act.Outcome = adminlog.Pending
-	r.act.Title = [2]string{view.Title.ZH, view.Title.EN}
+	r.act.Title = [2]string{title.ZH, title.EN}
 	e := adminlog.Event{Kind: adminlog.Signature, Action: r.act.Action, Title: r.act.Title, Target: targetOf(r)}
 	return func(signer string, run func(*adminlog.Event) error) error {
 		e.Who = string(signing.OperatorOf(signer))

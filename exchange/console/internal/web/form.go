@@ -24,6 +24,7 @@ type Form struct {
 	labels   map[string]string // of the fields that the page has shown, by name
 	bound    []Field           // see Bind
 	listed   bool              // see Summary
+	anchored bool              // see FirstChange
 	used     []string          // see Uses
 	restored bool              // from a draft that the officer has submitted earlier
 	actions  string            // "one" or "several", once the page has shown the form

@@ -21,10 +21,26 @@ func Bind[T ~string](f Field, initial ...T) []T {
 				(f.Options != nil || f.Type == "checkbox") &&
 					!slices.ContainsFunc(f.Options, func(o Option) bool { return o.Value == v })
 		})
+		f.edited = !sameValues(f.values, AsTexts[string](initial))
 	}
 	f.form.bound = append(f.form.bound, f)
 	f.form.CheckLast(!f.Required || f.Value() != "", "form.required")
 	return AsTexts[T](f.values)
+}
+
+// sameValues ignores order, empty values and the line ends that a browser sends.
+func sameValues(a, b []string) bool {
+	normal := func(values []string) []string {
+		var list []string
+		for _, value := range values {
+			if value != "" {
+				list = append(list, strings.ReplaceAll(value, "\r\n", "\n"))
+			}
+		}
+		slices.Sort(list)
+		return list
+	}
+	return slices.Equal(normal(a), normal(b))
 }
 
 // AsTexts converts the elements of a list.
@@ -52,6 +68,22 @@ type Row struct {
 	ID, Title string
 	Fields    []Field
 	Removed   bool
+	New       bool // it has not been saved
+}
+
+// Open reports whether the row is shown unfolded.
+func (r Row) Open() bool { return r.New || r.Removed || Touched(r.Fields) }
+
+// Touched reports whether one of the fields was edited or refused. A page must not fold such a field away.
+func Touched(fields []Field) bool {
+	return slices.ContainsFunc(fields, func(f Field) bool { return f.edited || f.form.Why(f.Name) != "" })
+}
+
+// FirstChange is true only the first time. A page asks it at each changed part, to place the anchor "changed".
+func (f *Form) FirstChange() bool {
+	first := !f.anchored
+	f.anchored = true
+	return first
 }
 
 // BindRow binds the fields of a row, and a tick that removes it. A row that the page did not have yet gets its initial

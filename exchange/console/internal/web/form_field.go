@@ -51,6 +51,7 @@ type Field struct {
 
 	form   *Form
 	values []string
+	edited bool   // the values differ from those that Bind started with
 	row    string // goes before the label in the list of refusals
 }
 

@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
 )
 
 // Signatures holds the requests that wait for an officer's signer page. *signing.Requests implements it.
@@ -45,7 +46,9 @@ func (r *Request) Await(request signing.Request) error {
 	for step := &request; step != nil; step = step.Then {
 		run := step.Run
 		last := step.Then == nil
-		record := r.signatureRecorder(step.Payload)
+		view, _ := r.ViewPayload(step.Payload) // the waiting page reports the error
+		step.Names = step.Names.With(view, r.departmentName, r.RosterName)
+		record := r.signatureRecorder(view.Title)
 		step.Run = func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error) {
 			err = record(by.ID, func(*adminlog.Event) error {
 				next, err = run(ctx, by, sig)
@@ -61,6 +64,14 @@ func (r *Request) Await(request signing.Request) error {
 		}
 	}
 	return r.redirect("/console/signatures/" + r.server.Signatures.Add(r.Officer, request))
+}
+
+// departmentName returns a department's name in both languages, or nothing if the node knows only its code.
+func (r *Request) departmentName(d exchange.Dept) lang.Text {
+	if r.Name(d) == string(d) {
+		return lang.Text{}
+	}
+	return lang.Text{ZH: r.server.Name(d, string(lang.ZH)), EN: r.server.Name(d, string(lang.EN))}
 }
 
 // signed drops the input that has taken effect.

@@ -61,12 +61,10 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, ErrMismatch
 	}
 	date := func(unix int64) string { return time.Unix(unix, 0).In(exchange.Zone()).Format("2006-01-02 15:04") }
-	publisher := v.department(m.Publisher)
-	publisher.Value = p.Names.text("dept", string(m.Publisher))
 	view := View{Title: v.labels["bundle."+string(m.Kind)], Rows: []Row{
 		v.row("version", strconv.FormatUint(m.Version, 10)),
 		v.row("validity", date(m.NotBefore)+" – "+date(m.NotAfter)),
-		publisher, v.row("origin", m.Origin),
+		v.department(m.Publisher, p.Names), v.row("origin", m.Origin),
 	}}
 	if m.Kind == rule.KindRecall {
 		var f exchange.RecallForm
@@ -98,6 +96,7 @@ func (v *Viewer) bundle(p Payload, key string) (View, error) {
 		return View{}, err
 	}
 	changesFirst(view.Sections, confirmed)
+	view.Confirmed = confirmed
 	if !confirmed {
 		view.Warnings = append(view.Warnings, v.labels["warning.previous"])
 		before = nil

@@ -98,10 +98,13 @@ func (v *Viewer) batch(p Payload) (View, error) {
 		}
 		view.Rows = append(view.Rows, row)
 	}
-	add("operator", string(b.Operator))
-	add("supervisor", string(b.Supervisor))
-	add("signer", string(b.By)+" · "+b.At.In(exchange.Zone()).Format(time.DateTime))
-	view.Rows = append(view.Rows, v.department(b.Requester), v.row("origin", b.Ledger))
+	view.Rows = append(view.Rows, operatorRow(v.labels["row.operator"], string(b.Operator), b.Requester, p.Names))
+	if b.Supervisor != "" {
+		view.Rows = append(view.Rows,
+			operatorRow(v.labels["row.supervisor"], string(b.Supervisor), b.Requester, p.Names))
+	}
+	view.Rows = append(view.Rows, v.signerRow(b.By, b.At, p.Names), v.department(b.Requester, p.Names),
+		v.row("origin", b.Ledger))
 	return view, nil
 }
 
@@ -122,8 +125,8 @@ func parseLeaf(text string) (q exchange.Question, ok bool) {
 var inquiryForm = regexp.MustCompile(
 	`^ledger: (.+)\ncentre: (.+)\nexpires: (.+)\nrandom: [0-9a-f]{64}\nsubject: (.+)\n$`)
 
-func (v *Viewer) inquiry(body []byte) (View, error) {
-	m := inquiryForm.FindStringSubmatch(string(body))
+func (v *Viewer) inquiry(p Payload) (View, error) {
+	m := inquiryForm.FindStringSubmatch(string(p.Body))
 	if m == nil {
 		return View{}, ErrMalformed
 	}
@@ -133,5 +136,5 @@ func (v *Viewer) inquiry(body []byte) (View, error) {
 	}
 	return View{Title: v.labels["inquiry"], Warnings: []lang.Text{v.labels["warning.inquiry"]},
 		Rows: []Row{v.row("subject", m[4]), v.row("expires", expires.In(exchange.Zone()).Format(time.DateTime)),
-			v.department(exchange.Dept(m[2])), v.row("origin", m[1])}}, nil
+			v.department(exchange.Dept(m[2]), p.Names), v.row("origin", m[1])}}, nil
 }

@@ -52,8 +52,8 @@ func (v *Viewer) match(p Payload) (View, error) {
 		name("row.supervisor", "operator", s.Supervisor),
 		v.row("roll", m.Roll),
 		v.row("duty", m.Authority),
-		v.row("signer", string(s.SignedBy)+" · "+s.SignedAt.In(exchange.Zone()).Format(time.DateTime)),
-		v.department(m.Requester),
+		v.signerRow(s.SignedBy, s.SignedAt, p.Names),
+		v.department(m.Requester, p.Names),
 		v.row("origin", m.Ledger),
 	}}, nil
 }

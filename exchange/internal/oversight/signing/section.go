@@ -20,6 +20,16 @@ type Section struct {
 	Lines []Line    `json:"lines"`
 }
 
+// Changes returns the sentences that were added or removed.
+func (s Section) Changes() []Line {
+	return slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool { return l.Op == Kept })
+}
+
+// Rest returns the other sentences.
+func (s Section) Rest() []Line {
+	return slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool { return l.Op != Kept })
+}
+
 // What happens to a Section, besides Added, Removed and Kept.
 const (
 	Changed     Op = "changed"

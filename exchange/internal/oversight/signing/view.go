@@ -34,14 +34,20 @@ type View struct {
 	Files    []FileView  `json:"files"`
 	// Sections words the files of a bundle. What has changed comes first.
 	Sections []Section `json:"sections"`
+	// Confirmed is set if the previous version can be trusted. Only then may unchanged sentences be folded away.
+	Confirmed bool `json:"confirmed"`
 }
 
 // A Row is a labelled value.
 type Row struct {
 	Label lang.Text `json:"label"`
 	Value lang.Text `json:"value"`
+	// Detail lists what Value only counts.
+	Detail string `json:"detail,omitempty"`
 	// Department is set if the value is a department's ID. The console knows its name; the signer page does not.
 	Department exchange.Dept `json:"-"`
+
+	codes []string // of the departments and operators in Value
 }
 
 // A Viewer renders payloads.
@@ -72,7 +78,7 @@ func (v *Viewer) View(p Payload, key string) (View, error) {
 	case exchange.DomainStatement:
 		return v.match(p)
 	case InquiryDomain:
-		return v.inquiry(p.Body)
+		return v.inquiry(p)
 	}
 	return View{}, ErrDomain
 }
@@ -97,16 +103,19 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 		case f.Name == "bundle":
 			row.Value = v.label("bundle.", f.Value)
 		case (f.Name == "requester" || f.Name == "holder") && dept.Valid():
-			row.Department = dept
+			row = departmentRow(row.Label, dept, p.Names)
+		case f.Name == "operator":
+			row = operatorRow(row.Label, f.Value, s.Department, p.Names)
+		case f.Name == "entries":
+			row = v.entriesRow(row.Label, f.Value)
 		}
 		view.Rows = append(view.Rows, row)
 	}
 	for _, x := range s.Excerpts() {
-		view.Rows = append(view.Rows,
-			Row{Label: v.labels["field.holder"], Value: literal(string(x.Holder)), Department: x.Holder},
-			Row{Label: v.labels["field.entries"], Value: literal(Ranges(x.Entries))})
+		view.Rows = append(view.Rows, departmentRow(v.labels["field.holder"], x.Holder, p.Names),
+			v.entriesRow(v.labels["row.held-entries"], Ranges(x.Entries)))
 	}
-	view.Rows = append(view.Rows, v.department(s.Department), v.row("origin", s.Origin))
+	view.Rows = append(view.Rows, v.department(s.Department, p.Names), v.row("origin", s.Origin))
 	return view, nil
 }
 
@@ -122,10 +131,8 @@ func (v *Viewer) row(key, value string) Row {
 	return Row{Label: v.labels["row."+key], Value: literal(value)}
 }
 
-func (v *Viewer) department(d exchange.Dept) Row {
-	row := v.row("department", string(d))
-	row.Department = d
-	return row
+func (v *Viewer) department(d exchange.Dept, names Names) Row {
+	return departmentRow(v.labels["row.department"], d, names)
 }
 
 func (v *Viewer) format(key string, args ...any) lang.Text {

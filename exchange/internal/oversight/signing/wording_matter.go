@@ -14,11 +14,13 @@ import (
 type matterWording struct {
 	wording
 	matter.Definition
+	titles map[string]int
 }
 
 func (w wording) matter(d matter.Definition) []string {
-	m := matterWording{w, d}
-	lines := []string{w.text("matter.title", m.heading(d.Title, string(d.Matter))),
+	m := matterWording{w, d, countTitles(d, w.language)}
+	lines := []string{w.text("matter.title", quote(d.Title.ZH), quote(d.Title.EN), d.Matter),
+		w.text("matter.other-title", quote(d.Title.ZH), quote(d.Title.EN)),
 		w.text("matter.lead", named(w, "dept", d.Lead), named(w, "matter", d.Matter), named(w, "purpose", d.Purpose))}
 	for _, p := range d.Parties {
 		lines = append(lines, w.text("matter.party", m.heading(p.Title, p.Role), p.Min, p.Max))
@@ -40,12 +42,34 @@ func (w wording) matter(d matter.Definition) []string {
 
 // heading has the title in both languages, because citizens read either.
 func (m matterWording) heading(title matter.Text, id string) string {
+	if title.ZH == title.EN {
+		return m.text("matter.heading.same", quote(title.ZH), id)
+	}
 	return m.text("matter.heading", quote(title.ZH), quote(title.EN), id)
 }
 
-// reference includes the ID, because two parts may have one title.
+// reference names a part by its title. It adds the ID if the title alone could mean another part.
 func (m matterWording) reference(title matter.Text, id string) string {
-	return quote(lang.Text(title).In(m.language)) + " (" + id + ")"
+	text := lang.Text(title).In(m.language)
+	if text != "" && m.titles[text] == 1 {
+		return quote(text)
+	}
+	return quote(text) + " (" + id + ")"
+}
+
+// countTitles counts the parts that have each title, of those that others can refer to.
+func countTitles(d matter.Definition, l lang.Language) map[string]int {
+	titles := map[string]int{}
+	for _, p := range d.Parties {
+		titles[lang.Text(p.Title).In(l)]++
+	}
+	for _, n := range d.Needs {
+		titles[lang.Text(n.Title).In(l)]++
+	}
+	for _, s := range d.Steps {
+		titles[lang.Text(s.Title).In(l)]++
+	}
+	return titles
 }
 
 func (m matterWording) party(role string) string {

@@ -3,6 +3,7 @@ package notice
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -155,9 +156,27 @@ func (w SheetWriter) Labels(q exchange.Question) (views map[exchange.View]string
 		if views[v] = names[string(v.Field)]; v.Mode != exchange.Value {
 			_, views[v] = w.shown(q.Holder, q.Item, []exchange.View{v})
 		}
+		views[v] = w.inMonths(views[v], w.item(q.Holder, q.Item), v)
 	}
 	return views, w.period(q.Holder, q.Item, q.Params)
 }
+
+// inMonths rewords a count of records as one of months, such as 缴费月数, if the list has one record for each month.
+// The sheets keep the general words, because their texts are hashed.
+func (w SheetWriter) inMonths(label string, item exchange.CatalogueItem, v exchange.View) string {
+	byMonth := func(p exchange.Param) bool { return p.Type == exchange.ParamMonths && p.Field == v.Field }
+	if !v.IsTotal() || item.Rows == nil || item.Rows.Key != v.Field || !slices.ContainsFunc(item.Params, byMonth) {
+		return label
+	}
+	f, _ := item.Field(v.Field)
+	months := "有记录的月数"
+	if what := monthTitle.FindStringSubmatch(f.Title); what != nil {
+		months = what[1] + "月数"
+	}
+	return strings.NewReplacer("记录条数", months, "number of records", "number of months").Replace(label)
+}
+
+var monthTitle = regexp.MustCompile(`^(\p{Han}+)(?:月份|年月)$`)
 
 // Declaration returns the last block of a sheet.
 func (w SheetWriter) Declaration() string { return w.form.Declaration }

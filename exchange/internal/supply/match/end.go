@@ -47,7 +47,8 @@ func (s *Service) withdrawDuty(ctx context.Context, r *record) error {
 	return s.party.Append(ctx, op, entry)
 }
 
-// Expire deletes a match in three stages: its roll after a day, its hits once they may not be read, and then the rest.
+// Expire deletes a match in three stages: its roll and the names on its bad lines after a day, its hits once they may
+// not be read, and then the rest.
 func (s *Service) Expire(ctx context.Context) error {
 	lockName := func(key []byte) string { return matchFolder(key).lockName() }
 	return s.ends.Fire(ctx, s.party.Clock(), lockName, s.expire)
@@ -62,14 +63,17 @@ func (s *Service) expire(t records.Timer) ([]records.Change, error) {
 	}
 	now := s.party.Clock()
 	end := party.Later(r.Expires, r.HitsUntil)
+	expired := []file{r.folder().badNames()} // no timer fires before r.Expires
 	if now.Before(end) {
-		return []records.Change{s.ends.Set(records.Timer{At: end, Key: r.key})}, nil
+		names, err := s.files.remove(expired...)
+		return append(names, s.ends.Set(records.Timer{At: end, Key: r.key})), err
 	}
-	var hits []records.Change
 	if r.Result != nil {
-		if hits, err = s.files.remove(r.hitFolder().all()); err != nil {
-			return nil, err
-		}
+		expired = append(expired, r.hitFolder().all())
+	}
+	hits, err := s.files.remove(expired...)
+	if err != nil {
+		return nil, err
 	}
 	if !now.Before(end.Add(recordLife)) {
 		rest, err := s.files.remove(r.folder().all())

@@ -29,6 +29,7 @@ func matchFolder(key []byte) folder { return folder("m" + string(key)) }
 func (f folder) roll() file     { return file(f + "r") }
 func (f folder) lines() file    { return file(f + "l") }
 func (f folder) badLines() file { return file(f + "b") }
+func (f folder) badNames() file { return file(f + "n") }
 func (f folder) hits() file     { return file(f + "h") }
 func (f folder) all() file      { return file(f) }
 

@@ -187,22 +187,25 @@ func (r *record) requestKey(step string) string {
 }
 
 func (s *Service) writeFiles(r *record, read roll.Roll) error {
-	var lines, bad []byte
+	var lines, bad, names []byte
 	for _, line := range read.Lines {
 		lines = binary.BigEndian.AppendUint32(lines, line)
 	}
 	for _, b := range read.Bad {
 		bad = fmt.Appendf(bad, "%d %s\n", b.Line, b.Cause)
+		names = fmt.Appendln(names, read.BadNames[b.Line])
 	}
 	r.RollSize = len(read.File)
 	r.BadSize = len(bad)
+	r.NamesSize = len(names)
 	r.Chunks = chunksOf(r.RollSize)
 	// The timer comes first, so that a crash leaves no roll behind for good.
 	if err := s.party.DB.Commit(s.ends.Set(records.Timer{At: r.Expires, Key: r.key})); err != nil {
 		return err
 	}
 	in := r.folder()
-	for name, data := range map[file][]byte{in.roll(): read.File, in.lines(): lines, in.badLines(): bad} {
+	contents := map[file][]byte{in.roll(): read.File, in.lines(): lines, in.badLines(): bad, in.badNames(): names}
+	for name, data := range contents {
 		if err := s.files.write(name, data); err != nil {
 			return err
 		}

@@ -92,6 +92,25 @@ func (s *Service) reportBadLines(r *record, row func([]string) error) error {
 	return nil
 }
 
+// NamedBadLines is the report matches.NotSent with the columns line, name and cause. The names are empty once they
+// have been deleted.
+func (s *Service) NamedBadLines(by matches.Caller, id string, row func([]string) error) error {
+	r, err := s.find(by, id)
+	if err != nil {
+		return err
+	}
+	data, err := s.files.read(r.folder().badNames(), r.NamesSize)
+	if err != nil && !exchange.Is(err, exchange.Expired) {
+		return err
+	}
+	names := "name\n" + string(data)
+	return s.reportBadLines(r, func(cells []string) error {
+		var name string
+		name, names, _ = strings.Cut(names, "\n")
+		return row([]string{cells[0], name, cells[1]})
+	})
+}
+
 func (s *Service) reportConfirmed(ctx context.Context, r *record, row func([]string) error) error {
 	if r.Confirmation == nil {
 		return conflict("the hits have not been confirmed")

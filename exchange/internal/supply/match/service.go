@@ -69,6 +69,8 @@ type record struct {
 	Attempt    int                  `json:"attempt"`  // makes a request's idempotency key a new one
 	Pause      time.Duration        `json:"pause"`    // after the last failure
 	HitsUntil  time.Time            `json:"hitsUntil"`
+	// NamesSize is the size of the names on the bad lines, in bytes. It is 0 for a match of an earlier release.
+	NamesSize int `json:"namesSize,omitempty"`
 
 	key []byte
 }
@@ -144,7 +146,11 @@ func (s *Service) find(by matches.Caller, id string) (*record, error) {
 // has ended.
 func (s *Service) changesOf(r *record, pause time.Duration) (changes []records.Change, err error) {
 	if !isOpen(r.State) {
-		if changes, err = s.files.remove(r.folder().roll(), r.folder().lines()); err != nil {
+		ended := []file{r.folder().roll(), r.folder().lines()}
+		if r.State != matches.Done { // otherwise the officers follow up the bad lines, until expire deletes the names
+			ended = append(ended, r.folder().badNames())
+		}
+		if changes, err = s.files.remove(ended...); err != nil {
 			return nil, err
 		}
 	}

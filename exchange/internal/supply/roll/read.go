@@ -21,6 +21,7 @@ type Roll struct {
 	Lines    []uint32 // on which each person of File first appears
 	Repeats  int
 	Bad      []matches.BadLine // in order
+	BadNames map[int]string    // the usable names on bad lines, by line
 	Layout   matches.Layout    // with the columns that were read
 	Hidden   int               // rows that a spreadsheet does not show; they are read like the others
 	Unread   int               // people who are only in other columns or on other sheets
@@ -65,7 +66,7 @@ func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (R
 	defer s.Close()
 	l.IDColumn = normalize.Trim(s.Columns()[s.id])
 	l.NameColumn = normalize.Trim(s.Columns()[s.name])
-	r := reader{Roll: Roll{Layout: l}, population: p}
+	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p}
 	r.bystanders = bystanders{population: p, first: map[string]place{}, damaged: map[place]int{}}
 	if err := r.readRows(s, pause); err != nil {
 		return Roll{}, err
@@ -108,6 +109,10 @@ func (r *reader) readRows(s sheet, pause func()) error {
 		}
 		if cause := r.add(row, s); cause != "" {
 			r.Bad = append(r.Bad, matches.BadLine{Line: row.Line, Cause: cause})
+			if row.Err == nil {
+				name, _ := readName(row.Cells[s.name])
+				r.BadNames[row.Line] = strings.Clone(name)
+			}
 		}
 		if row.Hidden {
 			r.Hidden++
@@ -199,6 +204,7 @@ func (r *reader) finish() {
 		if cause := r.doubt(rest[:n]); cause != "" {
 			for _, e := range rest[:n] {
 				r.Bad = append(r.Bad, matches.BadLine{Line: int(e.line), Cause: cause})
+				r.BadNames[int(e.line)] = e.name()
 			}
 		} else {
 			kept = append(kept, rest[0])

@@ -78,6 +78,9 @@ func TestBadLines(t *testing.T) {
 	if !slices.Equal(r.Bad, want) || !slices.Equal(r.Lines, []uint32{3}) {
 		t.Errorf("one number with two names: %v, %v", r.Bad, r.Lines)
 	}
+	if r.BadNames[2] == "" || r.BadNames[4] == "" || r.BadNames[2] == r.BadNames[4] {
+		t.Errorf("the names on those lines are %v", r.BadNames)
+	}
 }
 
 func TestValidNumberInARoundedColumn(t *testing.T) {

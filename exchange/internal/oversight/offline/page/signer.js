@@ -4,12 +4,14 @@
  * @typedef {{op: string, text: Bilingual}} Line
  * @typedef {{name: string, removed: boolean, roster: boolean, text: Bilingual, diff: Line[] | null}} FileView
  * @typedef {{title: Bilingual, op: string, lines: Line[]}} Section
+ * @typedef {{label: Bilingual, value: Bilingual, detail?: string}} Row
  * @typedef {object} View Go's signing.View.
  * @property {Bilingual} title
  * @property {Bilingual[] | null} warnings
- * @property {{label: Bilingual, value: Bilingual}[]} rows
+ * @property {Row[]} rows
  * @property {FileView[] | null} files
  * @property {Section[] | null} sections
+ * @property {boolean} confirmed
  * @typedef {object} Display Go's signer.Display.
  * @property {string} officer
  * @property {string} role
@@ -284,11 +286,10 @@
 
   /** @param {View} view */
   function viewElements(view) {
-    const rows = view.rows.flatMap(({label, value}) => [element('dt', '', label), element('dd', '', value)]);
     const parts = [
       ...(view.warnings ?? []).map((warning) => element('p', 'note', warning)),
-      element('dl', 'facts', rows),
-      ...(view.sections ? sectionElements(view.sections) : []),
+      ...(view.sections ? sectionElements(view.sections, view.confirmed) : []),
+      element('dl', 'facts', view.rows.flatMap(rowElements)),
     ];
     if (parts.some((part) => part.querySelector('.name'))) {
       parts.unshift(element('p', 'hint', message('names')));
@@ -300,28 +301,54 @@
     return [element('p', '', message('request.text', session.origin)), ...parts];
   }
 
+  /** @param {Row} row */
+  function rowElements({label, value, detail}) {
+    const content = [element('span', '', value)];
+    if (detail) {
+      content.push(folded('', message('detail'), [element('code', '', [detail])]));
+    }
+    return [element('dt', '', label), element('dd', '', content)];
+  }
+
   /**
    * Counts and shows the changes, and folds the rest away.
    * @param {Section[]} sections
+   * @param {boolean} confirmed Whether the previous version can be trusted.
    */
-  function sectionElements(sections) {
+  function sectionElements(sections, confirmed) {
+    const render = (/** @type {Section} */ section) => sectionElement(section, confirmed);
     const having = (/** @type {string} */ op) => sections.filter((section) => section.op === op);
     const counts = ['added', 'changed', 'removed'].map((op) => String(having(op).length));
     const parts = [
       element('p', 'counts', message('sections.counts', ...counts)),
-      ...sections.filter(({op}) => op !== 'kept').map(sectionElement),
+      ...sections.filter(({op}) => op !== 'kept').map(render),
     ];
     const kept = having('kept');
     if (kept.length) {
-      parts.push(folded('unchanged', message('sections.kept', String(kept.length)), kept.map(sectionElement)));
+      parts.push(folded('unchanged', message('sections.kept', String(kept.length)), kept.map(render)));
     }
     return parts;
   }
 
-  /** @param {Section} section */
-  function sectionElement({title, op, lines}) {
+  /**
+   * Shows the changed sentences before the others.
+   * @param {Section} section
+   * @param {boolean} confirmed Whether the others may be folded away.
+   */
+  function sectionElement({title, op, lines}, confirmed) {
     const heading = [element('span', 'badge', message(`section.${op}`)), ' ', element('span', '', title)];
-    return element('div', 'sentences', [element('h3', '', heading), diffElement(lines)]);
+    const parts = [element('h3', '', heading)];
+    const changes = lines.filter((line) => line.op !== 'kept');
+    const rest = lines.filter((line) => line.op === 'kept');
+    if (op === 'kept' || !confirmed || !rest.length) {
+      parts.push(diffElement([...changes, ...rest]));
+      return element('div', 'sentences', parts);
+    }
+    if (changes.length) {
+      parts.push(diffElement(changes));
+    }
+    parts.push(folded('rest', message('lines.kept', String(rest.length)), [diffElement(rest)]));
+    return element('div', 'sentences', parts);
   }
 
   /**
