@@ -168,7 +168,7 @@ func TestReviewCase(t *testing.T) {
 	signer.inspectOffline("verdict-signer")
 	signer.lacks("zhujian/")
 	b.click("#continue")
-	signer.sign(b, "违规使用", "与任何办件都无关", "〗 (zhujian) 〖", "〗 ("+string(clerk)+")", "〗 (minzheng)", "查看序号")
+	signer.sign(b, "违规使用", "与任何办件都无关", "〖住建〗 (zhujian) "+string(clerk), "〖民政〗 (minzheng)", "查看序号")
 	b.wants("违规使用", "两人的签名有效，结论与台账一致", "不只是手续问题")
 	b.inspectBoth("review-closed")
 	if f, err := w.Clients[demo.Zhujian].Flag(t.Context(), flag[len("/console/flags/"):]); err != nil ||

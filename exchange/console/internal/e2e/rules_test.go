@@ -139,7 +139,7 @@ func editRules(w workbench) {
 	b.open("/console/rules/new?request=" + path.Base(w.requestShare(demo.Gongan)))
 	b.wants("请勾选允许办理的事项")
 	b.fill(`#matters-0 [value="`+string(demo.StoryMatter)+`"]`, "")
-	w.acceptRule(demo.Minzheng, "待新增", "公安", "spouse_id_no: compare")
+	w.acceptRule(demo.Minzheng, "待新增", "公安", "只能核对")
 	b.open("/console/rules")
 	const added = `#in-force a[href$="civil-marriage-record-01"]`
 	b.click(added)

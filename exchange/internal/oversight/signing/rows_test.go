@@ -14,14 +14,12 @@ func TestVerdictHasNamesAndCounts(t *testing.T) {
 		Fields: []Field{{"operator", "zhujian/op-1, renshe/op-1"}, {"entries", "40-45, 51"}, {"entries", "9, 9"}},
 		Split:  NewSplit(map[exchange.Dept][]uint64{"minzheng": {40, 51}})}.Payload(gm.Emmansun())
 	bare := must(must(NewViewer(gm.Emmansun())).View(p, ""))
-	if bare.Rows[1].Detail != "40-45, 51" {
-		t.Errorf("the entries' numbers are %q", bare.Rows[1].Detail)
-	}
 	depts := map[exchange.Dept]lang.Text{"zhujian": {EN: "Housing"}, "minzheng": {EN: "Civil"}}
 	p.Names = p.Names.With(bare, func(d exchange.Dept) lang.Text { return depts[d] },
 		func(exchange.Operator) string { return "王敏" })
-	wantsView(t, p, "", "Operator: 〖Housing〗 (zhujian) 〖王敏〗 (op-1)\nrenshe op-1\n", "Ledger entries: 7 in all\n",
-		"Ledger entries: 9, 9\n", "〖Civil〗 (minzheng)\nOf these, about that holder: 2 in all")
+	wantsView(t, p, "", "Operator: 〖Housing〗 (zhujian) 〖王敏〗 (op-1)\nrenshe op-1\n",
+		"Ledger entries: 7 in all\n40-45, 51\n", "Ledger entries: 9, 9\n",
+		"〖Civil〗 (minzheng)\nOf these, about that holder: 2 in all")
 }
 
 func TestOnlyAConfirmedVersionMayBeFolded(t *testing.T) {

@@ -23,6 +23,9 @@ func english(v View) string {
 	}
 	for _, r := range v.Rows {
 		lines = append(lines, r.Label.EN+": "+r.Value.EN)
+		if r.Detail != "" {
+			lines = append(lines, r.Detail)
+		}
 	}
 	for _, f := range v.Files {
 		for _, l := range f.Diff {
