@@ -2,7 +2,10 @@
 
 package e2e
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // foreign matches English phrases, codes such as case_handler or civil/marriage-record, and the demo's departments.
 var foreign = regexp.MustCompile(
@@ -13,6 +16,7 @@ func (b *tab) wantsChinese() {
 	b.t.Helper()
 	text := eval[string](b, `[...document.querySelectorAll("main code")].reduce(
 		(text, code) => text.replace(code.innerText, ""), document.querySelector("main").innerText)`)
+	text = strings.ReplaceAll(text, "demo.xinqiao.example/ledger", "") // the ledger has no other name
 	if found := foreign.FindAllString(text, -1); found != nil {
 		b.t.Errorf("the Chinese page has %q:\n%s", found, text)
 	}
