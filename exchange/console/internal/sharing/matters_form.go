@@ -137,6 +137,8 @@ func bindRows[T any](v *matterForm, kind string, list *[]T, bind func(prefix str
 	for i, element := range *list {
 		id := fmt.Sprint(kind, "-", i+1)
 		row := v.r.BindRow(id, v.r.T("matters.row."+kind, i+1), func() { bind(id+"-", &element) })
+		zh := row.Fields[0].Value() // each row begins with bindTitle
+		row.Name = v.r.Either(zh, cmp.Or(row.Fields[1].Value(), zh))
 		row.New = i >= v.savedRows[kind]
 		rows = append(rows, row)
 		if !row.Removed {

@@ -66,6 +66,7 @@ func (f *Form) Take() []Field {
 // A Row is one element of a list in a form: the input of the template "form-row".
 type Row struct {
 	ID, Title string
+	Name      string // follows the title, so that a folded row can be recognised
 	Fields    []Field
 	Removed   bool
 	New       bool // it has not been saved
