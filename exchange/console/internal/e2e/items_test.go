@@ -171,7 +171,8 @@ func (w workbench) auditLoads(item exchange.Item, hash string) {
 	w.dropDraft()
 
 	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/adminlog")
-	b.wants(string(item) + " " + hash[:4])
+	b.wants("临时救助名册 " + hash[:4])
+	b.require(`#events [title^="` + string(item) + `"]`)
 	b.open("/console/loads")
 	b.inspectBoth("loads")
 	b.click("#loads a")
