@@ -256,6 +256,9 @@ func (b *tab) inspect(name string) {
 		b.t.Fatal(err)
 	}
 	name += "-" + eval[string](b, "document.documentElement.lang")
+	if strings.HasSuffix(name, "zh-CN") && eval[bool](b, `location.protocol === "https:"`) { // signers see codes
+		b.wantsChinese()
+	}
 	if found := b.violations(); len(found) > 0 {
 		b.t.Errorf("axe on %s:\n%s", name, strings.Join(found, "\n"))
 	}

@@ -18,6 +18,6 @@ func (b *tab) wantsChinese() {
 		(text, code) => text.replace(code.innerText, ""), document.querySelector("main").innerText)`)
 	text = strings.ReplaceAll(text, "demo.xinqiao.example/ledger", "") // the ledger has no other name
 	if found := foreign.FindAllString(text, -1); found != nil {
-		b.t.Errorf("the Chinese page has %q:\n%s", found, text)
+		b.t.Errorf("the Chinese page %s has %q:\n%s", eval[string](b, "location.pathname"), found, text)
 	}
 }

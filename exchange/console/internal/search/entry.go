@@ -93,6 +93,9 @@ func (c *pages) readEntry(r *web.Request) (v entryView, err error) {
 		if err != nil {
 			return v, err
 		}
+		if grounds.Decided != nil {
+			grounds.Rule = r.WithoutCodes(grounds.Rule, *grounds.Decided)
+		}
 		v.Grounds = &grounds
 		if reason, ok := r.Session.Revealed(index, r.Clock()); ok {
 			if v.Revealed, err = c.Audit.Reveal(ctx, r.Officer, index, reason); err != nil {

@@ -98,19 +98,8 @@ func newRuleCard(r *web.Request, p policy.Rule, words rule.Vocabulary) ruleCard 
 	} else if !now.Before(p.NotAfter) {
 		card.State = "expired"
 	}
-	text := rule.Paraphrase(p, words, string(r.Lang))
+	text := r.WithoutCodes(rule.Paraphrase(p, words, string(r.Lang)), p)
 	text = strings.ReplaceAll(text, "\n    ", r.Either("；", ". ")) // an indented line continues the previous one
-	for _, to := range p.To {
-		text = strings.ReplaceAll(text, " ("+string(to.Dept)+r.Either(") ", ")"), "")
-		text = strings.ReplaceAll(text, " ("+string(to.Dept)+")", "")
-	}
-	for _, views := range p.Fields {
-		for _, v := range views {
-			if v.Mode == exchange.Predicate { // the paraphrase already has totals in words
-				text = strings.ReplaceAll(text, "("+v.Predicate+")", "("+r.Discloses(&exchange.CatalogueItem{}, v)+")")
-			}
-		}
-	}
 	for _, line := range strings.Split(strings.TrimSpace(text), "\n")[1:] {
 		label, rest, labelled := strings.Cut(line, r.Either("：", ": "))
 		if !labelled {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/policy"
 )
 
 // Discloses says what a view discloses of its field.
@@ -28,4 +29,24 @@ func (l Locale) Condition(field, title, predicate string) string {
 	f := exchange.CatalogueField{Name: exchange.Field(field), Title: title, TitleEN: title}
 	item := exchange.CatalogueItem{Fields: []exchange.CatalogueField{f}}
 	return l.Discloses(&item, exchange.View{Field: f.Name, Mode: exchange.Predicate, Predicate: predicate})
+}
+
+// WithoutCodes removes from a rule's paraphrase the codes that only its signers need.
+func (l Locale) WithoutCodes(text string, rule policy.Rule) string {
+	departments := []exchange.Dept{rule.Provider}
+	for _, to := range rule.To {
+		departments = append(departments, to.Dept)
+	}
+	for _, dept := range departments {
+		text = strings.ReplaceAll(text, " ("+string(dept)+l.Either(") ", ")"), "")
+		text = strings.ReplaceAll(text, " ("+string(dept)+")", "")
+	}
+	for _, views := range rule.Fields {
+		for _, v := range views {
+			if v.Mode == exchange.Predicate { // the paraphrase already has totals in words
+				text = strings.ReplaceAll(text, "("+v.Predicate+")", "("+l.Discloses(&exchange.CatalogueItem{}, v)+")")
+			}
+		}
+	}
+	return text
 }

@@ -43,6 +43,8 @@ type Grounds struct {
 	Basis  *Basis // nil if the request named none
 	Rule   string // the holder's rule as it was then, in plain language; empty if there was none
 	Grant  *Grant // nil if there was none
+	// Decided is the rule that Rule describes, or nil.
+	Decided *policy.Rule
 	// RuleEntry is the entry that published the rule.
 	RuleEntry uint64
 	// Suspension is the entry that had suspended the operator or the supervisor; 0 if none had.

@@ -127,6 +127,7 @@ func (a Auditor) Grounds(ctx context.Context, at uint64, language lang.Language)
 	if i := slices.IndexFunc(facts.Rules, func(r policy.Rule) bool { return r.ID == body.Rule }); i >= 0 {
 		decided = facts.Rules[i]
 		g.Rule = rule.Paraphrase(decided, words, string(language))
+		g.Decided = &decided
 		g.RuleEntry = entry.Access.Basis.At(ledger.SlotHolderRules).Version - 1
 	}
 	if record != nil {
