@@ -20,10 +20,14 @@ type Breakdown struct {
 
 // Breakdown counts the accesses that match q. It is several times faster than a loop over Matches.
 func (f Finder) Breakdown(q exchange.LedgerQuery) Breakdown {
-	t := tally{holders: map[exchange.Dept]int{}, items: textCounts{}, operators: map[exchange.Dept]textCounts{}}
+	t := counter{holders: map[exchange.Dept]int{}, items: textCounts{}, operators: map[exchange.Dept]textCounts{}}
 	f.each(q, slices.All, func(m *matcher, number uint64) bool {
-		if s := m.begin(number); s != nil && m.load(s) {
-			t.add(s)
+		switch s := m.begin(number); {
+		case s == nil:
+		case m.takesWhole(s):
+			t.addTallies(s)
+		case m.load(s):
+			t.addRows(s)
 		}
 		return true
 	})
@@ -55,8 +59,8 @@ func typed[T ~string](c textCounts) map[T]int {
 	return counts
 }
 
-// A tally counts a segment by the numbers of its words, and then looks up each word's text once.
-type tally struct {
+// A counter counts a segment by the numbers of its words, and then looks up each word's text once.
+type counter struct {
 	holders   map[exchange.Dept]int
 	items     textCounts
 	operators map[exchange.Dept]textCounts
@@ -66,18 +70,27 @@ type tally struct {
 // A wordCount is how many rows of one requester have had a word so far.
 type wordCount struct{ requester, rows uint16 }
 
-func (t *tally) add(s *scan) {
+// addTallies counts a segment whose groups the query takes whole.
+func (t *counter) addTallies(s *scan) {
+	sum := s.summary()
+	stored := s.tallies()
+	if s.err != nil {
+		return
+	}
+	t.begin(stored.words)
+	for _, c := range stored.counts {
+		if s.groups[c.group] {
+			t.count(sum, stored.words, c.word, sum.groups[c.group].requester, c.rows)
+		}
+	}
+	t.finish(s, stored.words, sum.counts)
+}
+
+func (t *counter) addRows(s *scan) {
 	sum := s.summary()
 	d := s.details()
-	t.byWord = append(t.byWord[:0], make([]wordCount, len(d.ends))...)
-	byGroup := make([]int, len(sum.groups))
-	count := func(number, requester uint16) {
-		if t.byWord[number].requester != requester { // two departments may use one operator ID
-			t.flush(sum, d, number)
-			t.byWord[number].requester = requester
-		}
-		t.byWord[number].rows++
-	}
+	t.begin(d)
+	byGroup := make([]uint16, len(sum.groups))
 	for at := s.first; at < s.end; at++ {
 		if !s.matches(at) {
 			continue
@@ -87,27 +100,45 @@ func (t *tally) add(s *scan) {
 		if !d.isOpen(at) {
 			continue
 		}
-		row := &d.cells[at]
-		t.byWord[row[colItem]].rows++
-		count(row[colOperator], sum.groups[group].requester)
-		if row[colSupervisor] != 0 && row[colSupervisor] != row[colOperator] {
-			count(row[colSupervisor], sum.groups[group].requester)
+		for _, number := range countedWords(&d.cells[at]) {
+			t.count(sum, d, number, sum.groups[group].requester, 1)
 		}
 	}
+	t.finish(s, d, byGroup)
+}
+
+func (t *counter) begin(d *details) {
+	t.byWord = append(t.byWord[:0], make([]wordCount, len(d.ends))...)
+}
+
+func (t *counter) count(sum *summary, d *details, number, requester, rows uint16) {
+	if number == 0 {
+		return
+	}
+	if t.byWord[number].requester != requester { // two departments may use one operator ID
+		t.flush(sum, d, number)
+		t.byWord[number].requester = requester
+	}
+	t.byWord[number].rows += rows
+}
+
+// finish adds a segment's counts to the totals.
+func (t *counter) finish(s *scan, d *details, byGroup []uint16) {
+	sum := s.summary()
 	for number, c := range t.byWord {
 		if c.rows > 0 {
 			t.flush(sum, d, uint16(number))
 		}
 	}
 	for i, n := range byGroup {
-		if holder := sum.dept(sum.groups[i].holder); n > 0 && holder != "" {
-			t.holders[holder] += n
+		if holder := sum.dept(sum.groups[i].holder); n > 0 && s.groups[i] && holder != "" {
+			t.holders[holder] += int(n)
 		}
 	}
 }
 
 // flush moves a word's count in the segment to the totals.
-func (t *tally) flush(sum *summary, d *details, number uint16) {
+func (t *counter) flush(sum *summary, d *details, number uint16) {
 	c := t.byWord[number]
 	t.byWord[number].rows = 0
 	if c.rows == 0 {

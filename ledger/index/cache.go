@@ -55,7 +55,7 @@ func (c *cache) put(key partKey, p part) {
 func (c *cache) drop(number uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for kind := range partCount {
+	for kind := range partTallies + 1 {
 		c.remove(partKey{number, kind})
 	}
 }

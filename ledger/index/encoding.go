@@ -32,7 +32,8 @@ const (
 
 // decodePart returns ErrDamaged for malformed input.
 func decodePart(kind partKind, b []byte) (part, error) {
-	p := [...]part{new(summary), new(rows), new(ids), new(purposes), new(filter), new(details)}[kind]
+	p := [...]part{new(summary), new(rows), new(ids), new(purposes), new(filter), new(details),
+		partTallies: new(tallies)}[kind]
 	d := decoder{rest: b}
 	if p.decode(&d); d.bad || len(d.rest) > 0 {
 		return nil, ErrDamaged

@@ -63,7 +63,7 @@ func padded(n int) int {
 }
 
 // write replaces a segment's file.
-func (f *files) write(number uint64, parts [partCount][]byte) error {
+func (f *files) write(number uint64, parts [partCount][]byte, t *tallies) error {
 	writing, private := random(nonceSize), 0
 	header, body := writing, []byte(nil)
 	for kind, plain := range parts {
@@ -73,6 +73,9 @@ func (f *files) write(number uint64, parts [partCount][]byte) error {
 			private += len(plain)
 		}
 	}
+	trailer := f.sealTallies(number, writing, t)
+	body = append(body, trailer...)
+	private += len(trailer)
 	content := append(f.seal(nil, header, label(number, nil, partCount)), body...)
 	content = append(content, random(padded(private)-private)...)
 	path := f.path(number)
@@ -112,16 +115,21 @@ func (f *files) readPart(file io.ReaderAt, number uint64, kind partKind) (part, 
 	if err != nil {
 		return nil, err
 	}
-	size := func(k partKind) int { return sealedMore + int(binary.BigEndian.Uint32(header[nonceSize+4*int(k):])) }
-	offset := headerSize
-	for k := range kind {
-		offset += size(k)
-	}
-	plain, err := f.unseal(file, offset, size(kind), label(number, header[:nonceSize], kind))
+	offset := offsetOf(header, kind)
+	plain, err := f.unseal(file, offset, offsetOf(header, kind+1)-offset, label(number, header[:nonceSize], kind))
 	if err != nil {
 		return nil, err
 	}
 	return decodePart(kind, plain)
+}
+
+// offsetOf returns where a part begins, or for partCount, where the last one ends.
+func offsetOf(header []byte, kind partKind) int {
+	offset := headerSize
+	for k := range kind {
+		offset += sealedMore + int(binary.BigEndian.Uint32(header[nonceSize+4*int(k):]))
+	}
+	return offset
 }
 
 func (f *files) unseal(file io.ReaderAt, offset, size int, label []byte) ([]byte, error) {

@@ -172,15 +172,17 @@ func (x *Index) flush() error {
 // flushSegment does not hold mu while it writes. Nobody reads the file meanwhile, because the segment is still held.
 func (x *Index) flushSegment(number uint64) error {
 	var parts [partCount][]byte
+	var counts *tallies
 	x.mu.RLock()
 	s := x.held[number]
 	changes := s.changes
 	if changes != s.written {
 		parts = s.encodeParts()
+		counts = talliesOf(s.rows, s.details())
 	}
 	x.mu.RUnlock()
 	if changes != s.written {
-		if err := x.files.write(number, parts); err != nil {
+		if err := x.files.write(number, parts, counts); err != nil {
 			return err
 		}
 		s.written = changes

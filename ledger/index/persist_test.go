@@ -149,7 +149,7 @@ func results(t *testing.T, x *Index) (out []any) {
 			keys = append(keys, m.Index(), m.Text(k.Item), m.Text(k.Operator), m.Reasons())
 		}
 		page, _, err := x.Search(q)
-		out = append(out, page, err, all(t, x, q), x.Count(q), keys)
+		out = append(out, page, err, all(t, x, q), x.Count(q), x.WithTables(nil).Breakdown(q), keys)
 	}
 	for i := range x.Next() {
 		r, ok := x.Lookup("minzheng", fmt.Sprintf("%032x", i))
@@ -246,6 +246,7 @@ func TestErasureReachesTheFiles(t *testing.T) {
 				n++
 			}
 		}
+		d.files.readTallies(1).encode(&plain)
 		for _, w := range d.recordOf(secret(5)).words {
 			if w != "" && bytes.Contains(plain, []byte(w.text())) {
 				n++
@@ -257,15 +258,40 @@ func TestErasureReachesTheFiles(t *testing.T) {
 		t.Fatalf("%d traces before the erasure", n)
 	}
 	all(t, d.Index, exchange.LedgerQuery{Case: secret(5).Case}) // fills the cache
+	d.WithTables(nil).Breakdown(exchange.LedgerQuery{})
 	d.Erase(erased.Author, erased.Entry)
 	d.ok(d.Flush())
 	for range 2 {
 		if found := all(t, d.Index, exchange.LedgerQuery{Case: secret(5).Case}); len(found) > 0 || traces() > 0 {
 			t.Errorf("found in %v, %d traces", found, traces())
 		}
+		if n := d.WithTables(nil).Breakdown(exchange.LedgerQuery{}).Items[secret(5).Item]; n > 0 {
+			t.Error("the erased item is still counted")
+		}
 		d.restart()
 		d.Open(erased.Author, erased.Entry, secret(5)) // late
 		d.ok(d.Flush())
+	}
+}
+
+// A file of version 0.4.0 has padding where the tallies are now.
+func TestFilesWithoutTallies(t *testing.T) {
+	t.Parallel()
+	d := newDisk(t, 4)
+	d.fill(20, secret)
+	want := d.WithTables(nil).Breakdown(exchange.LedgerQuery{})
+	file := d.content(d.files.path(1))
+	header, err := d.files.unseal(bytes.NewReader(file), 0, headerSize, label(1, nil, partCount))
+	d.ok(err)
+	copy(file[offsetOf(header, partCount):], random(len(file)))
+	d.ok(os.WriteFile(d.files.path(1), file, 0o600))
+	d.restart()
+	if d.files.readTallies(0) == nil || d.files.readTallies(1) != nil {
+		t.Fatal("the wrong files have tallies")
+	}
+	got := d.WithTables(nil).Breakdown(exchange.LedgerQuery{})
+	if diff := cmp.Diff(want, got); diff != "" || len(got.Items) != 20 || d.Damaged() != nil {
+		t.Errorf("%d items, damage %v:\n%s", len(got.Items), d.Damaged(), diff)
 	}
 }
 
@@ -337,6 +363,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(uint8(0), manifest{keys: keys{make([]byte, 16), make([]byte, 32)}, numbers: []uint64{0, 1, 5}}.encode())
 	f.Fuzz(func(t *testing.T, kind uint8, b []byte) {
 		_, _ = decodeManifest(b)
+		_, _ = decodePart(partTallies, b)
 		p, err := decodePart(partKind(kind)%partCount, b)
 		if err != nil {
 			return

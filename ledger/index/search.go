@@ -106,7 +106,7 @@ func (m *matcher) count(s *scan, n *exchange.LedgerCounts) {
 	byGroup := sum.counts
 	var byPurpose purposes
 	switch {
-	case s.held == nil && len(m.terms) == 0 && !m.early(sum.first) && !m.late(sum.last):
+	case m.takesWhole(s):
 		byPurpose = *stored[purposes](s.view, partPurposes)
 	case m.load(s):
 		byGroup = make([]uint16, len(sum.groups))
@@ -125,6 +125,12 @@ func (m *matcher) count(s *scan, n *exchange.LedgerCounts) {
 		}
 	}
 	m.countGroups(s, sum, byGroup, n)
+}
+
+// takesWhole reports whether a segment is on file, and the query has all rows of each group that it matches.
+func (m *matcher) takesWhole(s *scan) bool {
+	sum := s.summary()
+	return s.held == nil && len(m.terms) == 0 && !m.early(sum.first) && !m.late(sum.last)
 }
 
 func (m *matcher) countGroups(s *scan, sum *summary, byGroup []uint16, n *exchange.LedgerCounts) {

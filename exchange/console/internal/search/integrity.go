@@ -36,7 +36,7 @@ func (c *pages) ledgerFindings(r *web.Request, _, to time.Time) ([]web.Finding, 
 	}
 	switch {
 	case err != nil:
-		r.Fault = err
+		r.Log.WarnContext(r.Context(), "failed to verify the ledger for the monthly report", "err", err)
 	case checked.Proven():
 		finding.Status = web.Clear
 		finding.Text = r.T("finding.ledger.verified", row.Index, len(checked.Cosigners), checked.Needed)
