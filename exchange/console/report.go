@@ -86,7 +86,13 @@ func (c *pages) reportFindings(r *web.Request, m reportMonth, v *reportView) err
 			if err != nil {
 				return err
 			}
-			v.Findings = append(v.Findings, findings...)
+			for _, f := range findings {
+				if f.Status == web.Clear && f.FromDetails && !m.complete {
+					f.Status = web.Unchecked
+					f.Hint = r.T("finding.incomplete")
+				}
+				v.Findings = append(v.Findings, f)
+			}
 		}
 	}
 	changes, err := c.changeFinding(r, m)

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/oversight/detect"
 	"xinqiao/ledger/index"
 )
 
@@ -50,6 +51,7 @@ func newHistory(t *testing.T, cosigners int, list ...work) (*history, *rig) {
 	g := newRig(t, h.replica, func(c *console.Config) {
 		c.Ledger = h
 		c.Audit = h
+		c.Flags = noFlags{}
 	})
 	g.enter(t)
 	return h, g
@@ -85,6 +87,15 @@ func (h *history) Span(q exchange.LedgerQuery) (first, last time.Time, err error
 	return first, last, nil
 }
 
+type (
+	anyFlags = console.Flags
+	noFlags  struct{ anyFlags }
+)
+
+func (noFlags) Count(context.Context, exchange.FlagQuery) (detect.Counts, error) {
+	return detect.Counts{}, nil
+}
+
 func TestReportFindings(t *testing.T) {
 	t.Parallel()
 	usual := []work{{9, "li", 30, false}, {9, "wu", 10, false}, {10, "li", 35, false}, {10, "wu", 29, false}}
@@ -95,9 +106,9 @@ func TestReportFindings(t *testing.T) {
 		prepare   func(*history)
 		want      []string
 	}{
-		"clean": {usual, "10", 4, nil, []string{"未发现问题。以下 3 项检查", `"ledger" class="clear"`, "由 4 个部门会签",
+		"clean": {usual, "10", 4, nil, []string{"未发现问题。以下 4 项检查", `"ledger" class="clear"`, "由 4 个部门会签",
 			"没有查无办件的", "（2026-09-01 至 2026-09-30）相比，没有明显变化"}},
-		"misuse": {append(usual, work{10, "wu", 2, true}), "10", 4, nil, []string{"3 项检查中，有 2 项需要关注",
+		"misuse": {append(usual, work{10, "wu", 2, true}), "10", 4, nil, []string{"4 项检查中，有 2 项需要关注",
 			"66 次查询中，有 2 次查无办件", "wu：31 次查询中有 2 次", "有 1 处明显变化", "wu 的查询从 10 次变为 31 次"}},
 		"a fall": {[]work{{9, "li", 50, false}, {10, "li", 25, false}}, "10", 4, nil, []string{"查询总数从 50 次变为 25 次"}},
 		"a running month": {usual, "11", 4, nil,
@@ -106,7 +117,7 @@ func TestReportFindings(t *testing.T) {
 		"erased details": {[]work{{9, "", 40, false}, {10, "li", 40, false}}, "10", 4, nil,
 			[]string{`"changes" class="unchecked"`, "未比较各经办人和目录项"}},
 		"after a restore": {usual, "10", 4, func(h *history) { h.missing.Awaited = []exchange.Dept{"minzheng"} },
-			[]string{"另有 2 项未能检查", `"no-case" class="unchecked"`, `"changes" class="unchecked"`}},
+			[]string{"另有 3 项未能检查", `"no-case" class="unchecked"`, `"flags" class="unchecked"`}},
 		"no quorum":       {usual, "10", 1, nil, []string{`"ledger" class="unchecked"`}},
 		"a changed entry": {usual, "10", 4, func(h *history) { h.bytes[9] = []byte("other") }, []string{"台账核验未通过"}},
 	} {

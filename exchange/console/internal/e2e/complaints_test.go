@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange"
@@ -108,11 +109,11 @@ func (c *city) askDepartments(b *tab, page string, a citizen.Access) {
 			b.require(fmt.Sprintf(`a[href^="/console/entries/%d"]`, a.Index))
 			b.inspectBoth("complaint-question")
 		}
-		b.fill("#answer-text", reply+string(dept))
+		b.fill("#answer-text", reply+strings.ToUpper(string(dept)))
 		b.confirm("#answer")
 		b.open("/console/")
 		b.lacks("问询") // the repeated question made no second task
 	}
-	c.login(b, demo.Renshe, exchange.SecurityAdmin).await(page, reply+string(a.Requester))
-	b.await(page, reply+string(a.Holder))
+	c.login(b, demo.Renshe, exchange.SecurityAdmin).await(page, reply+strings.ToUpper(string(a.Requester)))
+	b.await(page, reply+strings.ToUpper(string(a.Holder)))
 }

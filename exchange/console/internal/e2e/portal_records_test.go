@@ -192,6 +192,8 @@ func (c *city) verifyCertificate(file []byte) {
 	b.drop(map[string][]byte{"edited.html": bytes.ReplaceAll(file, []byte("已婚"), []byte("未婚"))})
 	b.untilShown(".verdict.bad")
 	b.wants("“edited.html”被改动")
+	b.open("file://" + writeTemp(c.t, "mine.html", file))
+	b.inspect("certificate")
 }
 
 func (c *city) wifesKey() *gm.PrivateKey {

@@ -37,7 +37,8 @@ func (c *pages) flagFindings(r *web.Request, from, to time.Time) ([]web.Finding,
 	if err != nil {
 		return nil, err
 	}
-	finding := web.Finding{Check: "flags", Status: web.Clear, Sentence: web.Say(r.T("finding.flags.none"))}
+	finding := web.Finding{Check: "flags", Status: web.Clear, Sentence: web.Say(r.T("finding.flags.none")),
+		FromDetails: true}
 	for _, state := range detect.States() {
 		if n := counts.ByState[state]; n > 0 {
 			finding.Text = r.T("finding.flags.settled")
@@ -114,10 +115,10 @@ func (c *pages) addCoverage(r *web.Request, from time.Time, finding *web.Finding
 		finding.Text = r.T("finding.flags.unchecked")
 	}
 	if finding.Status == web.Clear {
-		hints = append(hints, r.T("finding.flags.rules", strings.Join(applied, r.T("comma"))))
+		hints = append(hints, r.T("finding.flags.rules", strings.Join(applied, r.Either("；", "; "))))
 	}
 	if len(disabled) > 0 {
-		hints = append(hints, r.T("finding.flags.disabled", strings.Join(disabled, r.T("comma"))))
+		hints = append(hints, r.T("finding.flags.disabled", strings.Join(disabled, r.Either("；", "; "))))
 	}
 	finding.Hint = strings.Join(hints, " ")
 	return nil

@@ -37,6 +37,9 @@ func (c *pages) interpretText(r *web.Request, text string, f view.Filter, d view
 	plain := namedOperator.ReplaceAllStringFunc(text, func(shown string) string {
 		m := namedOperator.FindStringSubmatch(shown)
 		if name := r.RosterName(exchange.Operator(m[2])); name != "" && strings.HasSuffix(m[1], name) {
+			if len(r.OperatorsNamed(name)) == 1 { // unlike an ID, a name cannot be another department's
+				return strings.TrimSuffix(m[1], name) + " " + name + " "
+			}
 			return strings.TrimSuffix(m[1], name) + " " + m[2] + " "
 		}
 		return shown

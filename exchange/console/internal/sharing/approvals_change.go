@@ -2,6 +2,7 @@ package sharing
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
 	"xinqiao/policy/rule"
 )
 
@@ -78,8 +80,22 @@ func (c *pages) viewChange(r *web.Request, change approval.Change) (v changeView
 	return v, err
 }
 
-// Sentence returns a text of the signer page without its codes.
-func (changeView) Sentence(text string) string { return signing.NamesOnly(text) }
+// Sentence returns a sentence of the signer page without codes and, in Chinese, without English titles. It keeps those
+// if they alone distinguish it from one of the changed sentences.
+func (changeView) Sentence(text lang.Text, l lang.Language, changed []signing.Line) string {
+	full := signing.NamesOnly(text.In(l))
+	brief := otherTitle.ReplaceAllString(full, "")
+	for _, line := range changed {
+		other := signing.NamesOnly(line.Text.In(l))
+		if other != full && otherTitle.ReplaceAllString(other, "") == brief {
+			return full
+		}
+	}
+	return brief
+}
+
+// otherTitle matches the English title and the ID in a Chinese sentence about a matter.
+var otherTitle = regexp.MustCompile(`（(英文名称“[^“”]*”，)?代码 [\w-]+）|^英文名称为“[^“”]*”$`)
 
 // List returns the address of the page where the bundle is edited.
 func (v changeView) List() string {

@@ -7,6 +7,8 @@ type Finding struct {
 	Sentence
 	Details []Sentence
 	Hint    string // how to read the finding, or what it leaves out
+	// FromDetails is set if the check can pass only while the node has all of the month's accesses and their details.
+	FromDetails bool
 }
 
 // A Sentence states something, and is followed by links to the entries behind its numbers.

@@ -34,8 +34,13 @@ var markedName = regexp.MustCompile(`〖([^〗]*)〗 \([^()]*\)`)
 // NamesOnly drops the marks around names, and the codes beside them. It is for the console, which trusts its node.
 func NamesOnly(text string) string { return markedName.ReplaceAllString(text, "$1") }
 
+var finalCode = regexp.MustCompile(` \([a-z][\w/-]*\)$`)
+
 // Plain returns the row's value for the console.
 func (r Row) Plain(l lang.Language) string {
+	if r.endsInCode {
+		return finalCode.ReplaceAllString(r.Value.In(l), "")
+	}
 	if r.codes == nil {
 		return r.Value.In(l)
 	}

@@ -47,7 +47,8 @@ type Row struct {
 	// Department is set if the value is a department's ID. The console knows its name; the signer page does not.
 	Department exchange.Dept `json:"-"`
 
-	codes []string // of the departments and operators in Value
+	codes      []string // of the departments and operators in Value
+	endsInCode bool     // Value may be a signed name, followed by its code in brackets
 }
 
 // A Viewer renders payloads.
@@ -104,6 +105,8 @@ func (v *Viewer) statement(p Payload, body []byte) (View, error) {
 			row.Value = v.label("bundle.", f.Value)
 		case (f.Name == "requester" || f.Name == "holder") && dept.Valid():
 			row = departmentRow(row.Label, dept, p.Names)
+		case f.Name == "requester" || f.Name == "holder" || f.Name == "item":
+			row.endsInCode = true
 		case f.Name == "operator":
 			row = operatorRow(row.Label, f.Value, s.Department, p.Names)
 		case f.Name == "entries":
