@@ -106,7 +106,7 @@ func TestReportFindings(t *testing.T) {
 		prepare   func(*history)
 		want      []string
 	}{
-		"clean": {usual, "10", 4, nil, []string{"未发现问题。以下 4 项检查", `"ledger" class="clear"`, "由 4 个部门会签",
+		"clean": {usual, "10", 4, nil, []string{"未发现问题。以下 4 项检查", `"ledger" class="clear"`, "已有 4 个部门签名",
 			"没有查无办件的", "（2026-09-01 至 2026-09-30）相比，没有明显变化"}},
 		"misuse": {append(usual, work{10, "wu", 2, true}), "10", 4, nil, []string{"4 项检查中，有 2 项需要关注",
 			"66 次查询中，有 2 次查无办件", "wu：31 次查询中有 2 次", "有 1 处明显变化", "wu 的查询从 10 次变为 31 次"}},

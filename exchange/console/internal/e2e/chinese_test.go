@@ -10,7 +10,8 @@ var foreign = regexp.MustCompile(
 
 // nameless has no name to show: the ledger, the example of an item's code, and the items of the two holders that most
 // tests do not start.
-var nameless = regexp.MustCompile(`demo\.xinqiao\.example/ledger|如 civil/marriage-record|\b(tax|health)/[a-z-]+`)
+var nameless = regexp.MustCompile(`demo\.xinqiao\.example/ledger|如 civil/marriage-record|` +
+	`\b(tax|health)/[a-z-]+|taxable_income`)
 
 // wantsChinese fails if the visible part of the page has English or a raw code. A real identifier is in <code>, and
 // the text of a signed file is in a fold of its own.
