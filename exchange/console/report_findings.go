@@ -67,7 +67,8 @@ func noCaseOperators(r *web.Request, m reportMonth) (list []web.Sentence, hint s
 		own := view.Filter{"department": string(a.Department), "operator": string(a.Operator)}.During(m.From, m.To)
 		text := r.T("finding.no_case.operator", r.OperatorName("", a.Operator), a.NoCase, a.Total())
 		without := accessLink(r, "finding.link.no_case", a.NoCase, own.With("cases", view.NoCase))
-		list = append(list, web.Say(text, without, accessLink(r, "finding.link.all", a.Total(), own), compareLink(r, own)))
+		all := accessLink(r, "finding.link.all", a.Total(), own)
+		list = append(list, web.Say(text, without, all, compareLink(r, own)))
 	}
 	hint = r.T("finding.no_case.hint")
 	if more := len(operators) - len(list); more > 0 {

@@ -62,7 +62,7 @@ func (h *history) Count(_ context.Context, q exchange.LedgerQuery) (exchange.Led
 }
 
 func (h *history) Histogram(q exchange.LedgerQuery, p audit.Periods) ([]audit.Counts, error) {
-	return audit.Histogram(h.index.Matches(q), p), nil
+	return audit.Histogram(h.index.WithTables(nil), q, p), nil
 }
 
 func (h *history) Usage(_ context.Context, _ string, q exchange.LedgerQuery, _ map[string]string) (audit.Usage, error) {

@@ -156,6 +156,38 @@ func (t *counter) flush(sum *summary, d *details, number uint16) {
 	}
 }
 
+// CountByPeriod passes add the rows that match q from start on, by outcome and by the number of their period. It may
+// pass one period several times. It reads no rows of a segment that q takes whole and that lies in one period.
+func (f Finder) CountByPeriod(q exchange.LedgerQuery, start time.Time, length time.Duration,
+	add func(period int, o exchange.Outcome, rows int)) {
+	if q.From.Before(start) {
+		q.From = start
+	}
+	origin, step := start.UnixMilli(), length.Milliseconds()
+	periodOf := func(ms int64) int { return int((ms - origin) / step) }
+	f.each(q, slices.All, func(m *matcher, number uint64) bool {
+		s := m.begin(number)
+		if s == nil {
+			return true
+		}
+		sum := s.summary()
+		if m.takesWhole(s) && periodOf(sum.first) == periodOf(sum.last) {
+			for i, rows := range sum.counts {
+				if s.groups[i] {
+					add(periodOf(sum.first), sum.groups[i].outcome, int(rows))
+				}
+			}
+		} else if m.load(s) {
+			for at := s.first; at < s.end; at++ {
+				if s.matches(at) {
+					add(periodOf(s.public.times[at]), sum.groups[s.public.groups[at]].outcome, 1)
+				}
+			}
+		}
+		return true
+	})
+}
+
 // Span returns the times of the first and the last row that match q, or zero times if none does.
 func (f Finder) Span(q exchange.LedgerQuery) (first, last time.Time) {
 	return f.nearest(q, slices.All, slices.All), f.nearest(q, slices.Backward, slices.Backward)

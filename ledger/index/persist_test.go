@@ -148,8 +148,15 @@ func results(t *testing.T, x *Index) (out []any) {
 			}
 			keys = append(keys, m.Index(), m.Text(k.Item), m.Text(k.Operator), m.Reasons())
 		}
+		byPeriod := map[[2]int]int{}
+		x.WithTables(nil).CountByPeriod(q, start.Add(3*time.Second), 20*time.Second,
+			func(period int, o exchange.Outcome, rows int) {
+				if rows > 0 {
+					byPeriod[[2]int{period, int(o)}] += rows
+				}
+			})
 		page, _, err := x.Search(q)
-		out = append(out, page, err, all(t, x, q), x.Count(q), x.WithTables(nil).Breakdown(q), keys)
+		out = append(out, byPeriod, page, err, all(t, x, q), x.Count(q), x.WithTables(nil).Breakdown(q), keys)
 	}
 	for i := range x.Next() {
 		r, ok := x.Lookup("minzheng", fmt.Sprintf("%032x", i))

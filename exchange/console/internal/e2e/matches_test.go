@@ -223,8 +223,11 @@ func (w workbench) wantsReport(link string, texts ...string) {
 	w.t.Helper()
 	w.b.click(link)
 	w.b.wants(texts...)
-	w.b.wantsChinese()
-	w.b.inspect("match-" + link[1:])
+	if link == "#show-roll" { // all reports share the page, and changing the language reads it again
+		w.b.inspectBoth("match-" + link[1:])
+	} else {
+		w.b.inspect("match-" + link[1:])
+	}
 	w.b.click(".crumb a")
 }
 

@@ -60,7 +60,8 @@ func TestCounting(t *testing.T) {
 		}
 	}
 	all := x.Matches(exchange.LedgerQuery{})
-	days := audit.Histogram(all, audit.Periods{Start: midnight, Length: audit.Day, Count: 2})
+	days := audit.Histogram(x.WithTables(nil), exchange.LedgerQuery{},
+		audit.Periods{Start: midnight, Length: audit.Day, Count: 2})
 	if diff := cmp.Diff([]audit.Counts{{Allowed: 1, NoRecord: 1, Denied: 1}, {Allowed: 1}}, days); diff != "" {
 		t.Error(diff)
 	}

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"iter"
 	"time"
 
 	"xinqiao/exchange"
@@ -17,16 +16,18 @@ type Counts struct {
 // Total returns the number of entries.
 func (c Counts) Total() int { return c.Allowed + c.NoRecord + c.Denied + c.Other }
 
-func (c *Counts) add(o exchange.Outcome) {
+func (c *Counts) add(o exchange.Outcome) { c.addMany(o, 1) }
+
+func (c *Counts) addMany(o exchange.Outcome, n int) {
 	switch o {
 	case exchange.Allowed:
-		c.Allowed++
+		c.Allowed += n
 	case exchange.NoRecord:
-		c.NoRecord++
+		c.NoRecord += n
 	case exchange.Refused:
-		c.Denied++
+		c.Denied += n
 	default:
-		c.Other++
+		c.Other += n
 	}
 }
 
@@ -75,14 +76,13 @@ func Covering(first, last time.Time) Periods {
 	return p
 }
 
-// Histogram counts the rows in each period.
-func Histogram(rows iter.Seq[index.Match], p Periods) []Counts {
+// Histogram counts the rows that match q in each period.
+func Histogram(f index.Finder, q exchange.LedgerQuery, p Periods) []Counts {
 	counts := make([]Counts, p.Count)
-	start, length := p.Start.UnixMilli(), p.Length.Milliseconds()
-	for row := range rows {
-		if since := row.Time().UnixMilli() - start; since >= 0 && since/length < int64(p.Count) {
-			counts[since/length].add(row.Outcome())
+	f.CountByPeriod(q, p.Start, p.Length, func(period int, o exchange.Outcome, rows int) {
+		if period < p.Count {
+			counts[period].addMany(o, rows)
 		}
-	}
+	})
 	return counts
 }

@@ -146,11 +146,8 @@ func (a Auditor) Span(q exchange.LedgerQuery) (first, last time.Time, err error)
 
 // Histogram counts the rows that match q in each period.
 func (a Auditor) Histogram(q exchange.LedgerQuery, p audit.Periods) (counts []audit.Counts, err error) {
-	if q.From.Before(p.Start) {
-		q.From = p.Start
-	}
-	err = a.scan(q, false, func(rows iter.Seq[index.Match]) error {
-		counts = audit.Histogram(rows, p)
+	err = a.find(q, false, func(f index.Finder, q exchange.LedgerQuery) error {
+		counts = audit.Histogram(f, q, p)
 		return nil
 	})
 	return counts, err
