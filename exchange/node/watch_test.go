@@ -156,8 +156,9 @@ func ledgerPages(t *testing.T, n *network) {
 	if !strings.Contains(body, "住房保障资格核定") {
 		t.Error("the page calls the purpose by its code alone")
 	}
+	body = strings.Replace(body, `<script type="module" src="/console/static/console.`, "", 1)
 	if strings.Contains(body, demo.Husband().ID) || strings.Contains(body, "<script") {
-		t.Error("the page shows an identity number, or runs a script")
+		t.Error("the page shows an identity number, or runs another script than the keyboard's")
 	}
 	var opened []exchange.LedgerRow
 	wait.Until(t, "the officer is on record", func() bool {
