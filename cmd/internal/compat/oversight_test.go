@@ -141,7 +141,7 @@ func masked(s exchange.Subject) string { return s.ID[:4] + "**********" + s.ID[1
 func (o *oversight) requireHistory(auditor *officer) {
 	o.t.Helper()
 	p := auditor.open("/console/ledger?case=OLD-1")
-	_, rows, _ := strings.Cut(p.text, `<table class="rows">`)
+	_, rows, _ := strings.Cut(p.text, `<table class="rows sortable">`)
 	if n := strings.Count(rows, "Statutory duty"); n != len(o.history) {
 		o.t.Errorf("%d rows show their basis, want %d:\n%s", n, len(o.history), rows)
 	}
