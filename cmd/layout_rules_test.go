@@ -77,7 +77,7 @@ func house() houseRules {
 				"exchange/client", "exchange/console/...", "exchange/demo", "exchange/node/...", "exchange/nodetest",
 				"exchange/peer", "exchange/source", "exchange/internal/citizen/inquiry",
 				"exchange/internal/citizen/portal", "exchange/internal/core/event/webhook",
-				"exchange/internal/core/webui"},
+				"exchange/internal/core/webui", "crypto/rfc3161/tsatest"},
 			"golang.org/x/time": {"exchange/api", "exchange/peer"},
 			"golang.org/x/exp":  {},
 			"plugin":            {},
@@ -116,7 +116,9 @@ func house() houseRules {
 
 			"github.com/rogpeppe/go-internal/diff": {"exchange/internal/oversight/signing",
 				"exchange/node/internal/editing/itemdraft"},
-			"github.com/emmansun/gmsm/pkcs7": {"crypto/cert"},
+			"github.com/emmansun/gmsm/pkcs7":  {"crypto/cert", "crypto/rfc3161/..."},
+			"github.com/emmansun/gmsm/smx509": {"crypto/rfc3161/..."},
+			"github.com/emmansun/gmsm/sm2":    {"crypto/gm", "crypto/rfc3161/tsatest"},
 		},
 		closed: map[string][]string{
 			"cmd/xqverify": {"exchange/node", "exchange/broker", "exchange/api", "exchange/peer", "ledger/store", "ledger/replica",
@@ -126,7 +128,7 @@ func house() houseRules {
 			"exchange/broker", "exchange/grounds", "exchange/material", "exchange/rejudge", "exchange/source", "policy", "policy/authority", "policy/catalogue", "policy/rule", "ledger/merkle",
 			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/judge.go", "ledger/watermark.go",
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go",
-			"exchange/internal/core/records",
+			"exchange/internal/core/records", "crypto/rfc3161",
 			"exchange/internal/core/jobs/every.go", "exchange/internal/core/jobs/queue.go",
 			"exchange/internal/core/jobs/schedule.go",
 			"exchange/internal/core/party",

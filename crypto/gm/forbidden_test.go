@@ -67,7 +67,8 @@ func forbiddenUses(fset *token.FileSet, dir string, file *ast.File) []string {
 		}
 		certDoor := dir == "crypto/cert" || dir == "crypto/channel"
 		pkcs7Door := dir == "crypto/cert" && path == emmansunModule+"pkcs7"
-		if dir != "crypto/gm" && !pkcs7Door && !(certDoor && strings.HasPrefix(path, tjfocModule)) {
+		tokenDoor := strings.HasPrefix(dir, "crypto/rfc3161") && strings.HasPrefix(path, emmansunModule)
+		if dir != "crypto/gm" && !pkcs7Door && !tokenDoor && !(certDoor && strings.HasPrefix(path, tjfocModule)) {
 			report(spec, "%s is imported outside its door", path)
 		}
 		name := path[strings.LastIndex(path, "/")+1:]
