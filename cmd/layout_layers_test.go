@@ -25,8 +25,9 @@ var domains = map[string]string{
 // layers is the import rule, from the bottom up. A package belongs to the first layer that names it.
 func layers() []layer {
 	const (
-		types   = " exchange exchange/lang"
-		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/verify" // without disk or network
+		types = " exchange exchange/lang"
+		// without disk or network
+		proofs  = " ledger ledger/checkpoint ledger/merkle ledger/parts ledger/timestamp ledger/verify"
 		formats = " exchange/cases exchange/governance exchange/grounds exchange/impact exchange/material" +
 			" exchange/matches exchange/normalize exchange/reading exchange/rejudge exchange/schema exchange/table"
 		logic  = types + proofs + formats + " crypto/... policy/..."
@@ -40,7 +41,7 @@ func layers() []layer {
 		{types + " deploy exchange/loopback", ""},
 		{"policy", types + " policy/calendar policy/profile"},
 		{"policy/...", types + " crypto/canon crypto/gm ledger/merkle ledger/parts"},
-		{proofs, "exchange crypto/canon crypto/cert crypto/gm"},
+		{proofs, "exchange crypto/canon crypto/cert crypto/gm crypto/rfc3161"},
 		{"ledger/...", "exchange crypto/..."},
 		{formats, logic + " exchange/internal/core/memo exchange/internal/core/strictyaml"},
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",

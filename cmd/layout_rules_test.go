@@ -126,6 +126,7 @@ func house() houseRules {
 		},
 		noClock: []string{"crypto/canon", "crypto/gm", "crypto/keyring", "crypto/envelope", "crypto/cert", "crypto/httpsig", "exchange",
 			"exchange/broker", "exchange/grounds", "exchange/material", "exchange/rejudge", "exchange/source", "policy", "policy/authority", "policy/catalogue", "policy/rule", "ledger/merkle",
+			"ledger/timestamp",
 			"ledger/checkpoint", "ledger/index", "ledger/verify", "ledger/state.go", "ledger/judge.go", "ledger/watermark.go",
 			"ledger/receipt.go", "ledger/cosign.go", "ledger/compare.go", "ledger/fork.go",
 			"exchange/internal/core/records", "crypto/rfc3161",
