@@ -38,6 +38,8 @@ type Config struct {
 	NotBefore time.Time     // of all its certificates; a day before Now by default
 	NotAfter  time.Time     // five years after NotBefore by default
 	Accuracy  time.Duration // stated in each token
+	// Usage replaces the signer's extended key usage, to make a certificate that is not fit for time-stamping.
+	Usage *pkix.Extension
 }
 
 // An Authority has a root, an intermediate and a signer. Its tokens carry the last two.
@@ -58,11 +60,11 @@ func New(c Config) *Authority {
 	root := a.certify(caTemplate(c.Name+" Root"), nil)
 	intermediate := a.certify(caTemplate(c.Name+" CA"), root)
 	timeStamping := must(asn1.Marshal([]asn1.ObjectIdentifier{{1, 3, 6, 1, 5, 5, 7, 3, 8}}))
+	usage := &pkix.Extension{Id: asn1.ObjectIdentifier{2, 5, 29, 37}, Critical: true, Value: timeStamping}
 	signer := a.certify(&smx509.Certificate{
-		Subject:  pkix.Name{CommonName: c.Name},
-		KeyUsage: smx509.KeyUsageDigitalSignature,
-		ExtraExtensions: []pkix.Extension{
-			{Id: asn1.ObjectIdentifier{2, 5, 29, 37}, Critical: true, Value: timeStamping}},
+		Subject:         pkix.Name{CommonName: c.Name},
+		KeyUsage:        smx509.KeyUsageDigitalSignature,
+		ExtraExtensions: []pkix.Extension{*cmp.Or(c.Usage, usage)},
 	}, intermediate)
 	a.chain = []*smx509.Certificate{signer, intermediate}
 	a.Root = encode(root)
