@@ -28,6 +28,8 @@ const (
 // call is what the command line asks for.
 type call struct {
 	file, trust, output, lang string
+	stamp                     string
+	stampRoots                []string
 	version, fullNumbers      bool
 	chinese                   bool // zh was chosen: without a choice, only the report is in Chinese
 }
@@ -57,6 +59,11 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 		fmt.Fprintf(stderr, c.text("%s: read the trust file: %s\n"), name, c.cause(err))
 		return exitUsage
 	}
+	stamp, roots, err := readStamp(c)
+	if err != nil {
+		fmt.Fprintf(stderr, "%s: %s\n", name, c.cause(err))
+		return exitUsage
+	}
 	progress := verify.ProgressAs(stderr, name+": ", c.text(verify.ProgressFormat), time.Now)
 	report, err := rejudge.CheckWith(file, file.size, trustFile, verify.Options{FullNumbers: c.fullNumbers,
 		Now: time.Now(), Progress: progress})
@@ -64,11 +71,14 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 		fmt.Fprintf(stderr, "%s: %s: %s\n", name, c.file, c.cause(err))
 		return exitUsage
 	}
+	if err == nil && c.stamp != "" {
+		report.Timestamp = report.Date(stamp, roots, time.Now())
+	}
 	if printErr := show(c, report, stdout); printErr != nil {
 		fmt.Fprintf(stderr, c.text("%s: write the result: %v\n"), name, printErr)
 		return exitUsage
 	}
-	if err != nil {
+	if err != nil || c.stamp != "" && !report.Timestamp.Valid() {
 		return exitNotProven
 	}
 	return exitProven
@@ -83,6 +93,7 @@ func parse(name string, args []string, language string, stderr io.Writer) (call,
 	f.StringVar(&c.output, "o", "text", "output format: text or json")
 	f.StringVar(&c.lang, "lang", "zh", "report language: zh or en")
 	f.BoolVar(&c.fullNumbers, "full-numbers", false, "show the subjects' ID numbers in full instead of masked")
+	c.addStampFlags(f)
 	f.BoolVar(&c.version, "version", false, "print the version and commit")
 	helpRequested := false
 	var files []string
@@ -117,6 +128,8 @@ func parse(name string, args []string, language string, stderr io.Writer) (call,
 		return c, fmt.Errorf(c.text("want one evidence file, got %d"), len(files))
 	case c.trust == "":
 		return c, errors.New(c.text("--trust is required"))
+	case (c.stamp == "") != (len(c.stampRoots) == 0):
+		return c, errors.New(c.text("--stamp and --stamp-root must be given together"))
 	case c.output != "text" && c.output != "json":
 		return c, fmt.Errorf(c.text("-o %q: want text or json"), c.output)
 	case c.lang != "zh" && c.lang != "en":
@@ -161,7 +174,7 @@ func open(path string) (input, error) {
 
 func show(c call, r verify.Report, w io.Writer) error {
 	if c.output != "json" {
-		_, err := io.WriteString(w, rejudge.Text(r, c.lang))
+		_, err := io.WriteString(w, r.Timestamp.Text(c.lang)+rejudge.Text(r, c.lang))
 		return err
 	}
 	b, err := json.MarshalIndent(r, "", "  ")

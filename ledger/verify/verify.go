@@ -42,6 +42,8 @@ type Report struct {
 
 	// Certificate is set for a person's certificate, instead of Evidence. Its identifiers are not masked.
 	Certificate *CertifiedRecord `json:"certificate,omitempty"`
+	// Timestamp is the result of Date, if the caller has a stamp file. Proven does not depend on it.
+	Timestamp *Dating `json:"timestamp,omitempty"`
 }
 
 // Run is Check of a file in memory.

@@ -2,14 +2,17 @@
 
 /**
  * @typedef {{proven: boolean, fork: boolean, certificate: string, reason: string, cosigners: number,
- *   report: Bilingual}} Verdict
+ *   report: Bilingual, stamp?: {verdict: string, summary: Bilingual}}} Verdict
  */
 
 (async () => {
   const maxEvidence = 256 << 20;
   const maxTrust = 4 << 20;
+  const maxStamp = 4 << 20;
   const evidenceInput = /** @type {HTMLInputElement} */ (byId('evidence'));
   const trustInput = /** @type {HTMLInputElement} */ (byId('trust'));
+  const stampInput = /** @type {HTMLInputElement} */ (byId('stamp'));
+  const rootsInput = /** @type {HTMLInputElement} */ (byId('stamp-roots'));
   const fullNumbers = /** @type {HTMLInputElement} */ (byId('full-numbers'));
 
   /** @type {Record<string, string>} The message for each reason that does not mean a changed or incomplete file. */
@@ -62,11 +65,27 @@
     } else {
       showResult('ok', message('proven'), message('proven.text', name, String(verdict.cosigners)));
     }
+    if (verdict.stamp) {
+      showStamp(verdict.stamp);
+    }
     setText(byId('report'), verdict.report);
     // A failure's report is for technical staff: it has a code and English details.
     setText(byId('report-title'), message(verdict.proven ? 'report' : 'report.failed'));
     byId('details').toggleAttribute('open', verdict.proven);
     byId('details').hidden = false;
+  }
+
+  /**
+   * Shows a time-stamp's verdict above that of the evidence. Nothing is green unless the stamp is valid.
+   * @param {{verdict: string, summary: Bilingual}} stamp
+   */
+  function showStamp({verdict, summary}) {
+    const style = {valid: 'ok', invalid: 'bad'}[verdict] ?? 'wait';
+    if (style !== 'ok') {
+      byId('result').firstElementChild?.classList.remove('ok');
+    }
+    byId('result').prepend(element('section', `card verdict ${style}`,
+      [element('h2', '', message(`stamp.${verdict}`)), element('p', '', summary)]));
   }
 
   /**
@@ -103,9 +122,11 @@
     showResult('', message('checking'), message('checking.text', evidence.name));
     const run = running = new Program();
     try {
+      const stamp = stampInput.files?.[0];
+      const roots = await Promise.all([...rootsInput.files ?? []].map((file) => readFile(file, maxStamp, 'not-root')));
       const verdict = await run.call('check',
         await readFile(evidence, maxEvidence, 'too-large'), await readFile(trust, maxTrust, 'not-trust'),
-        fullNumbers.checked);
+        fullNumbers.checked, stamp && await readFile(stamp, maxStamp, 'not-stamp'), roots);
       if (run === running) {
         showVerdict(verdict, evidence.name);
       }
@@ -119,31 +140,50 @@
   }
 
   /**
-   * Puts each dropped file into its field. A trust file is recognised by its content.
+   * Recognises a trust file or a stamp file by its content, and a certificate by its content or name.
+   * @param {File} file
+   * @returns {Promise<HTMLInputElement>} The field for the file.
+   */
+  async function fieldFor(file) {
+    const text = await file.slice(0, 8192).text().catch(() => '');
+    const start = text.replaceAll('\0', ''); // UTF-16 pads ASCII with zeros
+    const format = /"format"\s*:\s*"xinqiao-(trust|timestamp)\//.exec(start)?.[1];
+    if (format) {
+      return format === 'trust' ? trustInput : stampInput;
+    }
+    const isRoot = /\.(pem|crt|cer|der|p7b)$/i.test(file.name) || /^[^<{]*-----BEGIN CERTIFICATE/.test(start);
+    return isRoot ? rootsInput : evidenceInput;
+  }
+
+  /**
+   * Puts each dropped file into its field.
    * @param {File[]} files
    */
   async function accept(files) {
-    const isTrust = await Promise.all(files.map(async (file) => {
-      const start = await file.slice(0, 8192).text().catch(() => '');
-      return /"format"\s*:\s*"xinqiao-trust\//.test(start.replaceAll('\0', '')); // UTF-16 pads ASCII with zeros
-    }));
-    if (isTrust.filter(Boolean).length > 1 || isTrust.filter((trust) => !trust).length > 1) {
+    const fields = await Promise.all(files.map(fieldFor));
+    if (fields.some((field, i) => !field.multiple && fields.indexOf(field) < i)) {
       byId('details').hidden = true;
       byId('result').replaceChildren(element('p', 'note', message('need.one')));
       return;
     }
-    files.forEach((file, i) => {
+    for (const field of new Set(fields)) {
       const transfer = new DataTransfer();
-      transfer.items.add(file);
-      (isTrust[i] ? trustInput : evidenceInput).files = transfer.files;
-    });
+      files.filter((_, i) => fields[i] === field).forEach((file) => transfer.items.add(file));
+      field.files = transfer.files;
+      field.closest('details')?.setAttribute('open', '');
+    }
     await check();
   }
 
   await startPage();
-  evidenceInput.addEventListener('change', check);
-  trustInput.addEventListener('change', check);
-  fullNumbers.addEventListener('change', check);
+  for (const input of [evidenceInput, trustInput, stampInput, rootsInput, fullNumbers]) {
+    input.addEventListener('change', check);
+  }
+  byId('stamp-remove').addEventListener('click', () => {
+    stampInput.value = '';
+    rootsInput.value = '';
+    void check();
+  });
   document.addEventListener('dragover', (event) => event.preventDefault());
   document.addEventListener('drop', (event) => {
     event.preventDefault();

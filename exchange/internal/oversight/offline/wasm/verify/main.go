@@ -23,13 +23,15 @@ type verdict struct {
 	Reason      verify.Reason `json:"reason"`
 	Cosigners   int           `json:"cosigners"`
 	Report      lang.Text     `json:"report"`
+	Stamp       *dating       `json:"stamp,omitempty"`
 }
 
 func main() {
 	bridge.Serve(map[string]bridge.Func{"check": check})
 }
 
-// check takes an evidence file, a trust file, and whether to show ID numbers in full.
+// check takes an evidence file, a trust file, whether to show ID numbers in full, and optionally a stamp
+// file and the roots for it.
 func check(args []js.Value) (any, error) {
 	file := bridge.Bytes(args[0])
 	r, err := rejudge.CheckWith(bytes.NewReader(file), int64(len(file)), bridge.Bytes(args[1]),
@@ -41,6 +43,9 @@ func check(args []js.Value) (any, error) {
 		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}
 	if r.Certificate != nil {
 		v.Certificate = r.Certificate.Entry
+	}
+	if v.Proven && args[3].Truthy() {
+		return withDate(v, r, args[3], args[4])
 	}
 	return v, nil
 }
