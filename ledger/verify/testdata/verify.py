@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks evidence files of a Xinqiao ledger, and shares no code with the program that makes them.
+"""Checks evidence files and response certificates of a Xinqiao ledger, and shares no code with the program that makes them.
 
     verify.py FILE --trust TRUST    exit 0: proven; 3: not proven, and why; 2: wrong usage, or no evidence file
     verify.py --list < PAIRS        one verdict a line, for lines of FILE, a tab, TRUST
@@ -11,6 +11,7 @@ promise that someone else can. What the text did not say was added there. Number
 
 import base64
 import binascii
+import contextlib
 import functools
 import hashlib
 import json
@@ -929,7 +930,8 @@ class Evidence:
         if "membership.bin" in files:
             self.trust.check_root()
             self.read_head()
-            self.signers.learned = History(self).learned
+            self.history = History(self)
+            self.signers.learned = self.history.learned
         self.check_exporter()
         self.check_head()
         self.entries = [self.check_entry(index) for index in self.manifest["entries"]]
@@ -1492,12 +1494,7 @@ class Decision:
         need(own, "request", "a certificate that the requester did not have")
         key = signers.trusted(a[2], own[0], self.leaf[4])
         need(sm2_verify(key, preimage("xinqiao/ask/v1", signed[1]), signed[2]), "request", "the requester did not sign it")
-        need([q[2], q[5], q[6]] == [signers.trust.origin, a[2], a[1]], "request", "of others, or of another ledger")
-        need([q[9].split("/")[0], q[17], q[18]] == [a[3], a[10], a[12]], "request", "about something else than the entry")
-        people = [p for p in map(signed_part(q).get, (15, 23)) if p]
-        says = {2: q[9], 3: q[10], 4: q[11], 5: q[12], 6: q[13], 7: q[14][1], 8: q[15][1], 9: q.get(16, {}).get(1), 13: q.get(23, {}).get(1), 17: q[15].get(7),
-                18: q.get(27, {}).get(2), 30: q.get(30), 14: [p[1] for p in people if 5 in p or 6 in p]}
-        need(all((b.get(key) or None) == (value or None) for key, value in says.items()), "request", "about something else than the body")
+        check_request_matches(q, a, b, signers.trust.origin)
         return q
 
     def check_bundle(self, number, kind, dept, at, origin):
@@ -1575,6 +1572,16 @@ class Decision:
             return
         listed = ticket_digest(operator) in set(digests or []) - gone
         need(listed != (("XQ-DENY-OPERATOR", "") in reasons), "decision", "whether the operator was on the roster")
+
+
+def check_request_matches(q, a, b, origin):
+    """That a request is the one of an access and its body."""
+    need([q[2], q[5], q[6]] == [origin, a[2], a[1]], "request", "of others, or of another ledger")
+    need([q[9].split("/")[0], q[17], q[18]] == [a[3], a[10], a[12]], "request", "about something else than the entry")
+    people = [p for p in map(signed_part(q).get, (15, 23)) if p]
+    says = {2: q[9], 3: q[10], 4: q[11], 5: q[12], 6: q[13], 7: q[14][1], 8: q[15][1], 9: q.get(16, {}).get(1), 13: q.get(23, {}).get(1), 17: q[15].get(7),
+            18: q.get(27, {}).get(2), 30: q.get(30), 14: [p[1] for p in people if 5 in p or 6 in p]}
+    need(all((b.get(key) or None) == (value or None) for key, value in says.items()), "request", "about something else than the body")
 
 
 def check_names(kind, files):
@@ -1816,6 +1823,413 @@ class Report:
         return lines + ([("reasons", ", ".join(r[1] for r in b[11]))] if 11 in b else [])
 
 
+# --- A response certificate [8.8] --------------------------------------------------------------------------------------
+
+MARKER = b"<!-- xinqiao-response-certificate/1\n"
+NAME = {1: text, 2: text}
+PROOF = {1: blob, 2: blob, 3: NUMBER, 4: blob}
+STATEMENT = {1: many({1: NUMBER, 2: blob, 3: Opt(among("corrected", "recalled")), 4: NAME, 5: NAME}, 1, 1024),
+             2: Opt(NUMBER)}
+RECORD = {1: HASH, 2: text, 3: text, 4: from_text(text)}
+FINDING = {1: text, 2: Opt(text), 3: among(True, False), 4: Opt(CODE), 5: Opt(text)}
+PRESENTATION = {1: blob, 2: SIGNATURE, 3: HASH, 4: Opt(many({1: HASH, 2: text, 3: text})), 5: Opt(many(FINDING))}
+MATERIAL = {1: text, 2: text, 3: NUMBER, 4: ID, 5: text, 6: HASH, 7: HASH, 8: integer, 9: Opt(integer),
+            10: Opt(integer), 11: many(HASH), 12: Opt(among(True))}
+LIST = {1: blob, 2: SIGNATURE, 3: HASH, 4: Opt(many({1: Opt(many(FINDING)), 2: Opt(PRESENTATION)})),
+        5: Opt(many(FINDING))}
+RESPONSE = {1: text, 2: HASH, 3: ID, 4: text, 5: text, 6: CODE, 7: integer, 8: Opt(PRESENTATION), 10: Opt(text),
+            11: Opt(many({1: text, 2: SIGNATURE})), 12: Opt(integer), 13: Opt(LIST), 14: Opt(text), 16: Opt(blob)}
+FILE = re.compile(r'{"sm3":"([0-9a-f]{64})","size":([1-9][0-9]*),"type":"([a-z/]+)",'
+                  r'"pieces":"[0-9a-f]{64}","crc32":(?:0|[1-9][0-9]*)}')
+
+
+@contextlib.contextmanager
+def step(reason):
+    """Gives every failure inside it the code of one step."""
+    try:
+        yield
+    except (Malformed, NotProven) as e:
+        raise NotProven(reason, str(e)) from None
+
+
+def read_large(data, check):
+    """Like read, without the limit on the size."""
+    value, end = cbor_item(data or b"", 0, 0)
+    must(end == len(data), "bytes after the end")
+    return conform(value, check)
+
+
+class ResponseCertificate:
+    def __init__(self, data, trust, signed):
+        with step("altered"):
+            page, _, tail = data.partition(MARKER)
+            encoded, _, end = tail.partition(b"\n")
+            must(end.rstrip(b" \r\n") == b"-->", "another end than that of the proof")
+            proof = read_large(base64_exact(encoded.decode("latin-1")), PROOF)
+            self.statement = read_large(proof[2], STATEMENT)
+            record = read(proof[4], RECORD)
+            files = unpack(proof[1] or b"")
+        self.evidence = Evidence(files, trust, signed)
+        self.evidence.file("membership.bin")
+        self.exporter, self.download = self.evidence.manifest["exporter"], proof[3]
+        self.entries = {e[0]: e[1:5] for e in self.evidence.entries}
+        with step("altered"):
+            self.downloaded = self.check_download(proof, record)
+        self.materials = []
+        for stated in self.statement[1]:
+            self.materials.append(Material(self, stated))
+        need(any(page == Page(self, lang).html() for lang in ("zh", "en")), "altered", "the page differs from the proof")
+
+    def committed(self, index, kind):
+        """The leaf, entry, frame and body of one of the manifest's entries."""
+        must(index in self.entries, "entry %d is not in the evidence" % index)
+        leaf, entry, _, _ = self.entries[index]
+        must((leaf[5], entry[2]) == (1, kind), "entry %d took no effect, or is of another kind" % index)
+        return self.entries[index]
+
+    def check_download(self, proof, record):
+        """Returns the ledger time of the audited read that commits to the statement."""
+        leaf, entry, _, _ = self.committed(self.download, 4)
+        must((entry[4], entry[9][1]) == (self.exporter, "export"), "the download is no export by the exporter")
+        must(entry[9][2] == sm3(preimage("xinqiao/view/v1", record[1] + proof[4])), "the record is of another read")
+        must((record[4] or {}).get("certificate") == sm3(proof[2]).hex(), "another statement was downloaded")
+        return leaf[4]
+
+    def check_signed(self, signed, domain, dept, fingerprints, time_ms):
+        """That one of these certificates of the department's, valid at the time, verifies a signed object."""
+        history = self.evidence.history
+        for fingerprint in fingerprints:
+            if (dept, fingerprint) in history.listed:
+                with contextlib.suppress(NotProven):
+                    key = self.evidence.signers.trusted(dept, history.chains[fingerprint], time_ms)
+                    if sm2_verify(key, preimage(domain, signed[1]), signed[2]):
+                        return
+        raise Malformed(dept + " did not sign it")
+
+    def name(self, dept, before):
+        """A department's names in front of an entry."""
+        sets = [fact for index, _, _, fact, _ in self.evidence.history.changes
+                if index < before and (fact[1], fact[2], fact[3]) == (4, dept, 1)]
+        with contextlib.suppress(Malformed, IndexError):
+            member = read(sets[-1].get(9), MEMBER)
+            return member[1], member[2]
+        return dept, ""
+
+    def item(self, body):
+        """The catalogue's entry for the item of an access; empty if the evidence lacks it."""
+        for kind, key, version in body.get(15, []):
+            with contextlib.suppress(Malformed):
+                must(kind == 11, "no catalogue")
+                fact = self.committed(version - 1, 3)[1][8]
+                must((fact[1], fact[2], fact[3]) == (11, key, 1), "another fact")
+                items = read(fact.get(9), many(lambda item: of_type(item, dict))) or []
+                return next((item for item in items if item.get(1) == body[2]), {})
+        return {}
+
+
+def is_total(view):
+    return view[2] == 3 and view.get(3, "").startswith(("count(", "sum("))
+
+
+def view_key(view):
+    return view[1], view[2], view.get(3)
+
+
+def by_view(shown, views):
+    """Findings by field, mode and predicate; they must be exactly those of the views."""
+    found = {(f[1], f.get(4, 3), f.get(2)): f for f in shown}
+    must(len(found) == len(shown) == len(views) and found.keys() == set(map(view_key, views)), "other views")
+    return found
+
+
+class Material:
+    """Step 4. rows: the findings and the licence's body of each row. totals: the findings of the totals."""
+
+    def __init__(self, certificate, stated):
+        self.stated, self.index = stated, stated[1]
+        with step("altered"):
+            self.leaf, self.entry, frame, self.body = certificate.committed(self.index, 1)
+            a = self.entry[6]
+            must(self.index < certificate.download, "an access after the download")
+            must(all(m.index != self.index for m in certificate.materials), "a material that is repeated")
+            must(self.body and a[2] == certificate.exporter and a[4] in (1, 2), "no detail, another's, or a denial")
+        with step("request"):
+            must(a[6] == sm3(preimage("xinqiao/request/v1", self.body.get(12, b""))), "another request")
+            signed = read(self.body.get(12), SIGNED)
+            q = self.request = read(signed[1], REQUEST)
+            check_request_matches(q, a, self.body, certificate.evidence.trust.origin)
+            certificate.check_signed(signed, "xinqiao/ask/v1", a[2], [q[7]], self.leaf[4])
+        with step("altered"):
+            signed = read(stated[2], SIGNED)
+            r = self.response = read(signed[1], RESPONSE)
+            must([r[k] for k in range(1, 7)] == ["SM-1", a[6], self.entry[3], a[1], a[2], a[4]], "another response")
+            must(q[19] - 30000 <= r[7] <= q[20] + 30000 and 0 <= r.get(12, 0) <= r[7], "a response of another time")
+            certificate.check_signed(signed, "xinqiao/answer/v1", a[1], [frame[4], q[8]], r[7])
+            self.read_content(r, q[11] or [])
+
+    def read_content(self, r, views):
+        must(len(r.keys() & {8, 13, 14}) == (r[6] == 1), "a content that does not fit the outcome")
+        self.views = [v for v in views if 13 not in r or not is_total(v)]
+        self.total_views = [v for v in views if v not in self.views]
+        self.rows, self.totals = [], {}
+        if 8 in r:
+            self.rows = [self.read_row({2: r[8]})]
+        if 13 in r:
+            self.rows = [self.read_row(row) for row in r[13].get(4, [])]
+            self.totals = by_view(r[13].get(5, []), self.total_views)
+        must(14 not in r or FILE.fullmatch(r[14]), "a table that names no file")
+
+    def read_row(self, row):
+        must(len(row) == 1, "a row that is empty, or of two kinds")
+        if 1 in row:
+            return by_view(row[1], self.views), {}
+        values = [{1: d[2], 4: 5, 5: d[3]} for d in row[2].get(4, [])]
+        body = read(row[2][1], MATERIAL)
+        return by_view(values + row[2].get(5, []), self.views), body if 12 in body else {}
+
+
+class Page:
+    """The page of a response certificate in one language."""
+
+    def __init__(self, certificate, lang):
+        self.certificate, self.lang = certificate, lang
+
+    def text(self, key, *values):
+        return TEXTS[key][self.lang == "en"] % values
+
+    def name(self, chinese, english):
+        return english if self.lang == "en" and english else chinese
+
+    @staticmethod
+    def time(ms):
+        return clock(ms).removesuffix(" +08:00")
+
+    def html(self):
+        def clean(s):
+            return escape(HIDDEN.sub("\ufffd", re.sub("[ \t\r\n\xa0\u3000]+", " ", s).strip(" ")))
+        c, lines = self.certificate, []
+        recipient = self.name(*c.name(c.exporter, c.download))
+        for title, rows in self.blocks(recipient):
+            lines += ["<h2>%s</h2>" % clean(title), "<table>"]
+            lines += ["<tr><th>%s</th><td>%s</td></tr>" % (clean(label), clean(value)) for label, value in rows]
+            lines += ["</table>"]
+        parts = {"LANG": self.lang, "TITLE": clean(self.text("title", recipient)), "CLAIM": escape(self.text("claim")),
+                 "BLOCKS": "\n".join(lines)}
+        return re.sub("|".join(parts), lambda found: parts[found[0]], CERTIFICATE_PAGE).encode()
+
+    def labelled(self, lines):
+        return [(self.text(key), value) for key, value in lines]
+
+    def blocks(self, recipient):
+        c = self.certificate
+        lines = [("recipient", recipient), ("count", str(len(c.materials)))]
+        lines += [("omitted", self.text("omitted-count", c.statement[2]))] if 2 in c.statement else []
+        lines += [("downloaded", self.time(c.downloaded)), ("entry", "%s %d" % (c.evidence.trust.origin, c.download)),
+                  ("use", self.text("use-limit"))]
+        yield self.text("summary"), self.labelled(lines)
+        for number, m in enumerate(c.materials, 1):
+            item = c.item(m.body)
+            title = self.name(item.get(3), item.get(4)) or m.request[9]
+            yield self.text("material", number, title), self.labelled(self.particulars(m, item))
+            yield from self.content(m, {field.get(1): field for field in reversed(item.get(6) or [])})
+        limits = [(key, self.text(key + "-limit")) for key in ("later", "complete", "names", "paper")]
+        yield self.text("limits"), self.labelled(limits)
+
+    def particulars(self, m, item):
+        def named(names, code):
+            name = self.name(names[1], names[2])
+            return self.text("named", name, code) if name else code
+        q, r, document = m.request, m.response, m.request[10].get(3, "")
+        lines = [("caution", self.text(m.stated[3]))] if 3 in m.stated else []
+        subject = [self.text(document) if document in TEXTS else document, q[10].get(4, ""), q[10][2]]
+        lines += [("holder", self.name(*self.certificate.name(q[6], m.index))), ("about", " ".join(subject))]
+        lines += [("subject-name", q[24])] if 24 in q else []
+        titles = {p.get(1): self.name(p.get(4), p.get(5)) for p in item.get(25, [])}
+        lines += [("period", "%s %s" % (titles.get(name) or name, q[25][name])) for name in sorted(q.get(25, {}))]
+        units = {"Y": "years", "M": "months", "W": "weeks", "D": "days"}
+        period = " ".join(self.text(units[u], n) for n, u in re.findall("([0-9]+)([YMWD])", r.get(10, "")))
+        return lines + [("case", q[14][1]), ("matter", named(m.stated[4], q[13])), ("purpose", named(m.stated[5], q[12])),
+                        ("as-of", self.time(r.get(12, r[7]))), ("recorded", self.time(m.leaf[4])),
+                        ("retention", self.text("retention-from", period)),
+                        ("entry", self.text("named", m.index, m.entry[3].hex()))]
+
+    def content(self, m, fields):
+        def lines(views, found):
+            return [(self.label(v[1], fields.get(v[1], {})), self.value(m, v, found[view_key(v)], fields.get(v[1], {})))
+                    for v in views]
+        if 14 in m.response:
+            yield self.text("content"), self.labelled([("table", self.whole(m.response[14], {}))])
+        elif m.response[6] == 2 or m.views and not m.rows:
+            yield self.text("content"), self.labelled([("result", self.text("no-record"))])
+        for number, (found, licence) in enumerate(m.rows, 1):
+            validity = [(key, self.time(1000 * (licence[k] - less)))
+                        for key, k, less in (("valid-from", 9, 0), ("valid-until", 10, 1)) if k in licence]
+            title = self.text("content-of", number, len(m.rows)) if len(m.rows) > 1 else self.text("content")
+            yield title, lines(m.views, found) + self.labelled(validity)
+        if m.totals:
+            yield self.text("totals"), lines(m.total_views, m.totals)
+
+    def label(self, code, field):
+        title, unit = self.name(field.get(2), field.get(3)), field.get(11)
+        if not title or not unit or "(%s)" % unit in title:
+            return title or code
+        if title != field.get(2):
+            return "%s (%s)" % (title, unit)
+        return title if "（%s）" % unit in title else "%s（%s）" % (title, unit)
+
+    def value(self, m, view, finding, field):
+        mode, result = view[2], finding.get(3)
+        if mode == 5:
+            return self.whole(finding.get(5, ""), field)
+        if mode == 4:
+            return self.text("masked", finding[5]) if 5 in finding else self.text("empty")
+        if mode == 1:
+            return self.text("exists" if result else "absent")
+        if mode == 2:
+            return self.text("same" if result else "differs", m.request.get(22, {}).get(view[1], ""))
+        predicate = view.get(3, "")
+        starts = [("age", "age")] * (view[1] != "age") + [("count(", "rows"), ("sum(", "sum"), ("", "value")]
+        key = next(key for start, key in starts if predicate.startswith(start))
+        condition = "%s %s %s" % (self.text(key), "≥" if ">=" in predicate else "≤", predicate.rpartition("=")[2])
+        return self.text("holds" if result else "fails", condition)
+
+    def whole(self, value, field):
+        """A value in the mode value."""
+        file, data = FILE.fullmatch(value), value.encode()
+        if not value:
+            return self.text("empty")
+        if file:
+            return self.text("file", file[3], int(file[2]), file[1])
+        if field.get(4) == "image" or len(data) > 4096:
+            return self.text("large", len(data), sm3(data).hex())
+        return value
+
+
+CERTIFICATE_PAGE = """<!DOCTYPE html>
+<html lang="LANG">
+<head>
+<meta charset="utf-8">
+<meta name="generator" content="xinqiao-printable/1">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>TITLE</title>
+<style>
+body{font:1em/1.5 sans-serif;max-width:48em;margin:1em auto;padding:0 .8em;overflow-wrap:anywhere}
+h1{font-size:1.5em}h2{font-size:1.1em;margin:1.5em 0 .5em;break-after:avoid}
+table{border:1px solid #777;border-collapse:collapse;width:100%;margin:0 0 .7em;break-inside:avoid}
+th,td{padding:.15em .5em;text-align:left;vertical-align:top}th{width:7em;font-weight:normal;color:#444}
+@media print{body{font-size:11pt;max-width:none}section+section{break-before:page}}
+</style>
+</head>
+<body>
+<main>
+<section lang="LANG">
+<h1>TITLE</h1>
+<p>CLAIM</p>
+BLOCKS
+</section>
+</main>
+</body>
+</html>
+"""
+TEXTS = {
+    "title": ("%s收到的共享材料证明", "Certificate of the materials that %s received"),
+    "claim": (
+        "本证明以核验结果为准：请用 xqverify 或核验页检查下载的原文件，信任文件须直接向主管部门索取。",
+        "Rely on this certificate only after checking the downloaded file with xqverify or the verify page. Get "
+        "the trust file from the sharing authority itself."),
+    "summary": ("概要（北京时间）", "Summary (Beijing time)"),
+    "recipient": ("需求部门", "Recipient"),
+    "count": ("材料份数", "Materials"),
+    "omitted": ("未列入的材料", "Not included"),
+    "omitted-count": (
+        "本办件另有 %d 份材料已无法读取或无法出具证明。",
+        "Other materials of this case that could not be read or certified: %d"),
+    "downloaded": ("下载时间", "Downloaded"),
+    "entry": ("台账条目", "Ledger entry"),
+    "use": ("使用限制", "Permitted use"),
+    "use-limit": (
+        "每份材料只能用于其注明的用途和办件，以及证明需求部门当时收到的内容，不得用于其他用途。保存期限届满后须销毁本"
+        "文件，依法应当归档的除外。",
+        "Each material may be used only for its stated purpose and case, and as evidence of what the recipient was "
+        "told. No other use is permitted. Destroy this file when the retention period ends, unless the law "
+        "requires it to be archived."),
+    "material": ("材料 %d：%s", "Material %d: %s"),
+    "caution": ("注意", "Caution"),
+    "corrected": (
+        "提供部门此后已更正这份材料。以下是更正前的内容，不得再作为办理依据。",
+        "The holder has since corrected this material. This is what it said before. Do not base a decision on it."),
+    "recalled": (
+        "提供部门此后已召回这份材料。以下是当时的内容，不得再作为办理依据。",
+        "The holder has since recalled this material. This is what it said before. Do not base a decision on it."),
+    "holder": ("提供部门", "Holder"),
+    "about": ("当事人", "About"),
+    "subject-name": ("请求中的姓名", "Name in the request"),
+    "period": ("期间", "Period"),
+    "case": ("办件号", "Case"),
+    "matter": ("事项", "Matter"),
+    "purpose": ("用途", "Purpose"),
+    "named": ("%s（%s）", "%s (%s)"),
+    "as-of": ("数据截至", "Data as of"),
+    "recorded": ("答复时间", "Time of the response"),
+    "retention": ("保存期限", "Retention period"),
+    "retention-from": ("自答复之时起 %s", "%s from the time of the response"),
+    "years": ("%s 年", "%s year(s)"),
+    "months": ("%s 个月", "%s month(s)"),
+    "weeks": ("%s 周", "%s week(s)"),
+    "days": ("%s 天", "%s day(s)"),
+    "content": ("证明内容", "Certified content"),
+    "content-of": ("证明内容（第 %d 条，共 %d 条）", "Certified content (%d of %d)"),
+    "valid-from": ("有效期自", "Valid from"),
+    "valid-until": ("有效期至", "Valid until"),
+    "result": ("结果", "Result"),
+    "no-record": (
+        "提供部门在上述范围内没有查到该号码的有效记录。",
+        "The holder had no valid record under this number, within the scope above."),
+    "totals": ("汇总", "Totals"),
+    "table": ("数据表", "Table"),
+    "empty": ("（空）", "(empty)"),
+    "file": ("文件不随附。类型 %s，%d 字节，SM3 %s", "A file that is not enclosed: %s, %d bytes, SM3 %s"),
+    "large": (
+        "图片或长文本，xqverify -o json 可输出其内容。%d 字节，SM3 %s",
+        "An image or long text, which xqverify -o json prints: %d bytes, SM3 %s"),
+    "masked": ("%s（部分隐去）", "%s (partly hidden)"),
+    "exists": ("有此项内容（未提供具体内容）", "Has a value, which was not released"),
+    "absent": ("无此项内容", "Has no value"),
+    "same": ("与“%s”一致", "Matches “%s”"),
+    "differs": ("与“%s”不一致", "Does not match “%s”"),
+    "holds": ("%s：是", "%s: yes"),
+    "fails": ("%s：否", "%s: no"),
+    "age": ("年龄", "Age"),
+    "rows": ("条数", "Count"),
+    "sum": ("合计", "Sum"),
+    "value": ("数值", "Value"),
+    "passport": ("护照", "Passport"),
+    "hk_macao_permit": ("港澳居民来往内地通行证", "Travel permit for Hong Kong and Macao residents"),
+    "taiwan_permit": ("台湾居民来往大陆通行证", "Travel permit for Taiwan residents"),
+    "foreign_resident": ("外国人永久居留身份证", "Foreign permanent resident ID card"),
+    "birth_certificate": ("出生医学证明", "Birth certificate"),
+    "limits": ("离线核验无法得知的事项", "What an offline check cannot know"),
+    "later": ("此后的变化", "Later changes"),
+    "later-limit": (
+        "记录是否已变更、更正或召回。本证明只注明需求部门在下载时告知的更正和召回；现状请询问提供部门。",
+        "Whether a record has been changed, corrected or recalled. This certificate shows only the corrections and "
+        "recalls that the recipient stated at the download. Ask the holder about the present."),
+    "complete": ("其他材料", "Other materials"),
+    "complete-limit": (
+        "需求部门是否还收到过其他材料。这可以在台账中查明。",
+        "Whether the recipient received other materials too. The ledger can show that."),
+    "names": ("名称", "Names"),
+    "names-limit": (
+        "事项和用途的名称是否准确。名称由需求部门填写，请求中载明的是括号内的代码。",
+        "Whether the names of the matter and the purpose are right. The recipient supplied them; its request has "
+        "the codes in brackets."),
+    "paper": ("打印件", "Paper"),
+    "paper-limit": (
+        "打印件是否属实。请与核验通过的文件逐项比对。",
+        "Whether a printout is genuine. Compare it with the checked file."),
+}
+
+
 # --- Fork file [9] -----------------------------------------------------------------------------------------------------
 
 def check_fork(data, trust):
@@ -1869,6 +2283,8 @@ def verify(data, trust_data, signed):
         raise NotProven("trust", str(e)) from None
     if data[:4] == b"PK\3\4" or len(data) >= 22 and data[-22:-18] == b"PK\5\6":
         Evidence(unpack(data), trust, signed)
+    elif len(data) <= 1 << 28 and MARKER in (page := data.removeprefix(b"\xef\xbb\xbf").replace(b"\r\n", b"\n")):
+        ResponseCertificate(page, trust, signed)
     elif b"xinqiao-fork/1" in data[:1048577] or b'"convicts": ' in data[:1048577]:
         check_fork(data, trust)
     else:
