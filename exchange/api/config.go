@@ -195,6 +195,8 @@ type Config struct {
 	Feedback Feedback
 	// ReadableCopies is optional in the same way.
 	ReadableCopies ReadableCopies
+	// Certificates is optional in the same way.
+	Certificates Certificates
 	// Recalls is optional in the same way.
 	Recalls Recalls
 	// Matches is optional in the same way.

@@ -1155,6 +1155,26 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Copy'}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/exchanges/{id}/certificate:
+    get:
+      tags: [exchanges]
+      operationId: responseCertificate
+      summary: 下载共享材料证明 / Download the certificate of a response
+      description: >-
+        Scope `exchange`; only the requesting system. Returns one HTML file with the material or the result "no record",
+        the holder's signature and the proof of the ledger entry. Anyone with the trust file can check it, also years
+        later. Each call is an audited read. It is refused whenever reading the response is. A denial has no
+        certificate (404).
+      x-description-zh:
+        "需要权限 `exchange`，仅限发起查询的系统。返回一个 HTML 文件，内含材料或“无记录”的结果、提供部门的签名和台账\
+        条目的证明。任何人凭信任文件都能核验，多年以后也可以。每次调用都作为一次查阅记入台账。不能再读取响应时，\
+        也不能下载。被拒绝的查询没有证明（404）。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - $ref: '#/components/parameters/PageLanguage'
+      responses:
+        '200': {$ref: '#/components/responses/Certificate'}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases/plan:
     post:
       tags: [cases]
@@ -1243,6 +1263,24 @@ paths:
           content:
             text/html:
               schema: {type: string}
+        default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/cases/{id}/certificate:
+    get:
+      tags: [cases]
+      operationId: caseCertificate
+      summary: 下载办件的共享材料证明 / Download the certificate of a case's materials
+      description: >-
+        Scope `exchange`. Returns one certificate for all materials that this department has received in the case. It
+        leaves out those that can no longer be read, and states their number. Download it before you close the case:
+        a closed case gives 409.
+      x-description-zh:
+        "需要权限 `exchange`。为本部门在该办件中收到的全部材料出具一份证明。已无法读取的材料不列入，证明中注明其份\
+        数。请在办结之前下载，办结后返回 409。"
+      parameters:
+        - $ref: '#/components/parameters/PathID'
+        - $ref: '#/components/parameters/PageLanguage'
+      responses:
+        '200': {$ref: '#/components/responses/Certificate'}
         default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/cases:
     post:
@@ -2744,6 +2782,11 @@ components:
     RetryAfter: {description: Seconds to wait., schema: {type: integer, minimum: 1}}
     TraceId: {description: 'Identifies the request in the logs of both nodes. It is the trace id of `traceparent`, unless the node had to replace it. Quote it when you report a problem.', schema: {$ref: '#/components/schemas/ID'}}
   parameters:
+    PageLanguage:
+      name: lang
+      in: query
+      description: The language of the page. The default follows `Accept-Language`.
+      schema: {type: string, enum: [zh, en]}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -2856,6 +2899,13 @@ components:
       content:
         application/zip:
           schema: {type: string, format: binary}
+    Certificate:
+      description: A page without scripts. Save its bytes unchanged, because `xqverify` checks every one.
+      headers:
+        Content-Disposition: {schema: {type: string}}
+      content:
+        text/html:
+          schema: {type: string}
     MatchResult:
       description: The match.
       content:

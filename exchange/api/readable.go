@@ -41,11 +41,16 @@ func (s *server) readableFile(w http.ResponseWriter, r *http.Request, sys System
 	h.Set("Content-Disposition", `attachment; filename="`+string(field)+`.zip"`)
 	h.Set("Content-Length", strconv.Itoa(len(archive)))
 	h.Set("Accept-Ranges", "none") // each archive has a new signature
-	for chunk := range slices.Chunk(archive, exchange.PieceSize) {
+	writeSlowly(w, r, archive)
+	return nil
+}
+
+// writeSlowly sends a file from memory, and gives each chunk its own deadline. It leaves a failure to the log.
+func writeSlowly(w http.ResponseWriter, r *http.Request, file []byte) {
+	for chunk := range slices.Chunk(file, exchange.PieceSize) {
 		if _, err := (patient{w, http.NewResponseController(w)}).Write(chunk); err != nil {
 			infoOf(r).err = err
-			break
+			return
 		}
 	}
-	return nil
 }

@@ -60,19 +60,18 @@ func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp resp
 	if _, err := p.VerifyMessage(holder, r.entry.Author, domainResponse, msg, &resp, p.Clock()); err != nil {
 		return resp, invalidReply(exchange.CodeSignature, "the holder's signature is invalid", err)
 	}
+	r.signed = msg
 	return resp, nil
 }
 
 // checkResponse checks that the signed response agrees with the request, the entry and its detail.
 func (r *recordedReply) checkResponse(resp response) error {
 	mismatch := func(msg string) error { return invalidReply(exchange.CodeBinding, msg, nil) }
-	skew, denied := grounds.ClockSkew.Milliseconds(), resp.Outcome == exchange.Refused
+	denied := resp.Outcome == exchange.Refused
 	switch {
-	case resp.Suite != gm.Suite || resp.Request != r.digest || resp.Entry != r.entry.ID ||
-		resp.Holder != r.req.Holder || resp.Requester != r.req.Requester ||
-		resp.Outcome != r.entry.Access.Outcome || !resp.hasContentOfOutcome() || !resp.fitsRequest(r.req):
+	case !resp.BelongsTo(r.entry) || !resp.HasContentOfOutcome() || !fitsRequest(resp, r.req):
 		return mismatch("the signed response belongs to another exchange")
-	case !denied && (resp.AsOf < r.req.Issued-skew || resp.AsOf > r.req.Expires+skew):
+	case !denied && !resp.InTime(r.req):
 		return mismatch("the signed response has the wrong time")
 	case resp.DataTime < 0 || resp.DataTime > resp.AsOf:
 		return mismatch("the signed response has an impossible data time")

@@ -18,6 +18,9 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 		return none, err
 	}
 	stored := storedAnswer{System: x.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: x.key[:]}
+	if answer.certifiable() {
+		stored.Signed = r.signed
+	}
 	if err := x.tables.answers.Put(r.req.ID[:], stored, append(changes, r.keepDetail(x.party))...); err != nil {
 		return none, err
 	}

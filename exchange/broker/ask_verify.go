@@ -23,6 +23,7 @@ type recordedReply struct {
 	leaf   ledger.Leaf // the entry's commit time and result
 	entry  ledger.Entry
 	detail ledger.Body // decrypted from the reply
+	signed []byte      // the signed response; set by decrypt
 }
 
 // verify is step 9. A holder that responds without recording, or records something else, is caught here, while the

@@ -17,6 +17,8 @@ type storedAnswer struct {
 	Entry  ledger.ID     `cbor:"3,keyasint"`
 	Answer answerRecord  `cbor:"4,keyasint"`
 	Key    []byte        `cbor:"5,keyasint,omitempty"` // names the idempotency record that led to it
+	// Signed is the response as its holder signed it, for a certificate. Versions up to 0.4.0 did not keep it.
+	Signed []byte `cbor:"6,keyasint,omitempty"`
 }
 
 // EntryOfExchange returns the ledger index of an exchange that this department has requested, whatever its outcome.
@@ -53,6 +55,9 @@ type answerRecord struct {
 
 // hasData reports whether the answer has anything that the requester must dispose of.
 func (a answerRecord) hasData() bool { return a.Outcome == exchange.Allowed && !a.Admitted }
+
+// certifiable reports whether the answer is a material or "no record".
+func (a answerRecord) certifiable() bool { return a.hasData() || a.Outcome == exchange.NoRecord }
 
 func (a answerRecord) public(id ledger.ID, r exchange.Receipt) exchange.Answer {
 	out := exchange.Answer{ID: id.String(), Outcome: a.Outcome, Holder: a.Holder, Item: a.Item,

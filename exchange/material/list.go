@@ -194,13 +194,28 @@ type VerifiedList struct {
 // earlier certificate, so verifyLicence checks it.
 func (l List) Verify(e gm.Engine, issuer gm.PublicKey, w Want, params exchange.Params,
 	verifyLicence func(*Presentation, Want) (Verified, error)) (VerifiedList, error) {
-	var none VerifiedList
 	b, err := l.verifyBody(e, issuer, w, params)
 	if err != nil {
-		return none, err
+		return VerifiedList{}, err
 	}
+	out, err := l.show(w, verifyLicence)
+	if err == nil {
+		out.IssuedAt = instant(b.IssuedAt)
+	}
+	return out, err
+}
+
+// Shown is [Presentation.Shown] for a list. Its result has no IssuedAt.
+func (l List) Shown(views []exchange.View) (VerifiedList, error) {
+	if err := checkViews(views); err != nil {
+		return VerifiedList{}, err
+	}
+	return l.show(Want{Views: views}, func(p *Presentation, w Want) (Verified, error) { return p.Shown(w.Views) })
+}
+
+func (l List) show(w Want, verifyLicence func(*Presentation, Want) (Verified, error)) (out VerifiedList, err error) {
+	var none VerifiedList
 	perRow, totals := SplitViews(w.Views)
-	out := VerifiedList{IssuedAt: instant(b.IssuedAt)}
 	if out.Totals, err = disclose(l.Totals, totals); err != nil {
 		return none, err
 	}

@@ -1,6 +1,7 @@
 package material
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -139,14 +140,29 @@ func (p Presentation) Verify(e gm.Engine, issuer gm.PublicKey, w Want) (Verified
 	if err := b.opened(e, p.Disclosed); err != nil {
 		return Verified{}, err
 	}
+	return p.show(b, w.Views)
+}
+
+// Shown returns what the presentation shows, if that is exactly the views. It checks no signature or digest, so the
+// caller must have verified the holder's signature on the response that carries it.
+func (p Presentation) Shown(views []exchange.View) (Verified, error) {
+	b, err := decodeBody(p.Body)
+	if err := cmp.Or(checkViews(views), err); err != nil {
+		return Verified{}, err
+	}
+	return p.show(b, views)
+}
+
+func (p Presentation) show(b body, views []exchange.View) (Verified, error) {
 	// As many as there are views, none twice, and each view found: then they
 	// are the same set.
-	if len(p.Disclosed)+len(p.Findings) != len(w.Views) {
-		return Verified{}, fmt.Errorf("%w: %d views instead of %d", ErrViews, len(p.Disclosed)+len(p.Findings), len(w.Views))
+	if len(p.Disclosed)+len(p.Findings) != len(views) {
+		return Verified{}, fmt.Errorf("%w: %d views instead of %d", ErrViews, len(p.Disclosed)+len(p.Findings),
+			len(views))
 	}
 	h := b.head()
 	out := Verified{MaterialID: h.ID, IssuedAt: h.IssuedAt, ValidFrom: h.ValidFrom, ValidTo: h.ValidTo, Licence: h.Licence}
-	for _, v := range w.Views {
+	for _, v := range views {
 		d, ok := p.shown(v)
 		if !ok {
 			return Verified{}, fmt.Errorf("%w: %s %s is missing", ErrViews, v.Field, v.Mode)

@@ -19,9 +19,10 @@ func Check(file io.ReaderAt, size int64, trustFile []byte, progress func(done, t
 	return CheckWith(file, size, trustFile, verify.Options{Progress: progress})
 }
 
-// CheckWith is [Check] with options. It ignores their Judge.
+// CheckWith is [Check] with options. It ignores their Judge and Responses.
 func CheckWith(file io.ReaderAt, size int64, trustFile []byte, o verify.Options) (verify.Report, error) {
 	o.Judge = New()
+	o.Responses = ReadResponse
 	trust, err := verify.ParseTrust(trustFile)
 	if f, ok := errors.AsType[*verify.Failure](err); ok {
 		return verify.Report{Reason: f.Reason, Detail: f.Err.Error()}, err

@@ -25,7 +25,7 @@ func PrintableCertificate(signed []byte, lang string) ([]byte, error) {
 	return c.in(lang).page(signed), nil
 }
 
-// certificateIn returns a file's text if it is a certificate, or else nil.
+// certificateIn returns a file's text if it is a person's or a response certificate, or else nil.
 func certificateIn(file io.ReaderAt, size int64) ([]byte, error) {
 	if zip, err := looksLikeZip(file, size); zip || err != nil || size > maxArchive {
 		return nil, err
@@ -34,7 +34,7 @@ func certificateIn(file io.ReaderAt, size int64) ([]byte, error) {
 	page := withPlainLineEnds(bytes.TrimPrefix(raw, []byte("\ufeff")))
 	// A page that an editor has saved as UTF-16 is still recognised, and then fails as altered.
 	ascii := withPlainLineEnds(bytes.ReplaceAll(page, []byte{0}, nil))
-	if err != nil || !bytes.Contains(ascii, []byte(startOf(ascii))) {
+	if err != nil || !bytes.Contains(ascii, []byte(startOf(ascii))) && !isResponseCertificate(page) {
 		return nil, err
 	}
 	return page, nil

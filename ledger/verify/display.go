@@ -54,6 +54,9 @@ func (r Report) Text(lang string) string {
 	} else if r.Proven && r.Certificate != nil {
 		c := r.Certificate.in(lang)
 		return proven + c.title() + "\n" + plainText(c.sections())
+	} else if r.Proven && r.Responses != nil {
+		c := r.Responses.in(lang)
+		return proven + c.title() + "\n" + r.recorded().in(lang) + "\n" + plainText(c.sections())
 	} else if r.Proven {
 		return proven + r.summary().in(lang) + "\n" + r.Evidence.Text(lang)
 	}
@@ -89,6 +92,13 @@ func (r Report) summary() phrase {
 	}
 	return phrase{subject.zh + "，该台账经 " + by.zh + "会签。",
 		subject.en + " a ledger that " + by.en + " departments cosigned."}
+}
+
+// recorded states in one sentence why a response certificate is proven.
+func (r Report) recorded() phrase {
+	n := len(r.Cosigners)
+	return phrase{fmt.Sprintf("以下内容均经提供部门签名，相应的查询已记入台账，该台账经 %d 个部门会签。", n),
+		fmt.Sprintf("Each holder signed its material, and each access is in a ledger that %d departments cosigned.", n)}
 }
 
 func (d Evidence) entryCount() uint64 {

@@ -16,13 +16,20 @@ type Position struct {
 	Newest     uint64                // the highest of their indices
 }
 
-// ReadPosition reads the position of an evidence file or a printable statement. It verifies nothing. The error is
-// ErrNoEntries, ErrNotZip or a *Failure, unless reading fails.
+// ReadPosition reads the position of an evidence file, a printable statement or a response certificate. It verifies
+// nothing. The error is ErrNoEntries, ErrNotZip or a *Failure, unless reading fails.
 func ReadPosition(file io.ReaderAt, size int64) (Position, error) {
 	fork, forkErr := forkIn(file, size)
 	page, pageErr := certificateIn(file, size)
 	if err := errors.Join(forkErr, pageErr); err != nil {
 		return Position{}, err
+	}
+	if isResponseCertificate(page) {
+		var f responseFile
+		if err := f.openPage(page); err != nil {
+			return Position{}, err
+		}
+		return f.position()
 	}
 	if fork != nil || page != nil {
 		return Position{}, ErrNoEntries

@@ -42,6 +42,8 @@ type Report struct {
 
 	// Certificate is set for a person's certificate, instead of Evidence. Its identifiers are not masked.
 	Certificate *CertifiedRecord `json:"certificate,omitempty"`
+	// Responses is set for a response certificate. Evidence then has the entries that prove it.
+	Responses *ResponseCertificate `json:"responses,omitempty"`
 	// Timestamp is the result of Date, if the caller has a stamp file. Proven does not depend on it.
 	Timestamp *Dating `json:"timestamp,omitempty"`
 }
@@ -60,6 +62,8 @@ type Options struct {
 	FullNumbers bool
 	// Now is when a certificate must be valid. Without it, none is proven.
 	Now time.Time
+	// Responses reads the messages in a response certificate. Without it, none is proven.
+	Responses ResponseReader
 }
 
 // Check checks an evidence file, a printable statement, a certificate or a fork file of size bytes against t, every
@@ -93,6 +97,8 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		steps = v.forkSteps(b)
 	} else if page, err := certificateIn(file, size); err != nil {
 		return Report{}, err
+	} else if isResponseCertificate(page) {
+		steps = v.responseSteps(page, steps)
 	} else if page != nil {
 		steps = v.certificateSteps(page)
 	}
@@ -123,6 +129,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 	}
 	r.Proven, r.Evidence, r.Fork, r.Members = true, v.evidence, v.fork.finding, len(v.owing())
 	r.Certificate = v.certifiedRecord
+	r.Responses = v.responses
 	return r, nil
 }
 
@@ -158,7 +165,8 @@ type verifier struct {
 	page     []byte // of a printable statement: the whole file
 	embedded []byte // and the evidence file in it
 
-	certifiedRecord *CertifiedRecord // of a certificate
+	certifiedRecord *CertifiedRecord     // of a certificate
+	responses       *ResponseCertificate // of a response certificate
 }
 
 func (v *verifier) checkTrust() error {

@@ -43,7 +43,8 @@ type Deps struct {
 // Area returns the pages for which d has what they need.
 func Area(d Deps) *web.Area {
 	a := &web.Area{Files: files,
-		Funcs:    template.FuncMap{"cells": cells, "hasUnmet": hasUnmet, "remedy": remedy, "formField": formField},
+		Funcs: template.FuncMap{"cells": cells, "hasUnmet": hasUnmet, "remedy": remedy, "formField": formField,
+			"hasResponse": hasResponse},
 		OnLogout: func(r *web.Request) { counter{Request: r, Deps: d}.endInquiry() }}
 	if d.Counter == nil || !d.CanSign {
 		return a
@@ -53,6 +54,7 @@ func Area(d Deps) *web.Area {
 	a.Form("/console/counter/new/{matter}", web.RoleClerk, d.at(counter.newCase), d.at(counter.newCase))
 	a.Form("/console/counter/cases/{id}", web.RoleClerk, d.at(counter.showCase), d.at(counter.changeCase))
 	a.Handle("GET /console/counter/cases/{id}/print/{party}", web.RoleClerk, d.at(counter.print))
+	a.Handle("GET /console/counter/cases/{id}/certificate", web.RoleClerk, d.at(counter.certificate))
 	a.Handle("GET /console/counter/files/{id}/{field}", web.RoleClerk, d.at(counter.download))
 	a.Form("/console/inquiry", web.RoleClerk, d.at(counter.inquiry), d.at(counter.beginInquiry))
 	if d.Inquiries != nil {

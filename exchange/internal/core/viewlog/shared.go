@@ -54,7 +54,8 @@ func (r *Recorder) Shared(author exchange.Dept, secret []byte, begun time.Time, 
 		case !tried: // a second entry with this id could conflict with the first
 			return r.write(ctx, id, public, l)
 		}
-		return r.recordView(ctx, v, l)
+		_, err = r.recordView(ctx, v, &l)
+		return err
 	}
 }
 

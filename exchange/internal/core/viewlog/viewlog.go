@@ -77,6 +77,17 @@ func (r *Recorder) RecordBounded(ctx context.Context, v exchange.Viewing, subjec
 	return r.view(ctx, v, subject, always)
 }
 
+// RecordProvable is Record for an export that contains the proof of its own recording. It returns the entry's id, and
+// the bytes that the entry commits to.
+func (r *Recorder) RecordProvable(ctx context.Context, v exchange.Viewing, subject string) (ledger.ID, []byte, error) {
+	l, err := r.recordOf(v, subject)
+	if err := cmp.Or(err, r.mayLook(v.By)); err != nil {
+		return ledger.ID{}, nil, err
+	}
+	id, err := r.recordView(ctx, v, &l)
+	return id, canon.MustMarshal(l), err
+}
+
 // RecordList records that a system is given a list of people to tell or to ask, however often it comes for it.
 // Nobody has to be told later because it has looked at too much else.
 func (r *Recorder) RecordList(ctx context.Context, system, which string, people int) error {
@@ -103,7 +114,7 @@ func (r *Recorder) view(ctx context.Context, v exchange.Viewing, subject string,
 	if err := may(v.By); err != nil {
 		return err
 	}
-	if err := r.recordView(ctx, v, l); err != nil {
+	if _, err := r.recordView(ctx, v, &l); err != nil {
 		return err
 	}
 	r.recent.add(act, r.party.Clock())
@@ -142,14 +153,14 @@ func (r *Recorder) mayLook(who string) error {
 		Hint: "find the cause, and check for a stolen token; the limit resets at midnight UTC (08:00 in Beijing)"}
 }
 
-// recordView records a viewing under a new entry.
-func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l looked) error {
+// recordView salts l, and records it under a new entry.
+func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l *looked) (ledger.ID, error) {
 	id, err := ledger.NewID()
 	if err != nil {
-		return err
+		return id, err
 	}
 	l.Salt = party.Nonce()
-	return r.write(ctx, id, r.commitTo(v, l), l)
+	return id, r.write(ctx, id, r.commitTo(v, *l), *l)
 }
 
 func (r *Recorder) store(author exchange.Dept, id ledger.ID, l looked) error {

@@ -3,6 +3,7 @@ package correction
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -31,6 +32,30 @@ func Corrected(p *party.Party, holder exchange.Dept, exchangeID ledger.ID) (bool
 	digest := correctedDigest(p.Engine, exchangeID)
 	_, found, err := p.Ledger.Lookup(holder, ledger.ID(digest[:]))
 	return found, party.LedgerError("correction.Corrected", err)
+}
+
+// Affect reports whether a holder has corrected its response in an exchange with this department. A holder of version
+// 0.4.0 or earlier puts that on no ledger, so its messages about the requested fields count too.
+func (s *Service) Affect(ctx context.Context, access ledger.Entry, exchangeID ledger.ID, views []exchange.View) (
+	bool, error) {
+	if published, err := Corrected(s.party, access.Author, exchangeID); published || err != nil {
+		return published, err
+	}
+	corrects := func(w *Message) bool { return w != nil && w.State == exchange.CorrectionDone }
+	missingRecord := exchange.View{}
+	for _, v := range append(slices.Clip(views), missingRecord) {
+		filed, free, err := s.correctionIDs(ctx, access.Author, access.ID, v.Field)
+		if err != nil {
+			return false, err
+		}
+		for _, id := range append(filed, free) {
+			c, _, err := s.corrections.Get(id[:])
+			if err != nil || corrects(c.Ruled) || corrects(c.Told) {
+				return err == nil, err
+			}
+		}
+	}
+	return false, nil
 }
 
 // publishRuling puts the responses that a ruling has corrected on the ledger, before the ruling is acknowledged.

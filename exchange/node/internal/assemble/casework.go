@@ -37,13 +37,15 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	b.Broker.Consents().Admit = service.Admit
 	b.Broker.Consents().Custody = service
 	b.Broker.Consents().HasStep = matters.HasStep
+	certificates := newCertificates(b, privacy, service)
 	return Casework{Cases: service, Part: Part{
 		Owners:  []lifecycle.Owner{service.Owner()},
 		Jobs:    []Job{service.Run},
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
-			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches}
+			f.API.Certificates = certificates
+			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches, certificates}
 			f.Peer.Joint = service.Joint()
 			f.Peer.JointCall = service.Joint().Answer
 			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
@@ -89,8 +91,14 @@ func snapshotWithUses(
 type counter struct {
 	*casework.Service
 	*definition.Registry
-	files   api.Files
-	matches *match.Service
+	files        api.Files
+	matches      *match.Service
+	certificates certificates
+}
+
+// Certificate gives the console the certificate of a case.
+func (c counter) Certificate(ctx context.Context, f casework.Filing, l lang.Language) ([]byte, error) {
+	return c.certificates.OfFiling(ctx, f, l)
 }
 
 // Matches gives the console its pages for matches.

@@ -190,7 +190,7 @@ func (a archived) Evidence(ctx context.Context, number uint64, w io.Writer) erro
 		}
 		sel.Proofs = append(sel.Proofs, p)
 	}
-	file, err := Reader{query: a.query}.pack(ctx, sel, certs)
+	file, err := Reader{query: a.query}.pack(ctx, sel, certs, a.query.newestHead)
 	if err == nil {
 		_, err = w.Write(file)
 	}

@@ -97,14 +97,23 @@ func (l *Ledger) withHistory(ctx context.Context, pick func() (note []byte, err 
 
 // CompleteCertificate adds to a holder's signed record what proves the holder's key and name.
 func (l *Ledger) CompleteCertificate(ctx context.Context, signed []byte) ([]byte, error) {
-	size, note, history, err := l.newestHead(ctx)
-	if err == nil && history == nil {
-		history, err = l.membership.FullHistory(flushed{ctx, l.host.Ledger}, size)
-	}
+	_, note, history, err := l.namedHead(ctx)
 	if err != nil {
 		return nil, err
 	}
 	return verify.CompleteCertificate(signed, note, history)
+}
+
+// A headSource returns a checkpoint with its membership history.
+type headSource func(context.Context) (size uint64, note, history []byte, err error)
+
+// namedHead is newestHead with a history even if nothing has changed, which proves the members' names.
+func (l *Ledger) namedHead(ctx context.Context) (size uint64, note, history []byte, err error) {
+	size, note, history, err = l.newestHead(ctx)
+	if err == nil && history == nil {
+		history, err = l.membership.FullHistory(flushed{ctx, l.host.Ledger}, size)
+	}
+	return size, note, history, err
 }
 
 // newestHead is withHistory for the newest checkpoint. On a new ledger it waits for the first one.

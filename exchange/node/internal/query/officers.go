@@ -226,36 +226,14 @@ func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 	if !a.query.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Evidence")
 	}
-	sel := verify.Selection{Exporter: a.query.host.Config.Department, Created: a.query.host.Clock(), Bodies: map[uint64][]byte{}}
-	for _, at := range indices {
-		p, err := a.Proof(ctx, at)
-		if err != nil {
-			return nil, err
-		}
-		sel.Proofs = append(sel.Proofs, p)
-		_, e, err := ledger.DecodeLeaf(p.Leaf)
-		if err != nil {
-			return nil, err
-		}
-		raw, ok, err := a.query.broker.Body(e.Author, e.ID)
-		if err != nil {
-			return nil, err
-		}
-		if ok {
-			sel.Bodies[at] = raw
-		}
+	sel, err := a.selection(ctx, indices)
+	if err != nil {
+		return nil, err
 	}
 	if err := a.facts(ctx, &sel); err != nil {
 		return nil, err
 	}
-	former, about, err := archived{a.query}.certificates(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := a.endings(ctx, &sel, about); err != nil {
-		return nil, err
-	}
-	file, err := a.pack(ctx, sel, former)
+	file, err := a.packWithEndings(ctx, sel, a.query.newestHead)
 	if err != nil {
 		return nil, err
 	}
@@ -267,10 +245,47 @@ func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 	return file, nil
 }
 
+// selection returns the proofs of entries, with the bodies that this department holds.
+func (a Reader) selection(ctx context.Context, indices []uint64) (verify.Selection, error) {
+	sel := verify.Selection{Exporter: a.query.host.Config.Department, Created: a.query.host.Clock(),
+		Bodies: map[uint64][]byte{}}
+	for _, at := range indices {
+		p, err := a.Proof(ctx, at)
+		if err != nil {
+			return sel, err
+		}
+		sel.Proofs = append(sel.Proofs, p)
+		_, e, err := ledger.DecodeLeaf(p.Leaf)
+		if err != nil {
+			return sel, err
+		}
+		raw, ok, err := a.query.broker.Body(e.Author, e.ID)
+		if err != nil {
+			return sel, err
+		}
+		if ok {
+			sel.Bodies[at] = raw
+		}
+	}
+	return sel, nil
+}
+
+// packWithEndings is pack with the entries that have revoked the selection's certificates.
+func (a Reader) packWithEndings(ctx context.Context, sel verify.Selection, head headSource) ([]byte, error) {
+	former, about, err := archived{a.query}.certificates(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.endings(ctx, &sel, about); err != nil {
+		return nil, err
+	}
+	return a.pack(ctx, sel, former, head)
+}
+
 // pack makes an evidence file. Signing certificates that are in force no more, and were not
 // renewed, are the caller's to give.
-func (a Reader) pack(ctx context.Context, sel verify.Selection, former [][]byte) ([]byte, error) {
-	size, note, history, err := a.query.newestHead(ctx)
+func (a Reader) pack(ctx context.Context, sel verify.Selection, former [][]byte, head headSource) ([]byte, error) {
+	size, note, history, err := head(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -91,5 +91,5 @@ func (s Subjects) Prove(ctx context.Context, indices []uint64, list verify.ListS
 	if err != nil {
 		return nil, err
 	}
-	return reader.pack(ctx, sel, former)
+	return reader.pack(ctx, sel, former, s.query.newestHead)
 }
