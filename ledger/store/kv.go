@@ -91,6 +91,7 @@ const (
 	KindMatchFile      = "matchfile"      // the rolls and results of both, in chunks
 	KindBlock          = "block"          // whom this register's blocks name
 	KindVault          = "vault"          // the newest version of each record in the vault
+	KindTimestamp      = "timestamp"      // an outside authority's time-stamps of checkpoints
 )
 
 // Kinds lists them.
@@ -106,7 +107,7 @@ func Kinds() []string {
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
-		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault}
+		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp}
 }
 
 // Limits of a record, in bytes.
