@@ -17,10 +17,14 @@ func (x *outgoing) store(ctx context.Context, r *recordedReply, answer answerRec
 	if err != nil {
 		return none, err
 	}
-	stored := storedAnswer{System: x.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: x.key[:]}
 	if answer.certifiable() {
-		stored.Signed = r.signed
+		signed, err := x.tables.signed.Set(r.req.ID[:], r.signed)
+		if err != nil {
+			return none, err
+		}
+		changes = append(changes, signed)
 	}
+	stored := storedAnswer{System: x.system, Author: entry.Author, Entry: entry.ID, Answer: answer, Key: x.key[:]}
 	if err := x.tables.answers.Put(r.req.ID[:], stored, append(changes, r.keepDetail(x.party))...); err != nil {
 		return none, err
 	}

@@ -171,7 +171,7 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 	}
 	defer b.notices.Lock(request)()
 	b.cfg.Crash("erase-before-answer")
-	gone := []Change{b.tables.answers.Unset(request[:])}
+	gone := b.tables.unsetAnswer(request)
 	was, _, err := b.tables.answers.Get(request[:])
 	if err != nil {
 		return err

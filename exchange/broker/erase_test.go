@@ -99,7 +99,7 @@ func TestErasedEverywhere(t *testing.T) {
 				w.wantDetail(holder, store.KindBody, store.KindOutbox)
 				kept := []string{store.KindAnswer, store.KindBody, store.KindIdempotency}
 				if consented {
-					kept = append(kept, store.KindNotice)
+					kept = append(kept, store.KindNotice, store.KindSigned)
 				}
 				w.wantDetail(asker, kept...)
 

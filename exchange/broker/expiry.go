@@ -174,7 +174,7 @@ func (e *expiry) expireKey(t records.Timer) ([]Change, error) {
 	}
 	changes := []Change{e.tables.requests.Unset(t.Key)}
 	if answered && !a.Answer.hasData() {
-		changes = append(changes, e.tables.answers.Unset(sent.ID[:]))
+		changes = append(changes, e.tables.unsetAnswer(sent.ID)...)
 	}
 	return changes, nil
 }

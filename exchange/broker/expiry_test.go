@@ -91,7 +91,8 @@ func TestRecordsOfAnExchangeExpire(t *testing.T) {
 			w.erase(holder, entry)
 			w.ok(w.sites[holder].broker.Forget(holder, entry))
 			w.ok(b.Forget(holder, entry))
-			w.wantRows(asker, map[string]int{store.KindIdempotency: 1, store.KindAnswer: 1, store.KindNotice: 0})
+			w.wantRows(asker, map[string]int{store.KindIdempotency: 1, store.KindAnswer: 1, store.KindNotice: 0,
+				store.KindSigned: 0})
 		})
 	}
 }

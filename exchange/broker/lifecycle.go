@@ -40,7 +40,7 @@ func detailsOwner(b *Broker) lifecycle.Owner {
 // requesterOwners are for the requests that this department sends.
 func requesterOwners(b *Broker) []lifecycle.Owner {
 	return []lifecycle.Owner{{
-		Kinds:   []string{"answer", "held", "idempotency", "ack"},
+		Kinds:   []string{"answer", "signed", "held", "idempotency", "ack"},
 		Restore: lifecycle.Lost,
 		Name:    lang.Text{EN: "Received responses and idempotency keys", ZH: "已收到的响应和幂等键"},
 		After: lang.Text{

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
 )
 
 // tables are the broker's local records, apart from its queues.
@@ -11,6 +12,7 @@ type tables struct {
 	outbox   records.Plain[[]byte]        // prepared responses, by requester and request
 	requests records.Table[storedRequest] // sent requests, by system and idempotency key
 	answers  records.Table[storedAnswer]  // opened responses, by request
+	signed   records.Table[[]byte]        // the same as their holders signed them; 0.4.0 kept none
 	held     records.Plain[[]byte]        // licences in those responses, by material and request
 	retained records.Plain[time.Time]     // when a response must be disposed of, by entry
 	disposed records.Plain[records.Stamp] // when to certify a disposal, and its method, by entry
@@ -25,6 +27,7 @@ func newTables(db *records.DB) tables {
 		outbox:   records.NewPlain(db, "outbox", records.Bytes[[]byte](), records.UntilExpired, records.Emptied),
 		requests: records.NewTable[storedRequest](db, "idempotency", records.UntilExpired, records.Emptied),
 		answers:  records.NewTable[storedAnswer](db, "answer", records.UntilDisposed, records.Deleted),
+		signed:   records.NewTable[[]byte](db, "signed", records.UntilDisposed, records.Deleted),
 		held:     records.NewPlain(db, "held", records.Bytes[[]byte](), records.UntilDisposed, records.Deleted),
 		retained: records.NewPlain(db, "retained", records.Times(), records.UntilDisposed, records.Deleted),
 		disposed: records.NewPlain(db, "disposed", records.Stamps(), records.UntilDone, records.Kept),
@@ -33,4 +36,9 @@ func newTables(db *records.DB) tables {
 		tallies:  records.NewTable[tally](db, "denials", records.UntilDone, records.Kept),
 		tasks:    records.NewTable[task](db, "task", records.UntilExpired, records.Emptied),
 	}
+}
+
+// unsetAnswer returns the changes that delete a stored response in both its forms.
+func (t tables) unsetAnswer(request ledger.ID) []Change {
+	return []Change{t.answers.Unset(request[:]), t.signed.Unset(request[:])}
 }

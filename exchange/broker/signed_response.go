@@ -42,11 +42,15 @@ func (s SignedResponses) Get(ctx context.Context, system, id string) (none Signe
 	if err != nil {
 		return none, err
 	}
+	signed, _, err := s.b.tables.signed.Get(key[:]) // first, so that an erasure in between is seen as one
+	if err != nil {
+		return none, err
+	}
 	stored, found, err := s.b.tables.answers.Get(key[:])
 	if err != nil || !found {
 		return none, cmp.Or(err, error(noResponse(op)))
 	}
-	if err := stored.checkSigned(op); err != nil {
+	if err := checkCertifiable(op, stored.Answer, signed); err != nil {
 		return none, err
 	}
 	_, entry, err := s.b.party.Access(stored.Author, stored.Entry)
@@ -58,17 +62,17 @@ func (s SignedResponses) Get(ctx context.Context, system, id string) (none Signe
 		return none, cmp.Or(err, error(noResponse(op)))
 	}
 	corrected, err := s.b.corrections.Affect(ctx, entry, key, detail.Views)
-	return SignedResponse{Answer: answer, Signed: stored.Signed, Detail: detail, Corrected: corrected}, err
+	return SignedResponse{Answer: answer, Signed: signed, Detail: detail, Corrected: corrected}, err
 }
 
-func (a *storedAnswer) checkSigned(op string) error {
+func checkCertifiable(op string, a answerRecord, signed []byte) error {
 	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op}
 	switch {
-	case !a.Answer.certifiable():
+	case !a.certifiable():
 		missing.Msg = "the holder released no material in this exchange, so there is no certificate"
 		missing.Hint = "to prove a denial, export the ledger entry as evidence"
 		missing.Err = ErrNoMaterial
-	case len(a.Signed) == 0:
+	case len(signed) == 0:
 		missing.Msg = "this node received the response before its upgrade from 0.4.0 or earlier, " +
 			"and did not keep the holder's signature"
 		missing.Hint = "request the material again, or export the ledger entry as evidence of the request"

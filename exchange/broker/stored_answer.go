@@ -17,8 +17,6 @@ type storedAnswer struct {
 	Entry  ledger.ID     `cbor:"3,keyasint"`
 	Answer answerRecord  `cbor:"4,keyasint"`
 	Key    []byte        `cbor:"5,keyasint,omitempty"` // names the idempotency record that led to it
-	// Signed is the response as its holder signed it, for a certificate. Versions up to 0.4.0 did not keep it.
-	Signed []byte `cbor:"6,keyasint,omitempty"`
 }
 
 // EntryOfExchange returns the ledger index of an exchange that this department has requested, whatever its outcome.

@@ -97,6 +97,7 @@ func erasedForGood(t *testing.T, n *network) {
 	if a, err := n.Clients[demo.Renshe].Answer(soon(t), answer.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the answer comes again with %d fields: %v", len(a.Fields), err)
 	}
+	n.noCertificate(t, demo.Renshe, answer)
 	n.provesWithoutDetail(t, answer)
 	n.erasesStaleDecisions(t, q)
 
@@ -177,7 +178,7 @@ func (n *network) keepsDetail(t *testing.T, dept exchange.Dept, a exchange.Answe
 		return nil
 	})
 	request, errID := ledger.ParseID(a.ID)
-	for _, kind := range []string{store.KindAnswer, store.KindNotice, store.KindDue} {
+	for _, kind := range []string{store.KindAnswer, store.KindSigned, store.KindNotice, store.KindDue} {
 		_, found, errGet := s.Get(kind, request[:])
 		if err != nil || errID != nil || errGet != nil || found != kept {
 			t.Fatalf("%s %t, detail %t: %v %v %v", kind, found, kept, err, errID, errGet)

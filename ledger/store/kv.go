@@ -92,6 +92,7 @@ const (
 	KindBlock          = "block"          // whom this register's blocks name
 	KindVault          = "vault"          // the newest version of each record in the vault
 	KindTimestamp      = "timestamp"      // an outside authority's time-stamps of checkpoints
+	KindSigned         = "signed"         // answers as their holders signed them
 )
 
 // Kinds lists them.
@@ -107,7 +108,8 @@ func Kinds() []string {
 		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
 		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
-		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp}
+		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp,
+		KindSigned}
 }
 
 // Limits of a record, in bytes.
