@@ -62,7 +62,7 @@ func (w responseWriter) sections() []section {
 	out := []section{w.summary()}
 	for i, m := range w.Materials {
 		out = append(out, w.material(i+1, m))
-		out = append(out, w.content(m)...)
+		out = append(out, w.content(i+1, m)...)
 	}
 	out = append(out, w.limits())
 	for i, s := range out {
@@ -76,6 +76,15 @@ func (w responseWriter) sections() []section {
 
 func (w responseWriter) summary() section {
 	lines := []line{w.line("recipient", w.recipient()), w.line("count", strconv.Itoa(len(w.Materials)))}
+	var retracted []string
+	for i, m := range w.Materials {
+		if m.Retraction != "" {
+			retracted = append(retracted, strconv.Itoa(i+1))
+		}
+	}
+	if len(retracted) > 0 {
+		lines = append(lines, w.line("caution", w.text("retracted", strings.Join(retracted, ", "))))
+	}
 	if w.Omitted > 0 {
 		lines = append(lines, w.line("omitted", w.text("omitted-count", w.Omitted)))
 	}
@@ -127,14 +136,14 @@ func (w responseWriter) period(duration string) string {
 	return strings.Join(parts, " ")
 }
 
-func (w responseWriter) content(m CertifiedResponse) (out []section) {
+func (w responseWriter) content(number int, m CertifiedResponse) (out []section) {
 	if m.NoRecord {
-		out = append(out, section{w.text("content"), []line{w.line("result", w.text("no-record"))}})
+		out = append(out, section{w.text("content", number), []line{w.line("result", w.text("no-record"))}})
 	}
 	for i, row := range m.Rows {
-		s := section{w.text("content"), w.values(row.Fields)}
+		s := section{w.text("content", number), w.values(row.Fields)}
 		if len(m.Rows) > 1 {
-			s.title = w.text("content-of", i+1, len(m.Rows))
+			s.title = w.text("content-of", number, i+1, len(m.Rows))
 		}
 		if m.Subject.Kind.IsGroup() {
 			s.lines[0].label = w.text("table")
@@ -148,7 +157,7 @@ func (w responseWriter) content(m CertifiedResponse) (out []section) {
 		out = append(out, s)
 	}
 	if len(m.Totals) > 0 {
-		out = append(out, section{w.text("totals"), w.values(m.Totals)})
+		out = append(out, section{w.text("totals", number), w.values(m.Totals)})
 	}
 	return out
 }

@@ -26,6 +26,9 @@ func responseTexts() map[string]phrase {
 				"unless the law requires it to be archived."},
 		"material": {"材料 %d：%s", "Material %d: %s"},
 		"caution":  {"注意", "Caution"},
+		"retracted": {
+			"以下编号的材料此后已被更正或召回：%s",
+			"The materials with these numbers have since been corrected or recalled: %s"},
 		"corrected": {
 			"提供部门此后已更正这份材料。以下是更正前的内容，不得再作为办理依据。",
 			"The holder has since corrected this material. This is what it said before. Do not base a decision " +
@@ -50,15 +53,15 @@ func responseTexts() map[string]phrase {
 		"months":         {"%s 个月", "%s month(s)"},
 		"weeks":          {"%s 周", "%s week(s)"},
 		"days":           {"%s 天", "%s day(s)"},
-		"content":        {"证明内容", "Certified content"},
-		"content-of":     {"证明内容（第 %d 条，共 %d 条）", "Certified content (%d of %d)"},
+		"content":        {"材料 %d 的内容", "Content of material %d"},
+		"content-of":     {"材料 %d 的内容（第 %d 条，共 %d 条）", "Content of material %d (%d of %d)"},
 		"valid-from":     {"有效期自", "Valid from"},
 		"valid-until":    {"有效期至", "Valid until"},
 		"result":         {"结果", "Result"},
 		"no-record": {
 			"提供部门在上述范围内没有查到该号码的有效记录。",
 			"The holder had no valid record under this number, within the scope above."},
-		"totals": {"汇总", "Totals"},
+		"totals": {"材料 %d 的汇总", "Totals of material %d"},
 		"table":  {"数据表", "Table"},
 		"empty":  {"（空）", "(empty)"},
 		"file": {

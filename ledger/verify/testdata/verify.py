@@ -1838,7 +1838,7 @@ MATERIAL = {1: text, 2: text, 3: NUMBER, 4: ID, 5: text, 6: HASH, 7: HASH, 8: in
 LIST = {1: blob, 2: SIGNATURE, 3: HASH, 4: Opt(many({1: Opt(many(FINDING)), 2: Opt(PRESENTATION)})),
         5: Opt(many(FINDING))}
 RESPONSE = {1: text, 2: HASH, 3: ID, 4: text, 5: text, 6: CODE, 7: integer, 8: Opt(PRESENTATION), 10: Opt(text),
-            11: Opt(many({1: text, 2: SIGNATURE})), 12: Opt(integer), 13: Opt(LIST), 14: Opt(text), 16: Opt(blob)}
+            11: Opt(many(blob)), 12: Opt(integer), 13: Opt(LIST), 14: Opt(text), 16: Opt(blob)}
 FILE = re.compile(r'{"sm3":"([0-9a-f]{64})","size":([1-9][0-9]*),"type":"([a-z/]+)",'
                   r'"pieces":"[0-9a-f]{64}","crc32":(?:0|[1-9][0-9]*)}')
 
@@ -2023,6 +2023,8 @@ class Page:
     def blocks(self, recipient):
         c = self.certificate
         lines = [("recipient", recipient), ("count", str(len(c.materials)))]
+        retracted = [str(number) for number, m in enumerate(c.materials, 1) if 3 in m.stated]
+        lines += [("caution", self.text("retracted", ", ".join(retracted)))] if retracted else []
         lines += [("omitted", self.text("omitted-count", c.statement[2]))] if 2 in c.statement else []
         lines += [("downloaded", self.time(c.downloaded)), ("entry", "%s %d" % (c.evidence.trust.origin, c.download)),
                   ("use", self.text("use-limit"))]
@@ -2031,7 +2033,7 @@ class Page:
             item = c.item(m.body)
             title = self.name(item.get(3), item.get(4)) or m.request[9]
             yield self.text("material", number, title), self.labelled(self.particulars(m, item))
-            yield from self.content(m, {field.get(1): field for field in reversed(item.get(6) or [])})
+            yield from self.content(number, m, {field.get(1): field for field in reversed(item.get(6) or [])})
         limits = [(key, self.text(key + "-limit")) for key in ("later", "complete", "names", "paper")]
         yield self.text("limits"), self.labelled(limits)
 
@@ -2053,21 +2055,21 @@ class Page:
                         ("retention", self.text("retention-from", period)),
                         ("entry", self.text("named", m.index, m.entry[3].hex()))]
 
-    def content(self, m, fields):
+    def content(self, material, m, fields):
         def lines(views, found):
             return [(self.label(v[1], fields.get(v[1], {})), self.value(m, v, found[view_key(v)], fields.get(v[1], {})))
                     for v in views]
         if 14 in m.response:
-            yield self.text("content"), self.labelled([("table", self.whole(m.response[14], {}))])
+            yield self.text("content", material), self.labelled([("table", self.whole(m.response[14], {}))])
         elif m.response[6] == 2 or m.views and not m.rows:
-            yield self.text("content"), self.labelled([("result", self.text("no-record"))])
+            yield self.text("content", material), self.labelled([("result", self.text("no-record"))])
         for number, (found, licence) in enumerate(m.rows, 1):
             validity = [(key, self.time(1000 * (licence[k] - less)))
                         for key, k, less in (("valid-from", 9, 0), ("valid-until", 10, 1)) if k in licence]
-            title = self.text("content-of", number, len(m.rows)) if len(m.rows) > 1 else self.text("content")
-            yield title, lines(m.views, found) + self.labelled(validity)
+            title = ("content-of", material, number, len(m.rows)) if len(m.rows) > 1 else ("content", material)
+            yield self.text(*title), lines(m.views, found) + self.labelled(validity)
         if m.totals:
-            yield self.text("totals"), lines(m.total_views, m.totals)
+            yield self.text("totals", material), lines(m.total_views, m.totals)
 
     def label(self, code, field):
         title, unit = self.name(field.get(2), field.get(3)), field.get(11)
@@ -2155,6 +2157,8 @@ TEXTS = {
         "requires it to be archived."),
     "material": ("材料 %d：%s", "Material %d: %s"),
     "caution": ("注意", "Caution"),
+    "retracted": ("以下编号的材料此后已被更正或召回：%s",
+                  "The materials with these numbers have since been corrected or recalled: %s"),
     "corrected": (
         "提供部门此后已更正这份材料。以下是更正前的内容，不得再作为办理依据。",
         "The holder has since corrected this material. This is what it said before. Do not base a decision on it."),
@@ -2177,15 +2181,15 @@ TEXTS = {
     "months": ("%s 个月", "%s month(s)"),
     "weeks": ("%s 周", "%s week(s)"),
     "days": ("%s 天", "%s day(s)"),
-    "content": ("证明内容", "Certified content"),
-    "content-of": ("证明内容（第 %d 条，共 %d 条）", "Certified content (%d of %d)"),
+    "content": ("材料 %d 的内容", "Content of material %d"),
+    "content-of": ("材料 %d 的内容（第 %d 条，共 %d 条）", "Content of material %d (%d of %d)"),
     "valid-from": ("有效期自", "Valid from"),
     "valid-until": ("有效期至", "Valid until"),
     "result": ("结果", "Result"),
     "no-record": (
         "提供部门在上述范围内没有查到该号码的有效记录。",
         "The holder had no valid record under this number, within the scope above."),
-    "totals": ("汇总", "Totals"),
+    "totals": ("材料 %d 的汇总", "Totals of material %d"),
     "table": ("数据表", "Table"),
     "empty": ("（空）", "(empty)"),
     "file": ("文件不随附。类型 %s，%d 字节，SM3 %s", "A file that is not enclosed: %s, %d bytes, SM3 %s"),
