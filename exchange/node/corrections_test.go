@@ -70,6 +70,7 @@ func corrections(t *testing.T, n *network) {
 			c, found := find(dept, func(c exchange.Correction) bool { return c.Exchange == a.ID })
 			return found && c.State == exchange.CorrectionDone && c.Field == wrong.Field && c.Case != ""
 		})
+		n.certified(t, dept, a, "The holder has since corrected this material.")
 	}
 	if c, _ := find(demo.Zhujian, func(c exchange.Correction) bool { return c.Exchange == asked[demo.Zhujian].ID }); c.ID == filed.ID || c.Value != "" || !c.Filed.IsZero() {
 		t.Errorf("住建 learns who has asked, or the value: %+v", c)

@@ -38,4 +38,5 @@ func (n *network) disposes(t *testing.T, a exchange.Answer) {
 	if _, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the node gives the answer again: %v", err)
 	}
+	n.noCertificate(t, demo.Zhujian, a)
 }

@@ -191,9 +191,11 @@ func (f *flowBack) complete(t *testing.T) {
 	if !reflect.DeepEqual(signed.Manifest, &manifest) || !reflect.DeepEqual(f.first.Manifest, &manifest) {
 		t.Errorf("signed %+v and responded %+v, want %+v", signed.Manifest, f.first.Manifest, manifest)
 	}
-	if part, _ := exchange.ParsePart(f.first.Fields[0].Value); part.Count() < 2 {
+	part, _ := exchange.ParsePart(f.first.Fields[0].Value)
+	if part.Count() < 2 {
 		t.Errorf("the file has only %d bytes", part.Size)
 	}
+	(&network{f.Cluster}).certified(t, demo.Zhujian, f.first, "Table: A file that is not enclosed", part.Hash)
 }
 
 // deliveriesTo returns the entries on a person's list, which must be complete.

@@ -40,6 +40,7 @@ func TestNetwork(t *testing.T) {
 		{"two fields and no more", twoFieldsAndNoMore},
 		{"no record is an answer", noRecordIsAnAnswer},
 		{"compared and not shown", comparedAndNotShown},
+		{"response certificates", responseCertificates},
 		{"denials", denials},
 		{"minors", minors},
 		{"notices", notices},

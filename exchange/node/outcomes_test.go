@@ -94,6 +94,7 @@ func comparedAndNotShown(t *testing.T, n *network) {
 		if a.Outcome != exchange.Allowed || len(a.Fields) != 1 || a.Fields[0] != (exchange.Disclosed{View: compare, Holds: same}) {
 			t.Errorf("outcome %s with %+v for %v, want %t", a.Outcome, a.Fields, a.Reasons, same)
 		}
+		n.certified(t, demo.Zhujian, a, map[bool]string{true: "Matches “", false: "Does not match “"}[same]+stated)
 	}
 	q := question(demo.Wife(), "ZJ-COMPARE", c.ID)
 	q.Views = []exchange.View{compare}
@@ -191,6 +192,7 @@ func withdrawnAtEitherSide(t *testing.T, n *network) {
 			refused("reading the answer", got, err)
 			got, err = n.Clients[demo.Zhujian].Ask(soon(t), key, q)
 			refused("the same key", got, err)
+			n.noCertificate(t, demo.Zhujian, a)
 			if twice, err := n.Clients[at].Withdraw(soon(t), c.ID, handler, "withdrawn_by_subject"); err != nil || twice.Receipt != gone.Receipt {
 				t.Errorf("withdrawn again: %v", err)
 			}

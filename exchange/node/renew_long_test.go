@@ -53,6 +53,7 @@ func TestRotationUnderLoad(t *testing.T) {
 		if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) != 2 {
 			t.Errorf("an answer from before, again: %v", err)
 		}
+		n.certified(t, demo.Zhujian, a, demo.HusbandName) // with the trust file from before the renewals
 	}
 	n.Stop(t, n.All()...)
 	n.Start(t, n.All()...)

@@ -261,6 +261,7 @@ func (c counter) twoCalls(t *testing.T) {
 		t.Errorf("submitting twice made %d accesses, or not one event", len(rows))
 	}
 	c.checkUnlinkable(t, rows)
+	c.checkCertificate(t, got)
 	c.checkOneNoticeEach(t, number)
 	c.checkClosing(t, got)
 }
@@ -351,6 +352,8 @@ func (c counter) checkClosing(t *testing.T, open cases.Case) {
 	if _, err := c.Answer(t.Context(), n.Exchange); !exchange.Is(err, exchange.Denied) {
 		t.Errorf("a response of the closed case: %v", err)
 	}
+	_, refused := c.CaseCertificate(t.Context(), open.ID, "")
+	wantError(t, refused, exchange.CodeCaseState, "")
 	if info := must(c.Authority(t.Context(), open.Parties[0].Sheet.Lines[0].Authority))(t); info.State != "withdrawn" {
 		t.Errorf("a consent of the closed case is %s", info.State)
 	}
@@ -468,6 +471,7 @@ func (c counter) digitalSignature(t *testing.T) {
 	if got.Ready || must(c.Authority(t.Context(), marriage.Authority))(t).State != "withdrawn" {
 		t.Error("the case is ready, or the consent is active, after its line was withdrawn")
 	}
+	c.wantCertified(t, got, 1, demo.HouseholdRecord)
 
 	household := lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian)
 	statement := gm.Preimage(exchange.DomainWithdrawal, exchange.Withdrawal(sheet.Ledger, household.Nonce))
@@ -501,6 +505,9 @@ func (c counter) correction(t *testing.T) {
 		wantError(t, err, exchange.CodeCaseState, "")
 		wantNeed(t, must(c.Case(t.Context(), id))(t), "applicant", "household", cases.Invalid, "corrected")
 	}
+	if m := c.wantCertified(t, other, 0, demo.HouseholdRecord); m[0].Retraction != verify.Corrected {
+		t.Errorf("the certificate hides the correction: %+v", m)
+	}
 	retry := cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "household"}}}
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	if again := must(c.UpdateCase(t.Context(), got.ID, retry))(t); !again.Ready || len(accessesIn(t, c.Cluster,
@@ -514,6 +521,8 @@ func (c counter) denial(t *testing.T) {
 	application.Operator = "op-0502" // a reviewer, whom no rule lets ask
 	got := must(c.SubmitCase(t.Context(), application))(t)
 	wantNeed(t, got, "applicant", "household", cases.Denied, string(exchange.DenyOperator))
+	_, err := c.CaseCertificate(t.Context(), got.ID, "")
+	wantError(t, err, exchange.CodeNotFound, "")
 	if got.Ready || got.Bring[0].Need != "household" {
 		t.Errorf("ready %t, to bring %+v", got.Ready, got.Bring)
 	}

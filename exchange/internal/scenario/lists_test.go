@@ -153,7 +153,8 @@ func listsHomes(t *testing.T, c *nodetest.Cluster) (canary string) {
 	homes(demo.Renshe, demo.Elder(),
 		number).want("denied XQ-DENY-FIELD property_no value XQ-DENY-GRANT-SCOPE property_no value")
 	homes(demo.Minzheng, demo.Husband(), number).want("no_record")
-	homes(demo.Minzheng, demo.Husband(), number, none).want("allowed true rows=0")
+	homeless := homes(demo.Minzheng, demo.Husband(), number, none)
+	homeless.certify(c, homeless.want("allowed true rows=0"), "no valid record", "Count ≤ 0: yes")
 	history := listsOpen(t, c, demo.Zhujian, demo.Minzheng, demo.MarriageHistory, demo.Wife(), nil,
 		listsValue("spouse_name"))
 	if a := history.want("allowed rows=1"); a.Rows[0].Fields[0].Value != demo.HusbandName {
@@ -162,6 +163,7 @@ func listsHomes(t *testing.T, c *nodetest.Cluster) (canary string) {
 
 	owner := homes(demo.Minzheng, demo.Elder(), number, listsPredicate("area_sqm", "sum(area_sqm)<=60"))
 	a := owner.want("allowed false rows=2")
+	owner.certify(c, a, "(2 of 2)", a.Rows[1].Fields[0].Value, "Sum ≤ 60: no")
 	again, err := owner.api.Answer(t.Context(), a.ID)
 	if err != nil || fmt.Sprint(again.Rows) != fmt.Sprint(a.Rows) ||
 		a.Rows[0].Fields[0].Value >= a.Rows[1].Fields[0].Value {
@@ -193,6 +195,7 @@ func listsContributions(t *testing.T, c *nodetest.Cluster) (canary string) {
 		t.Errorf("the first month is %s", first)
 	}
 	listsProve(t, c, outOfBounds, tooMany, a)
+	l.certify(c, a, "(23 of 23)", l.q.Params["months"], "Count ≥ 12: yes")
 	l.q.Params = nil
 	if _, err := l.api.Ask(t.Context(), client.NewKey(), l.q); !exchange.Is(err, exchange.Invalid) ||
 		exchange.AsError(err).Pointer != "/params/months" {
@@ -291,6 +294,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		!a.Rows[0].Licence.ValidTo.IsZero() {
 		t.Errorf("row 2 is %+v, %+v", row, row.Licence)
 	}
+	l.certify(c, a, "A file that is not enclosed", "Valid until")
 	var copied bytes.Buffer
 	_, err = l.api.File(ctx, a.ID, exchange.InRow("scan", 2), 0, &copied)
 	listsMust(t, err)
@@ -312,6 +316,9 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 	if status, body := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/exchanges/"+a.ID, "",
 		nil); status != http.StatusForbidden {
 		t.Errorf("the stored response with a revoked row: %d %s", status, body)
+	}
+	if _, err := l.api.ResponseCertificate(ctx, a.ID, ""); !exchange.Is(err, exchange.Denied) {
+		t.Errorf("the certificate with a revoked row: %v", err)
 	}
 	change(third, exchange.LicenceSuspended)
 	next := form("A")

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/ledger/verify"
 )
 
 func (c counter) recall(t *testing.T) {
@@ -51,6 +52,11 @@ func (c counter) recall(t *testing.T) {
 			countEvents(t, c.Client, exchange.EventCaseStopped, open.ID) == 1
 	})
 	wantNeed(t, must(c.Case(ctx, open.ID))(t), "applicant", "marriage", cases.Invalid, "corrected")
+	for k, want := range map[*cases.Case]verify.Retraction{&before: "", &open: verify.Recalled, &after: ""} {
+		if m := c.wantCertified(t, *k, 0, demo.MarriageHistory); m[0].Retraction != want {
+			t.Errorf("the certificate of %s says %q, want %q", k.Case, m[0].Retraction, want)
+		}
+	}
 	must(c.UpdateCase(ctx, open.ID, cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "marriage"}}}))(t)
 	for _, usable := range []cases.Case{before, after, open} {
 		wantNeed(t, must(c.Case(ctx, usable.ID))(t), "applicant", "marriage", cases.Fetched, "")

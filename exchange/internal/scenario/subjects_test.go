@@ -75,6 +75,8 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 	if born.Outcome != exchange.Allowed || born.Fields[0].Value != demo.NewbornName {
 		t.Fatalf("the newborn, with a guardian who has a passport: %+v", born)
 	}
+	e2etest.ProveCertificate(t, must(police.ResponseCertificate(t.Context(), born.ID, "zh"))(t),
+		filepath.Join(c.Dir, "trust.json"), "About: Birth certificate "+newborn.ID, demo.NewbornName)
 	t.Run("the birth date decides the age, and not the record", func(t *testing.T) {
 		if a := subjectsAsk(t, police, subjectsConsent(q), q); !subjectsDenied(a, exchange.DenyGuardian) {
 			t.Errorf("without a guardian: %+v", a)

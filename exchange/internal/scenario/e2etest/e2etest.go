@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"xinqiao/ledger/verify"
 )
 
 // Run runs step as a subtest under the build tag e2e. The subtest is skipped if one of the programs is missing.
@@ -29,6 +31,17 @@ func Run(t *testing.T, name string, step func(*testing.T), programs ...string) {
 // VerifyInPython adds a step in which verify.py, the second verifier, must prove the evidence.
 func VerifyInPython(t *testing.T, evidence []byte, trustFile string) {
 	t.Helper()
+	wantFromPython(t, evidence, trustFile, "proven")
+}
+
+// RefuseInPython adds a step in which verify.py must refuse the evidence for a reason.
+func RefuseInPython(t *testing.T, evidence []byte, trustFile string, reason verify.Reason) {
+	t.Helper()
+	wantFromPython(t, evidence, trustFile, "not proven: "+string(reason)+":")
+}
+
+func wantFromPython(t *testing.T, evidence []byte, trustFile, verdict string) {
+	t.Helper()
 	Run(t, "verify.py", func(t *testing.T) {
 		goMod, err := exec.Command("go", "env", "GOMOD").Output()
 		if err != nil {
@@ -39,8 +52,9 @@ func VerifyInPython(t *testing.T, evidence []byte, trustFile string) {
 		if err := os.WriteFile(file, evidence, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if out, err := exec.Command("python3", "-B", script, file, "--trust", trustFile).CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, out)
+		out, err := exec.Command("python3", "-B", script, file, "--trust", trustFile).CombinedOutput()
+		if !strings.HasPrefix(string(out), verdict) || (err == nil) != (verdict == "proven") {
+			t.Errorf("want %s, got %v\n%s", verdict, err, out)
 		}
 	}, "python3")
 }
