@@ -160,6 +160,7 @@ func (c counter) fourDepartments(t *testing.T) {
 		countEvents(t, c.Clients[demo.Gongan], exchange.EventCaseReferred, police.ID) != 1 {
 		t.Errorf("at the police: %+v", police)
 	}
+	counter{c.Cluster, c.Clients[demo.Gongan]}.wantCertified(t, police, 0, police.Needs[0].Item, police.Needs[1].Item)
 	must(c.UpdateCase(t.Context(), b.id,
 		cases.Update{Form: []cases.FormValue{{Party: "child", Field: "address", Value: "示例路1号"}}}))(t)
 	if f := fieldOf(t, must(c.Clients[demo.Gongan].Case(t.Context(), police.ID))(t), "child",
