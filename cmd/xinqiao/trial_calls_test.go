@@ -28,6 +28,26 @@ func (sh terminal) showCalls() {
 	sh.expect("xinqiao trial ask civil/marriage 990102199001010022 --show-calls | sh", `"outcome":"no_record"`)
 }
 
+// downloadCertificates gets a response certificate in each way, and has xqverify print it.
+func (sh terminal) downloadCertificates() {
+	const ask, trust = "xinqiao trial ask civil/marriage ", " --trust xinqiao-trial/trust.json"
+	const next = `xqverify 'a b.html'` + trust
+	sh.expect(ask+"990102198808080037 --certificate 'a b.html'", "allowed, ledger entry", next)
+	sh.expect(next, "PROVEN", "990102198808080037", "2015-10-01")
+	sh.expect(ask+"990102199001010022 --certificate none.html --lang zh; cat none.html", "没有查到")
+	sh.expect("xqverify none.html"+trust, "PROVEN", "no valid record")
+	sh.expect(ask+"990102198808080037 --certificate curl.html --show-calls | sh; xqverify curl.html"+trust,
+		"PROVEN", "2015-10-01")
+	sh.expect("stat -c %a 'a b.html' none.html curl.html", "600 600 600")
+	sh.expect("!"+ask+"990102198808080037 --certificate -", "needs a file name")
+
+	const export = "xinqiao ledger export --out refused.html --certificate 1 "
+	sh.expect("!"+export, "missing connection settings", "only a calling system that may read them")
+	sh.expect("!"+export+"--config xinqiao-trial/requester/node.yaml", "--config cannot download a certificate")
+	sh.expect("!"+export+"--case-certificate 1", "--case-certificate")
+	sh.expect("!"+export+"--details", "is for a range")
+}
+
 // askUnderDuty asks for an item whose rule accepts no consent, and for a person whose row is damaged.
 func (sh terminal) askUnderDuty() {
 	const intact, damaged = " 990102198808080037", " 99010219900101001X"
@@ -48,5 +68,6 @@ func (sh terminal) askUnderDuty() {
 	}
 	sh.expect(ask+" --lang zh"+status, "XQ-DENY-DATA-QUARANTINED", "处理建议：不得视为无记录", "exit 4")
 	sh.expect(ask+" -o json"+status, `{"question":1,"outcome":"denied","answer":{`, "exit 4")
+	sh.expect(ask+" --certificate denied.html"+status+"; test ! -e denied.html", "No certificate was written", "exit 4")
 	sh.expect(ask+" --show-calls | sh"+status, `"code":"XQ-DENY-DATA-QUARANTINED"`, "exit 4")
 }

@@ -97,6 +97,7 @@ func TestTrial(t *testing.T) {
 		xinqiao trial share civil/marriage`, "now the other administrator signs", "Signed, published and granted")
 
 	sh.showCalls()
+	sh.downloadCertificates()
 	sh.askUnderDuty()
 	sh.callEndpoints()
 	sh.holdAndRecall()

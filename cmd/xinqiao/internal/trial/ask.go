@@ -141,6 +141,11 @@ func (t Trial) Ask(ctx context.Context, request api.Question, language lang.Lang
 	if err != nil {
 		return nil, err
 	}
+	return t.Run(ctx, string(body), append([]string{"ask", "-", "--lang", languageCode(language)}, flags...)...)
+}
+
+// languageCode returns zh or en.
+func languageCode(language lang.Language) string {
 	code, _, _ := strings.Cut(string(language), "-")
-	return t.Run(ctx, string(body), append([]string{"ask", "-", "--lang", code}, flags...)...)
+	return code
 }

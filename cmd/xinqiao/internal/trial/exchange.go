@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
 )
 
 // Grant takes a published item through a share request: the requester applies for the views, and the holder approves
@@ -91,6 +92,17 @@ func (t Trial) Export(ctx context.Context, answer []byte) (string, error) {
 	_, err = t.Run(ctx, "", slices.Concat(
 		[]string{"ledger", "export", "--of", t.Path("answer.json"), "--out", evidence}, client)...)
 	return evidence, err
+}
+
+// Certify writes the response certificate of an exchange to a file.
+func (t Trial) Certify(ctx context.Context, id string, language lang.Language, path string) error {
+	client, err := t.ClientFlags()
+	if err != nil {
+		return err
+	}
+	_, err = t.Run(ctx, "", slices.Concat(
+		[]string{"ledger", "export", "--certificate", id, "--out", path, "--lang", languageCode(language)}, client)...)
+	return err
 }
 
 // ClientFlags returns the flags with which a command calls the requester's API.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"unicode"
 )
 
 const scriptHead = `#!/bin/sh
@@ -60,15 +61,27 @@ case $response in
 esac
 `
 
-// Script returns a POSIX shell script that sends the bodies of Authorise and Ask with curl.
-func (t Trial) Script(q Query) (string, error) {
+const scriptCertificate = `
+# Download the response certificate, which contains personal data.
+id=$(printf '%%s\n' "$response" | sed -n 's/^{"id":"\([^"]*\)".*/\1/p')
+umask 077
+post "` + requestPath + `/$id/certificate?lang=%s" --get --fail -o %s || exit 1
+`
+
+// Script returns a POSIX shell script that sends the bodies of Authorise and Ask with curl. If certificate names a
+// file, the script then downloads the response certificate to it.
+func (t Trial) Script(q Query, certificate string) (string, error) {
 	url, urlErr := t.URL(Requester)
 	ca, caErr := filepath.Abs(t.webCA())
 	token, tokenErr := filepath.Abs(t.tokenFile())
 	head := fmt.Sprintf(scriptHead, shellQuote(url), shellQuote(ca), shellQuote(token), q.Language)
 	basis, basisErr := t.basisScript(q)
 	request, requestErr := shellJSON(q.request("$case_number", "$authority"))
-	return head + basis + fmt.Sprintf(scriptRequest, request), errors.Join(urlErr, caErr, tokenErr, basisErr, requestErr)
+	script := head + basis + fmt.Sprintf(scriptRequest, request)
+	if certificate != "" {
+		script += fmt.Sprintf(scriptCertificate, languageCode(q.Language), shellQuote(certificate))
+	}
+	return script, errors.Join(urlErr, caErr, tokenErr, basisErr, requestErr)
 }
 
 // basisScript returns the calls that register the legal basis.
@@ -100,3 +113,14 @@ func shellJSON(body any) (string, error) {
 }
 
 func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+// ShellWord returns a text as one shell word, which has quotes only if it needs them.
+func ShellWord(text string) string {
+	special := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./_-", r)
+	}
+	if text == "" || strings.ContainsFunc(text, special) {
+		return shellQuote(text)
+	}
+	return text
+}

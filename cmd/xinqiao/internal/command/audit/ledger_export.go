@@ -24,7 +24,7 @@ func newLedgerExport() *cobra.Command {
 	var out string
 	var whole rangeExport
 	cmd := cli.New(&cobra.Command{
-		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
+		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --certificate ID | --case-certificate ID | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
 		Short: "Export an evidence file for xqverify",
 		Long: `Export selected entries or a range as an evidence file. The export is recorded.
 
@@ -35,15 +35,23 @@ an omission before the last one. The limit is 100 entries; narrow the selection 
 
 On the node's machine, --config replaces the API settings. With --config and no selection, the
 command exports a range, which can contain millions of entries. --details adds the details of
-accesses to which this department is a party.`,
+accesses to which this department is a party.
+
+--certificate downloads a response certificate instead: a web page that proves what the holder
+answered in one exchange. --case-certificate does so for all materials of a case. Both need the API
+settings of a calling system that may read the response; --config is not enough.`,
 		Example: `  xinqiao ledger export --entry 42 --entry 43 --out evidence.zip
   xinqiao ledger export --of answers.ndjson --out evidence.zip
   xinqiao ledger export --config node.yaml --subject-file person.txt --out accesses.zip
-  xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip`,
+  xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip
+  xinqiao ledger export --certificate 5be1f0c2a4b87c1e9d5a6b7c8d9e0f10 --out response.html`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write := whole.write
 			if slices.ContainsFunc([]string{"entry", "of", "subject-file"}, cmd.Flags().Changed) {
 				write = x.write
+			}
+			if cmd.Flags().Changed("certificate") || cmd.Flags().Changed("case-certificate") {
+				write = writeCertificate
 			}
 			if err := write(cmd, out); err != nil {
 				return err
@@ -51,7 +59,7 @@ accesses to which this department is a party.`,
 			cli.Notef(cmd, "Wrote %s. Check it: xqverify %s --trust TRUST\n", out, out)
 			return nil
 		},
-	}, localFlag, whole.add)
+	}, localFlag, whole.add, certificateFlags)
 	cmd.Flags().UintSliceVar(&x.entries, "entry", nil, "index of an entry to export; repeatable")
 	cmd.Flags().StringVar(&x.answers, "of", "", "export the entries of the responses in this xinqiao ask output file")
 	cmd.Flags().StringVar(&x.about.subjectFile, "subject-file", "",
@@ -60,8 +68,8 @@ accesses to which this department is a party.`,
 	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: last day (included), or end time (excluded)")
 	x.about.addPartial(cmd.Flags())
 	cli.RequiredString(cmd, &out, "out", "output file")
-	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "config")
-	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file")
+	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "certificate", "case-certificate", "config")
+	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "certificate", "case-certificate")
 	return cmd
 }
 
@@ -72,12 +80,19 @@ type chosenExport struct {
 	about   searchFlags
 }
 
-func (x *chosenExport) write(cmd *cobra.Command, out string) error {
+// refuseRange fails if a flag of a range accompanies a selection.
+func refuseRange(cmd *cobra.Command) error {
 	for _, name := range []string{"first", "last", "details"} {
 		if cmd.Flags().Changed(name) {
-			return cli.Usagef(cmd, "--%s is for a range: use it with --config, "+
-				"and without --entry, --of and --subject-file", name)
+			return cli.Usagef(cmd, "--%s is for a range: use it with --config, and select nothing else", name)
 		}
+	}
+	return nil
+}
+
+func (x *chosenExport) write(cmd *cobra.Command, out string) error {
+	if err := refuseRange(cmd); err != nil {
+		return err
 	}
 	c, err := openLedger(cmd)
 	if err != nil {

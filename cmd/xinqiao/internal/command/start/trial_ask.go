@@ -28,6 +28,7 @@ import (
 func newTrialAsk(t *trial.Trial) *cobra.Command {
 	var params []string
 	var showCalls bool
+	var certificate string
 	cmd := cli.New(&cobra.Command{
 		Use:   "ask ITEM ID",
 		Short: "Request one subject's record, and export the evidence",
@@ -38,12 +39,19 @@ and keep it out of the shell history.
 If the rule accepts a statutory duty but no consent, the command registers the duty instead. If the
 request is denied, it prints the reasons and remedies, and the exit code is 4.
 
+With --certificate, it also downloads the response certificate: a web page with the holder's signed
+response, whose values xqverify checks and prints.
+
 With --show-calls, the command sends nothing. It prints a shell script that makes the same API
 calls with curl. The script contains ID, but not the API token, and works for 30 days.`,
 		Example: `  xinqiao trial ask my/item 990102198808080037
+  xinqiao trial ask my/item 990102198808080037 --certificate response.html
   xinqiao trial ask my/item 990102198808080037 --show-calls > calls.sh`,
 		Args: cli.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("certificate") && (certificate == "" || certificate == "-") {
+				return cli.Usagef(cmd, "--certificate needs a file name, because the response goes to standard output")
+			}
 			item, err := readTrialItem(cmd, t, args[0])
 			if err != nil {
 				return err
@@ -53,9 +61,9 @@ calls with curl. The script contains ID, but not the API token, and works for 30
 				return err
 			}
 			if !showCalls {
-				return askTrial(cmd, t, item, q)
+				return askTrial(cmd, t, item, q, certificate)
 			}
-			script, err := t.Script(q)
+			script, err := t.Script(q, certificate)
 			if err != nil {
 				return err
 			}
@@ -65,6 +73,7 @@ calls with curl. The script contains ID, but not the API token, and works for 30
 	cmd.Flags().StringArrayVar(&params, "param", nil,
 		"parameter of every request, as year=2025 or months=2024-01/2025-12; repeatable")
 	cmd.Flags().BoolVar(&showCalls, "show-calls", false, "send nothing; print a shell script of the curl calls")
+	cmd.Flags().StringVar(&certificate, "certificate", "", "also write the response certificate to this HTML `file`")
 	return cmd
 }
 
@@ -127,7 +136,7 @@ func reasonLanguage(cmd *cobra.Command) lang.Language {
 	return locale.Content()
 }
 
-func askTrial(cmd *cobra.Command, t *trial.Trial, item trialItem, q trial.Query) error {
+func askTrial(cmd *cobra.Command, t *trial.Trial, item trialItem, q trial.Query, certificate string) error {
 	ctx, cancel := context.WithTimeout(cmd.Context(), cli.RetryTimeout)
 	defer cancel()
 	request, err := t.Authorise(ctx, q)
@@ -136,7 +145,7 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, item trialItem, q trial.Query)
 	}
 	line, err := t.Ask(cmd.Context(), request, q.Language)
 	if err != nil {
-		return explainTrialFailure(cmd, line, err)
+		return explainTrialFailure(cmd, line, err, certificate != "")
 	}
 	var result struct{ Answer api.Answer }
 	if err := json.Unmarshal(line, &result); err != nil {
@@ -147,15 +156,25 @@ func askTrial(cmd *cobra.Command, t *trial.Trial, item trialItem, q trial.Query)
 		return err
 	}
 	evidence, err := t.Export(cmd.Context(), line)
-	if err == nil {
-		cli.Notef(cmd, "Verify the evidence offline:\n  xqverify %s --trust %s\n",
-			cli.Visible(evidence), cli.Visible(t.Path(pki.TrustFile)))
+	if err != nil {
+		return err
 	}
-	return err
+	word := func(path string) string { return cli.Visible(trial.ShellWord(path)) }
+	trust := word(t.Path(pki.TrustFile))
+	cli.Notef(cmd, "Verify the evidence offline:\n  xqverify %s --trust %s\n", word(evidence), trust)
+	if certificate == "" {
+		return nil
+	}
+	if err := t.Certify(cmd.Context(), result.Answer.ID, q.Language, certificate); err != nil {
+		return err
+	}
+	cli.Notef(cmd, "Verify the certificate offline, and print its values:\n  xqverify %s --trust %s\n",
+		word(certificate), trust)
+	return nil
 }
 
 // explainTrialFailure reports a request that was denied or failed. line and failure are the results of xinqiao ask.
-func explainTrialFailure(cmd *cobra.Command, line []byte, failure error) error {
+func explainTrialFailure(cmd *cobra.Command, line []byte, failure error, wantsCertificate bool) error {
 	var result askbatch.Result
 	if json.Unmarshal(line, &result) != nil { // it sent no request
 		return failure
@@ -174,6 +193,9 @@ func explainTrialFailure(cmd *cobra.Command, line []byte, failure error) error {
 	}
 	if !cli.WantsJSON(cmd) {
 		printTrialDenial(cmd, cmd.OutOrStdout(), denial)
+	}
+	if wantsCertificate {
+		cli.Notef(cmd, "No certificate was written, because a denial releases no material.\n")
 	}
 	return cli.Exit(cli.ExitDenied, errors.New("the request was denied"))
 }
