@@ -91,6 +91,7 @@ func (s *simulation) answerCorrection(st step) {
 		ruling = exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: "not " + c.proposed.text}
 	} else {
 		s.deliverChange(c.record)
+		s.corrected[c.record] = true
 	}
 	for range st.attempts() {
 		must(s.system(c.item.holder).AnswerCorrection(s.ctx, c.id, ruling))
@@ -105,7 +106,8 @@ func (s *simulation) answerCorrection(st step) {
 
 // awaitNotifications waits until the requester knows each of its responses that had the wrong value or absence.
 func (s *simulation) awaitNotifications(c *correction) {
-	untold := filter(s.responses, func(r *response) bool { return r.basis.record == c.record && r.found == c.found })
+	wrong := filter(s.responses, func(r *response) bool { return r.basis.record == c.record && r.found == c.found })
+	untold := wrong
 	wait.Until(s.t, "the earlier recipient is notified", func() bool {
 		for _, told := range s.correctionsAt(requester) {
 			s.observeNone("a notification", fmt.Sprint(told))
@@ -113,4 +115,8 @@ func (s *simulation) awaitNotifications(c *correction) {
 		}
 		return len(untold) == 0
 	})
+	for _, r := range wrong {
+		r.corrected = true
+		s.certifyResponse(r)
+	}
 }

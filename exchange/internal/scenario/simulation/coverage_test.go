@@ -17,6 +17,7 @@ func prerequisites() map[string]string {
 		"sign a match": "prepare a match", "cancel a match": "prepare a match", "read the hits": "sign a match",
 		"confirm the hits": "sign a match", "cancel a watch": "watch", "revoke": "issue",
 		"erase an access": "request", "dispose": "request", "review": "request",
+		"download a certificate": "request", "download a case's certificate": "submit a case",
 	}
 }
 
@@ -28,6 +29,8 @@ type rareRoute struct {
 
 func rareRoutes() []rareRoute {
 	return []rareRoute{
+		{"/certificate", []string{"request", "download a certificate", "submit a case", "counter case",
+			"download a case's certificate", "download a case's certificate"}},
 		{"/console/counter/(files|cases)/", []string{"counter case", "view a case", "view a case"}},
 		{"/matches/.*/confirm",
 			[]string{"prepare a match", "sign a match", "confirm the hits", "confirm the hits"}},

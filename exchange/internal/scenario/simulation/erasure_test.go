@@ -79,6 +79,8 @@ func (s *simulation) tryEnded(r *response) {
 	s.prohibited++
 	if s.absent != requester {
 		s.observe(s.readAgain(r), func(*value) *prohibition { return prohibited })
+		_, err := s.system(requester).Once().ResponseCertificate(s.ctx, r.id, "en")
+		s.requireNoCertificate(err, prohibited)
 	}
 	if !s.erased[r.index] {
 		return

@@ -202,7 +202,7 @@ func (s *simulation) checkAnswer(clerk string, b *basis, r record, prohibited *p
 			s.checkLoad(r.item, a)
 		}
 		return &response{id: a.ID, operator: clerk, basis: b, index: a.Receipt.Index, stored: s.step,
-			epoch: s.epoch, found: a.Outcome == exchange.Allowed}
+			epoch: s.epoch, found: a.Outcome == exchange.Allowed, values: s.valuesIn(fmt.Sprint(a))}
 	case b.doubtful:
 	case err != nil:
 		check(err)
@@ -278,4 +278,5 @@ func (s *simulation) withdrawBasis(st step) {
 		must(s.system(requester).Withdraw(s.ctx, b.id, witnesses()[0], "requested"))
 		b.withdrawn = true
 	}
+	s.certifyUnder(b)
 }

@@ -36,6 +36,7 @@ func (s *simulation) renew(st step) {
 	dept := oneOf(s.rand, requester, st.item.holder)
 	b := s.register(st, "consent", longLife)
 	s.ask(st, b)
+	s.certifyUnder(b)
 
 	dir := filepath.Dir(s.site(dept).Config)
 	passphrase := must(os.ReadFile(filepath.Join(dir, "passphrase")))
@@ -64,6 +65,7 @@ func (s *simulation) renew(st step) {
 		must(s.system(requester).Answer(s.ctx, r.id))
 	}
 	s.ask(st, b)
+	s.certifyUnder(b)
 	s.retryEnded(st)
 }
 

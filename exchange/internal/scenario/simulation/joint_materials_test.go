@@ -68,6 +68,8 @@ func (s *simulation) tryInvalid(c *jointCase, p *part) {
 	s.observe(fmt.Sprint(a), func(*value) *prohibition {
 		return &prohibition{revoked, "a response is readable after " + p.invalid[p.response]}
 	})
+	_, err := s.system(p.dept).Once().CaseCertificate(s.ctx, p.id, "en")
+	s.requireNoCertificate(err, &prohibition{revoked, "the material is invalid after " + p.invalid[p.response]})
 }
 
 // setUnruled publishes a holder's rules without the one for an item, or all of them for the zero item.

@@ -117,6 +117,8 @@ type response struct {
 	index         uint64
 	stored, epoch int
 	found         bool
+	values        []*value
+	corrected     bool // the requester has been notified of that
 	lost          bool // the requester may have gone back to before it
 	disposal      *disposal
 }
@@ -195,6 +197,7 @@ type model struct {
 	families    map[person]*family // by child
 	unconfirmed map[person]int
 	disputed    map[record]bool
+	corrected   map[record]bool // whose holder has accepted a correction
 	refused     map[person]bool // who have refused to consent
 	disowned    map[record]bool // whose holder has recorded a "no", and does not ask about them for a while
 	blocks      []*block

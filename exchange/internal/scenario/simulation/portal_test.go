@@ -173,4 +173,5 @@ func (s *simulation) finalAudit(st step) {
 			s.observeNone(filepath.Base(path), string(content))
 		}
 	}
+	s.recheckCertificates()
 }

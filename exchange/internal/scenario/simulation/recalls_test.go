@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/governance"
+	"xinqiao/ledger/verify"
 )
 
 // This file has the two ways in which a holder takes back what it has signed.
@@ -27,6 +28,7 @@ func (s *simulation) correctMaterial(c *jointCase, p *part) {
 	filed := must(s.system(p.dept).FileCorrection(s.ctx, exchange.CorrectionForm{Exchange: p.response, Field: "value",
 		Value: "another", Evidence: []string{hashOf(c.number)}, Wish: "This is wrong."}))
 	s.deliverChange(record{p.item, c.person})
+	s.corrected[record{p.item, c.person}] = true
 	done := admin.CorrectionAct{ID: filed.ID, Answer: &exchange.CorrectionRuling{State: exchange.CorrectionDone}}
 	if _, err := call(s.town, p.dept, admin.Correct, done); err == nil {
 		s.violate(entitled, "a requester has answered its own correction", filed)
@@ -36,6 +38,7 @@ func (s *simulation) correctMaterial(c *jointCase, p *part) {
 		return err
 	}))
 	s.requireInvalid(c, p, "its correction")
+	s.requireRetracted(c, p, verify.Corrected)
 	s.observeNone("the list of corrections", fmt.Sprint(filter(
 		must(call(s.town, holder, admin.ListCorrections, admin.None{})),
 		func(listed exchange.Correction) bool { return listed.FiledBy == "" }))) // people propose values of the model
@@ -66,7 +69,10 @@ func (s *simulation) recallResponses(st step) {
 	s.sync()
 	id := must(call(s.town, holder, admin.PublishRecall, must(signed.Encode()))).ID
 	s.sync()
-	s.spoil(st, c, p, func() { s.requireInvalid(c, p, "its recall") })
+	s.spoil(st, c, p, func() {
+		s.requireInvalid(c, p, "its recall")
+		s.requireRetracted(c, p, verify.Recalled)
+	})
 	s.checkRecall(id, p.use, recalled)
 }
 

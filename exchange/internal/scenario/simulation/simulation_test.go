@@ -20,7 +20,7 @@ import (
 
 const (
 	fixedSeed  = 20261217
-	fixedSteps = 306 // one round
+	fixedSteps = 314 // one round
 	// patience only ends a step that would hang. It is no assertion about speed.
 	patience = 90 * time.Second
 )
@@ -41,8 +41,9 @@ func TestSimulation(t *testing.T) {
 	s := simulate(t, steps)
 	t.Logf("a round has %d steps", len(drawRound(rand.New(rand.NewPCG(0, 0)))))
 	t.Logf("seed %d: %d steps, %d idle, %d excused by doctor, %d crashes; %d values seen, %d accesses, "+
-		"%d prohibited requests",
-		*seedFlag, len(steps), s.idle, s.excused, s.crashes, s.seen, len(s.accesses), s.prohibited)
+		"%d prohibited requests, %d certificates",
+		*seedFlag, len(steps), s.idle, s.excused, s.crashes, s.seen, len(s.accesses), s.prohibited,
+		len(s.certificates))
 	if coversRoutes() && *untilFlag == "" && s.town != nil {
 		for _, route := range uncalledRoutes(s.town) {
 			t.Errorf("no step has called %s", route)
@@ -83,6 +84,7 @@ type simulation struct {
 	sessions     map[pair]*session
 	orders       map[*basis]exchange.CourtOrderForm
 	resend       map[*response]func() string // sends its request with the same key, and returns what is shown
+	certificates []certificate
 
 	idle, excused, seen, prohibited, crashes int
 }
