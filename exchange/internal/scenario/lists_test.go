@@ -131,6 +131,7 @@ func TestPrivacyOfLists(t *testing.T) {
 	t.Run("contributions", func(t *testing.T) { canaries = append(canaries, listsContributions(t, c)) })
 	t.Run("tax year", func(t *testing.T) { listsTaxYear(t, c, year) })
 	t.Run("licences", func(t *testing.T) { canaries = append(canaries, listsLicences(t, c)) })
+	t.Run("certificate", func(t *testing.T) { findCanaries(t, c, certificatePrivacy(t, c)...) })
 
 	places := nodetest.Files(t, c.Dir)
 	places["log"] = c.Log.Bytes()
