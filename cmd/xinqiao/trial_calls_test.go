@@ -33,10 +33,10 @@ func (sh terminal) downloadCertificates() {
 	const ask, trust = "xinqiao trial ask civil/marriage ", " --trust xinqiao-trial/trust.json"
 	const next = `xqverify 'a b.html'` + trust
 	sh.expect(ask+"990102198808080037 --certificate 'a b.html'", "allowed, ledger entry", next)
-	sh.expect(next, "PROVEN", "990102198808080037", "2015-10-01")
+	sh.expect(next+" --lang en", "PROVEN", "990102198808080037", "2015-10-01")
 	sh.expect(ask+"990102199001010022 --certificate none.html --lang zh; cat none.html", "没有查到")
-	sh.expect("xqverify none.html"+trust, "PROVEN", "no valid record")
-	sh.expect(ask+"990102198808080037 --certificate curl.html --show-calls | sh; xqverify curl.html"+trust,
+	sh.expect("xqverify --lang en none.html"+trust, "PROVEN", "no valid record")
+	sh.expect(ask+"990102198808080037 --certificate curl.html --show-calls | sh; xqverify --lang en curl.html"+trust,
 		"PROVEN", "2015-10-01")
 	sh.expect("stat -c %a 'a b.html' none.html curl.html", "600 600 600")
 	sh.expect("!"+ask+"990102198808080037 --certificate -", "needs a file name")

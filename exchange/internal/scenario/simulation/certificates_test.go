@@ -83,15 +83,11 @@ func (s *simulation) prove(file, dept, number string, p person) certificate {
 	return c
 }
 
-// downloadCertificate takes any response, and every second time one that the model lets the system read.
+// downloadCertificate takes a new response, and then two earlier ones, which other actions may have ended.
 func (s *simulation) downloadCertificate(st step) {
-	candidates := s.responses
-	if s.turn(st)%2 == 0 {
-		candidates = filter(candidates, func(r *response) bool {
-			return !r.lost && s.checkRequest(r.operator, r.basis, r.basis.record) == nil
-		})
-	}
-	s.certifyResponse(recent(s.rand, candidates))
+	s.certifyResponse(s.newAccess(st))
+	s.certifyResponse(recent(s.rand, s.responses))
+	s.certifyResponse(oneOf(s.rand, s.responses...))
 }
 
 func (s *simulation) certifyUnder(b *basis) {
@@ -136,16 +132,26 @@ func (s *simulation) requireNoCertificate(err error, p *prohibition) {
 	s.observeNone("a refusal", fmt.Sprint(err))
 }
 
-// downloadCaseCertificate takes a case of the calling system and one of the counter in turn.
+// downloadCaseCertificate takes a new case, and then an earlier one. It uses the API or the counter.
 func (s *simulation) downloadCaseCertificate(st step) {
-	atCounter := s.turn(st)%2 == 1
-	c := recent(s.rand, filter(s.cases, func(c *caseFile) bool { return c.atCounter == atCounter }))
-	s.dependOnRoster()
-	s.sync()
+	atCounter := s.rand.IntN(2) == 0
+	earlier := filter(s.cases, func(c *caseFile) bool { return c.atCounter == atCounter })
+	st.clerk = oneOf(s.rand, filter(clerks(), func(name string) bool {
+		return s.checkOperator(name, caseItems()[0]) == nil
+	})...)
 	if atCounter {
-		s.certifyAtCounter(c, oneOf(s.rand, c.clerk, c.clerk, st.clerk))
+		s.counterCase(st)
+		s.certifyAtCounter(s.cases[len(s.cases)-1], st.clerk)
+		c := recent(s.rand, earlier)
+		s.certifyAtCounter(c, oneOf(s.rand, c.clerk, oneOf(s.rand, clerks()...)))
 		return
 	}
+	s.submitCase(st)
+	s.certifyBySystem(s.cases[len(s.cases)-1])
+	s.certifyBySystem(recent(s.rand, earlier))
+}
+
+func (s *simulation) certifyBySystem(c *caseFile) {
 	system := s.system(requester)
 	read := func() string {
 		got, _ := system.Case(s.ctx, c.id) // it may be lost
@@ -174,6 +180,7 @@ func (s *simulation) certifyAtCounter(c *caseFile, viewer string) {
 // certifyCase requires a certificate with the values that the case shows, and with no other one that is still in use.
 // It reads the case before and after the download, because a response may arrive meanwhile.
 func (s *simulation) certifyCase(c *caseFile, viewer string, read func() string, download func() (string, error)) {
+	s.sync()
 	before := s.observeCase(c, viewer, read())
 	file, err := download()
 	after := s.observeCase(c, viewer, read())

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // prerequisites names, for an action that can be idle, the one that creates what it acts on.
@@ -17,25 +18,25 @@ func prerequisites() map[string]string {
 		"sign a match": "prepare a match", "cancel a match": "prepare a match", "read the hits": "sign a match",
 		"confirm the hits": "sign a match", "cancel a watch": "watch", "revoke": "issue",
 		"erase an access": "request", "dispose": "request", "review": "request",
-		"download a certificate": "request", "download a case's certificate": "submit a case",
 	}
 }
 
 // A rareRoute is one that an action calls only by chance.
 type rareRoute struct {
 	pattern string
-	actions []string // that lead to it, in order
+	actions []string // that lead to it, in order; a slip follows its action after a colon
 }
 
 func rareRoutes() []rareRoute {
 	return []rareRoute{
-		{"/certificate", []string{"request", "download a certificate", "submit a case", "counter case",
-			"download a case's certificate", "download a case's certificate"}},
+		{"/certificate", []string{"download a certificate", "download a case's certificate"}},
 		{"/console/counter/(files|cases)/", []string{"counter case", "view a case", "view a case"}},
 		{"/matches/.*/confirm",
 			[]string{"prepare a match", "sign a match", "confirm the hits", "confirm the hits"}},
 		{"/matches/",
 			[]string{"prepare a match", "sign a match", "read the hits", "prepare a match", "cancel a match"}},
+		{"/signatures/.*/cancel", []string{"inquiry: no witness"}},
+		{"ReviewEmergency", []string{"emergency", "pass time"}},
 		{"/acting/end", []string{"act in the portal"}},
 		{"/deferral", []string{"register an order", "read on an order", "defer the notices"}},
 		{"/api/v1/cases/", []string{"submit a case", "update a case", "extend a case", "end a case"}},
@@ -49,9 +50,12 @@ func (s *simulation) makeUp() {
 	r := rand.New(rand.NewPCG(*seedFlag, 1))
 	run := func(names ...string) {
 		for _, name := range names {
+			name, slip, _ := strings.Cut(name, ": ")
 			for _, a := range filter(actions(), func(a action) bool { return a.name == name }) {
 				a.slips = nil
-				s.take(drawStep(r, a, max(s.step, *stepsFlag)+1))
+				st := drawStep(r, a, max(s.step, *stepsFlag)+1)
+				st.slip = slip
+				s.take(st)
 			}
 		}
 	}
