@@ -44,7 +44,7 @@ func (sh terminal) downloadCertificates() {
 	const export = "xinqiao ledger export --out refused.html --certificate 1 "
 	sh.expect("!"+export, "missing connection settings", "only a calling system that may read them")
 	sh.expect("!"+export+"--config xinqiao-trial/requester/node.yaml", "--config cannot download a certificate")
-	sh.expect("!"+export+"--case-certificate 1", "--case-certificate")
+	sh.expect("!"+export+"--case-certificate 1", "were all set")
 	sh.expect("!"+export+"--details", "is for a range")
 }
 
