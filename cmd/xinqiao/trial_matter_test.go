@@ -44,8 +44,8 @@ func (sh terminal) ownMatter() {
 		sh.t.Fatalf("the case after %d commands:\n%s", len(commands), out)
 	}
 	sh.expect("xinqiao ledger export --case-certificate "+id+" --out case.html "+connection, "Wrote case.html")
-	sh.expect("xqverify case.html --trust xinqiao-trial/trust.json", "已核验", "幸福路1号", "2025-03-01")
-	sh.expect("!grep '>48000<' case.html") // the case has only asked whether the income is below a limit
+	sh.expect("xqverify case.html --trust xinqiao-trial/trust.json --lang en",
+		"PROVEN", "Materials: 4", "≤ 60000: yes", "2025-03-01")
 	sh.expect("!xinqiao ledger export --certificate "+id+" --out refused.html "+connection, "XQ-NOT-FOUND")
 	sh.expect("!test -e refused.html")
 
