@@ -80,7 +80,7 @@ func withheldValues(t *testing.T) (values []string) {
 	return values
 }
 
-// layers are the decoded parts of a certificate, by name. CBOR nests texts and bytes unchanged, so it needs no decoding.
+// layers are the decoded parts of a certificate, by name. Nested CBOR keeps its texts, so a plain search finds them.
 type layers map[string][]byte
 
 func layersOf(t *testing.T, file []byte) layers {
