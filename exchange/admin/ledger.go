@@ -34,3 +34,14 @@ func ProveEntry() Operation[uint64, exchange.LedgerProof] {
 func ExportEntries() Download[[]uint64, None] {
 	return download(declare[None]("/ledger/evidence", SocketUser, jsonBody[[]uint64](maxBody)))
 }
+
+// TimestampRequest names the evidence that a stamp file is for.
+type TimestampRequest struct {
+	Size  uint64 `json:"size"`  // of its checkpoint
+	Entry uint64 `json:"entry"` // the index of its newest entry
+}
+
+// ExportTimestamp returns a stamp file.
+func ExportTimestamp() Operation[TimestampRequest, []byte] {
+	return declare[[]byte]("/ledger/timestamp", SocketUser, jsonBody[TimestampRequest](maxBody))
+}

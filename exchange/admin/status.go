@@ -49,6 +49,8 @@ type ClusterStatus struct {
 	ConfigWriteError string `json:"configWriteError,omitempty"`
 	// Syslog is set on an active host that forwards its audit events.
 	Syslog *SyslogStatus `json:"syslog,omitempty"`
+	// TimestampError says why an active host's last attempt to obtain a time-stamp failed.
+	TimestampError string `json:"timestampError,omitempty"`
 	// Custody is nil if the node's version does not report it.
 	Custody *Custody `json:"custody,omitempty"`
 	// KeysInForce are the public keys, in hexadecimal, of the department's certificates on the ledger.

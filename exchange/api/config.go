@@ -205,6 +205,8 @@ type Config struct {
 	CourtOrders CourtOrders
 	// Blocks is optional in the same way.
 	Blocks Blocks
+	// Timestamps is optional in the same way.
+	Timestamps Timestamps
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
 	Read func(ctx context.Context, handler func() error) error
 	// Unit takes the place of Exchanges, Authorities, Ledger and Notices for the systems of a

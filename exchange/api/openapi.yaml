@@ -1986,6 +1986,38 @@ paths:
             application/zip:
               schema: {type: string, format: binary}
         default: {$ref: '#/components/responses/ProblemResult'}
+  /api/v1/timestamp:
+    get:
+      tags: [ledger]
+      operationId: timestamp
+      summary: 获取时间戳文件 / Get a stamp file
+      description: >-
+        Any scope. With this file, xqverify shows when the entries of a piece of evidence existed at the latest. Fetch
+        it again to renew it. If no stamp covers the entry, the call returns 404: `XQ-LEDGER-NOT-STAMPED` with the time
+        at which the next stamp is due, or `XQ-LEDGER-NO-STAMPS` if the node has no time-stamping authority.
+      x-description-zh:
+        "任一权限均可调用。xqverify 可凭该文件证明证据中的条目不晚于何时已经存在。再次获取即可续期。条目还没有时间戳\
+        时返回 404：`XQ-LEDGER-NOT-STAMPED` 会给出下一次加盖的时间，`XQ-LEDGER-NO-STAMPS` 表示节点未配置时间戳机构。"
+      parameters:
+        - name: size
+          in: query
+          required: true
+          description: The number of entries in the evidence's checkpoint.
+          schema: {$ref: '#/components/schemas/Count'}
+        - name: entry
+          in: query
+          required: true
+          description: The index of the newest entry in the evidence.
+          schema: {$ref: '#/components/schemas/Count'}
+      responses:
+        '200':
+          description: The file, as section 12 of ledger/FORMAT.md specifies it.
+          headers:
+            Content-Disposition: {schema: {type: string}}
+          content:
+            application/json:
+              schema: {type: object}
+        default: {$ref: '#/components/responses/ProblemResult'}
   /api/v1/ledger/feed:
     get:
       tags: [ledger]

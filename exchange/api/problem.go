@@ -115,7 +115,7 @@ func (s *server) aboutPeer(p Problem, e *exchange.Error, l lang.Language) Proble
 func exact(c exchange.Code) bool {
 	return c == exchange.CodeScope || c == exchange.CodeIndexing || c == exchange.CodeArchived ||
 		c == exchange.CodeDocument || c == exchange.CodeCaseState || c == exchange.CodeNoEndpoint ||
-		c == exchange.CodeEndpoint
+		c == exchange.CodeEndpoint || c == exchange.CodeNotStamped
 }
 
 // namesSuccessor reports an error that says where an item or a matter has moved.

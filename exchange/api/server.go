@@ -76,7 +76,8 @@ const pieces = "/api/v1/files/{id}/pieces/{number}"
 // routes lists everything the API answers. A test holds it against openapi.yaml.
 func routes() []route {
 	domains := slices.Concat(matterRoutes(), caseRoutes(), depositRoutes(), eventRoutes(), recallRoutes(),
-		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes(), endpointRoutes(), certificateRoutes())
+		oversightRoutes(), matchRoutes(), courtOrderRoutes(), blockRoutes(), endpointRoutes(), certificateRoutes(),
+		timestampRoutes())
 	return slices.Concat(domains, []route{
 		{"POST", "/api/v1/exchanges", ScopeExchange, false, (*server).ask},
 		{"GET", "/api/v1/exchanges/{id}", ScopeExchange, false, (*server).answered},

@@ -17,7 +17,7 @@ const unrecorded = `/standing /features /status /systems /systems/history /sourc
 	/corrections /lapsing /disposals /notices /inquiries /archive /flags /flag /review-cases /review-case /recalls
 	/recall /restore/holds /standby/status /dead-letters /assessment /sources/loads /blocks/unanswered
 	/blocks/incomplete /cases/withdrawals /restore/missing /systems/signed /vault/check
-	/ledger/search /ledger/index /ledger/entry /ledger/proof`
+	/ledger/search /ledger/index /ledger/entry /ledger/proof /ledger/timestamp`
 
 // newAdminServer returns a server without operations that records its acts.
 func newAdminServer(h *host.Host) *admin.Server {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/node/internal/stamping"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
@@ -496,6 +497,12 @@ type Webhook = host.Webhook
 
 // Syslog is the collector that receives the audit events.
 type Syslog = syslog.Collector
+
+// Timestamps is the authority that stamps the ledger's checkpoints.
+type Timestamps = stamping.Authority
+
+// ReasonTimestamps means that the last attempt to obtain a time-stamp failed.
+const ReasonTimestamps = maintain.ReasonTimestamps
 
 // ReasonForwardedCert means that a certificate in a header is a system's only credential.
 const ReasonForwardedCert = maintain.ReasonForwardedCert

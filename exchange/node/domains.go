@@ -16,6 +16,7 @@ type domains struct {
 	casework  assemble.Casework
 	oversight assemble.Oversight
 	citizen   assemble.Citizen
+	stamps    assemble.Timestamps
 }
 
 // openDomains wires the domains in the order of their dependencies.
@@ -38,8 +39,10 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	d.citizen = assemble.NewCitizen(base, d.core, d.supply, d.casework, d.oversight, n.people)
+	d.stamps = assemble.NewTimestamps(base, n.newDB())
 	d.parts = []assemble.Part{assemble.NewLedger(base), assemble.NewExchange(base), d.oversight.Part, d.core.Part,
-		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base)}
+		d.supply.Part, privacy.Part, items, d.casework.Part, d.citizen.Part, assemble.NewReadable(base),
+		d.stamps.Part}
 	owners := &n.broker.Party().Lifecycle
 	for _, part := range d.parts {
 		owners.Add(part.Owners...)

@@ -107,6 +107,7 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 	s, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p.Role))
 	if p.passive == nil {
 		s.Syslog = n.domains.oversight.Syslog.Status()
+		s.TimestampError = n.domains.stamps.Stamper.LastError()
 	}
 	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger
 		s.Quotas = readQuotas(ctx, n.broker)

@@ -213,6 +213,54 @@ sections:
         default: *none
         en: Its private key, PEM.
         zh: 其私钥，PEM 格式。
+      - key: timestamps
+        default: *none
+        en: Has the ledger [stamped](../operate/archive.md#time-stamps) by an RFC 3161 time-stamping authority.
+        zh: 由 RFC 3161 时间戳机构为台账[加盖时间戳](../operate/archive.zh-CN.md#时间戳)。
+      - key: timestamps.url
+        default: *required
+        en: The authority's `http` or `https` address. Redirects are not followed.
+        zh: 时间戳机构的 `http` 或 `https` 地址。不跟随重定向。
+      - key: timestamps.root
+        default: *required
+        en: The file with its root certificates, PEM or DER.
+        zh: 其根证书文件，PEM 或 DER 格式。
+      - key: timestamps.hash
+        default: {en: "`sha256`", zh: "`sha256`"}
+        en: "The hash that is sent: `sha256`, `sha384`, `sha512` or `sm3`."
+        zh: 发送的杂凑值所用的算法：`sha256`、`sha384`、`sha512` 或 `sm3`。
+      - key: timestamps.policy
+        default: *none
+        en: The object identifier of the policy to ask for.
+        zh: 所请求的时间戳策略的对象标识符。
+      - key: timestamps.interval
+        default: {en: "`1h`", zh: "`1h`"}
+        en: The time between stamps while the ledger grows, from `1s` to `24h`.
+        zh: 台账有新条目时加盖时间戳的间隔，取 `1s` 至 `24h`。
+      - key: timestamps.ca
+        default: *none
+        en: The CA of its HTTPS certificate. Without it, the system's roots apply.
+        zh: 其 HTTPS 证书的 CA。未设置时使用系统的根证书。
+      - key: timestamps.cert
+        default: *none
+        en: A client certificate, PEM. Like the other credentials, it needs `https`.
+        zh: 客户端证书，PEM 格式。与其他凭据一样，需要使用 `https`。
+      - key: timestamps.key
+        default: *none
+        en: Its private key, PEM.
+        zh: 其私钥，PEM 格式。
+      - key: timestamps.user
+        default: *none
+        en: The user name for HTTP Basic authentication.
+        zh: HTTP Basic 认证的用户名。
+      - key: timestamps.password_file
+        default: *none
+        en: The file with that user's password.
+        zh: 存放该用户口令的文件。
+      - key: timestamps.token_file
+        default: *none
+        en: The file with a bearer token, instead of a user.
+        zh: 存放 Bearer 令牌的文件，可代替用户名和口令。
 
   - title: {en: Misuse flags, zh: 预警}
     keys:

@@ -160,6 +160,8 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonWebhookSilent: {"无法连接 Webhook 接收端", "启动接收端，或检查 webhook.url 和防火墙；事件会重试三天",
 		"the webhook's address accepts no connection",
 		"start the receiver, or check webhook.url and the firewall; events are retried for three days"},
+	node.ReasonTimestamps: {"最近一次获取时间戳失败", "见 xinqiao manual runbooks/XinqiaoTimestampsFailing",
+		"the last attempt to obtain a time-stamp failed", "see xinqiao manual runbooks/XinqiaoTimestampsFailing"},
 	node.ReasonQuota: {"配额已用 80% 以上",
 		"查明是哪项工作在消耗配额；见 xinqiao manual runbooks/XinqiaoQuota",
 		"80% or more of a quota is used", "find the work that uses it; see xinqiao manual runbooks/XinqiaoQuota"},

@@ -61,6 +61,10 @@ func (d dates) addFiles(c host.Config) {
 		d.add("tls-file", "syslog.ca", fileEnd(c.Syslog.CA))
 		d.add("tls-file", "syslog.cert", fileEnd(c.Syslog.Cert))
 	}
+	if c.Timestamps != nil {
+		d.add("tls-file", "timestamps.ca", fileEnd(c.Timestamps.CA))
+		d.add("tls-file", "timestamps.cert", fileEnd(c.Timestamps.Cert))
+	}
 	if c.Portal != nil {
 		d.add("tls-file", "portal.cert", fileEnd(c.Portal.Cert))
 	}

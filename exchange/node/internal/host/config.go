@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/internal/oversight/syslog"
+	"xinqiao/exchange/node/internal/stamping"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -120,6 +121,8 @@ type Config struct {
 	LogLevel string `yaml:"log_level"`
 	// Syslog, if set, receives the audit events.
 	Syslog *syslog.Collector `yaml:"syslog,omitempty"`
+	// Timestamps, if set, is the outside authority that stamps the ledger's checkpoints.
+	Timestamps *stamping.Authority `yaml:"timestamps,omitempty"`
 
 	file string      // where Load has read it
 	host ledger.Host // from the LocalFile, if there is one
@@ -300,7 +303,7 @@ func (c Config) check() error {
 	if _, err := channel.ParseMode(c.Channel); err != nil {
 		errs = append(errs, err)
 	}
-	errs = append(errs, c.Syslog.Check())
+	errs = append(errs, c.Syslog.Check(), c.Timestamps.Check())
 	for name, own := range c.Sources {
 		if err := own.Check(); err != nil {
 			errs = append(errs, fmt.Errorf("sources.%s: %w", name, err))

@@ -140,6 +140,14 @@ func visitSettings(c *Config, visit settingVisitor) {
 		visit(&s.Cert, File{Name: "syslog.cert"})
 		visit(&s.Key, File{Name: "syslog.key"})
 	}
+	if t := c.Timestamps; t != nil {
+		visit(&t.Root, File{Name: "timestamps.root"})
+		visit(&t.CA, File{Name: "timestamps.ca"})
+		visit(&t.Cert, File{Name: "timestamps.cert"})
+		visit(&t.Key, File{Name: "timestamps.key"})
+		visit(&t.PasswordFile, File{Name: "timestamps.password_file"})
+		visit(&t.TokenFile, File{Name: "timestamps.token_file"})
+	}
 }
 
 func visitKeys(c *Config, visit settingVisitor) {

@@ -37,11 +37,12 @@ var notPaths = map[string]string{
 	"source.Query":   "About Masking RowSecurity SQL Scan State Warnings",
 	"source.Question": "About AsOf Body Embed Fields Form Found Headers Ignore Method Milliseconds None " +
 		"Optional Path Record Subject WrongName",
-	"source.Service":   "Encoding Found Headers None URL",
-	"source.Signature": "Encoding Hash Key Text",
-	"source.Table":     "About Encoding Fields File Sheet Subject",
-	"syslog.Collector": "Address Framing",
-	"webhook.Config":   "URL",
+	"source.Service":     "Encoding Found Headers None URL",
+	"source.Signature":   "Encoding Hash Key Text",
+	"source.Table":       "About Encoding Fields File Sheet Subject",
+	"stamping.Authority": "Hash Policy URL User",
+	"syslog.Collector":   "Address Framing",
+	"webhook.Config":     "URL",
 }
 
 // fillTexts sets every text below v to the name of its field, and gives every list and map one element.

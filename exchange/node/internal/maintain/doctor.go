@@ -122,7 +122,7 @@ func Reasons() []Reason {
 		ReasonEndpointItem, ReasonEndpointRule, ReasonEndpointGrant, ReasonEndpointStaff, ReasonEndpointScope,
 		ReasonEndpointsOff, ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
-		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending,
+		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
 		ReasonTooOld, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
@@ -202,6 +202,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.sources(ctx)
 	d.upgrade(ctx)
 	d.webhooks(ctx)
+	d.timestamps()
 	d.restoreHolds(ctx)
 	d.awaitedMembers(ctx)
 	d.pendingWithdrawals(ctx)

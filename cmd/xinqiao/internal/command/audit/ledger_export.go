@@ -24,7 +24,8 @@ func newLedgerExport() *cobra.Command {
 	var out string
 	var whole rangeExport
 	cmd := cli.New(&cobra.Command{
-		Use:   "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --certificate ID | --case-certificate ID | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
+		Use: "export (--entry INDEX… | --of ANSWERS | --subject-file FILE | --certificate ID | " +
+			"--case-certificate ID | --stamp-for FILE | --config FILE [--first INDEX] [--last INDEX]) --out FILE",
 		Short: "Export an evidence file for xqverify",
 		Long: `Export selected entries or a range as an evidence file. The export is recorded.
 
@@ -44,8 +45,12 @@ settings of a calling system that may read the response; --config is not enough.
   xinqiao ledger export --of answers.ndjson --out evidence.zip
   xinqiao ledger export --config node.yaml --subject-file person.txt --out accesses.zip
   xinqiao ledger export --config node.yaml --first 1000000 --last 1999999 --out range.zip
-  xinqiao ledger export --certificate 5be1f0c2a4b87c1e9d5a6b7c8d9e0f10 --out response.html`,
+  xinqiao ledger export --certificate 5be1f0c2a4b87c1e9d5a6b7c8d9e0f10 --out response.html
+  xinqiao ledger export --stamp-for evidence.zip --out evidence.stamp`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("stamp-for") {
+				return exportStamp(cmd, out)
+			}
 			write := whole.write
 			if slices.ContainsFunc([]string{"entry", "of", "subject-file"}, cmd.Flags().Changed) {
 				write = x.write
@@ -66,10 +71,11 @@ settings of a calling system that may read the response; --config is not enough.
 		"export all accesses to the person identified in this file (- for standard input)")
 	cmd.Flags().StringVar(&x.about.from, "from", "", "with --subject-file: start at the month of this date or RFC 3339 time")
 	cmd.Flags().StringVar(&x.about.to, "to", "", "with --subject-file: last day (included), or end time (excluded)")
+	cmd.Flags().String("stamp-for", "", "export the time-stamp file for this evidence file or certificate")
 	x.about.addPartial(cmd.Flags())
 	cli.RequiredString(cmd, &out, "out", "output file")
-	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "certificate", "case-certificate", "config")
-	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "certificate", "case-certificate")
+	cmd.MarkFlagsOneRequired("entry", "of", "subject-file", "certificate", "case-certificate", "stamp-for", "config")
+	cmd.MarkFlagsMutuallyExclusive("entry", "of", "subject-file", "certificate", "case-certificate", "stamp-for")
 	return cmd
 }
 

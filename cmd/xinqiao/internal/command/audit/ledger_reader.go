@@ -19,6 +19,7 @@ type ledgerReader interface {
 	Row(ctx context.Context, index uint64) (exchange.LedgerRow, error)
 	Proof(ctx context.Context, index uint64) (exchange.LedgerProof, error)
 	Evidence(ctx context.Context, indices ...uint64) ([]byte, error)
+	Timestamp(ctx context.Context, size, entry uint64) ([]byte, error)
 	// locate returns the index of the entry that records an exchange.
 	locate(ctx context.Context, id string) (uint64, error)
 }
@@ -73,6 +74,10 @@ func (r socketReader) Evidence(ctx context.Context, indices ...uint64) ([]byte, 
 	var file bytes.Buffer
 	_, err := cli.Download(ctx, r.cfg, admin.ExportEntries(), indices, &file)
 	return file.Bytes(), err
+}
+
+func (r socketReader) Timestamp(ctx context.Context, size, entry uint64) ([]byte, error) {
+	return cli.CallNode(ctx, r.cfg, admin.ExportTimestamp(), admin.TimestampRequest{Size: size, Entry: entry})
 }
 
 func (r socketReader) locate(ctx context.Context, id string) (uint64, error) {

@@ -1,0 +1,33 @@
+package maintain
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+
+	"xinqiao/exchange/node/internal/stamping"
+)
+
+// ReasonTimestamps means that a running node's last attempt to obtain a time-stamp failed.
+const ReasonTimestamps Reason = "timestamps"
+
+// timestamps reads the files of the time-stamping authority. It sends no request, because stamps may cost money.
+func (d *doctor) timestamps() {
+	const check = "timestamps"
+	authority := d.cfg.Timestamps
+	if authority == nil {
+		return
+	}
+	secret := cmp.Or(authority.PasswordFile, authority.TokenFile)
+	if info, err := os.Stat(secret); err == nil && info.Mode().Perm()&0o077 != 0 {
+		d.add(check, FindingWarn, ReasonSecretOpen, fmt.Sprintf("%s %v", secret, info.Mode().Perm()))
+	}
+	switch err := stamping.CheckFiles(authority); {
+	case err != nil:
+		d.add(check, FindingFail, ReasonConfig, err.Error())
+	case d.status.TimestampError != "":
+		d.add(check, FindingWarn, ReasonTimestamps, d.status.TimestampError)
+	default:
+		d.add(check, FindingOK, "", authority.Root)
+	}
+}

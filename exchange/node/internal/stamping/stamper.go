@@ -1,0 +1,173 @@
+// Package stamping has a node's checkpoints stamped by an RFC 3161 authority, stores the stamps and makes stamp files.
+//
+// Only the job [Stamper.Run] talks to the authority, and it holds no lock meanwhile, so nothing else waits for it.
+package stamping
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"sync"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/records"
+	"xinqiao/ledger"
+	"xinqiao/ledger/checkpoint"
+	"xinqiao/ledger/timestamp"
+)
+
+const (
+	// renewEvery is how often a ledger that has not grown is stamped, so that a new certificate of the authority covers
+	// the old stamps before their own expires. In the last two days of a certificate, the interval applies instead.
+	renewEvery = 24 * time.Hour
+	retryAfter = 5 * time.Minute // or the interval, if that is shorter
+)
+
+// Ledger is the part of a node's ledger that a Stamper reads.
+type Ledger interface {
+	timestamp.Ledger
+	Size() uint64
+	Checkpoint() (size uint64, note []byte, err error)
+}
+
+// Config is what a Stamper needs.
+type Config struct {
+	Authority *Authority // nil if none is configured; earlier stamps are still available
+	Ledger    Ledger
+	DB        *records.DB
+	Engine    gm.Engine
+	Clock     func() time.Time
+	Log       *slog.Logger
+}
+
+// Status is the state of a node's stamping.
+type Status struct {
+	Newest, Expires time.Time         // the newest stamp's time, and the end of its certificates; zero without a stamp
+	Err             error             // of the last attempt
+	Failures        map[string]uint64 // since the start, by cause
+}
+
+// A Stamper is safe for concurrent use.
+type Stamper struct {
+	cfg     Config
+	stamps  stamps
+	timeout time.Duration
+
+	mu        sync.Mutex // protects the fields below
+	attempted time.Time  // zero at the start, so that a changed configuration is tried at once
+	size      uint64     // of the checkpoint in that attempt
+	expires   time.Time  // of the last stamp since the start
+	err       error
+	failures  map[string]uint64
+}
+
+// New declares the table of stamps.
+func New(cfg Config) *Stamper {
+	return &Stamper{cfg: cfg, stamps: newStamps(cfg.DB, cfg.Engine), timeout: replyTimeout,
+		failures: map[string]uint64{}}
+}
+
+// Run stamps checkpoints until ctx ends.
+func (s *Stamper) Run(ctx context.Context) {
+	if s.cfg.Authority != nil {
+		jobs.Every(ctx, s.cfg.Log, time.Second, "failed to obtain a time-stamp", s.stampIfDue)
+	}
+}
+
+func (s *Stamper) stampIfDue(ctx context.Context) error {
+	size, note, err := s.cfg.Ledger.Checkpoint()
+	now := s.cfg.Clock()
+	if errors.Is(err, ledger.ErrNotFound) || s.due(size, now).After(now) {
+		return nil
+	}
+	if err == nil {
+		err = s.stamp(ctx, note)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.attempted = now
+	s.size = size
+	s.err = err
+	if err != nil {
+		s.failures[causeOf(err)]++
+	}
+	return err
+}
+
+// due returns when a checkpoint of a size is to be stamped, which is now at the earliest.
+func (s *Stamper) due(size uint64, now time.Time) time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	wait := s.cfg.Authority.interval()
+	switch {
+	case s.err != nil:
+		wait = min(wait, retryAfter)
+	case size == s.size && s.expires.Sub(now) > 2*renewEvery:
+		wait = renewEvery
+	}
+	if now.Sub(s.attempted).Abs() >= wait { // the clock may have been set back
+		return now
+	}
+	return s.attempted.Add(wait)
+}
+
+func (s *Stamper) stamp(ctx context.Context, note []byte) error {
+	head, err := checkpoint.Parse(note)
+	if err != nil {
+		return err
+	}
+	history, err := s.stamps.history()
+	if err != nil {
+		return err
+	}
+	statement, err := history.Next(head.Checkpoint)
+	if err != nil {
+		return err
+	}
+	authority, err := s.cfg.Authority.load()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	token, verified, err := authority.stamp(ctx, statement.Encode(), s.cfg.Clock)
+	if err != nil {
+		return err
+	}
+	record, err := history.Record(statement, token, verified)
+	if err != nil {
+		return err
+	}
+	s.mu.Lock()
+	s.expires = verified.Expires
+	s.mu.Unlock()
+	return s.stamps.add(statement.Number, record)
+}
+
+// Status returns the state. If the stamps cannot be read, that is its error.
+func (s *Stamper) Status() Status {
+	s.mu.Lock()
+	status := Status{Err: s.err, Failures: maps.Clone(s.failures)}
+	s.mu.Unlock()
+	newest, found, err := s.stamps.newest()
+	if err != nil {
+		status.Err = err
+	} else if found {
+		status.Newest = time.UnixMilli(newest.Time)
+		status.Expires = time.UnixMilli(newest.Expires)
+	}
+	return status
+}
+
+// LastError returns why the last attempt failed, or "". It does not read the disk.
+func (s *Stamper) LastError() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.err == nil {
+		return ""
+	}
+	return s.err.Error()
+}
