@@ -43,6 +43,16 @@ func ParseRoots(files ...[]byte) (Roots, error) {
 	return roots, nil
 }
 
+// Expires returns when the last of the roots expires.
+func (r Roots) Expires() (end time.Time) {
+	for _, c := range r.certificates {
+		if c.NotAfter.After(end) {
+			end = c.NotAfter
+		}
+	}
+	return end
+}
+
 // Verified is what a valid token proves.
 type Verified struct {
 	NoLaterThan time.Time // the token's time plus its accuracy

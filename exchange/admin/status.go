@@ -51,6 +51,8 @@ type ClusterStatus struct {
 	Syslog *SyslogStatus `json:"syslog,omitempty"`
 	// TimestampError says why an active host's last attempt to obtain a time-stamp failed.
 	TimestampError string `json:"timestampError,omitempty"`
+	// TimestampExpires is when the first certificate of its newest time-stamp expires.
+	TimestampExpires time.Time `json:"timestampExpires,omitzero"`
 	// Custody is nil if the node's version does not report it.
 	Custody *Custody `json:"custody,omitempty"`
 	// KeysInForce are the public keys, in hexadecimal, of the department's certificates on the ledger.

@@ -107,7 +107,9 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 	s, err := n.monitor.ReportWithPair(ctx, standby.Report(ctx, n.host, p.Role))
 	if p.passive == nil {
 		s.Syslog = n.domains.oversight.Syslog.Status()
-		s.TimestampError = n.domains.stamps.Stamper.LastError()
+		stamps := n.domains.stamps.Stamper.Status()
+		s.TimestampError = stamps.Error
+		s.TimestampExpires = stamps.Expires
 	}
 	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger
 		s.Quotas = readQuotas(ctx, n.broker)

@@ -215,8 +215,8 @@ sections:
         zh: 其私钥，PEM 格式。
       - key: timestamps
         default: *none
-        en: Has the ledger [stamped](../operate/archive.md#time-stamps) by an RFC 3161 time-stamping authority.
-        zh: 由 RFC 3161 时间戳机构为台账[加盖时间戳](../operate/archive.zh-CN.md#时间戳)。
+        en: Has the ledger [stamped](../operate/timestamps.md) by an RFC 3161 time-stamping authority.
+        zh: 由 RFC 3161 时间戳机构为台账[加盖时间戳](../operate/timestamps.zh-CN.md)。
       - key: timestamps.url
         default: *required
         en: The authority's `http` or `https` address. Redirects are not followed.

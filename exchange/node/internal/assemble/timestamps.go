@@ -39,7 +39,7 @@ func NewTimestamps(b Base, db *records.DB) Timestamps {
 				"When the certificates of the newest time-stamp expire, Unix time; 0 if none.",
 				metrics.Unix(status.Expires))
 			s.Gauge("timestamps_failing", "1 if the last attempt to obtain a time-stamp failed.",
-				metrics.Bool(status.Err != nil))
+				metrics.Bool(status.Error != ""))
 			for _, cause := range stamping.Causes() {
 				s.Counter("timestamps_failures_total", "Failed attempts to obtain a time-stamp, by cause.",
 					float64(status.Failures[cause]), "cause", cause)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"time"
 
 	"xinqiao/exchange/node/internal/stamping"
 )
@@ -22,12 +23,23 @@ func (d *doctor) timestamps() {
 	if info, err := os.Stat(secret); err == nil && info.Mode().Perm()&0o077 != 0 {
 		d.add(check, FindingWarn, ReasonSecretOpen, fmt.Sprintf("%s %v", secret, info.Mode().Perm()))
 	}
-	switch err := stamping.CheckFiles(authority); {
+	rootExpires, err := stamping.CheckFiles(authority)
+	switch {
 	case err != nil:
 		d.add(check, FindingFail, ReasonConfig, err.Error())
 	case d.status.TimestampError != "":
 		d.add(check, FindingWarn, ReasonTimestamps, d.status.TimestampError)
 	default:
 		d.add(check, FindingOK, "", authority.Root)
+	}
+	d.timestampsExpiry("timestamps.root", rootExpires)
+	d.timestampsExpiry("timestamps.url", d.status.TimestampExpires)
+}
+
+// timestampsExpiry warns as early as the alert XinqiaoTimestampsExpiry. end is zero if it is not known.
+func (d *doctor) timestampsExpiry(setting string, end time.Time) {
+	if !end.IsZero() && end.Sub(d.clock()) <= certEndsSoon {
+		d.add("expiry", FindingWarn, ReasonExpiry, fmt.Sprintf(
+			"%s, %s; xinqiao manual runbooks/XinqiaoTimestampsExpiry", setting, end.Local().Format(time.RFC3339)))
 	}
 }

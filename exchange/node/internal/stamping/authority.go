@@ -65,10 +65,13 @@ func (a *Authority) Check() error {
 	return nil
 }
 
-// CheckFiles reports a file of the settings that cannot be used.
-func CheckFiles(a *Authority) error {
-	_, err := a.load()
-	return err
+// CheckFiles reads the files of the settings, and returns when the last of the roots expires.
+func CheckFiles(a *Authority) (time.Time, error) {
+	c, err := a.load()
+	if err != nil {
+		return time.Time{}, err
+	}
+	return c.roots.Expires(), nil
 }
 
 // load reads the files. Each attempt does so, so that replacing one needs no restart.

@@ -47,7 +47,7 @@ func (s *Stamper) notStamped(entry uint64) error {
 	e := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotStamped, Op: op,
 		Msg:  fmt.Sprintf("entry %d has no time-stamp yet; the next one is due at %s", entry, due),
 		Hint: "try again after that time"}
-	if s.LastError() != "" {
+	if s.Status().Error != "" {
 		e.Msg += ", but the last attempt failed"
 		e.Hint = "ask the node's operator to run xinqiao doctor"
 	}

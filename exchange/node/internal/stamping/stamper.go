@@ -43,11 +43,12 @@ type Config struct {
 	Log       *slog.Logger
 }
 
-// Status is the state of a node's stamping.
+// Status is the state of a node's stamping. It is empty without an authority.
 type Status struct {
-	Newest, Expires time.Time         // the newest stamp's time, and the end of its certificates; zero without a stamp
-	Err             error             // of the last attempt
-	Failures        map[string]uint64 // since the start, by cause
+	Newest   time.Time         // the newest stamp's time; zero without a stamp
+	Expires  time.Time         // when the first of that stamp's certificates expires
+	Error    string            // why the last attempt failed
+	Failures map[string]uint64 // since the start, by cause
 }
 
 // A Stamper is safe for concurrent use.
@@ -56,18 +57,16 @@ type Stamper struct {
 	stamps  stamps
 	timeout time.Duration
 
-	mu        sync.Mutex // protects the fields below
+	mu        sync.Mutex // protects the fields below, which only the job writes
 	attempted time.Time  // zero at the start, so that a changed configuration is tried at once
-	size      uint64     // of the checkpoint in that attempt
-	expires   time.Time  // of the last stamp since the start
-	err       error
-	failures  map[string]uint64
+	size      uint64     // of the newest stamp's checkpoint
+	status    Status
 }
 
 // New declares the table of stamps.
 func New(cfg Config) *Stamper {
 	return &Stamper{cfg: cfg, stamps: newStamps(cfg.DB, cfg.Engine), timeout: replyTimeout,
-		failures: map[string]uint64{}}
+		status: Status{Failures: map[string]uint64{}}}
 }
 
 // Run stamps checkpoints until ctx ends.
@@ -84,17 +83,28 @@ func (s *Stamper) stampIfDue(ctx context.Context) error {
 		return nil
 	}
 	if err == nil {
+		err = s.readNewest()
+	}
+	if err == nil && size < s.size { // after a restore or takeover, the checkpoint has to catch up first
+		return nil
+	}
+	if err == nil {
 		err = s.stamp(ctx, note)
 	}
+	s.finish(now, err)
+	return err
+}
+
+// finish records the outcome of an attempt.
+func (s *Stamper) finish(started time.Time, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.attempted = now
-	s.size = size
-	s.err = err
+	s.attempted = started
+	s.status.Error = ""
 	if err != nil {
-		s.failures[causeOf(err)]++
+		s.status.Error = err.Error()
+		s.status.Failures[causeOf(err)]++
 	}
-	return err
 }
 
 // due returns when a checkpoint of a size is to be stamped, which is now at the earliest.
@@ -103,9 +113,9 @@ func (s *Stamper) due(size uint64, now time.Time) time.Time {
 	defer s.mu.Unlock()
 	wait := s.cfg.Authority.interval()
 	switch {
-	case s.err != nil:
+	case s.status.Error != "":
 		wait = min(wait, retryAfter)
-	case size == s.size && s.expires.Sub(now) > 2*renewEvery:
+	case size == s.size && s.status.Expires.Sub(now) > 2*renewEvery:
 		wait = renewEvery
 	}
 	if now.Sub(s.attempted).Abs() >= wait { // the clock may have been set back
@@ -141,33 +151,39 @@ func (s *Stamper) stamp(ctx context.Context, note []byte) error {
 	if err != nil {
 		return err
 	}
-	s.mu.Lock()
-	s.expires = verified.Expires
-	s.mu.Unlock()
-	return s.stamps.add(statement.Number, record)
-}
-
-// Status returns the state. If the stamps cannot be read, that is its error.
-func (s *Stamper) Status() Status {
-	s.mu.Lock()
-	status := Status{Err: s.err, Failures: maps.Clone(s.failures)}
-	s.mu.Unlock()
-	newest, found, err := s.stamps.newest()
-	if err != nil {
-		status.Err = err
-	} else if found {
-		status.Newest = time.UnixMilli(newest.Time)
-		status.Expires = time.UnixMilli(newest.Expires)
+	if err := s.stamps.add(statement.Number, record); err != nil {
+		return err
 	}
-	return status
+	return s.readNewest()
 }
 
-// LastError returns why the last attempt failed, or "". It does not read the disk.
-func (s *Stamper) LastError() string {
+// readNewest copies the facts of the newest stored stamp into memory.
+func (s *Stamper) readNewest() error {
+	history, err := s.stamps.history()
+	if err != nil || history.Count == 0 {
+		return err
+	}
+	newest, err := history.Read(history.Count - 1)
+	if err != nil {
+		return err
+	}
+	statement, err := timestamp.ParseStatement(newest.Statement)
+	if err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.err == nil {
-		return ""
-	}
-	return s.err.Error()
+	s.size = statement.Checkpoint.Size
+	s.status.Newest = time.UnixMilli(newest.Time)
+	s.status.Expires = time.UnixMilli(newest.Expires)
+	return nil
+}
+
+// Status returns the state. It waits for neither the disk nor the authority.
+func (s *Stamper) Status() Status {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	status := s.status
+	status.Failures = maps.Clone(status.Failures)
+	return status
 }

@@ -53,15 +53,6 @@ func (s stamps) read(number uint64) (r timestamp.Record, err error) {
 	return r, nil
 }
 
-func (s stamps) newest() (r timestamp.Record, found bool, err error) {
-	h, err := s.history()
-	if err != nil || h.Count == 0 {
-		return r, false, err
-	}
-	r, err = s.read(h.Count - 1)
-	return r, true, err
-}
-
 func (s stamps) add(number uint64, r timestamp.Record) error {
 	raw, err := canon.Marshal(r)
 	if err != nil {
