@@ -57,6 +57,7 @@ func TestArchiveDocument(t *testing.T) {
 		t.Errorf("%d commands ran", ran)
 	}
 	h.exportsRanges(t)
+	t.Run("time-stamps", h.exportsStamps)
 	for _, args := range [][]string{
 		{"prove", server.URL, "--trust", "trust.json", "--entry", "1", "--leaf", leaf},
 		{"prove", "archive", "--trust", "trust.json", "--entry", "0", "--leaf", strings.Repeat("ab", 32)},

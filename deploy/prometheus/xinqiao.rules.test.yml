@@ -751,6 +751,56 @@ tests:
               runbook: deploy/runbooks/XinqiaoSyslogBehind.md
       - {eval_time: 10m, alertname: XinqiaoSyslogBehind}
 
+  - name: lasting failures to obtain a time-stamp are an alert, a single one is not
+    interval: 1m
+    input_series:
+      - series: xinqiao_timestamps_failing{instance="zhujian:8443", job="xinqiao"}
+        values: 1x20 0x5
+      - series: xinqiao_timestamps_failing{instance="gongan:8443", job="xinqiao"}
+        values: 0x12 1x5 0x7
+    alert_rule_test:
+      - {eval_time: 14m, alertname: XinqiaoTimestampsFailing}
+      - eval_time: 16m
+        alertname: XinqiaoTimestampsFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node zhujian:8443 obtains no valid time-stamps"
+              summary_zh: "节点 zhujian:8443：未能取得有效的时间戳"
+              runbook: deploy/runbooks/XinqiaoTimestampsFailing.md
+      - {eval_time: 23m, alertname: XinqiaoTimestampsFailing}
+
+  - name: an old or expiring time-stamp is an alert, a node without an authority is not
+    interval: 1m
+    input_series:
+      - series: xinqiao_timestamps_last_success_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: -89940x20 # 25 hours old after a minute
+      - series: xinqiao_timestamps_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
+        values: 2592600x20
+      - series: xinqiao_timestamps_last_success_timestamp_seconds{instance="gongan:8443", job="xinqiao"}
+        values: 0x20
+      - series: xinqiao_timestamps_not_after_timestamp_seconds{instance="gongan:8443", job="xinqiao"}
+        values: 0x20
+    alert_rule_test:
+      - {eval_time: 9m, alertname: XinqiaoTimestampsExpiry}
+      - {eval_time: 15m, alertname: XinqiaoTimestampsFailing}
+      - eval_time: 11m
+        alertname: XinqiaoTimestampsExpiry
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node zhujian:8443: time-stamps are valid only until 1970-01-31 00:10:00 +0000 UTC"
+              summary_zh: "节点 zhujian:8443：时间戳的有效期至 1970-01-31 00:10:00 +0000 UTC"
+              runbook: deploy/runbooks/XinqiaoTimestampsExpiry.md
+      - eval_time: 17m
+        alertname: XinqiaoTimestampsFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao}
+            exp_annotations:
+              summary: "Node zhujian:8443 obtains no valid time-stamps"
+              summary_zh: "节点 zhujian:8443：未能取得有效的时间戳"
+              runbook: deploy/runbooks/XinqiaoTimestampsFailing.md
+
   - name: dropped log lines are one alert for each node, which ends when no more are dropped
     interval: 1m
     input_series:

@@ -428,6 +428,28 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：审计事件未能送达日志平台"
           runbook: deploy/runbooks/XinqiaoSyslogBehind.md
 
+      # Even an idle ledger is stamped daily. A node without a time-stamping authority reports 0 for both times.
+      - alert: XinqiaoTimestampsFailing
+        expr: >-
+          xinqiao_timestamps_failing == 1
+          or (xinqiao_timestamps_last_success_timestamp_seconds != 0) < time() - 25 * 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }} obtains no valid time-stamps"
+          summary_zh: "节点 {{ $labels.instance }}：未能取得有效的时间戳"
+          runbook: deploy/runbooks/XinqiaoTimestampsFailing.md
+
+      - alert: XinqiaoTimestampsExpiry
+        expr: (xinqiao_timestamps_not_after_timestamp_seconds != 0) <= time() + 30 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: time-stamps are valid only until {{ $value | humanizeTimestamp }}"
+          summary_zh: "节点 {{ $labels.instance }}：时间戳的有效期至 {{ $value | humanizeTimestamp }}"
+          runbook: deploy/runbooks/XinqiaoTimestampsExpiry.md
+
       - alert: XinqiaoLogDropped
         expr: sum without (level) (increase(xinqiao_log_dropped_total[10m])) > 0
         labels:

@@ -33,7 +33,11 @@ func TestArchive(t *testing.T) {
 	n := found(t)
 	n.ShardLeaves, n.KeepLog = 256, 32
 	dir := filepath.Join(n.Dir, "archive")
-	n.Configure = func(c *node.Config) { c.Archives = []string{dir} }
+	stamping := n.stamping(t, demo.Gongan)
+	n.Configure = func(c *node.Config) {
+		c.Archives = []string{dir}
+		stamping.configure(c)
+	}
 	n.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe) // the others join when these have pruned
 	n.Ready(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ARCHIVE", 3))
@@ -115,7 +119,7 @@ func TestArchive(t *testing.T) {
 		wait.Until(t, "the feed leaves nothing out", func() bool { end, err := n.tail(t, demo.Gongan, -1); return err == nil && end >= 256 })
 		n.Stop(t, demo.Gongan)
 	})
-	t.Run("without the archive", func(t *testing.T) { n.withoutArchive(t, dir, old.Receipt.Index) })
+	t.Run("without the archive", func(t *testing.T) { n.withoutArchive(t, stamping, dir, old.Receipt.Index) })
 	t.Run("repair", func(t *testing.T) {
 		n.Stop(t, demo.Gongan)
 		shard := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db.00000.shard")
@@ -229,7 +233,7 @@ func (n *network) tailStops(t *testing.T, dir string) {
 
 // withoutArchive has a pruned node start while its archive is away: it says what it does not
 // search, goes on with everything else, and comes back from its backup once there is an archive.
-func (n *network) withoutArchive(t *testing.T, dir string, pruned uint64) {
+func (n *network) withoutArchive(t *testing.T, stamping *stampingNode, dir string, pruned uint64) {
 	t.Helper()
 	if err := os.Rename(dir, dir+".away"); err != nil {
 		t.Fatal(err)
@@ -240,6 +244,7 @@ func (n *network) withoutArchive(t *testing.T, dir string, pruned uint64) {
 	}
 	n.Start(t, demo.Gongan)
 	n.Ready(t)
+	stamping.dates(t, mustRead(t, filepath.Join(dir+".away", "00000.zip")))
 	wait.Until(t, "the node says what it does not search", func() bool {
 		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		return err == nil && found.Unsearched.Entries > 0

@@ -20,6 +20,8 @@ func TestErasedStaysErased(t *testing.T) {
 	n := found(t)
 	founder := (&centre{Cluster: n.Cluster}).signers(t, demo.Zhujian, "../authority")
 	founder.dropFromGenesis(ledger.FeatureEndpoints)
+	stamping := n.stamping(t, demo.Zhujian)
+	n.Configure = stamping.configure
 	n.Start(t, n.All()...)
 	n.Ready(t)
 	consent := n.consent(t, form(demo.Wife(), "ZJ-ERASED", 1))
@@ -30,6 +32,7 @@ func TestErasedStaysErased(t *testing.T) {
 		return err == nil && row.Open
 	}
 	wait.Until(t, "the requester reads the detail", open)
+	stampsRestored := stamping.beforeBackup(t, a)
 	var file bytes.Buffer
 	if _, err := n.Nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
 		t.Fatal(err)
@@ -38,6 +41,7 @@ func TestErasedStaysErased(t *testing.T) {
 		t.Fatal(err)
 	}
 	n.Stop(t, demo.Zhujian)
+	stamping.hang.Store(false)
 	if err := os.RemoveAll(requester.Data); err != nil {
 		t.Fatal(err)
 	}
@@ -68,6 +72,7 @@ func TestErasedStaysErased(t *testing.T) {
 	wait.Until(t, "the restored node votes", func() bool {
 		return !replica.Rejoining(filepath.Join(requester.Data, "raft"))
 	})
+	t.Run("time-stamps", stampsRestored)
 	t.Run("signed systems", func(t *testing.T) { signedSystems(t, n, demo.Zhujian) })
 	t.Run("endpoints", func(t *testing.T) { systemEndpoints(t, n, founder.keys["authority"]) })
 	t.Run("rollbacks", func(t *testing.T) { rollbacks(t, n) })

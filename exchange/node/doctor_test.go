@@ -146,6 +146,7 @@ func TestDoctorBeforeStart(t *testing.T) {
 	for _, c := range cases {
 		p.finds(c.what, p.look(c.later, c.change), c.check, c.state, c.why)
 	}
+	doctorChecksTimestamps(t, p)
 	for _, f := range p.look(0, nil) {
 		if f.State == node.FindingFail && f.Reason != node.ReasonNoMajority {
 			t.Errorf("nothing is spoilt, and %+v", f)

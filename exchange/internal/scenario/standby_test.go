@@ -3,12 +3,14 @@
 package scenario_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -20,6 +22,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/rfc3161/tsatest"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
@@ -28,6 +31,7 @@ import (
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
+	"xinqiao/ledger/timestamp"
 )
 
 // A pairHost is one host of a pair in the test's process. `make failover` has the trials with real processes.
@@ -88,6 +92,27 @@ func awaitAct(t *testing.T, c *nodetest.Cluster, act string) {
 	})
 }
 
+// addTimestamps adds a time-stamping authority to a configuration.
+func addTimestamps(t *testing.T, c *nodetest.Cluster, config string) {
+	authority := tsatest.New(tsatest.Config{Now: c.Now})
+	server := httptest.NewServer(authority)
+	t.Cleanup(server.Close)
+	must(0, os.WriteFile(filepath.Join(filepath.Dir(config), "tsa.pem"), authority.Root, 0o600))(t)
+	settings := fmt.Appendf(must(os.ReadFile(config))(t), "timestamps: {url: %q, root: tsa.pem, interval: 1s}\n", server.URL)
+	must(0, os.WriteFile(config, settings, 0o600))(t)
+}
+
+// stampOf waits for the first stamp of an entry.
+func (h pairHost) stampOf(t *testing.T, entry uint64) timestamp.Stamp {
+	t.Helper()
+	var file []byte
+	wait.For(t, "the entry is stamped", func() (err error) {
+		file, err = admin.ExportTimestamp().Call(t.Context(), h.socket, admin.TimestampRequest{Size: entry + 1, Entry: entry})
+		return err
+	})
+	return must(timestamp.Parse(file))(t).Stamps[0]
+}
+
 func TestStandbyWithExports(t *testing.T) {
 	t.Parallel()
 	c, item := nodetest.NewTLS13(t), demo.Catalogue(demo.Minzheng)[0]
@@ -99,11 +124,13 @@ func TestStandbyWithExports(t *testing.T) {
 		"exports": {Tables: &source.Tables{Dir: ".", Items: map[exchange.Item]source.Table{item.Item: table}}}}}))(t)
 	config := c.Site(demo.Minzheng).Config
 	must(0, os.WriteFile(config, append(must(os.ReadFile(config))(t), sources...), 0o600))(t)
+	addTimestamps(t, c, config)
 	deliverExport(t, config, 2)
 	c.Start(t, demo.Gongan, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	first := serveHost(t, c, demo.Minzheng)
 	first.await(t, admin.HostActive, "")
 	c.Ready(t)
+	oldest := first.stampOf(t, 0)
 	second := serveHost(t, c, must(c.AddStandby(t.Context(), demo.Minzheng))(t).Dept)
 
 	second.await(t, admin.HostStandby, string(item.Item))
@@ -127,8 +154,13 @@ func TestStandbyWithExports(t *testing.T) {
 	must(admin.SwitchHosts().Call(t.Context(), first.socket, admin.None{}))(t)
 	first.await(t, admin.HostStandby, "")
 	asking.Wait()
-	if a := must(system.Ask(t.Context(), key, question))(t); a.Outcome != exchange.NoRecord {
+	a := must(system.Ask(t.Context(), key, question))(t)
+	if a.Outcome != exchange.NoRecord {
 		t.Errorf("after the switch: %+v", a)
+	}
+	newer := second.stampOf(t, a.Receipt.Index)
+	if !bytes.Equal(second.stampOf(t, 0).Token, oldest.Token) || newer.Statement.Number == 0 {
+		t.Errorf("the switch lost the first stamp; the new one has the number %d", newer.Statement.Number)
 	}
 
 	must(admin.ReloadSystems().Call(t.Context(), second.socket, admin.None{}))(t)
@@ -141,6 +173,9 @@ func TestStandbyWithExports(t *testing.T) {
 	c.Skew.Add(int64(time.Hour)) // so the takeover first needs a clock entry, as after a quiet night
 	first.await(t, admin.HostActive, "may have been replaced")
 	awaitAct(t, c, "重新加载调用系统")
+	if !bytes.Equal(first.stampOf(t, a.Receipt.Index).Token, newer.Token) {
+		t.Error("the takeover lost a stamp of the second host")
+	}
 	report := must(admin.ProbeSources().Call(t.Context(), first.socket, admin.None{}))(t)[0]
 	if !strings.Contains(report.Error, "is not the one in force") {
 		t.Errorf("the takeover brought an older export back: %+v", report)
