@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/timestamp"
 	"xinqiao/ledger/verify"
 )
@@ -65,7 +66,8 @@ func (s *stampingNode) dates(t *testing.T, evidence []byte) (stamp []byte) {
 		stamp, err = s.Clients[s.dept].Timestamp(soon(t), position.Checkpoint.Size, position.Newest)
 		return err
 	})
-	report := got(verify.Run(evidence, s.trusts(t), nil))(t)
+	trust := mustRead(t, filepath.Join(s.Dir, "trust.json"))
+	report := got(rejudge.CheckWith(bytes.NewReader(evidence), int64(len(evidence)), trust, verify.Options{Now: s.Now()}))(t)
 	if dating := report.Date(stamp, got(rfc3161.ParseRoots(s.authority.Root))(t), s.Now()); !dating.Valid() {
 		t.Errorf("the stamp file gives no date: %+v", dating)
 	}

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 
@@ -75,7 +74,7 @@ func readPosition(cmd *cobra.Command, evidence, out string) (verify.Position, er
 	}
 	position, err := verify.ReadPosition(f, info.Size())
 	if err != nil {
-		return verify.Position{}, fmt.Errorf("%s: %w", evidence, err)
+		return verify.Position{}, cli.Errorf("%s: %w", evidence, err)
 	}
 	return position, nil
 }
