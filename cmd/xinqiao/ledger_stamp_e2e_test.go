@@ -35,7 +35,7 @@ func (h *handmade) exportsStamps(t *testing.T) {
 		}
 	}
 	h.run("ledger", "export", "--config", config, "--entry", "1", "--out", "evidence.zip")
-	refuses(cli.ExitFailed, "no time-stamping authority", export("evidence.zip", "refused.stamp"))
+	refuses(cli.ExitFailed, "XQ-LEDGER-NO-STAMPS", export("evidence.zip", "refused.stamp"))
 
 	authority := tsatest.New(tsatest.Config{Now: time.Now, NotAfter: time.Now().AddDate(0, 0, 20)})
 	server := httptest.NewServer(authority)
@@ -64,6 +64,13 @@ func (h *handmade) exportsStamps(t *testing.T) {
 	if err != nil || !strings.Contains(string(out), "DATED: ") || !strings.Contains(string(out), "Verification: OK") {
 		t.Errorf("the manual's commands: %v\n%s", err, out)
 	}
+
+	wait.Until(t, "the ledger has outgrown its stamp", func() bool { // each export adds an entry
+		h.run("ledger", "export", "--config", config, "--out", "newer.zip")
+		_, err := h.try(export("newer.zip", "newer.stamp")...)
+		return err != nil
+	})
+	refuses(cli.ExitFailed, "the next one is due at", export("newer.zip", "refused.stamp"))
 
 	foreign, err := filepath.Abs("../../ledger/verify/testdata/evidence.zip")
 	if err != nil {

@@ -35,7 +35,8 @@ type stampingNode struct {
 }
 
 func (n *network) stamping(t *testing.T, dept exchange.Dept) *stampingNode {
-	s := &stampingNode{network: n, dept: dept, authority: tsatest.New(tsatest.Config{Now: n.Now, Algorithm: tsatest.SM2})}
+	s := &stampingNode{network: n, dept: dept,
+		authority: tsatest.New(tsatest.Config{Now: n.Now, Algorithm: tsatest.SM2})}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.hang.Load() {
 			s.authority.ServeHTTP(w, r)
@@ -61,13 +62,14 @@ func (s *stampingNode) configure(c *node.Config) {
 // dates waits for the stamp file of some evidence, and checks both as xqverify does.
 func (s *stampingNode) dates(t *testing.T, evidence []byte) (stamp []byte) {
 	t.Helper()
-	position := got(verify.ReadPosition(bytes.NewReader(evidence), int64(len(evidence))))(t)
+	file := bytes.NewReader(evidence)
+	position := got(verify.ReadPosition(file, file.Size()))(t)
 	wait.For(t, "the evidence is stamped", func() (err error) {
 		stamp, err = s.Clients[s.dept].Timestamp(soon(t), position.Checkpoint.Size, position.Newest)
 		return err
 	})
 	trust := mustRead(t, filepath.Join(s.Dir, "trust.json"))
-	report := got(rejudge.CheckWith(bytes.NewReader(evidence), int64(len(evidence)), trust, verify.Options{Now: s.Now()}))(t)
+	report := got(rejudge.CheckWith(file, file.Size(), trust, verify.Options{Now: s.Now()}))(t)
 	if dating := report.Date(stamp, got(rfc3161.ParseRoots(s.authority.Root))(t), s.Now()); !dating.Valid() {
 		t.Errorf("the stamp file gives no date: %+v", dating)
 	}

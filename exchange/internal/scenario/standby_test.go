@@ -98,16 +98,17 @@ func addTimestamps(t *testing.T, c *nodetest.Cluster, config string) {
 	server := httptest.NewServer(authority)
 	t.Cleanup(server.Close)
 	must(0, os.WriteFile(filepath.Join(filepath.Dir(config), "tsa.pem"), authority.Root, 0o600))(t)
-	settings := fmt.Appendf(must(os.ReadFile(config))(t), "timestamps: {url: %q, root: tsa.pem, interval: 1s}\n", server.URL)
-	must(0, os.WriteFile(config, settings, 0o600))(t)
+	settings := fmt.Sprintf("timestamps: {url: %q, root: tsa.pem, interval: 1s}\n", server.URL)
+	must(0, os.WriteFile(config, append(must(os.ReadFile(config))(t), settings...), 0o600))(t)
 }
 
 // stampOf waits for the first stamp of an entry.
 func (h pairHost) stampOf(t *testing.T, entry uint64) timestamp.Stamp {
 	t.Helper()
+	request := admin.TimestampRequest{Size: entry + 1, Entry: entry}
 	var file []byte
 	wait.For(t, "the entry is stamped", func() (err error) {
-		file, err = admin.ExportTimestamp().Call(t.Context(), h.socket, admin.TimestampRequest{Size: entry + 1, Entry: entry})
+		file, err = admin.ExportTimestamp().Call(t.Context(), h.socket, request)
 		return err
 	})
 	return must(timestamp.Parse(file))(t).Stamps[0]

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"encoding/pem"
 	"fmt"
 	"io"
 	"log/slog"
@@ -73,8 +72,8 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) restart() {
-	w.Stamper = New(Config{Authority: w.settings, Ledger: w, DB: records.NewDB(disk{w.store}, nil), Engine: gm.Emmansun(),
-		Clock: w.now, Log: slog.New(slog.DiscardHandler)})
+	w.Stamper = New(Config{Authority: w.settings, Ledger: w, DB: records.NewDB(disk{w.store}, nil),
+		Engine: gm.Emmansun(), Clock: w.now, Log: slog.New(slog.DiscardHandler)})
 }
 
 func (w *world) now() time.Time                      { return start().Add(time.Duration(w.elapsed.Load())) }
@@ -97,8 +96,8 @@ func (w *world) Checkpoint() (uint64, []byte, error) {
 	if size == 0 {
 		return 0, nil, ledger.ErrNotFound
 	}
-	cosignature := checkpoint.Cosignature{Name: "gongan", Time: start()}
-	return size, checkpoint.Note{Checkpoint: w.head(size), Cosignatures: []checkpoint.Cosignature{cosignature}}.Encode(), nil
+	cosignatures := []checkpoint.Cosignature{{Name: "gongan", Time: start()}}
+	return size, checkpoint.Note{Checkpoint: w.head(size), Cosignatures: cosignatures}.Encode(), nil
 }
 
 // trust starts an authority, and makes it the only one that the node trusts.
@@ -185,7 +184,8 @@ func TestIdleLedgerIsDatedAfterTenYearsAndThreeAuthorities(t *testing.T) {
 		}
 	}
 	got := w.date(0, roots...)
-	if w.now().Year() != 2037 || got.Verdict != timestamp.Valid || !got.NoLaterThan.Equal(start()) || got.Renewals != 2 {
+	if w.now().Year() != 2037 || got.Verdict != timestamp.Valid || !got.NoLaterThan.Equal(start()) ||
+		got.Renewals != 2 {
 		t.Errorf("at %v: %+v", w.now(), got)
 	}
 }
@@ -216,8 +216,7 @@ func TestFaultyAuthorityStoresNothing(t *testing.T) {
 		cause   string
 		text    string
 	}{
-		{"broken connection", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }),
-			"unreachable", "no reply"},
+		{"broken connection", reply(func([]byte) []byte { panic(http.ErrAbortHandler) }), "unreachable", "no reply"},
 		{"server error", status(http.StatusBadGateway), "unreachable", "502"},
 		{"wrong password", status(http.StatusUnauthorized), "rejected", "401"},
 		{"redirect", http.RedirectHandler("/elsewhere", http.StatusTemporaryRedirect), "rejected", "307"},
@@ -306,7 +305,7 @@ func TestRequestHasOnlyCredentialsAndAHash(t *testing.T) {
 	}))
 	defer server.Close()
 	ca := filepath.Join(t.TempDir(), "ca.pem")
-	must(0, os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600))
+	must(0, os.WriteFile(ca, server.Certificate().Raw, 0o600))
 	secret := filepath.Join(t.TempDir(), "secret")
 	must(0, os.WriteFile(secret, []byte("secret\r\n"), 0o600))
 	for want, settings := range map[string]*Authority{
