@@ -30,7 +30,7 @@ func (h *handmade) exportsStamps(t *testing.T) {
 	}
 	refuses := func(code int, want string, args []string) {
 		t.Helper()
-		if said := h.refused(code, append(args, "--lang", "en")...); !strings.Contains(said, want) {
+		if said := h.refused(code, args...); !strings.Contains(said, want) {
 			t.Errorf("want %q: %s", want, said)
 		}
 	}
@@ -71,6 +71,7 @@ func (h *handmade) exportsStamps(t *testing.T) {
 		return err != nil
 	})
 	refuses(cli.ExitFailed, "the next one is due at", export("newer.zip", "refused.stamp"))
+	refuses(cli.ExitFailed, "尚未加盖时间戳", export("newer.zip", "refused.stamp", "--lang", "zh"))
 
 	foreign, err := filepath.Abs("../../ledger/verify/testdata/evidence.zip")
 	if err != nil {
