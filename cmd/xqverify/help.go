@@ -17,8 +17,10 @@ func printHelp(w io.Writer, flags *flag.FlagSet, inChinese bool) {
 		language = lang.ZH
 	}
 	fmt.Fprintf(w, lang.Text{
-		ZH: "用法：%s %s\n\n离线验证证据文件或个人的查询记录、记录证明。\n退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过，或时间戳无效、无法核验。\n\n",
-		EN: "usage: %s %s\n\nVerify an evidence file, or a person's statement or certificate, offline.\n" +
+		ZH: "用法：%s %s\n\n离线验证证据文件、部门的共享材料证明，或个人的查询记录、记录证明。\n" +
+			"退出码：0 验证通过，2 用法错误或文件无法读取，3 验证未通过，或时间戳无效、无法核验。\n\n",
+		EN: "usage: %s %s\n\nVerify an evidence file, a department's response certificate,\n" +
+			"or a person's statement or certificate, offline.\n" +
 			"Exit codes: 0 proven, 2 invalid usage or unreadable file, 3 not proven,\n" +
 			"or the time-stamp is invalid or cannot be checked.\n\n",
 	}.In(language), flags.Name(), synopsis)

@@ -1,10 +1,10 @@
-// Command xqverify checks an evidence file, or a fork file, without a network and
+// Command xqverify checks an evidence file, a certificate or a fork file, without a network and
 // without any code that runs a node.
 //
 //	xqverify FILE --trust TRUST [-o text|json] [--lang zh|en] [--stamp STAMP --stamp-root ROOT]
 //
 // It exits 0 when the file is proven, 3 when it is not, with the reason by
-// name, and 2 when it was called wrongly, a file is missing, or FILE is neither a zip nor a fork file.
+// name, and 2 when it was called wrongly, a file is missing, or FILE is none of those kinds.
 // With --stamp, it exits 0 only if the time-stamp is valid too.
 package main
 

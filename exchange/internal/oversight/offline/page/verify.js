@@ -1,8 +1,9 @@
 // The verify page: passes an evidence file and a trust file to the Go program, and shows its verdict.
 
 /**
- * @typedef {{proven: boolean, fork: boolean, certificate: string, reason: string, cosigners: number,
- *   report: Bilingual, stamp?: {verdict: string, summary: Bilingual}}} Verdict
+ * @typedef {{count: number, omitted: number, retracted: Record<string, number[]>}} Responses
+ * @typedef {{proven: boolean, fork: boolean, certificate: string, responses?: Responses, reason: string,
+ *   cosigners: number, report: Bilingual, stamp?: {verdict: string, summary: Bilingual}}} Verdict
  */
 
 (async () => {
@@ -60,6 +61,8 @@
       const number = verdict.certificate.replace(/(.{4})(?=.)/g, '$1 ');
       byId('result').firstElementChild?.append(
         element('p', '', message('proven.number', number)), element('p', '', message('proven.next')));
+    } else if (verdict.responses) {
+      showResponses(verdict.responses, name);
     } else if (verdict.fork) {
       showResult('wait', message('fork'), message('fork.text', name));
     } else {
@@ -73,6 +76,23 @@
     setText(byId('report-title'), message(verdict.proven ? 'report' : 'report.failed'));
     byId('details').toggleAttribute('open', verdict.proven);
     byId('details').hidden = false;
+  }
+
+  /**
+   * Shows the verdict on a proven response certificate.
+   * @param {Responses} responses
+   * @param {string} name
+   */
+  function showResponses({count, omitted, retracted}, name) {
+    showResult('ok', message('proven'), message('proven.responses', name, String(count)));
+    const card = byId('result').firstElementChild;
+    for (const [how, numbers] of Object.entries(retracted)) {
+      card?.append(element('p', 'note', message(`proven.${how}`, numbers.join(', '))));
+    }
+    if (omitted > 0) {
+      card?.append(element('p', '', message('proven.omitted', String(omitted))));
+    }
+    card?.append(element('p', '', message('proven.past')));
   }
 
   /**

@@ -20,6 +20,7 @@ type verdict struct {
 	Proven      bool          `json:"proven"`
 	Fork        bool          `json:"fork"`
 	Certificate string        `json:"certificate"` // its ledger entry; empty for other evidence
+	Responses   *responses    `json:"responses,omitempty"`
 	Reason      verify.Reason `json:"reason"`
 	Cosigners   int           `json:"cosigners"`
 	Report      lang.Text     `json:"report"`
@@ -43,6 +44,9 @@ func check(args []js.Value) (any, error) {
 		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}
 	if r.Certificate != nil {
 		v.Certificate = r.Certificate.Entry
+	}
+	if r.Responses != nil {
+		v.Responses = responsesOf(*r.Responses)
 	}
 	if v.Proven && args[3].Truthy() {
 		return withDate(v, r, args[3], args[4])
