@@ -23,7 +23,8 @@ func samples(t *testing.T, dir string) {
 	t.Helper()
 	for _, name := range []string{"evidence.zip", "trust.json", "fork.json", "fork-trust.json", "decisions.zip",
 		"decisions-trust.json", "range.zip", "range-trust.json",
-		"list-zh.html", "list-trust.json", "list-0.2.0.zip", "list-0.2.0-trust.json"} {
+		"list-zh.html", "list-trust.json", "list-0.2.0.zip", "list-0.2.0-trust.json",
+		"response-certificate.html", "response-trust.json"} {
 		b, err := os.ReadFile(filepath.Join("..", "..", "ledger", "verify", "testdata", name))
 		if err != nil {
 			t.Fatal(err)

@@ -20,13 +20,6 @@ import (
 func TestVerifyPage(t *testing.T) {
 	t.Parallel()
 	b := newBrowser(t)
-	sample := func(name string) []byte {
-		content, err := os.ReadFile(filepath.Join("../../../../ledger/verify/testdata", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return content
-	}
 	good, trust := sample("decisions.zip"), sample("decisions-trust.json")
 	tampered := bytes.Clone(good)
 	tampered[len(tampered)/2] ^= 1
@@ -85,6 +78,9 @@ func TestVerifyPage(t *testing.T) {
 	b.wants("这不是证据文件")
 	b.lacks("已证实台账分叉</h2>")
 
+	b.subtest("response certificate", verifyResponses)
+	b.subtest("stamps", verifyStamps)
+
 	if list := b.takeComplaints(); len(list) > 0 {
 		t.Errorf("the browser reports: %q", list)
 	}
@@ -92,6 +88,11 @@ func TestVerifyPage(t *testing.T) {
 		fetch("data:,x").catch(() => {}), true`)
 	b.until(`window.blocked === "connect-src"`)
 	b.ignoreComplaints()
+}
+
+// sample returns one of the verifier's test files.
+func sample(name string) []byte {
+	return must(os.ReadFile(filepath.Join("../../../../ledger/verify/testdata", name)))
 }
 
 func asNotepadUnicode(text []byte) (file []byte) {

@@ -42,6 +42,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("counter steps", counterSteps)
 	w.job("counter pending", counterPending)
 	w.job("counter extension", counterExtension)
+	w.job("counter certificate", counterCertificate)
 	w.job("counter inquiry", counterInquiry)
 	w.job("batch", confirmBatch)
 	w.job("ties", declareTies)
