@@ -39,7 +39,7 @@ func stampOf(evidence []byte, authorities ...*tsatest.Authority) (*timestamp.Fil
 			return nil, err
 		}
 		token := a.Stamp(rfc3161.SHA256, statement.Encode())
-		record, err := history.Record(statement, timestamp.Signed{Token: token})
+		record, err := history.Record(statement, token, rfc3161.Verified{})
 		if err != nil {
 			return nil, err
 		}
