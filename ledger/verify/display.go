@@ -97,7 +97,7 @@ func (r Report) summary() phrase {
 // recorded states in one sentence why a response certificate is proven.
 func (r Report) recorded() phrase {
 	n := len(r.Cosigners)
-	return phrase{fmt.Sprintf("以下内容均经提供部门签名，相应的查询已记入台账，该台账经 %d 个部门会签。", n),
+	return phrase{fmt.Sprintf("每份材料均经提供部门签名，相应的查询已记入台账，该台账经 %d 个部门会签。", n),
 		fmt.Sprintf("Each holder signed its material, and each access is in a ledger that %d departments cosigned.", n)}
 }
 
