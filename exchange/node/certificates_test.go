@@ -221,12 +221,16 @@ func (f forger) forgeries(t *testing.T) {
 			f.download(t, demo.Minzheng, func(*verify.StatedResponse) {})},
 		{"statement without its download", "not those whose download", f.pageOf(unrecorded)},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			report, err := rejudge.Check(bytes.NewReader(c.file), int64(len(c.file)), mustRead(t, f.trustFile()), nil)
-			if err == nil || report.Proven || report.Responses != nil || !strings.Contains(err.Error(), c.detail) {
-				t.Fatalf("got %v, want %q", err, c.detail)
-			}
-			e2etest.RefuseInPython(t, c.file, f.trustFile(), report.Reason)
-		})
+		t.Run(c.name, func(t *testing.T) { f.wantRefused(t, c.file, c.detail) })
 	}
+}
+
+// wantRefused checks that both verifiers refuse a file for the same reason.
+func (f forger) wantRefused(t *testing.T, file []byte, detail string) {
+	t.Helper()
+	report, err := rejudge.Check(bytes.NewReader(file), int64(len(file)), mustRead(t, f.trustFile()), nil)
+	if err == nil || report.Proven || report.Responses != nil || !strings.Contains(err.Error(), detail) {
+		t.Fatalf("got %v, want %q", err, detail)
+	}
+	e2etest.RefuseInPython(t, file, f.trustFile(), report.Reason)
 }

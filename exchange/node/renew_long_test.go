@@ -79,6 +79,7 @@ func TestRotationOfALostKey(t *testing.T) {
 	if before.Outcome != exchange.Allowed {
 		t.Fatalf("%s for %v", before.Outcome, before.Reasons)
 	}
+	filed := forger{network: n, page: n.certified(t, demo.Zhujian, before)}
 	made := n.rotate(t, demo.Minzheng)
 	n.renew(t, demo.Minzheng, true)
 	n.reaches(t, demo.Weijian, before.Receipt.Index)
@@ -97,6 +98,8 @@ func TestRotationOfALostKey(t *testing.T) {
 		_, err := n.Clients[demo.Zhujian].Answer(soon(t), before.ID)
 		return exchange.Is(err, exchange.Denied)
 	})
+	n.noCertificate(t, demo.Zhujian, before)
+	filed.wantRefused(t, filed.download(t, demo.Zhujian, func(*verify.StatedResponse) {}), "was revoked before")
 	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-LOST-1", c.ID))
 	if a.Outcome != exchange.Refused || !has(a.Reasons, exchange.DenyMaterial) {
 		t.Errorf("material under the lost key: %s for %v", a.Outcome, a.Reasons)

@@ -132,7 +132,8 @@ func (f *File) checkProofs(e gm.Engine) error {
 		older = newer
 		newer = f.Checkpoint
 	}
-	if err := merkle.VerifyConsistency(e, older.Size, newer.Size, f.Stamps[0].Proof, older.Root, newer.Root); err != nil {
+	err := merkle.VerifyConsistency(e, older.Size, newer.Size, f.Stamps[0].Proof, older.Root, newer.Root)
+	if err != nil {
 		return fmt.Errorf("the stamped checkpoint is not consistent with that of the evidence: %w", err)
 	}
 	for i, renewal := range f.Stamps[1:] {

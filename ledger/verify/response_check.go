@@ -179,9 +179,10 @@ func (f *responseFile) received(stated StatedResponse) (none Received, _ error) 
 // signedWith is Received.Signed.
 func (f *responseFile) signedWith(dept exchange.Dept, cert gm.Digest, at time.Time, domain string, body []byte,
 	sig gm.Signature) error {
-	der, listed := f.history.certs[CertificateFile{dept, hex.EncodeToString(cert[:])}]
+	// No node hands out a response whose key was revoked, and a thief of that key could have signed it.
+	der, listed := f.history.certificate(dept, cert, f.proof.Download)
 	if !listed {
-		return fmt.Errorf("the membership history lists no certificate %.8x of %s", cert, dept)
+		return fmt.Errorf("the certificate %.8x of %s is unknown, or was revoked before the download", cert, dept)
 	}
 	return f.signed(dept, der, at, domain, body, sig)
 }

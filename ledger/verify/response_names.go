@@ -14,13 +14,14 @@ import (
 
 // A directory has the members' names and signing certificates from a membership history.
 type directory struct {
-	names []change // the sets of member facts, in order
-	certs map[CertificateFile][]byte
+	names   []change // the sets of member facts, in order
+	certs   map[gm.Digest][]byte
+	endings Endings
 }
 
 // directoryOf reads a history. It proves nothing.
 func directoryOf(history []byte) (directory, error) {
-	d := directory{certs: map[CertificateFile][]byte{}}
+	d := directory{certs: map[gm.Digest][]byte{}, endings: Endings{}}
 	for in := newPartsIn(bytes.NewReader(history)); ; {
 		var p historyPart
 		if err := in.next(&p); err == io.EOF || err == nil && len(p.Leaf) == 0 { // checkpoints follow the leaves
@@ -35,6 +36,10 @@ func directoryOf(history []byte) (directory, error) {
 		if c := entry.Fact; c != nil && c.Action == ledger.Set && leaf.Result == ledger.Committed {
 			d.add(p.Index, c)
 		}
+		recorded := ledger.Recorded{Index: p.Index, Leaf: leaf, Entry: entry}
+		if dept, now, says := certifiedBy(gm.Emmansun(), recorded); says {
+			d.endings[dept] = append(d.endings[dept], now)
+		}
 	}
 }
 
@@ -45,9 +50,19 @@ func (d *directory) add(index uint64, set *ledger.FactChange) {
 	case ledger.FactCert:
 		certs, _ := ledger.DecodeCerts(set.Content) // an entry with malformed certificates does not decode
 		for _, pair := range certs.Pairs() {
-			d.certs[CertificateFile{exchange.Dept(set.Key), Fingerprint(gm.Emmansun(), pair.Sign)}] = pair.Sign
+			d.certs[gm.Emmansun().Sum(pair.Sign)] = pair.Sign
 		}
 	}
+}
+
+// certificate returns one of the signing certificates that a department had just before an entry.
+func (d *directory) certificate(dept exchange.Dept, fingerprint gm.Digest, index uint64) (der []byte, ok bool) {
+	for _, c := range slices.Backward(d.endings[dept]) {
+		if c.from < index {
+			return d.certs[fingerprint], c.prints[fingerprint]
+		}
+	}
+	return nil, false
 }
 
 // name returns what a department was called just before an entry.

@@ -1899,7 +1899,9 @@ class ResponseCertificate:
         """That one of these certificates of the department's, valid at the time, verifies a signed object."""
         history = self.evidence.history
         for fingerprint in fingerprints:
-            if (dept, fingerprint) in history.listed:
+            sets = [certs for index, _, _, fact, certs in history.changes
+                    if index < self.download and (fact[1], fact[2]) == (5, dept)]
+            if sets and fingerprint in sets[-1]:
                 with contextlib.suppress(NotProven):
                     key = self.evidence.signers.trusted(dept, history.chains[fingerprint], time_ms)
                     if sm2_verify(key, preimage(domain, signed[1]), signed[2]):

@@ -238,8 +238,9 @@ func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]b
 		return nil, err
 	}
 	entries := strings.Join(strings.Fields(strings.Trim(fmt.Sprint(indices), "[]")), ", ")
-	err = a.query.broker.View(ctx, exchange.Viewing{Action: "export", Entries: len(indices), Sight: a.sight, By: who, For: map[string]string{"entry": entries}}, "")
-	if err != nil {
+	v := exchange.Viewing{Action: "export", Entries: len(indices), Sight: a.sight, By: who,
+		For: map[string]string{"entry": entries}}
+	if err := a.query.broker.View(ctx, v, ""); err != nil {
 		return nil, err
 	}
 	return file, nil
