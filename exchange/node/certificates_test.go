@@ -35,7 +35,8 @@ func (n *network) certified(t *testing.T, to exchange.Dept, a exchange.Answer, t
 	page := got(n.Clients[to].ResponseCertificate(soon(t), a.ID, "en"))(t)
 	c := e2etest.ProveCertificate(t, page, n.trustFile(), texts...)
 	if m := c.Materials[0]; len(c.Materials) != 1 || c.Recipient != to || m.Holder != a.Holder || m.Item != a.Item ||
-		m.Index != a.Receipt.Index || !m.AsOf.Equal(a.AsOf) || m.NoRecord != (a.Outcome == exchange.NoRecord) {
+		m.Exchange != a.ID || m.Index != a.Receipt.Index || !m.AsOf.Equal(a.AsOf) ||
+		m.NoRecord != (a.Outcome == exchange.NoRecord) {
 		t.Errorf("the certificate says %+v of %+v", c, a)
 	}
 	return page

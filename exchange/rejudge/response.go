@@ -62,7 +62,7 @@ func signedAnswer(r verify.Received, q grounds.Request) (none exchange.Answer, _
 	if err := signedUnder(r.Signer); err != nil && signedUnder(q.HolderCert) != nil {
 		return none, errors.New("the holder has not signed this response: " + err.Error())
 	}
-	a := exchange.Answer{Outcome: resp.Outcome, Holder: q.Holder, Item: q.Item, Retain: resp.Retain,
+	a := exchange.Answer{ID: q.ID.String(), Outcome: resp.Outcome, Holder: q.Holder, Item: q.Item, Retain: resp.Retain,
 		AsOf: time.UnixMilli(cmp.Or(resp.DataTime, resp.AsOf)).UTC()}
 	return a, takeContent(&a, resp, q.Views)
 }

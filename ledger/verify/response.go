@@ -95,7 +95,8 @@ type ResponseCertificate struct {
 // A CertifiedResponse is one material of a ResponseCertificate. Retraction, MatterName and PurposeName are only the
 // recipient's statement.
 type CertifiedResponse struct {
-	Index       uint64           `json:"index"` // of the access
+	Exchange    string           `json:"exchange"` // the id in the requester's API
+	Index       uint64           `json:"index"`    // of the access
 	Entry       string           `json:"entry"`
 	Recorded    time.Time        `json:"recorded"`
 	Retraction  Retraction       `json:"retraction,omitempty"`

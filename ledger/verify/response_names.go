@@ -75,7 +75,7 @@ func (d *directory) name(dept exchange.Dept, index uint64) ListName {
 
 // certifyResponse joins a request and its response, and adds the catalogue's titles.
 func certifyResponse(q exchange.Question, a exchange.Answer, item exchange.CatalogueItem) CertifiedResponse {
-	c := CertifiedResponse{Holder: q.Holder, Item: q.Item, ItemName: ListName{item.Title, item.TitleEN},
+	c := CertifiedResponse{Exchange: a.ID, Holder: q.Holder, Item: q.Item, ItemName: ListName{item.Title, item.TitleEN},
 		Subject: q.Subject, SubjectName: q.SubjectName, Case: q.Case, Matter: q.Matter, Purpose: q.Purpose,
 		AsOf: a.AsOf, Retain: a.Retain, NoRecord: a.Outcome == exchange.NoRecord || a.Rows != nil && len(a.Rows) == 0}
 	c.Subject.BirthDate = "" // only the requester's claim

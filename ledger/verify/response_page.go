@@ -14,7 +14,7 @@ import (
 )
 
 // maxPrinted is the length in bytes up to which the page shows a value itself.
-const maxPrinted = 4096
+const maxPrinted = 64 << 10
 
 // A responseWriter writes a response certificate in one language. Its page is part of the format: verifiers compare it
 // byte for byte. Another wording or layout needs another responseStart.
@@ -90,7 +90,7 @@ func (w responseWriter) summary() section {
 	}
 	return section{w.text("summary"), append(lines,
 		w.line("downloaded", beijingTime(w.Downloaded)),
-		w.line("entry", fmt.Sprintf("%s %d", w.Origin, w.Download)),
+		w.line("download-entry", fmt.Sprintf("%s %d", w.Origin, w.Download)),
 		w.line("use", w.text("use-limit")))}
 }
 
@@ -110,6 +110,7 @@ func (w responseWriter) material(number int, m CertifiedResponse) section {
 	}
 	return section{w.text("material", number, w.name(m.ItemName, string(m.Item))), append(lines,
 		w.line("case", string(m.Case)),
+		w.line("exchange", m.Exchange),
 		w.line("matter", w.stated(m.MatterName, string(m.Matter))),
 		w.line("purpose", w.stated(m.PurposeName, string(m.Purpose))),
 		w.line("as-of", beijingTime(m.AsOf)),
@@ -138,7 +139,11 @@ func (w responseWriter) period(duration string) string {
 
 func (w responseWriter) content(number int, m CertifiedResponse) (out []section) {
 	if m.NoRecord {
-		out = append(out, section{w.text("content", number), []line{w.line("result", w.text("no-record"))}})
+		result := w.text("no-record")
+		if len(m.Period) > 0 {
+			result = w.text("no-record-in")
+		}
+		out = append(out, section{w.text("content", number), []line{w.line("result", result)}})
 	}
 	for i, row := range m.Rows {
 		s := section{w.text("content", number), w.values(row.Fields)}
@@ -182,8 +187,12 @@ func (w responseWriter) value(v CertifiedValue) string {
 		return w.text("masked", value)
 	case isFile:
 		return w.text("file", file.Type, file.Size, file.Hash)
-	case v.Type == "image" || len(value) > maxPrinted:
+	case v.Type == "image":
+		return w.text("image", len(value), Fingerprint(gm.Emmansun(), []byte(value)))
+	case len(value) > maxPrinted:
 		return w.text("large", len(value), Fingerprint(gm.Emmansun(), []byte(value)))
+	case oneLine(value) != value:
+		return w.text("cleaned", value)
 	}
 	return value
 }

@@ -26,6 +26,8 @@ func sampleResponses() ResponseCertificate {
 		}
 	}
 	add("remarks", exchange.Value, "", "")
+	add("address", exchange.Value, "", "一行\n二行")
+	add("essay", exchange.Value, "", strings.Repeat("x", maxPrinted+1))
 	add("photo", exchange.Value, "", "AAAA")
 	add("phone", exchange.Mask, "", "199****0417")
 	add("address", exchange.Exists, "", "")
@@ -44,8 +46,8 @@ func TestResponsePage(t *testing.T) {
 	page := string(sampleResponses().in("en").page(nil))
 	for _, want := range []string{"&lt;b&gt;王\ufffd芳", "Passport FRA 12AB34567", "199****0417 (partly hidden)",
 		"Has a value, which was not released", "Has no value", "Matches “李 浩然”", "Age ≥ 18: yes",
-		"Value ≤ 60000: no", "An image or long text", "<td>2027-03-01 09:59:59</td>", "or certified: 2",
-		"corrected or recalled: 1, 2"} {
+		"Value ≤ 60000: no", "An image that is not shown", "<td>2027-03-01 09:59:59</td>", "or certified: 2",
+		"material no. 1, 2", "一行 二行 (line breaks", "too long to show", "for the period above"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q:\n%s", want, page)
 		}

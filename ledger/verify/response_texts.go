@@ -15,9 +15,10 @@ func responseTexts() map[string]phrase {
 		"omitted-count": {
 			"本办件另有 %d 份材料已无法读取或无法出具证明。",
 			"Other materials of this case that could not be read or certified: %d"},
-		"downloaded": {"下载时间", "Downloaded"},
-		"entry":      {"台账条目", "Ledger entry"},
-		"use":        {"使用限制", "Permitted use"},
+		"downloaded":     {"下载时间", "Downloaded"},
+		"download-entry": {"本次下载的台账条目", "Ledger entry of the download"},
+		"entry":          {"台账条目", "Ledger entry"},
+		"use":            {"使用限制", "Permitted use"},
 		"use-limit": {
 			"每份材料只能用于其注明的用途和办件，以及证明需求部门当时收到的内容，不得用于其他用途。" +
 				"保存期限届满后须销毁本文件，依法应当归档的除外。",
@@ -27,8 +28,8 @@ func responseTexts() map[string]phrase {
 		"material": {"材料 %d：%s", "Material %d: %s"},
 		"caution":  {"注意", "Caution"},
 		"retracted": {
-			"以下编号的材料此后已被更正或召回：%s",
-			"The materials with these numbers have since been corrected or recalled: %s"},
+			"提供部门此后已更正或召回第 %s 号材料。",
+			"The holder has since corrected or recalled material no. %s."},
 		"corrected": {
 			"提供部门此后已更正这份材料。以下是更正前的内容，不得再作为办理依据。",
 			"The holder has since corrected this material. This is what it said before. Do not base a decision " +
@@ -42,6 +43,7 @@ func responseTexts() map[string]phrase {
 		"subject-name":   {"请求中的姓名", "Name in the request"},
 		"period":         {"期间", "Period"},
 		"case":           {"办件号", "Case"},
+		"exchange":       {"交换编号", "Exchange ID"},
 		"matter":         {"事项", "Matter"},
 		"purpose":        {"用途", "Purpose"},
 		"named":          {"%s（%s）", "%s (%s)"},
@@ -58,9 +60,10 @@ func responseTexts() map[string]phrase {
 		"valid-from":     {"有效期自", "Valid from"},
 		"valid-until":    {"有效期至", "Valid until"},
 		"result":         {"结果", "Result"},
-		"no-record": {
-			"提供部门在上述范围内没有查到该号码的有效记录。",
-			"The holder had no valid record under this number, within the scope above."},
+		"no-record":      {"提供部门没有查到该号码的有效记录。", "The holder had no valid record under this number."},
+		"no-record-in": {
+			"提供部门没有查到该号码在上述期间的有效记录。",
+			"The holder had no valid record under this number for the period above."},
 		"totals": {"材料 %d 的汇总", "Totals of material %d"},
 		"table":  {"数据表", "Table"},
 		"empty":  {"（空）", "(empty)"},
@@ -68,8 +71,14 @@ func responseTexts() map[string]phrase {
 			"文件不随附。类型 %s，%d 字节，SM3 %s",
 			"A file that is not enclosed: %s, %d bytes, SM3 %s"},
 		"large": {
-			"图片或长文本，xqverify -o json 可输出其内容。%d 字节，SM3 %s",
-			"An image or long text, which xqverify -o json prints: %d bytes, SM3 %s"},
+			"文本过长，此处不显示，xqverify -o json 可输出。%d 字节，SM3 %s",
+			"A text that is too long to show here; xqverify -o json prints it: %d bytes, SM3 %s"},
+		"image": {
+			"图片，此处不显示，xqverify -o json 可输出。%d 字节，SM3 %s",
+			"An image that is not shown here; xqverify -o json prints it: %d bytes, SM3 %s"},
+		"cleaned": {
+			"%s（换行、空白或不可见字符未照原样显示，xqverify -o json 可输出原文）",
+			"%s (line breaks, spaces or invisible characters differ; xqverify -o json prints the exact text)"},
 		"masked":  {"%s（部分隐去）", "%s (partly hidden)"},
 		"exists":  {"有此项内容（未提供具体内容）", "Has a value, which was not released"},
 		"absent":  {"无此项内容", "Has no value"},

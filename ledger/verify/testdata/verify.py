@@ -2006,9 +2006,13 @@ class Page:
     def time(ms):
         return clock(ms).removesuffix(" +08:00")
 
+    @staticmethod
+    def one_line(s):
+        return HIDDEN.sub("\ufffd", re.sub("[ \t\r\n\xa0\u3000]+", " ", s).strip(" "))
+
     def html(self):
         def clean(s):
-            return escape(HIDDEN.sub("\ufffd", re.sub("[ \t\r\n\xa0\u3000]+", " ", s).strip(" ")))
+            return escape(self.one_line(s))
         c, lines = self.certificate, []
         recipient = self.name(*c.name(c.exporter, c.download))
         for title, rows in self.blocks(recipient):
@@ -2028,8 +2032,8 @@ class Page:
         retracted = [str(number) for number, m in enumerate(c.materials, 1) if 3 in m.stated]
         lines += [("caution", self.text("retracted", ", ".join(retracted)))] if retracted else []
         lines += [("omitted", self.text("omitted-count", c.statement[2]))] if 2 in c.statement else []
-        lines += [("downloaded", self.time(c.downloaded)), ("entry", "%s %d" % (c.evidence.trust.origin, c.download)),
-                  ("use", self.text("use-limit"))]
+        lines += [("downloaded", self.time(c.downloaded)),
+                  ("download-entry", "%s %d" % (c.evidence.trust.origin, c.download)), ("use", self.text("use-limit"))]
         yield self.text("summary"), self.labelled(lines)
         for number, m in enumerate(c.materials, 1):
             item = c.item(m.body)
@@ -2052,7 +2056,8 @@ class Page:
         lines += [("period", "%s %s" % (titles.get(name) or name, q[25][name])) for name in sorted(q.get(25, {}))]
         units = {"Y": "years", "M": "months", "W": "weeks", "D": "days"}
         period = " ".join(self.text(units[u], n) for n, u in re.findall("([0-9]+)([YMWD])", r.get(10, "")))
-        return lines + [("case", q[14][1]), ("matter", named(m.stated[4], q[13])), ("purpose", named(m.stated[5], q[12])),
+        return lines + [("case", q[14][1]), ("exchange", q[3].hex()),
+                        ("matter", named(m.stated[4], q[13])), ("purpose", named(m.stated[5], q[12])),
                         ("as-of", self.time(r.get(12, r[7]))), ("recorded", self.time(m.leaf[4])),
                         ("retention", self.text("retention-from", period)),
                         ("entry", self.text("named", m.index, m.entry[3].hex()))]
@@ -2064,7 +2069,8 @@ class Page:
         if 14 in m.response:
             yield self.text("content", material), self.labelled([("table", self.whole(m.response[14], {}))])
         elif m.response[6] == 2 or m.views and not m.rows:
-            yield self.text("content", material), self.labelled([("result", self.text("no-record"))])
+            result = self.text("no-record-in" if m.request.get(25) else "no-record")
+            yield self.text("content", material), self.labelled([("result", result)])
         for number, (found, licence) in enumerate(m.rows, 1):
             validity = [(key, self.time(1000 * (licence[k] - less)))
                         for key, k, less in (("valid-from", 9, 0), ("valid-until", 10, 1)) if k in licence]
@@ -2104,9 +2110,9 @@ class Page:
             return self.text("empty")
         if file:
             return self.text("file", file[3], int(file[2]), file[1])
-        if field.get(4) == "image" or len(data) > 4096:
-            return self.text("large", len(data), sm3(data).hex())
-        return value
+        if field.get(4) == "image" or len(data) > 65536:
+            return self.text("image" if field.get(4) == "image" else "large", len(data), sm3(data).hex())
+        return value if self.one_line(value) == value else self.text("cleaned", value)
 
 
 CERTIFICATE_PAGE = """<!DOCTYPE html>
@@ -2149,6 +2155,7 @@ TEXTS = {
         "本办件另有 %d 份材料已无法读取或无法出具证明。",
         "Other materials of this case that could not be read or certified: %d"),
     "downloaded": ("下载时间", "Downloaded"),
+    "download-entry": ("本次下载的台账条目", "Ledger entry of the download"),
     "entry": ("台账条目", "Ledger entry"),
     "use": ("使用限制", "Permitted use"),
     "use-limit": (
@@ -2159,8 +2166,9 @@ TEXTS = {
         "requires it to be archived."),
     "material": ("材料 %d：%s", "Material %d: %s"),
     "caution": ("注意", "Caution"),
-    "retracted": ("以下编号的材料此后已被更正或召回：%s",
-                  "The materials with these numbers have since been corrected or recalled: %s"),
+    "retracted": (
+        "提供部门此后已更正或召回第 %s 号材料。",
+        "The holder has since corrected or recalled material no. %s."),
     "corrected": (
         "提供部门此后已更正这份材料。以下是更正前的内容，不得再作为办理依据。",
         "The holder has since corrected this material. This is what it said before. Do not base a decision on it."),
@@ -2172,6 +2180,7 @@ TEXTS = {
     "subject-name": ("请求中的姓名", "Name in the request"),
     "period": ("期间", "Period"),
     "case": ("办件号", "Case"),
+    "exchange": ("交换编号", "Exchange ID"),
     "matter": ("事项", "Matter"),
     "purpose": ("用途", "Purpose"),
     "named": ("%s（%s）", "%s (%s)"),
@@ -2188,16 +2197,23 @@ TEXTS = {
     "valid-from": ("有效期自", "Valid from"),
     "valid-until": ("有效期至", "Valid until"),
     "result": ("结果", "Result"),
-    "no-record": (
-        "提供部门在上述范围内没有查到该号码的有效记录。",
-        "The holder had no valid record under this number, within the scope above."),
+    "no-record": ("提供部门没有查到该号码的有效记录。", "The holder had no valid record under this number."),
+    "no-record-in": (
+        "提供部门没有查到该号码在上述期间的有效记录。",
+        "The holder had no valid record under this number for the period above."),
     "totals": ("材料 %d 的汇总", "Totals of material %d"),
     "table": ("数据表", "Table"),
     "empty": ("（空）", "(empty)"),
     "file": ("文件不随附。类型 %s，%d 字节，SM3 %s", "A file that is not enclosed: %s, %d bytes, SM3 %s"),
     "large": (
-        "图片或长文本，xqverify -o json 可输出其内容。%d 字节，SM3 %s",
-        "An image or long text, which xqverify -o json prints: %d bytes, SM3 %s"),
+        "文本过长，此处不显示，xqverify -o json 可输出。%d 字节，SM3 %s",
+        "A text that is too long to show here; xqverify -o json prints it: %d bytes, SM3 %s"),
+    "image": (
+        "图片，此处不显示，xqverify -o json 可输出。%d 字节，SM3 %s",
+        "An image that is not shown here; xqverify -o json prints it: %d bytes, SM3 %s"),
+    "cleaned": (
+        "%s（换行、空白或不可见字符未照原样显示，xqverify -o json 可输出原文）",
+        "%s (line breaks, spaces or invisible characters differ; xqverify -o json prints the exact text)"),
     "masked": ("%s（部分隐去）", "%s (partly hidden)"),
     "exists": ("有此项内容（未提供具体内容）", "Has a value, which was not released"),
     "absent": ("无此项内容", "Has no value"),

@@ -105,7 +105,16 @@ func (s Service) issue(ctx context.Context, by exchange.Viewing, responses []bro
 	if proof.Evidence, err = s.Ledger.ProveDownload(ctx, proof.Download, accesses, catalogues); err != nil {
 		return nil, err
 	}
-	return proof.Page(rejudge.ReadResponse, string(l))
+	page, err := proof.Page(rejudge.ReadResponse, string(l))
+	if errors.Is(err, verify.ErrCertificateSize) {
+		return nil, tooLarge(err.Error())
+	}
+	return page, err
+}
+
+func tooLarge(msg string) error {
+	return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: op, Msg: msg,
+		Hint: "download a certificate for each response"}
 }
 
 func (s Service) statement(ctx context.Context, responses []broker.SignedResponse, omitted int) ([]byte, error) {
@@ -126,9 +135,7 @@ func (s Service) statement(ctx context.Context, responses []broker.SignedRespons
 		size += len(r.Signed)
 	}
 	if size > maxSigned || len(responses) > verify.MaxCertifiedResponses {
-		return nil, &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: op,
-			Msg:  "a certificate holds at most 1024 materials and 128 MiB of responses",
-			Hint: "download a certificate for each response"}
+		return nil, tooLarge("a certificate holds at most 1024 materials and 128 MiB of responses")
 	}
 	return canon.Marshal(statement)
 }
