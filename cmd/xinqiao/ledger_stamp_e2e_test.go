@@ -95,10 +95,11 @@ func (h *handmade) exportsStamps(t *testing.T) {
 			return nil
 		})
 	}
+	doctorSays(server.Listener.Addr().String() + ", 20") // the authority, and the time of its stamp
 	doctorSays("timestamps.url, ") // the authority's certificate expires soon
 	server.Close()
 	h.restart(demo.Gongan)
-	doctorSays("no reply from the time-stamping authority")
+	doctorSays("the time-stamping authority is unavailable")
 	metrics, err := h.get(demo.Gongan, "/metrics")
 	for _, want := range []string{"timestamps_failing 1", `timestamps_failures_total{cause="unreachable"} 1`} {
 		if !strings.Contains(metrics, "\nxinqiao_"+want+"\n") {

@@ -51,6 +51,9 @@ type ClusterStatus struct {
 	Syslog *SyslogStatus `json:"syslog,omitempty"`
 	// TimestampError says why an active host's last attempt to obtain a time-stamp failed.
 	TimestampError string `json:"timestampError,omitempty"`
+	// TimestampHost is the authority from which its last attempt has obtained a time-stamp, at TimestampTime.
+	TimestampHost string    `json:"timestampHost,omitempty"`
+	TimestampTime time.Time `json:"timestampTime,omitzero"`
 	// TimestampExpires is when the first certificate of its newest time-stamp expires.
 	TimestampExpires time.Time `json:"timestampExpires,omitzero"`
 	// Custody is nil if the node's version does not report it.

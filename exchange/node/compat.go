@@ -504,6 +504,9 @@ type Timestamps = stamping.Authority
 // ReasonTimestamps means that the last attempt to obtain a time-stamp failed.
 const ReasonTimestamps = maintain.ReasonTimestamps
 
+// ReasonTimestampsUntried means that it is not known whether the time-stamping authority works.
+const ReasonTimestampsUntried = maintain.ReasonTimestampsUntried
+
 // ReasonForwardedCert means that a certificate in a header is a system's only credential.
 const ReasonForwardedCert = maintain.ReasonForwardedCert
 

@@ -109,6 +109,8 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 		s.Syslog = n.domains.oversight.Syslog.Status()
 		stamps := n.domains.stamps.Stamper.Status()
 		s.TimestampError = stamps.Error
+		s.TimestampHost = stamps.Host
+		s.TimestampTime = stamps.Newest
 		s.TimestampExpires = stamps.Expires
 	}
 	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger

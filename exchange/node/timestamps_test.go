@@ -115,7 +115,8 @@ func doctorChecksTimestamps(t *testing.T, p patient) {
 	with := func(root []byte) map[string]string {
 		return map[string]string{"timestamps": "{url: 'http://tsa.example', root: " + p.file(string(root), 0o600) + "}"}
 	}
-	p.finds("an authority", p.look(0, with(authority.Root)), "timestamps", node.FindingOK, "")
+	p.finds("an authority", p.look(0, with(authority.Root)), "timestamps", node.FindingWarn,
+		node.ReasonTimestampsUntried)
 	p.finds("no root", p.look(0, with(nil)), "timestamps", node.FindingFail, node.ReasonConfig)
 	for later, want := range map[time.Duration]bool{0: false, 11 * day: true} {
 		warns := slices.ContainsFunc(p.look(later, with(authority.Root)), func(f node.Finding) bool {

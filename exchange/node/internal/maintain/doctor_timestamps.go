@@ -9,8 +9,11 @@ import (
 	"xinqiao/exchange/node/internal/stamping"
 )
 
-// ReasonTimestamps means that a running node's last attempt to obtain a time-stamp failed.
-const ReasonTimestamps Reason = "timestamps"
+// The reasons of findings about time-stamps.
+const (
+	ReasonTimestamps        Reason = "timestamps"         // a running node's last attempt failed
+	ReasonTimestampsUntried Reason = "timestamps-untried" // this host has finished no attempt
+)
 
 // timestamps reads the files of the time-stamping authority. It sends no request, because stamps may cost money.
 func (d *doctor) timestamps() {
@@ -29,8 +32,10 @@ func (d *doctor) timestamps() {
 		d.add(check, FindingFail, ReasonConfig, err.Error())
 	case d.status.TimestampError != "":
 		d.add(check, FindingWarn, ReasonTimestamps, d.status.TimestampError)
+	case d.status.TimestampHost == "":
+		d.add(check, FindingWarn, ReasonTimestampsUntried, "")
 	default:
-		d.add(check, FindingOK, "", authority.Root)
+		d.add(check, FindingOK, "", d.status.TimestampHost+", "+d.status.TimestampTime.Local().Format(time.RFC3339))
 	}
 	d.timestampsExpiry("timestamps.root", rootExpires)
 	d.timestampsExpiry("timestamps.url", d.status.TimestampExpires)

@@ -34,7 +34,17 @@ type Authority struct {
 	TokenFile    string `yaml:"token_file,omitempty"`
 }
 
-func (a *Authority) hash() rfc3161.Hash      { return cmp.Or(rfc3161.Hash(a.Hash), rfc3161.SHA256) }
+func (a *Authority) hash() rfc3161.Hash { return cmp.Or(rfc3161.Hash(a.Hash), rfc3161.SHA256) }
+
+// host is the part of the URL that can have no secret.
+func (a *Authority) host() string {
+	u, err := url.Parse(a.URL)
+	if err != nil {
+		return ""
+	}
+	return u.Host
+}
+
 func (a *Authority) interval() time.Duration { return cmp.Or(a.Interval, time.Hour) }
 
 // Check validates the settings, if there are any. It reads no file, and does not quote the URL, which may have a token.

@@ -20,7 +20,7 @@ const (
 )
 
 var (
-	errUnreachable = errors.New("no reply from the time-stamping authority")
+	errUnreachable = errors.New("the time-stamping authority is unavailable")
 	errClock       = errors.New("the token's time is not acceptable")
 )
 

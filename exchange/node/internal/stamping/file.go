@@ -43,7 +43,7 @@ func (s *Stamper) notStamped(entry uint64) error {
 			Msg:  fmt.Sprintf("entry %d has no time-stamp, and this node has no time-stamping authority", entry),
 			Hint: "ask the node's operator to set timestamps in node.yaml"}
 	}
-	due := s.due(s.cfg.Ledger.Size(), s.cfg.Clock()).UTC().Format(time.RFC3339)
+	due := s.due(s.cfg.Ledger.Size(), s.cfg.Clock()).In(exchange.Zone()).Format(time.RFC3339)
 	e := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotStamped, Op: op,
 		Msg:  fmt.Sprintf("entry %d has no time-stamp yet; the next one is due at %s", entry, due),
 		Hint: "try again after that time"}

@@ -47,6 +47,7 @@ type Config struct {
 type Status struct {
 	Newest   time.Time         // the newest stamp's time; zero without a stamp
 	Expires  time.Time         // when the first of that stamp's certificates expires
+	Host     string            // of the authority, if the last attempt since the start has succeeded
 	Error    string            // why the last attempt failed
 	Failures map[string]uint64 // since the start, by cause
 }
@@ -101,7 +102,9 @@ func (s *Stamper) finish(started time.Time, err error) {
 	defer s.mu.Unlock()
 	s.attempted = started
 	s.status.Error = ""
+	s.status.Host = s.cfg.Authority.host()
 	if err != nil {
+		s.status.Host = ""
 		s.status.Error = err.Error()
 		s.status.Failures[causeOf(err)]++
 	}

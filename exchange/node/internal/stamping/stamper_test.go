@@ -140,7 +140,7 @@ func TestSchedule(t *testing.T) {
 	w.after(0, 1, "the first checkpoint")
 	w.grow()
 	w.after(59*time.Minute, 1, "within the interval")
-	w.refuses(2, 1, exchange.CodeNotStamped, "due at 2027-01-01T01:00:00Z")
+	w.refuses(2, 1, exchange.CodeNotStamped, "due at 2027-01-01T09:00:00+08:00")
 	w.refuses(2, 2, exchange.CodeField, "does not have entry 2")
 	w.refuses(3, 0, exchange.CodeNotFound, "this node's ledger only 2")
 	w.after(time.Minute, 2, "after the interval")
@@ -216,7 +216,7 @@ func TestFaultyAuthorityStoresNothing(t *testing.T) {
 		cause   string
 		text    string
 	}{
-		{"broken connection", reply(func([]byte) []byte { panic(http.ErrAbortHandler) }), "unreachable", "no reply"},
+		{"broken connection", reply(func([]byte) []byte { panic(http.ErrAbortHandler) }), "unreachable", "is unavailable"},
 		{"server error", status(http.StatusBadGateway), "unreachable", "502"},
 		{"wrong password", status(http.StatusUnauthorized), "rejected", "401"},
 		{"redirect", http.RedirectHandler("/elsewhere", http.StatusTemporaryRedirect), "rejected", "307"},
