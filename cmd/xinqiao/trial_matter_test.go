@@ -46,6 +46,7 @@ func (sh terminal) ownMatter() {
 	sh.expect("xinqiao ledger export --case-certificate "+id+" --out case.html "+connection, "Wrote case.html")
 	sh.expect("xqverify case.html --trust xinqiao-trial/trust.json --lang en",
 		"PROVEN", "Materials: 4", "≤ 60000: yes", "2025-03-01")
+	sh.expect("!xinqiao ledger export --case-certificate TRIAL-1 --out refused.html "+connection, "not a case number")
 	sh.expect("!xinqiao ledger export --certificate "+id+" --out refused.html "+connection, "XQ-REQ-NOT-FOUND")
 	sh.expect("!test -e refused.html")
 

@@ -7,6 +7,8 @@ import (
 	"xinqiao/ledger/verify"
 )
 
+const notEvidence = "not a zip file with evidence, a certificate, a statement or a fork file"
+
 // text returns a message in the chosen language.
 func (c call) text(english string) string {
 	if c.chinese {
@@ -39,7 +41,7 @@ func chineseMessages() map[string]string {
 		"the file is larger than 4 MiB":                   "文件超过 4 MiB",
 		"no such file or directory":                       "文件或目录不存在",
 		"permission denied":                               "没有权限",
-		verify.ErrNotZip.Error():                          "不是 zip 文件",
+		notEvidence:                                       "既不是 zip 格式的证据文件，也不是证明或分叉文件",
 		verify.ProgressFormat:                             "已验证 %d 条，共 %d 条，还需 %s\n",
 	}
 }

@@ -68,7 +68,7 @@ func run(name string, args []string, language string, stdout, stderr io.Writer) 
 	report, err := rejudge.CheckWith(file, file.size, trustFile, verify.Options{FullNumbers: c.fullNumbers,
 		Now: time.Now(), Progress: progress})
 	if errors.Is(err, verify.ErrNotZip) {
-		fmt.Fprintf(stderr, "%s: %s: %s\n", name, c.file, c.cause(err))
+		fmt.Fprintf(stderr, "%s: %s: %s\n", name, c.file, c.text(notEvidence))
 		return exitUsage
 	}
 	if err == nil && c.stamp != "" {

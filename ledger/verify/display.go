@@ -124,7 +124,7 @@ func (r Reason) meaning() phrase {
 	return map[Reason]phrase{
 		"":                   {"无法读取该文件。", "The file could not be read."},
 		ReasonTrust:          {"信任文件无效。", "The trust file is invalid."},
-		ReasonContainer:      {"压缩包已损坏或被重新打包。", "The ZIP archive is damaged or was repacked."},
+		ReasonContainer:      {"文件已损坏或被重新打包，请使用原文件。", "The file is damaged or was repacked. Use the original."},
 		ReasonManifest:       {"文件清单格式有误。", "The manifest is malformed."},
 		ReasonFormat:         {"本程序不支持该文件格式。", "This program does not support the file's format."},
 		ReasonOrigin:         {"该文件与信任文件不属于同一台账。", "The file and the trust file are for different ledgers."},

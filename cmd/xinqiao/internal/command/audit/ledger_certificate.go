@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/ledger"
 )
 
 func certificateFlags(cmd *cobra.Command) {
@@ -42,8 +43,9 @@ func writeCertificate(cmd *cobra.Command, out string) error {
 		download = c.CaseCertificate
 		id = cli.Flag(cmd, "case-certificate")
 	}
-	if id == "" {
-		return cli.Usagef(cmd, "the id of the exchange or case is empty")
+	if _, err := ledger.ParseID(id); err != nil {
+		return cli.Usagef(cmd, "give the 32 hexadecimal digits in the field id of the response or the case, "+
+			"not a case number or a ledger index")
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), 4*cli.ResponseTimeout)
 	defer cancel()

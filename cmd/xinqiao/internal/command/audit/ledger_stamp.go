@@ -66,8 +66,8 @@ func readPosition(cmd *cobra.Command, evidence, out string) (verify.Position, er
 		return verify.Position{}, err
 	}
 	if info.IsDir() {
-		return verify.Position{}, cli.Usagef(cmd, "%s is a directory: for an archive, name one of its .zip files",
-			evidence)
+		return verify.Position{}, cli.Usagef(cmd, "%s is a directory: for an archive, name one of its .zip files; "+
+			"an archive without one contains no entries yet", evidence)
 	}
 	if existing, err := os.Stat(out); err == nil && os.SameFile(info, existing) {
 		return verify.Position{}, cli.Usagef(cmd, "--out would replace the evidence: a stamp is a separate file")
