@@ -20,6 +20,7 @@ const (
 	CodeRefused       Code = "XQ-REQ-REFUSED"         // the person has said no a short while ago
 	CodeLost          Code = "XQ-REQ-LOST"            // the legal basis was lost in a restore
 	CodeCaseState     Code = "XQ-REQ-CASE-STATE"      // the case or step is not in a state that allows this
+	CodeNoCertificate Code = "XQ-REQ-NO-CERTIFICATE"  // no response certificate can be made of this exchange or case
 	CodeSheet         Code = "XQ-REQ-SHEET"           // the signed consent sheet is not the planned one
 	CodeCursorExpired Code = "XQ-REQ-CURSOR-EXPIRED"  // the event journal no longer has everything behind the cursor
 	CodeWebhook       Code = "XQ-REQ-WEBHOOK"         // a webhook did not accept a redelivery

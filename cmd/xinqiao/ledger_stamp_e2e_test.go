@@ -96,7 +96,7 @@ func (h *handmade) exportsStamps(t *testing.T) {
 		})
 	}
 	doctorSays(server.Listener.Addr().String() + ", 20") // the authority, and the time of its stamp
-	doctorSays("timestamps.url, ") // the authority's certificate expires soon
+	doctorSays("timestamps.url, ")                       // the authority's certificate expires soon
 	server.Close()
 	h.restart(demo.Gongan)
 	doctorSays("the time-stamping authority is unavailable")

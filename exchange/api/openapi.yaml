@@ -1164,11 +1164,11 @@ paths:
         Scope `exchange`; only the requesting system. Returns one HTML file with the material or the result "no record",
         the holder's signature and the proof of the ledger entry. Anyone with the trust file can check it, also years
         later. Each call is an audited read. It is refused whenever reading the response is. A denial has no
-        certificate (404).
+        certificate (404, `XQ-REQ-NO-CERTIFICATE`).
       x-description-zh:
         "需要权限 `exchange`，仅限发起查询的系统。返回一个 HTML 文件，内含材料或“无记录”的结果、提供部门的签名和台账\
         条目的证明。任何人凭信任文件都能核验，多年以后也可以。每次调用都作为一次查阅记入台账。不能再读取响应时，\
-        也不能下载。被拒绝的查询没有证明（404）。"
+        也不能下载。被拒绝的查询没有证明（404，`XQ-REQ-NO-CERTIFICATE`）。"
       parameters:
         - $ref: '#/components/parameters/PathID'
         - $ref: '#/components/parameters/PageLanguage'

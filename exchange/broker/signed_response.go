@@ -35,8 +35,9 @@ func (s SignedResponses) Get(ctx context.Context, system, id string) (none Signe
 		return none, err
 	}
 	if answer.Outcome == exchange.Undecided {
-		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op, Err: ErrNoMaterial,
-			Msg: "the holder has not responded yet", Hint: "download the certificate when the exchange has ended"}
+		return none, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNoCertificate, Op: op,
+			Err: ErrNoMaterial, Msg: "the holder has not responded yet",
+			Hint: "download the certificate when the exchange has ended"}
 	}
 	key, err := ledger.ParseID(answer.ID)
 	if err != nil {
@@ -66,7 +67,7 @@ func (s SignedResponses) Get(ctx context.Context, system, id string) (none Signe
 }
 
 func checkCertifiable(op string, a answerRecord, signed []byte) error {
-	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op}
+	missing := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNoCertificate, Op: op}
 	switch {
 	case !a.certifiable():
 		missing.Msg = "the holder released no material in this exchange, so there is no certificate"

@@ -522,7 +522,7 @@ func (c counter) denial(t *testing.T) {
 	got := must(c.SubmitCase(t.Context(), application))(t)
 	wantNeed(t, got, "applicant", "household", cases.Denied, string(exchange.DenyOperator))
 	_, err := c.CaseCertificate(t.Context(), got.ID, "")
-	wantError(t, err, exchange.CodeNotFound, "")
+	wantError(t, err, exchange.CodeNoCertificate, "")
 	if got.Ready || got.Bring[0].Need != "household" {
 		t.Errorf("ready %t, to bring %+v", got.Ready, got.Bring)
 	}

@@ -7,9 +7,11 @@ import (
 	"strconv"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/console/internal/web"
 	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
 )
 
@@ -35,6 +37,9 @@ func (r counter) certificate() error {
 	}
 	r.AllowSlow()
 	page, err := c.Certificate(r.Context(), filing, r.Lang)
+	if exchange.Is(err, exchange.NotFound) || exchange.Is(err, exchange.Denied) {
+		return webui.Refuse(exchange.KindOf(err), "", "counter.certificate.none")
+	}
 	if err != nil {
 		return err
 	}

@@ -66,8 +66,10 @@ func (s Service) OfFiling(ctx context.Context, f casework.Filing, l lang.Languag
 		}
 	}
 	if len(responses) == 0 {
-		return nil, cmp.Or(refusal, error(&exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op,
-			Msg: "this department has received no material in this case that the caller may read"}))
+		none := &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNoCertificate, Op: op,
+			Msg:  "this department has received no material in this case that the caller may read",
+			Hint: "download the certificate when the case has a material"}
+		return nil, cmp.Or(refusal, error(none))
 	}
 	return s.issue(ctx, f.Reader, responses, omitted, l)
 }
@@ -113,7 +115,7 @@ func (s Service) issue(ctx context.Context, by exchange.Viewing, responses []bro
 }
 
 func tooLarge(msg string) error {
-	return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: op, Msg: msg,
+	return &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeNoCertificate, Op: op, Msg: msg,
 		Hint: "download a certificate for each response"}
 }
 
