@@ -54,6 +54,7 @@ func TestRollingUpgrade(t *testing.T) {
 			c.start(current, dept)
 		})
 		work.once()
+		flows[1].requireCertificate(c.system(current, "minzheng")) // its holder is upgraded last
 		if outdated := depts[i+1:]; len(outdated) > 0 {
 			t.Log(c.shell(current).run("xinqiao feature list --config minzheng/node.yaml"))
 			wait.For(t, "status shows the peers of the release", func() error {
@@ -224,4 +225,18 @@ func (f *flow) requireEvidence(verifier shell) {
 	f.requester.write("responses.json", strings.Join(f.responses, "\n"))
 	f.requester.run("xinqiao ledger export --of responses.json --out %s", file)
 	verifier.run("xqverify %s --trust trust.json", file)
+}
+
+// requireCertificate checks that an upgraded requester can certify its last response, and says why not its first.
+func (f *flow) requireCertificate(sh shell) {
+	sh.t.Helper()
+	const download = "xinqiao ledger export --certificate %s --out certificate.html"
+	sh.run(download, f.last().ID)
+	if out := sh.run("xqverify certificate.html --trust trust.json"); !strings.Contains(out, ": "+f.holderName+"\n") {
+		sh.t.Errorf("the certificate lacks the value:\n%s", out)
+	}
+	_, err := sh.try(download, parseAsk(sh.t, f.responses[0]).ID)
+	if err == nil || !strings.Contains(err.Error(), "XQ-REQ-NO-CERTIFICATE") {
+		sh.t.Errorf("a response that the release received: %v", err)
+	}
 }
