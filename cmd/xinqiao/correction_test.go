@@ -61,7 +61,10 @@ func correctsByHand(t *testing.T, c nodetest.Processes, answer exchange.Answer, 
 	as(demo.Shuiwu, 0, "answer", filed.ID, "kept", "--reason", "seen the return")
 	as(demo.Shuiwu, cli.ExitFailed, "answer", filed.ID, "corrected")
 	for _, dept := range []exchange.Dept{demo.Renshe, demo.Shuiwu} {
-		if table := as(dept, 0, "list"); !strings.Contains(table, filed.ID) || !strings.Contains(table, string(q.Case)) || strings.Contains(table, q.Subject.ID) || strings.Contains(table, "58000") {
+		table := as(dept, 0, "list")
+		rest := strings.ReplaceAll(table, filed.ID, "") // a random ID can contain the value's digits
+		if !strings.Contains(table, filed.ID) || !strings.Contains(table, string(q.Case)) ||
+			strings.Contains(table, q.Subject.ID) || strings.Contains(rest, "58000") {
 			t.Errorf("%s lists\n%s", dept, table)
 		}
 	}
