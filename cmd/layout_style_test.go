@@ -121,7 +121,7 @@ func (i *inspector) skip(s source, call *ast.CallExpr) {
 
 // variables holds the ban on mutable package variables: what stands at package
 // level is an error, a compiled pattern, embedded files, or a table, and nothing
-// in its package writes to it. Tests may keep other values there, unwritten.
+// in its package writes to it. Tests and nodetest may keep other values there, unwritten.
 func (i *inspector) variables() {
 	written := map[string]map[string]bool{}
 	for _, s := range i.sources {
@@ -202,7 +202,7 @@ func (i *inspector) variable(s source, g *ast.GenDecl, v *ast.ValueSpec, written
 		case embedded(g, v):
 		case written[name.Name]:
 			i.report("variable", s.name, s.line(name.Pos()), "%s is a package variable that is written to: make it a field", name.Name)
-		case s.test && value != nil && !name.IsExported():
+		case (s.test || path.Dir(s.name) == "exchange/nodetest") && value != nil && !name.IsExported():
 		case fixed(value, name):
 		case path.Base(s.name) == "compat.go" && strings.HasPrefix(name.Name, "Err"): // an error that has moved
 		default:

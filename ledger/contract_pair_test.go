@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
@@ -42,7 +43,7 @@ func (p pair) other() exchange.Dept {
 
 // soon bounds what must not take long, on a machine that is busy.
 func soon(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }

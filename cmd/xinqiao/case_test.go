@@ -62,7 +62,7 @@ func TestCaseSurvivesCrashes(t *testing.T) {
 			if _, err := lead.Once().SubmitCase(t.Context(), demo.SignOnPaper(draft)); err == nil {
 				t.Fatal("the node has not crashed")
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 			defer cancel()
 			if err := c.Wait(ctx, demo.Renshe); err != nil {
 				t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // cluster is a running network of six processes for one test.
@@ -80,7 +81,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 			if err := c.Start(dept, "XINQIAO_CRASH_POINT="+point); err != nil {
 				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 			defer cancel()
 			asked := make(chan exchange.Answer, 1)
 			go func() { asked <- askUntil(ctx, t, c, fmt.Sprintf("crash-question-%d", i), q) }()
@@ -126,7 +127,7 @@ func stop(t *testing.T, c nodetest.Processes, dept exchange.Dept) {
 	if err := c.Signal(dept, syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 	defer cancel()
 	if err := c.Wait(ctx, dept); err != nil {
 		t.Fatal(err)

@@ -62,7 +62,7 @@ func (h *handmade) fails(dept exchange.Dept) {
 		if err == nil {
 			h.t.Errorf("%s ends as if all was well", dept)
 		}
-	case <-time.After(30 * time.Second):
+	case <-time.After(wait.Timeout):
 		h.t.Errorf("%s starts and goes on", dept)
 		_ = p.Process.Kill()
 		<-ended

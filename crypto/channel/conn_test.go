@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/channel"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 func TestDuplex(t *testing.T) {
@@ -137,7 +138,7 @@ func TestCloseDoesNotWaitForSlowReaders(t *testing.T) {
 		}()
 		select {
 		case <-done:
-		case <-time.After(20 * time.Second):
+		case <-time.After(wait.Timeout):
 			t.Error("Close hangs on a peer that does not read")
 		}
 	})

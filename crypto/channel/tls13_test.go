@@ -425,7 +425,7 @@ func TestModesDoNotMix(t *testing.T) {
 	for _, mode := range []channel.Mode{channel.GMTLS, channel.TLS13} {
 		server := newEndpoint(t, in(mode, x.config(x.party(t, "minzheng"))))
 		l := listen(t, server)
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 		defer cancel()
 		client := newEndpoint(t, in(1-mode, x.config(x.party(t, "zhujian"))))
 		if _, err := client.Dial(ctx, l.Addr().String(), "minzheng"); !errors.Is(err, channel.ErrProtocol) {

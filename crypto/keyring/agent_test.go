@@ -193,7 +193,7 @@ func raw(t *testing.T, path string) net.Conn {
 // closed reports whether the other side ends the connection without an answer.
 func closed(t *testing.T, c net.Conn) bool {
 	t.Helper()
-	if err := c.SetReadDeadline(time.Now().Add(30 * time.Second)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(wait.Timeout)); err != nil {
 		t.Fatal(err)
 	}
 	n, err := c.Read(make([]byte, 1))

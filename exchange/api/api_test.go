@@ -15,6 +15,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 func problemOf(t testing.TB, w *httptest.ResponseRecorder) api.Problem {
@@ -661,7 +662,7 @@ func TestBusyNodeRefusesAtOnce(t *testing.T) {
 		}
 		done <- code
 	}()
-	for deadline := time.Now().Add(10 * time.Second); ; {
+	for deadline := time.Now().Add(wait.Timeout); ; {
 		w := r.call(t, "GET", "/api/v1/catalogue", "")
 		if w.Code == 503 && problemOf(t, w).Code == exchange.CodeBusy {
 			break

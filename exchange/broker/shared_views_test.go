@@ -22,8 +22,7 @@ func TestSharedViews(t *testing.T) {
 		adds := func(want int, when string, at exchange.Dept, secret, subject string) {
 			t.Helper()
 			before := len(w.viewings(at))
-			replica := w.sites[at].ledger // a member shares only an entry that it has verified
-			w.ok(replica.AwaitVerified(t.Context(), replica.Size()))
+			w.delivered() // a member shares only an entry that it has verified
 			w.ok(record(at, secret, subject))
 			if added := len(w.viewings(at)) - before; added != want {
 				t.Errorf("%s: %d new entries, want %d", when, added, want)

@@ -452,8 +452,9 @@ func (w *world) decree(change ledger.FactChange) {
 	frame := must[[]byte](w.t)(ledger.NewFrame(w.engine, w.authority.keys, origin, exchange.Authority, w.engine.Sum(w.authority.sign), seq+1,
 		last, [][]byte{must[[]byte](w.t)(e.Encode())}))
 	w.mu.Lock()
-	defer w.mu.Unlock()
 	w.commit(frame)
+	w.mu.Unlock()
+	w.delivered()
 }
 
 // publish has a department change a fact of its own.
@@ -464,6 +465,7 @@ func (w *world) publish(dept exchange.Dept, change ledger.FactChange) {
 		change.Replaces = w.factRef(change.Type, change.Key).Version
 	}
 	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(b.party.FactEntry(change))))
+	w.delivered()
 }
 
 // access is one access entry as the ledger has it.
@@ -473,10 +475,18 @@ type access struct {
 	result ledger.Result
 }
 
-// delivered waits until a frame that another goroutine is committing has reached every node.
+// delivered waits until a frame that another goroutine is committing has reached every node, and each has verified
+// all that it has. A node does not act on an entry that it has only applied.
 func (w *world) delivered() {
+	var replicas []*ledger.Ledger
 	w.mu.Lock()
-	defer w.mu.Unlock()
+	for _, s := range w.sites {
+		replicas = append(replicas, s.ledger)
+	}
+	w.mu.Unlock()
+	for _, l := range replicas {
+		_ = l.AwaitVerified(w.t.Context(), l.Size()) // one that has halted or stopped verifies no more
+	}
 }
 
 // accesses lists the access entries that a node's replica holds.

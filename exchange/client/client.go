@@ -116,6 +116,17 @@ func (c *Client) Once() *Client {
 	return other
 }
 
+// WithClock returns a copy that dates its request signatures by now instead of the system's clock. It is for tests
+// against nodes on another clock.
+func (c *Client) WithClock(now func() time.Time) *Client {
+	other := *c
+	if c.sign != nil {
+		other.sign = new(*c.sign)
+		other.sign.now = now
+	}
+	return &other
+}
+
 // WithCertificate returns a copy that shows the system's TLS client certificate, beside its token
 // or signature.
 func (c *Client) WithCertificate(cert tls.Certificate) *Client {

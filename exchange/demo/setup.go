@@ -36,9 +36,18 @@ type Network struct {
 	WebCA  []byte // PEM, with which every node's HTTPS verifies
 	Portal string // URL of the citizen portal
 	Issued int    // materials in all vaults
+	// Clock is that of the nodes, for what is signed after the set-up. Nil is the real one.
+	Clock func() time.Time `json:"-"`
 
 	standbys []Site
 	ports    []*loopback.Ports // claimed until Close
+}
+
+func (n *Network) now() time.Time {
+	if n.Clock == nil {
+		return time.Now()
+	}
+	return n.Clock()
 }
 
 // Close gives the network's ports back. Its files stay.

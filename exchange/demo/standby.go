@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -55,7 +54,7 @@ func (n *Network) signStandby(ctx context.Context, first Site, at ledger.Address
 	}
 	member := standing.Member(first.Dept)
 	member.Standby = at
-	order, err := standing.Order(gm.Emmansun(), keys, time.Now(), member.Become(member.Member))
+	order, err := standing.Order(gm.Emmansun(), keys, n.now(), member.Become(member.Member))
 	if err != nil {
 		return err
 	}

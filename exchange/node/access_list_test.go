@@ -50,7 +50,7 @@ func got[T any](v T, err error) func(testing.TB) T {
 
 func TestAccessList(t *testing.T) {
 	t.Parallel()
-	c := &centre{Cluster: nodetest.NewTLS13(t), people: got(demo.People())(t),
+	c := &centre{Cluster: nodetest.NewWorkday(t), people: got(demo.People())(t),
 		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
 	founder := c.signers(t, demo.Zhujian, "../authority")
@@ -282,7 +282,7 @@ func (c *centre) deferred(t *testing.T) {
 	c.ask(t, demo.Zhujian, &form, q)
 	secret := q
 	secret.Deferral = &exchange.RequestDeferral{Reason: exchange.ObstructsDuty,
-		Until: time.Now().AddDate(2, 0, 0).Truncate(time.Second)}
+		Until: nodetest.Now().AddDate(2, 0, 0).Truncate(time.Second)}
 	for _, pointer := range []string{"/supervisor", "/deferral/until"} {
 		_, err := c.Clients[demo.Zhujian].Ask(t.Context(), client.NewKey(), secret)
 		if !exchange.Is(err, exchange.Invalid) || exchange.AsError(err).Pointer != pointer {
@@ -290,7 +290,7 @@ func (c *centre) deferred(t *testing.T) {
 		}
 		secret.Supervisor = "op-0601"
 	}
-	secret.Deferral.Until = time.Now().Add(3 * time.Minute).Truncate(time.Second)
+	secret.Deferral.Until = nodetest.Now().Add(3 * time.Minute).Truncate(time.Second)
 	hidden := c.ask(t, demo.Zhujian, &form, secret)
 	c.ask(t, demo.Zhujian, &form, q)
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -17,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
@@ -74,7 +74,7 @@ func (c *centre) enablesNames(t *testing.T, authority *keyring.Keyring) {
 	c.wantStatement(t, c.subject(5), lang.EN, "Civil Affairs", "A duty under the law")
 
 	n := c.Nodes[demo.Minzheng]
-	order, err := got(n.Standing(t.Context()))(t).Order(gm.Emmansun(), authority, time.Now(),
+	order, err := got(n.Standing(t.Context()))(t).Order(gm.Emmansun(), authority, nodetest.Now(),
 		ledger.FeatureListNames.Enable())
 	got(n.Submit(t.Context(), got(order, err)(t)))(t)
 	c.wantStatement(t, c.subject(5), lang.EN, "Housing and Urban-Rural Development asked for your data once",

@@ -8,12 +8,12 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/policy/rule"
 )
 
@@ -86,7 +86,7 @@ func activations(t *testing.T, n *network) {
 			t.Fatal(err)
 		}
 	}
-	if err := n.Site(demo.Minzheng).SignRules(standing, time.Now()); err != nil {
+	if err := n.Site(demo.Minzheng).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := here.Publish(soon(t))

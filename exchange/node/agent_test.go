@@ -10,13 +10,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -55,9 +55,10 @@ func (n *network) hold(t *testing.T, dept exchange.Dept) (stop func()) {
 func (n *network) addKeys(t *testing.T, dept exchange.Dept) {
 	t.Helper()
 	k := openRing(t, n.NodeDir(dept))
-	_, errSign := k.AddSign(time.Now())
-	_, errEnc := k.AddEnc(time.Now())
-	if err := errors.Join(errSign, errEnc, k.AddLocal(time.Now()), k.AddTag("2999-01", time.Now())); err != nil {
+	_, errSign := k.AddSign(nodetest.Now())
+	_, errEnc := k.AddEnc(nodetest.Now())
+	if err := errors.Join(errSign, errEnc, k.AddLocal(nodetest.Now()), k.AddTag("2999-01",
+		nodetest.Now())); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
@@ -54,7 +55,7 @@ func TestArchive(t *testing.T) {
 	for _, dept := range n.Running() {
 		n.seal(t, dept)
 	}
-	later := time.Now().AddDate(4, 0, 0)
+	later := nodetest.Now().AddDate(4, 0, 0)
 	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), later); !errors.Is(err, ledger.ErrArchived) || len(done) > 0 {
 		t.Fatalf("pruned without an archive: %v, %v", done, err)
 	}
@@ -74,7 +75,7 @@ func TestArchive(t *testing.T) {
 	n.sameShard(t, dir)
 	n.nothingArchived(t, dir)
 	n.damagedArchive(t, dir)
-	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), time.Now()); err != nil || len(done) > 0 {
+	if done, err := n.Nodes[demo.Gongan].Prune(t.Context(), nodetest.Now()); err != nil || len(done) > 0 {
 		t.Fatalf("what has to be kept is let go: %+v, %v", done, err)
 	}
 	all := len(n.rows(t, demo.Gongan, func(r exchange.LedgerRow) bool { return r.Index < 256 }))

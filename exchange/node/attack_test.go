@@ -24,6 +24,7 @@ import (
 
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 )
 
 // operation is one line of the API as the node itself describes it.
@@ -188,7 +189,8 @@ func known() map[string][]any {
 		"purpose": {string(demo.StoryPurpose)}, "purposes": {[]any{string(demo.StoryPurpose)}}, "matter": {string(demo.StoryMatter)},
 		"operator": {string(handler)}, "officer": {string(handler)}, "second": {string(reviewer)}, "case": {"ZJ-ATTACK"},
 		"officers": {[]any{string(handler), string(reviewer)}}, "kind": {"person"}, "subject": {map[string]any{"kind": "person", "id": demo.Wife().ID}},
-		"notAfter": {time.Now().Add(time.Hour).UTC().Format(time.RFC3339)}, "notBefore": {nil}, "maxReads": {1, 3}, "index": {0, 5, 40}, "entry": {7},
+		"notAfter": {nodetest.Now().Add(time.Hour).UTC().Format(time.RFC3339)}, "notBefore": {nil}, "maxReads": {1, 3},
+		"index": {0, 5, 40}, "entry": {7},
 	}
 }
 

@@ -3,12 +3,12 @@ package node_test
 import (
 	"bytes"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
@@ -48,8 +48,9 @@ func (n *network) banish(t *testing.T, dept exchange.Dept) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	entry, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority, Origin: time.Now().UnixMilli(),
-		Fact: &ledger.FactChange{Type: ledger.FactCert, Key: string(dept), Action: ledger.Withdraw}}.Encode()
+	entry, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority,
+		Origin: nodetest.Now().UnixMilli(),
+		Fact:   &ledger.FactChange{Type: ledger.FactCert, Key: string(dept), Action: ledger.Withdraw}}.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ func (c *centre) enrolOfficers(t *testing.T, dept exchange.Dept) {
 		got(0, os.WriteFile(config.Operators[i].Key, gm.MarshalPublicPEM(c.officers[o.ID].Public()), 0o600))(t)
 	}
 	got(0, c.Site(dept).SignRoster(config.Operators, got(node.FoundingStanding(config.Genesis))(t),
-		time.Now()))(t)
+		c.Now()))(t)
 }
 
 func (c *centre) byKey(t *testing.T) citizen.Credentials {

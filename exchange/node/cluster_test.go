@@ -23,13 +23,19 @@ type network struct{ *nodetest.Cluster }
 // found makes a network and starts nothing.
 func found(t *testing.T) *network {
 	t.Helper()
-	return &network{nodetest.NewTLS13(t)}
+	return &network{nodetest.NewWorkday(t)}
 }
 
 // foundGMTLS is found with the default channel, for tests that depend on it.
 func foundGMTLS(t *testing.T) *network {
 	t.Helper()
-	return &network{nodetest.New(t)}
+	return &network{nodetest.NewWorkdayGMTLS(t)}
+}
+
+// foundOnRealClock is found for tests with a program that has its own clock.
+func foundOnRealClock(t *testing.T) *network {
+	t.Helper()
+	return &network{nodetest.NewTLS13(t)}
 }
 
 // grow founds a network and starts all of it.
@@ -133,7 +139,8 @@ const (
 	reviewer exchange.Operator = "op-0502"
 )
 
-// form is a consent for two fields of the marriage record, given at a window.
+// form is a consent for two fields of the marriage record, given at a window. It ends by the real clock, so that it is
+// valid on the workday clock too.
 func form(subject exchange.Subject, number exchange.Case, reads uint32) exchange.ConsentForm {
 	return exchange.ConsentForm{Covered: exchange.Covered{Provider: demo.Minzheng, Subject: subject, Matter: demo.StoryMatter, Case: number,
 		Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads,

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/envelope"
@@ -19,6 +18,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 	"xinqiao/ledger/audit"
 	"xinqiao/ledger/store"
@@ -32,7 +32,7 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	began := time.Now()
+	began := nodetest.Now()
 	form, q := people.Subsidy(2)
 	consent, err := n.Clients[demo.Renshe].Register(soon(t), client.NewKey(), form)
 	if err != nil {
@@ -45,7 +45,7 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 	n.Start(t, demo.Renshe)
 	n.Ready(t)
 
-	period := audit.Period{From: began, To: time.Now()}
+	period := audit.Period{From: began, To: nodetest.Now()}
 	var first, second bytes.Buffer
 	erase := sync.OnceFunc(func() {
 		if _, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), erased.Receipt.Entry, ledger.EraseCourt); err != nil {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/store"
 )
@@ -68,7 +69,8 @@ func (p patient) look(later time.Duration, change map[string]string) []node.Find
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		p.t.Fatal(err)
 	}
-	return node.Doctor(p.t.Context(), path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: func() time.Time { return time.Now().Add(later) }})
+	clock := func() time.Time { return nodetest.Now().Add(later) }
+	return node.Doctor(p.t.Context(), path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: clock})
 }
 
 func (p patient) finds(what string, found []node.Finding, check, state string, why node.Reason) {

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/policy/misuse"
 )
@@ -38,7 +39,7 @@ func (n *network) enrolAccomplices(t *testing.T) {
 			fmt.Sprintf("\noperators:\n- {id: %s, role: case_handler}\n", accomplice(i)))
 	}
 	standing := node.Standing{Origin: n.Origin, Rules: &node.RuleStanding{}}
-	if err := n.Site(demo.Zhujian).SignRoster(nil, standing, time.Now()); err != nil {
+	if err := n.Site(demo.Zhujian).SignRoster(nil, standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -25,8 +26,8 @@ import (
 func TestFlagsAtBothParties(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	n.Configure = func(c *node.Config) { // tests run at any hour and at any speed
-		c.Flags = misuse.Thresholds{Disabled: []misuse.Rule{misuse.OffHours}, SubjectsPerTenMinutes: 12}
+	n.Configure = func(c *node.Config) { // tests run at any speed
+		c.Flags = misuse.Thresholds{SubjectsPerTenMinutes: 12}
 		giveEndpoints(c)
 	}
 	n.enrolEndpointOperators(t)
@@ -58,7 +59,8 @@ func TestFlagsAtBothParties(t *testing.T) {
 	n.awaitOpenFlags(t, demo.Renshe, misuse.BulkReads, 0)
 
 	muted := n.awaitFlag(t, demo.Zhujian, run)
-	err = node.Detector(n.Nodes[demo.Zhujian]).Mute(t.Context(), "audit", muted.ID, "known", time.Now().Add(time.Hour))
+	err = node.Detector(n.Nodes[demo.Zhujian]).Mute(t.Context(), "audit", muted.ID, "known",
+		nodetest.Now().Add(time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,7 +141,7 @@ func (n *network) readOnDuty(t *testing.T, subject exchange.Subject, number exch
 func (n *network) readInEmergency(t *testing.T) uint64 {
 	t.Helper()
 	covered := exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
-		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: time.Now().Add(time.Hour), MaxReads: 1,
+		Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: nodetest.Now().Add(time.Hour), MaxReads: 1,
 		Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}}
 	basis, err := n.Clients[demo.Weijian].Declare(soon(t), client.NewKey(), exchange.EmergencyForm{Covered: covered,
 		Incident: "120-1", Reason: "unconscious", Officer: handler, Second: reviewer})

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
 )
@@ -26,7 +27,7 @@ import (
 // mentioned delivers a table that names a spouse by her short number, and a child, both in free text.
 func (f *flowBack) mentioned(t *testing.T) {
 	n := &network{f.Cluster}
-	began := time.Now().Add(-time.Hour)
+	began := nodetest.Now().Add(-time.Hour)
 	spouse := recipient(50_000)
 	child := exchange.PersonOf(wrongCheck(fmt.Sprintf("990102%d0101001", began.Year()-5)))
 	text := "区划,身份证号,姓名,起始日期\n"
@@ -67,7 +68,7 @@ func (f *flowBack) mentioned(t *testing.T) {
 			}
 		}
 		// The requester has not downloaded one of the earlier tables.
-		unindexed := audit.ReportFor(exchange.LedgerQuery{Subject: spouse.ID, To: time.Now()}).Unindexed
+		unindexed := audit.ReportFor(exchange.LedgerQuery{Subject: spouse.ID, To: nodetest.Now()}).Unindexed
 		if len(unindexed) != map[exchange.Dept]int{demo.Zhujian: 1}[dept] {
 			t.Errorf("%s has disclosed no index of %v", dept, unindexed)
 		}

@@ -85,7 +85,7 @@ func check(t testing.TB, err error) {
 }
 
 func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *flowBack {
-	f := &flowBack{centre: &centre{Cluster: nodetest.NewTLS13(t)}, exports: t.TempDir()}
+	f := &flowBack{centre: &centre{Cluster: nodetest.NewWorkday(t)}, exports: t.TempDir()}
 	f.export(t, flowBackRows, divisionOf)
 	f.tables = map[exchange.Item]source.Table{recipients: {About: exchange.Area, File: "recipients.csv",
 		Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名", "since": "起始日期"}}}
@@ -108,7 +108,7 @@ func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *fl
 
 	rule := mustRead(t, filepath.Join(examples, "rule.yaml"))
 	check(t, os.WriteFile(filepath.Join(holder.Rules, "flow-back.yaml"), rule, 0o600))
-	check(t, f.Site(demo.Minzheng).SignRules(got(f.Nodes[demo.Minzheng].RuleStanding(t.Context()))(t), time.Now()))
+	check(t, f.Site(demo.Minzheng).SignRules(got(f.Nodes[demo.Minzheng].RuleStanding(t.Context()))(t), nodetest.Now()))
 	got(f.Nodes[demo.Minzheng].Publish(t.Context()))(t)
 	f.Sync(t, f.All()...)
 	f.q = exchange.Question{Holder: demo.Minzheng, Item: recipients, Operator: "op-0417", Case: "ZJ-FLOW-BACK",
@@ -124,7 +124,7 @@ func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *fl
 func dutyFor(q exchange.Question) exchange.DutyForm {
 	form := exchange.DutyForm{Statutes: []exchange.Statute{{Act: "政务数据共享条例", Article: "第二十四条", Duty: "数据回流"}},
 		Covered: exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter, Case: q.Case,
-			Purposes: []exchange.Purpose{q.Purpose}, NotAfter: time.Now().Add(time.Hour), MaxReads: 10}}
+			Purposes: []exchange.Purpose{q.Purpose}, NotAfter: nodetest.Now().Add(time.Hour), MaxReads: 10}}
 	for _, v := range q.Views {
 		form.Views = append(form.Views, exchange.ItemView{Item: q.Item, View: v})
 	}

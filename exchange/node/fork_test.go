@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/verify"
@@ -39,7 +40,8 @@ func TestByzantineFork(t *testing.T) {
 	})
 	lie := checkpoint.Note{Checkpoint: note.Checkpoint}
 	lie.Root[0] ^= 1
-	c, err := checkpoint.Cosign(bad.keys, gm.Emmansun(), string(bad.dept), bad.keys.SignPublic(), time.Now(), lie.Checkpoint)
+	c, err := checkpoint.Cosign(bad.keys, gm.Emmansun(), string(bad.dept), bad.keys.SignPublic(), nodetest.Now(),
+		lie.Checkpoint)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // TestAdmissionDecidesNothing: a department that writes its own admission gives itself no
@@ -26,7 +26,7 @@ func TestAdmissionDecidesNothing(t *testing.T) {
 			os.WriteFile(filepath.Join(dir, "zhujian", "admission.yaml"), []byte(own), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		_, err := node.ReadCharter(filepath.Join(dir, "charter.yaml"), time.Now())
+		_, err := node.ReadCharter(filepath.Join(dir, "charter.yaml"), nodetest.Now())
 		return err
 	}
 	// What is taken over lets the reading go on, to the root that is not there.

@@ -29,7 +29,7 @@ import (
 
 func TestOutsideClients(t *testing.T) {
 	t.Parallel()
-	n := found(t)
+	n := foundOnRealClock(t)
 	g := newGateway(t, n)
 	n.play(t, []scenario{
 		{"prometheus", scrapedByPrometheus},

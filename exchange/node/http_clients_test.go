@@ -29,7 +29,7 @@ func (n *network) postHTTP1(t *testing.T, url string, body []byte, signed, chunk
 	if signed {
 		key, err := gm.ParsePrivatePEM(mustRead(t, filepath.Join(n.NodeDir(demo.Zhujian), "counter.key")))
 		if err == nil {
-			p := httpsig.Params{KeyID: "counter", Created: time.Now(), Expires: time.Now().Add(time.Minute),
+			p := httpsig.Params{KeyID: "counter", Created: n.Now(), Expires: n.Now().Add(time.Minute),
 				Nonce: client.NewKey()}
 			err = httpsig.Sign(gm.Emmansun(), httpsig.NewKey(gm.Emmansun(), key), p, req, body)
 		}

@@ -216,7 +216,7 @@ func faultyGateway(t *testing.T) *httptest.Server {
 func TestJavaOnBothSides(t *testing.T) {
 	t.Parallel()
 	java, faulty := buildJava(t), faultyGateway(t)
-	n := found(t)
+	n := foundOnRealClock(t)
 	giveKeys(t, n)
 	var rolls matching
 	rolls.configure(t, &flowBack{centre: &centre{Cluster: n.Cluster}, exports: t.TempDir(),

@@ -19,6 +19,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger/verify"
 )
@@ -111,7 +112,7 @@ func (n *network) exchangeAll(t *testing.T) exchange.Answer {
 func (n *network) timePasses(t *testing.T) {
 	t.Helper()
 	f := form(demo.Elder(), "ZJ-CANARY-4", 5)
-	f.NotAfter = time.Now().Add(4 * time.Minute)
+	f.NotAfter = nodetest.Now().Add(4 * time.Minute)
 	c := n.consent(t, f)
 	before := n.ask(t, demo.Zhujian, question(demo.Elder(), "ZJ-CANARY-4", c.ID))
 	if before.Outcome != exchange.Allowed {
@@ -147,7 +148,7 @@ func (n *network) aWeekendPasses(t *testing.T) {
 	for _, dept := range n.All() {
 		wait.Until(t, "a quorum's word about the time is on every replica", func() bool {
 			return len(n.rows(t, dept, func(r exchange.LedgerRow) bool {
-				return r.Kind == "clock" && r.Result == "committed" && time.Until(r.Time) > 59*time.Hour
+				return r.Kind == "clock" && r.Result == "committed" && r.Time.Sub(nodetest.Now()) > 59*time.Hour
 			})) > 0
 		})
 	}

@@ -80,6 +80,7 @@ func (m *matching) writeRegister(t testing.TB, more ...int) {
 	}
 	path := filepath.Join(m.exports, "deaths.csv")
 	check(t, os.WriteFile(path, []byte(text), 0o600))
+	check(t, os.Chtimes(path, time.Time{}, m.Now()))
 	check(t, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum([]byte(text))), 0o600))
 }
 
@@ -118,7 +119,7 @@ func (m *matching) configure(t testing.TB, f *flowBack) {
 	}
 	site := f.Site(demo.Zhujian)
 	replaceInFile(t, site.Config, "\noperators:\n", operators)
-	check(t, site.SignRoster(nil, got(node.FoundingStanding(f.Config(t, demo.Zhujian).Genesis))(t), time.Now()))
+	check(t, site.SignRoster(nil, got(node.FoundingStanding(f.Config(t, demo.Zhujian).Genesis))(t), m.Now()))
 }
 
 func replaceInFile(t testing.TB, path, old, with string) {
@@ -157,7 +158,7 @@ func (m *matching) share(t *testing.T) {
 }
 
 func (m *matching) publish(t *testing.T, dept exchange.Dept) {
-	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].RuleStanding(t.Context()))(t), time.Now()))
+	check(t, m.Site(dept).SignRules(got(m.Nodes[dept].RuleStanding(t.Context()))(t), m.Now()))
 	got(m.Nodes[dept].Publish(t.Context()))(t)
 }
 

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/matches"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger"
@@ -88,7 +89,7 @@ func (m *matching) visible(t *testing.T) {
 	n.awaitRule(t, demo.Minzheng, misuse.WatchListed, m.first.Admission.Index)
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 		var disclosure bytes.Buffer
-		got(m.Nodes[dept].Disclose(soon(t), time.Now().Add(-time.Hour), &disclosure))(t)
+		got(m.Nodes[dept].Disclose(soon(t), nodetest.Now().Add(-time.Hour), &disclosure))(t)
 		audit := node.NewAudit(n.trusts(t), gm.Emmansun(), n.opener(t))
 		check(t, audit.Add(&disclosure))
 		for who, want := range map[int]int{2: 2, 3: 1, 10: 0} {
@@ -491,7 +492,7 @@ func (m *matching) expired(t *testing.T) {
 		rolls, hits := m.chunks(t, demo.Minzheng)
 		return rolls+hits == 0
 	})
-	m.Skew.Store(int64(time.Until(done.Form.NotAfter)))
+	m.Skew.Store(int64(done.Form.NotAfter.Sub(nodetest.Now())))
 	check(t, node.ExpireMatches(t.Context(), m.Nodes[demo.Zhujian]))
 	if _, hits := m.chunks(t, demo.Zhujian); hits != 0 {
 		t.Errorf("%d pages of hits have outlasted their duty", hits)

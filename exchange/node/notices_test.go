@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -50,16 +51,17 @@ func notices(t *testing.T, n *network) {
 	}
 	n.listed(t, demo.Zhujian, "due")
 	told, later := due[0], due[1]
-	if o, err := n.Clients[demo.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); err != nil || o.State != exchange.NoticeDelivered {
+	if o, err := n.Clients[demo.Zhujian].DeliverNotice(soon(t), told.ID, exchange.Delivery{Channel: "sms",
+		At: nodetest.Now()}); err != nil || o.State != exchange.NoticeDelivered {
 		t.Errorf("%s: %v", o.State, err)
 	}
-	until := time.Now().Add(3 * time.Second)
+	until := nodetest.Now().Add(3 * time.Second)
 	if o, err := n.Clients[demo.Zhujian].DeferNotice(soon(t), later.ID, exchange.Deferral{Reason: exchange.ObstructsDuty, Until: until, Supervisor: boss}); err != nil || o.Deferred != 1 {
 		t.Errorf("%s: %v", o.State, err)
 	}
 	wait.Until(t, "the deferred notice is due again, and it alone", func() bool {
 		due = ours()
-		return len(due) == 1 && due[0].ID == later.ID && !time.Now().Before(until)
+		return len(due) == 1 && due[0].ID == later.ID && !nodetest.Now().Before(until)
 	})
 	var all []byte
 	for cursor, first := "", true; first || cursor != ""; first = false {
@@ -81,7 +83,8 @@ func notices(t *testing.T, n *network) {
 		_, served := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
 		return count.Match(served)
 	})
-	if _, err := n.Clients[demo.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms", At: time.Now()}); !exchange.Is(err, exchange.NotFound) {
+	if _, err := n.Clients[demo.Minzheng].DeliverNotice(soon(t), later.ID, exchange.Delivery{Channel: "sms",
+		At: nodetest.Now()}); !exchange.Is(err, exchange.NotFound) {
 		t.Errorf("the holder tells in the requester's place: %v", err)
 	}
 }

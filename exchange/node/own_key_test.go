@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -97,7 +98,7 @@ func signedByThePerson(t *testing.T, n *network) {
 		t.Errorf("the consent for its own withdrawal: %v", err)
 	}
 	gone, err := n.Clients[demo.Minzheng].TakeBack(soon(t), info.ID, byHand(sign.Withdrawal))
-	if err != nil || gone.State != "withdrawn" || gone.Receipt.Time.After(time.Now().Add(time.Minute)) {
+	if err != nil || gone.State != "withdrawn" || gone.Receipt.Time.After(nodetest.Now().Add(time.Minute)) {
 		t.Errorf("taken back at the holder: %+v, %v", gone, err)
 	}
 	if a := n.ask(t, demo.Zhujian, question(demo.Wife(), number, info.ID)); len(a.Reasons) == 0 || a.Reasons[0].Code != exchange.DenyWithdrawn {

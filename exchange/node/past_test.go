@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 )
 
@@ -101,7 +102,7 @@ func pastDecisions(t *testing.T, n *network) {
 	if _, err := n.Nodes[demo.Zhujian].Replay(soon(t), req); err == nil {
 		t.Error("a department replays another's rules")
 	}
-	req.From = time.Now().Add(time.Hour)
+	req.From = nodetest.Now().Add(time.Hour)
 	if r, err := n.Nodes[demo.Minzheng].Replay(soon(t), req); err != nil || r.Decisions > 0 {
 		t.Errorf("the future: %+v, %v", r, err)
 	}

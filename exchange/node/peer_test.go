@@ -22,6 +22,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
@@ -68,8 +69,10 @@ func (n *network) turn(t *testing.T, dept exchange.Dept) member {
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := channel.New(channel.Config{Root: readPEM(t, filepath.Join(n.Dir, "ca", "root.pem")), Mode: mode, Credentials: channel.Credentials{
-		SignCert: sign, EncCert: readPEM(t, filepath.Join(dir, "enc.pem")), Signer: m.keys.TLSSigner(), Decrypter: m.keys.TLSDecrypter(), Sign: m.keys.Sign},
+	end, err := channel.New(channel.Config{Root: readPEM(t, filepath.Join(n.Dir, "ca", "root.pem")), Mode: mode,
+		Clock: n.Now, Credentials: channel.Credentials{
+			SignCert: sign, EncCert: readPEM(t, filepath.Join(dir, "enc.pem")), Signer: m.keys.TLSSigner(),
+			Decrypter: m.keys.TLSDecrypter(), Sign: m.keys.Sign},
 		Admit: func(cert.Identity) error { return nil }})
 	if err != nil {
 		t.Fatal(err)
@@ -179,7 +182,7 @@ const askDomain = "xinqiao/ask/v1"
 // want of an authority.
 func (n *network) message(t *testing.T, m member) askMessage {
 	t.Helper()
-	now := time.Now()
+	now := nodetest.Now()
 	return askMessage{Suite: gm.Suite, Origin: n.Origin, ID: newID(t), Nonce: gm.Digest{1, 2, 3}, Requester: m.dept, Holder: demo.Minzheng,
 		RequesterCert: m.cert, HolderCert: gm.Emmansun().Sum(readPEM(t, filepath.Join(n.NodeDir(demo.Minzheng), "sign.pem"))),
 		Item: demo.MarriageRecord, Subject: demo.Wife(), Views: []exchange.View{value("marital_status")}, Purpose: demo.StoryPurpose,
@@ -363,8 +366,9 @@ func forgedFrames(t *testing.T, n *network) {
 	bad := n.turn(t, demo.Weijian)
 	e := gm.Emmansun()
 	entry := func(author exchange.Dept) ledger.Entry {
-		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: newID(t), Author: author, Origin: time.Now().UnixMilli(),
-			Fact: &ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Minzheng), Action: ledger.Withdraw}}
+		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: newID(t), Author: author,
+			Origin: nodetest.Now().UnixMilli(),
+			Fact:   &ledger.FactChange{Type: ledger.FactMember, Key: string(demo.Minzheng), Action: ledger.Withdraw}}
 	}
 	encode := func(x ledger.Entry) []byte {
 		b, err := x.Encode()
@@ -436,7 +440,7 @@ func (n *network) overreach(t *testing.T, bad member, expel ledger.Entry) {
 	rules, consent := expel, expel
 	rules.ID, rules.Fact = newID(t), &ledger.FactChange{Type: ledger.FactRules, Key: string(demo.Minzheng), Action: ledger.Set, Content: []byte{0xa0}}
 	consent.ID, consent.Fact = newID(t), &ledger.FactChange{Type: ledger.FactAuthority, Key: newID(t).String(), Action: ledger.Set, Provider: demo.Minzheng,
-		Grantee: demo.Zhujian, NotAfter: time.Now().Add(time.Hour).Unix(), MaxReads: 9, Commitment: gm.Digest{7}}
+		Grantee: demo.Zhujian, NotAfter: nodetest.Now().Add(time.Hour).Unix(), MaxReads: 9, Commitment: gm.Digest{7}}
 	wanted := map[string]bool{}
 	var entries [][]byte
 	for _, x := range []ledger.Entry{expel, rules, consent} {
@@ -518,7 +522,8 @@ func forgedHeads(t *testing.T, n *network) {
 		}
 	}
 	fake := checkpoint.Note{Checkpoint: checkpoint.Checkpoint{Origin: n.Origin, Size: note.Size + 5000, Root: gm.Digest{9}}}
-	mine, err := checkpoint.Cosign(bad.keys, e, string(bad.dept), bad.keys.SignPublic(), time.Now(), fake.Checkpoint)
+	mine, err := checkpoint.Cosign(bad.keys, e, string(bad.dept), bad.keys.SignPublic(), nodetest.Now(),
+		fake.Checkpoint)
 	if err != nil {
 		t.Fatal(err)
 	}

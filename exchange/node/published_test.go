@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -50,7 +51,7 @@ func publishedAndRead(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(demo.Renshe).SignRules(standing, time.Now()); err != nil {
+	if err := n.Site(demo.Renshe).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := here.Publish(soon(t)); err != nil {
@@ -79,7 +80,8 @@ func publishedAndRead(t *testing.T, n *network) {
 func (n *network) share(t testing.TB, q exchange.Question) {
 	t.Helper()
 	wanted := &node.CharterGrant{Provider: q.Holder, Requester: demo.Zhujian, Item: q.Item, Purposes: []exchange.Purpose{q.Purpose},
-		Scenario: "公租房资格复核", Basis: "政务数据共享条例 第二十条", From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}
+		Scenario: "公租房资格复核", Basis: "政务数据共享条例 第二十条", From: nodetest.Now().Add(-time.Hour), To: nodetest.Now().AddDate(1,
+			0, 0)}
 	for _, v := range q.Views {
 		wanted.Views = append(wanted.Views, string(v.Field)+":"+v.Mode.String())
 	}

@@ -20,6 +20,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger/verify"
 )
 
@@ -43,11 +44,11 @@ func openRing(t *testing.T, dir string) *keyring.Keyring {
 func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 	t.Helper()
 	keys := openRing(t, n.NodeDir(dept))
-	sign, err := keys.AddSign(time.Now())
+	sign, err := keys.AddSign(nodetest.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
-	enc, err := keys.AddEnc(time.Now())
+	enc, err := keys.AddEnc(nodetest.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +59,7 @@ func (n *network) rotate(t *testing.T, dept exchange.Dept) []byte {
 	var made []byte
 	for name, r := range map[string]cert.Request{"enc.pem": {Usage: cert.Encryption, Key: enc}, "sign.pem": {Usage: cert.Signing, Key: sign}} {
 		r.Dept, r.Hosts, r.Lifetime = string(dept), []string{"127.0.0.1"}, 24*time.Hour
-		der, err := ca.Issue(r, time.Now())
+		der, err := ca.Issue(r, nodetest.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,7 +127,7 @@ func (n *network) trusts(t *testing.T, renewed ...[]byte) verify.Trust {
 		t.Fatal(err)
 	}
 	for _, der := range renewed {
-		if trust, _, err = trust.Renewed(der, time.Now()); err != nil {
+		if trust, _, err = trust.Renewed(der, nodetest.Now()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -212,7 +213,8 @@ func (n *network) strayCertificate(t *testing.T) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	der, err := ca.Issue(cert.Request{Dept: string(demo.Minzheng), Usage: cert.Encryption, Key: keys.EncPublic(), Lifetime: time.Hour}, time.Now())
+	der, err := ca.Issue(cert.Request{Dept: string(demo.Minzheng), Usage: cert.Encryption, Key: keys.EncPublic(),
+		Lifetime: time.Hour}, nodetest.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -223,7 +225,7 @@ func (n *network) strayCertificate(t *testing.T) []byte {
 // goes on asking: no request fails, and a new connection meets the new one.
 func TestRenewedWebCertificate(t *testing.T) {
 	t.Parallel()
-	n := found(t)
+	n := foundOnRealClock(t)
 	n.Start(t, demo.Gongan)
 	dir := n.NodeDir(demo.Gongan)
 	serial := func() string {

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
 	"xinqiao/policy"
@@ -59,7 +60,7 @@ func (r *representing) write(t testing.TB, kind policy.RelationshipKind, of exch
 }
 
 func (r *representing) configure(t testing.TB, f *flowBack) {
-	year, month, day := time.Now().Add(3 * time.Hour).In(exchange.Zone()).Date()
+	year, month, day := nodetest.Now().Add(3 * time.Hour).In(exchange.Zone()).Date()
 	born := time.Date(year-18, month, day+1, 0, 0, 0, 0, exchange.Zone())
 	r.birthday = born.AddDate(18, 0, 0)
 	r.teen = exchange.PersonOf(wrongCheck("990102" + born.Format("20060102") + "001"))
@@ -146,7 +147,7 @@ func (r *representing) setUp(t *testing.T) {
 		for _, dept := range []exchange.Dept{demo.Renshe, demo.Zhujian} {
 			wanted := &node.CharterGrant{Provider: demo.Minzheng, Requester: dept, Item: item, Scenario: "核实代办关系",
 				Purposes: []exchange.Purpose{"own-record"}, Views: views, Basis: "民法典 第三十四条",
-				From: time.Now().Add(-time.Hour), To: time.Now().AddDate(1, 0, 0)}
+				From: nodetest.Now().Add(-time.Hour), To: nodetest.Now().AddDate(1, 0, 0)}
 			id := got(r.Nodes[dept].Share(soon(t), node.ShareAct{Kind: "request", Wanted: wanted, Document: "函1号"}))(t).ID
 			for _, step := range []node.ShareAct{{Kind: "agree", Request: id, Document: "函2号"}, {Kind: "provide", Request: id}} {
 				got(admin.Share().Call(t.Context(), r.Admin(t, demo.Minzheng), step))(t)

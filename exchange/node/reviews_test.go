@@ -27,6 +27,7 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/policy/profile"
@@ -245,7 +246,7 @@ func (w casework) commitsOnceEnabled(ids ...string) {
 	w.Ready(w.t)
 	standing, err := w.Nodes[demo.Minzheng].Standing(soon(w.t))
 	w.check(err)
-	order, err := standing.Order(gm.Emmansun(), w.keys["authority"], time.Now(), ledger.FeatureVerdicts.Enable())
+	order, err := standing.Order(gm.Emmansun(), w.keys["authority"], nodetest.Now(), ledger.FeatureVerdicts.Enable())
 	w.check(err)
 	_, err = w.Nodes[demo.Minzheng].Submit(soon(w.t), order)
 	w.check(err)
@@ -364,7 +365,7 @@ func (w casework) findsEmergencyJustified() {
 	ctx := soon(w.t)
 	info, err := w.Clients[demo.Weijian].Declare(ctx, "urgent-0001", exchange.EmergencyForm{
 		Covered: exchange.Covered{Provider: demo.Gongan, Subject: demo.Husband(), Matter: "000723009000", Case: "JJ-1",
-			Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: time.Now().Add(10 * time.Minute), MaxReads: 1,
+			Purposes: []exchange.Purpose{"emergency-care"}, NotAfter: nodetest.Now().Add(10 * time.Minute), MaxReads: 1,
 			Views: []exchange.ItemView{{Item: demo.HouseholdRecord, View: value("name")}}},
 		Incident: "120-1", Reason: "unconscious", Officer: handler, Second: "op-0601"})
 	w.check(err)

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // rosters changes who of a department may ask, while others of it go on asking: whoever is
@@ -38,7 +39,7 @@ func rosters(t *testing.T, n *network) {
 	}
 	publish := func(now []node.Operator) {
 		t.Helper()
-		sign(now, time.Now())
+		sign(now, nodetest.Now())
 		if list, err := here.PublishRoster(soon(t)); err != nil || len(list) != 1 || !list[0].Changed {
 			t.Errorf("%+v, %v", list, err)
 		}
@@ -65,7 +66,7 @@ func rosters(t *testing.T, n *network) {
 	allowed(gone, "ZJ-ROSTER-3", false)
 	allowed(came, "ZJ-ROSTER-4", true)
 	for _, role := range []exchange.Role{"reviewer", "supervisor"} { // neither is published
-		sign(append(slices.Clone(was), node.Operator{ID: came, Role: role}), time.Now())
+		sign(append(slices.Clone(was), node.Operator{ID: came, Role: role}), nodetest.Now())
 	}
 	suspendedFromAfar(t, n, node.Suspension{Operators: []exchange.Operator{came, "op-9999"}}, came)
 	allowed(came, "ZJ-ROSTER-5", false)
@@ -83,7 +84,7 @@ func rosters(t *testing.T, n *network) {
 	// Signed elsewhere before a suspension, in another role, and published after it.
 	publish(append(slices.Clone(was), node.Operator{ID: promoted, Role: "reviewer"}))
 	held := n.rosterFiles(t)
-	sign(append(slices.Clone(was), node.Operator{ID: promoted, Role: "case_handler"}), time.Now())
+	sign(append(slices.Clone(was), node.Operator{ID: promoted, Role: "case_handler"}), nodetest.Now())
 	waits := n.rosterFiles(t)
 	held.write(t)
 	if _, err := here.Suspend(soon(t), node.Suspension{Operators: []exchange.Operator{promoted}}); err != nil {
@@ -121,7 +122,8 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...node.Ope
 		check(err)
 		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 		check(err)
-		next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, time.Now(), time.Now().AddDate(1, 0, 0), id)
+		next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, nodetest.Now(), nodetest.Now().AddDate(1, 0, 0),
+			id)
 		check(err)
 		check(errors.Join(next.Sign(keys), keys.Close()))
 	}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	statutory "xinqiao/policy/authority"
@@ -22,7 +23,8 @@ func endedRequests(t *testing.T, provider, requester exchange.Dept, n int) (chan
 	for range n {
 		wanted := statutory.Grant{Suite: gm.Suite, ID: newID(t), Provider: provider, Requester: requester,
 			Class:    "flood",
-			Scenario: "flood", Basis: "b", NotBefore: time.Now().Unix(), NotAfter: time.Now().Add(time.Hour).Unix(),
+			Scenario: "flood", Basis: "b", NotBefore: nodetest.Now().Unix(),
+			NotAfter: nodetest.Now().Add(time.Hour).Unix(),
 			Items: []policy.GrantItem{{Item: "flood/item",
 				Views:    []exchange.View{{Field: "name", Mode: exchange.Value}},
 				Purposes: []exchange.Purpose{"flood"}}}}
@@ -40,7 +42,6 @@ func endedRequests(t *testing.T, provider, requester exchange.Dept, n int) (chan
 
 // floodOfShareSteps: a flood ends at its author's daily quota, which is named, and displaces nobody else's requests.
 func floodOfShareSteps(t *testing.T, n *network) {
-	n.AvoidMidnight()
 	listed := func() (flood int, others []string) {
 		raw := got(admin.Standing().Call(t.Context(), n.Admin(t, demo.Gongan), admin.StandingQuery{Shares: true}))(t)
 		for _, share := range got(raw.Shares.Shares(n.Now()))(t) {

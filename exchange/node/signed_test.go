@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 )
 
 // giveKeys lets the demo's system at Zhujian sign, and adds one that must.
@@ -56,7 +57,7 @@ func giveKeys(t *testing.T, n *network) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(demo.Zhujian).SignRoster(nil, standing, time.Now()); err != nil {
+	if err := n.Site(demo.Zhujian).SignRoster(nil, standing, n.Now()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -74,7 +75,8 @@ func signedQuestions(t *testing.T, n *network) {
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-HAND", 5))
 	q := question(demo.Wife(), "ZJ-HAND", c.ID)
-	signed, err := client.SignQuestion(q, n.Origin, demo.Zhujian, handler, httpsig.NewKey(gm.Emmansun(), private), time.Now())
+	signed, err := client.SignQuestion(q, n.Origin, demo.Zhujian, handler, httpsig.NewKey(gm.Emmansun(), private),
+		nodetest.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,6 +95,8 @@ func signedQuestions(t *testing.T, n *network) {
 	e2etest.Run(t, "sign.sh", func(t *testing.T) {
 		sign := exec.CommandContext(t.Context(), "bash", filepath.Join("..", "..", "deploy", "examples", "sign.sh"), "--ledger", n.Origin, "--department", string(demo.Zhujian),
 			"--by", string(handler), "--key", filepath.Join(n.NodeDir(demo.Zhujian), string(handler)+".key"), "-")
+		// The script reads the time from date, which this function replaces.
+		sign.Env = append(os.Environ(), "BASH_FUNC_date%%=() { echo "+n.Now().UTC().Format(time.RFC3339)+"; }")
 		q.Views = q.Views[:1] // another question, should the second be the same
 		withNulls := func(body []byte) []byte {
 			return append([]byte(`{"supervisor":null,"deferral":null,"params":{"year":null},`), body[1:]...)
@@ -139,7 +143,7 @@ func signedRequests(t *testing.T, n *network) {
 		t.Fatal("the web CA does not parse")
 	}
 	url := n.Site(demo.Zhujian).URL
-	sdk := client.NewSigned(url, pool, "counter", key)
+	sdk := client.NewSigned(url, pool, "counter", key).WithClock(n.Now)
 	c := n.consent(t, form(demo.Wife(), "ZJ-SIGNED", 5))
 	q, idempotency := question(demo.Wife(), "ZJ-SIGNED", c.ID), client.NewKey()
 	first, err := sdk.Ask(soon(t), idempotency, q)
@@ -156,11 +160,12 @@ func signedRequests(t *testing.T, n *network) {
 	if got := n.accesses(t, demo.Minzheng, "ZJ-SIGNED"); len(got) != 1 {
 		t.Errorf("%d entries, want 1", len(got))
 	}
-	stranger := client.NewSigned(url, pool, "archive", key) // another system's name
+	stranger := client.NewSigned(url, pool, "archive", key).WithClock(n.Now) // another system's name
 	if _, err := stranger.Ask(t.Context(), client.NewKey(), q); exchange.AsError(err).Code != exchange.CodeSignature {
 		t.Errorf("under another system's name: %v", err)
 	}
-	other := client.NewSigned(n.Site(demo.Gongan).URL, pool, "counter", key) // a node that does not know the key
+	other := client.NewSigned(n.Site(demo.Gongan).URL, pool, "counter",
+		key).WithClock(n.Now) // it does not know the key
 	if _, err := other.Ask(t.Context(), client.NewKey(), q); exchange.AsError(err).Code != exchange.CodeCredentials {
 		t.Errorf("at another node: %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/policy/rule"
 )
@@ -81,7 +82,7 @@ func (n *network) signRules(t *testing.T, dept exchange.Dept, version uint64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := n.Site(dept).SignRules(standing, time.Now()); err != nil {
+	if err := n.Site(dept).SignRules(standing, nodetest.Now()); err != nil {
 		t.Fatal(err)
 	}
 	list, err := n.Nodes[dept].Publish(soon(t))

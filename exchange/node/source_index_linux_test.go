@@ -18,7 +18,7 @@ import (
 
 func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
 	t.Parallel()
-	c, dir, item := nodetest.NewTLS13(t), t.TempDir(), demo.Catalogue(demo.Minzheng)[0]
+	c, dir, item := nodetest.NewWorkday(t), t.TempDir(), demo.Catalogue(demo.Minzheng)[0]
 	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"

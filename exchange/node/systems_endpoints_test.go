@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -27,7 +28,8 @@ import (
 type endpointList struct{ systemList }
 
 func newEndpointList(t *testing.T, n *network, dept exchange.Dept) endpointList {
-	return endpointList{systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config)), time.Now().AddDate(1, 0, 0)}}
+	return endpointList{systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config)), nodetest.Now().AddDate(1, 0,
+		0)}}
 }
 
 func marriageEndpoint(name, field string) string {
@@ -53,7 +55,7 @@ func systemEndpoints(t *testing.T, n *network, authority *keyring.Keyring) {
 		t.Errorf("endpoints reach the ledger before their feature: %+v", c)
 	}
 
-	order, err := got(n.Nodes[demo.Zhujian].Standing(t.Context()))(t).Order(gm.Emmansun(), authority, time.Now(),
+	order, err := got(n.Nodes[demo.Zhujian].Standing(t.Context()))(t).Order(gm.Emmansun(), authority, nodetest.Now(),
 		ledger.FeatureEndpoints.Enable())
 	got(n.Nodes[demo.Zhujian].Submit(t.Context(), got(order, err)(t)))(t)
 	wait.Until(t, "the endpoint is recorded without a reload", func() bool {

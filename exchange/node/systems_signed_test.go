@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
@@ -32,7 +33,7 @@ type systemList struct {
 }
 
 func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
-	l := systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config)), time.Now().AddDate(1, 0, 0)}
+	l := systemList{n, t, dept, string(mustRead(t, n.Site(dept).Config)), nodetest.Now().AddDate(1, 0, 0)}
 	l.sign(exchange.OwnerAdmin, exchange.SecurityAdmin)
 	check(t, l.publish())
 

@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/policy/calendar"
 )
 
@@ -33,7 +34,8 @@ func clientCertificate(t *testing.T, path string, end time.Time) tls.Certificate
 	if err != nil {
 		t.Fatal(err)
 	}
-	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{Subject: pkix.Name{CommonName: "archive"}, NotBefore: time.Now().Add(-time.Hour), NotAfter: end},
+	der, err := x509.CreateCertificate(rand.Reader, &x509.Certificate{Subject: pkix.Name{CommonName: "archive"},
+		NotBefore: nodetest.Now().Add(-time.Hour), NotAfter: end},
 		&x509.Certificate{Subject: pkix.Name{CommonName: "the department's CA"}}, key.Public(), key)
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +53,7 @@ func TestSystemsComeAndGo(t *testing.T) {
 	n := found(t)
 	n.Start(t, demo.Zhujian)
 	site, running := n.Site(demo.Zhujian), n.Nodes[demo.Zhujian]
-	end := time.Now().Add(24 * time.Hour).Truncate(time.Second)
+	end := nodetest.Now().Add(24 * time.Hour).Truncate(time.Second)
 	first := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "first.pem"), end.Add(-time.Hour))
 	second := clientCertificate(t, filepath.Join(n.NodeDir(demo.Zhujian), "second.pem"), end)
 	roots := n.HTTP.Transport.(*http.Transport).TLSClientConfig.RootCAs
@@ -109,7 +111,8 @@ func TestSystemsComeAndGo(t *testing.T) {
 		t.Errorf("listed: %+v, %v", list, err)
 	}
 	_, page := n.Call(t, demo.Zhujian, "GET", "/metrics", "", nil)
-	for what, end := range map[string]time.Time{"systems": end, "calendar": calendar.Shipped().KnownUntil(time.Now())} {
+	for what, end := range map[string]time.Time{"systems": end,
+		"calendar": calendar.Shipped().KnownUntil(nodetest.Now())} {
 		if want := fmt.Sprintf("\nxinqiao_%s_not_after_timestamp_seconds %g\n", what, float64(end.Unix())); !strings.Contains(string(page), want) {
 			t.Errorf("the metrics have no%s", want)
 		}

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/timestamp"
@@ -111,7 +112,8 @@ func (s *stampingNode) beforeBackup(t *testing.T, a exchange.Answer) (restored f
 
 func doctorChecksTimestamps(t *testing.T, p patient) {
 	const day = 24 * time.Hour
-	authority := tsatest.New(tsatest.Config{Now: time.Now, Algorithm: tsatest.SM2, NotAfter: time.Now().Add(40 * day)})
+	authority := tsatest.New(tsatest.Config{Now: nodetest.Now, Algorithm: tsatest.SM2,
+		NotAfter: nodetest.Now().Add(40 * day)})
 	with := func(root []byte) map[string]string {
 		return map[string]string{"timestamps": "{url: 'http://tsa.example', root: " + p.file(string(root), 0o600) + "}"}
 	}

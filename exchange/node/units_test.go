@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -58,7 +58,7 @@ func giveUnits(t *testing.T, n *network) {
 	}
 	standing, err := node.FoundingStanding(cfg.Genesis)
 	if err == nil {
-		err = n.Site(demo.Zhujian).SignRoster(nil, standing, time.Now())
+		err = n.Site(demo.Zhujian).SignRoster(nil, standing, n.Now())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -160,7 +160,7 @@ func units(t *testing.T, n *network) {
 	missing("the entry's proof", err)
 	_, err = theirs.Evidence(soon(t), at)
 	missing("the entry's evidence", err)
-	_, err = theirs.DeliverNotice(soon(t), answer.ID, exchange.Delivery{Channel: "sms", At: time.Now()})
+	_, err = theirs.DeliverNotice(soon(t), answer.ID, exchange.Delivery{Channel: "sms", At: nodetest.Now()})
 	missing("the notice", err)
 	if _, err := theirs.Feed(soon(t), -1); !exchange.Is(err, exchange.Denied) {
 		t.Errorf("the feed: %v", err)

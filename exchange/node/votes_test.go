@@ -5,13 +5,13 @@ package node_test
 import (
 	"bytes"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
@@ -37,8 +37,9 @@ func (a authority) voting(t *testing.T, dept exchange.Dept, voter bool) ledger.E
 		if err != nil {
 			t.Fatal(err)
 		}
-		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: newID(t), Author: exchange.Authority, Origin: time.Now().UnixMilli(),
-			Fact: &ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Set, Content: content, Replaces: uint64(i) + 1, Serial: e.Fact.Serial + 1}}
+		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: newID(t), Author: exchange.Authority,
+			Origin: nodetest.Now().UnixMilli(),
+			Fact:   &ledger.FactChange{Type: ledger.FactMember, Key: string(dept), Action: ledger.Set, Content: content, Replaces: uint64(i) + 1, Serial: e.Fact.Serial + 1}}
 	}
 	t.Fatalf("the genesis has no %s", dept)
 	return ledger.Entry{}

@@ -40,10 +40,12 @@ const Cases = 24
 // than most tests take to run.
 func Bootstrap(t testing.TB) *demo.Network {
 	t.Helper()
-	return bootstrap(t, len(demo.Departments()))
+	return bootstrap(t, demoMembers(), time.Now())
 }
 
-func bootstrap(t testing.TB, members int) *demo.Network {
+func demoMembers() int { return len(demo.Departments()) }
+
+func bootstrap(t testing.TB, members int, now time.Time) *demo.Network {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
 	check(t, err)
@@ -57,7 +59,7 @@ func bootstrap(t testing.TB, members int) *demo.Network {
 		consent, _ := people.Subsidy(i)
 		subjects = append(subjects, consent.Subject)
 	}
-	n, err := demo.SetupCity(dir, "auto", time.Now(), people.Only(subjects...), members, len(demo.Departments()))
+	n, err := demo.SetupCity(dir, "auto", now, people.Only(subjects...), members, demoMembers())
 	check(t, err)
 	t.Cleanup(func() { check(t, n.Close()) })
 	return n
@@ -67,6 +69,12 @@ func bootstrap(t testing.TB, members int) *demo.Network {
 func BootstrapTLS13(t testing.TB) *demo.Network {
 	t.Helper()
 	n := Bootstrap(t)
+	useTLS13(t, n)
+	return n
+}
+
+func useTLS13(t testing.TB, n *demo.Network) {
+	t.Helper()
 	for _, s := range n.Sites {
 		text, err := os.ReadFile(s.Config)
 		check(t, err)
@@ -76,7 +84,6 @@ func BootstrapTLS13(t testing.TB) *demo.Network {
 		}
 		check(t, os.WriteFile(s.Config, []byte(before+"\nchannel: tls13\n"+after), 0o600))
 	}
-	return n
 }
 
 // CountStart charges one cluster start to the test budget of t's package. Cluster.Start and StartProcesses call it.
@@ -101,8 +108,9 @@ type Cluster struct {
 	// Tune, if set, changes the options of the nodes that start afterwards.
 	Tune func(exchange.Dept, *node.Options)
 
-	second  gm.Engine  // shared, so that tjfoc verifies each signature once; nil in benchmarks
-	root    *cert.Root // likewise for certificates
+	offset  time.Duration // of the nodes' clock from the real one, without Skew
+	second  gm.Engine     // shared, so that tjfoc verifies each signature once; nil in benchmarks
+	root    *cert.Root    // likewise for certificates
 	counted sync.Once
 }
 
@@ -112,7 +120,7 @@ func New(t testing.TB) *Cluster {
 	return newCluster(t, Bootstrap(t))
 }
 
-// NewTLS13 is New with BootstrapTLS13. Prefer it, and keep one cluster of each package on GM TLS.
+// NewTLS13 is New with BootstrapTLS13.
 func NewTLS13(t testing.TB) *Cluster {
 	t.Helper()
 	return newCluster(t, BootstrapTLS13(t))
@@ -121,7 +129,7 @@ func NewTLS13(t testing.TB) *Cluster {
 // NewCity is New with more members. The demo's six come first, and are the witnesses.
 func NewCity(t testing.TB, members int) *Cluster {
 	t.Helper()
-	return newCluster(t, bootstrap(t, members))
+	return newCluster(t, bootstrap(t, members, time.Now()))
 }
 
 func newCluster(t testing.TB, n *demo.Network) *Cluster {
@@ -139,7 +147,7 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 		t.Fatal("cannot parse the web CA")
 	}
 	c.HTTP = &http.Client{
-		Timeout:       40 * time.Second,
+		Timeout:       wait.Timeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
 			TLSClientConfig:    &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots},
@@ -169,10 +177,10 @@ func readRoot(t testing.TB, genesisFile string) *cert.Root {
 }
 
 // Now returns the time on the nodes' clock.
-func (c *Cluster) Now() time.Time { return time.Now().Add(time.Duration(c.Skew.Load())) }
+func (c *Cluster) Now() time.Time { return time.Now().Add(c.offset + time.Duration(c.Skew.Load())) }
 
 // AvoidMidnight moves the nodes' clock to the next day if the day in China is about to end. A test that counts by day
-// or month calls it before Start.
+// or month calls it before Start, unless its cluster is from NewWorkday.
 func (c *Cluster) AvoidMidnight() {
 	now := c.Now().In(exchange.Zone())
 	midnight := time.Date(now.Year(), now.Month(), now.Day()+1, 0, 0, 0, 0, now.Location())
@@ -242,7 +250,7 @@ func (c *Cluster) Start(t testing.TB, depts ...exchange.Dept) {
 // Stop stops nodes, and fails the test unless they stop cleanly.
 func (c *Cluster) Stop(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second) // t's context has ended in a cleanup
+	ctx, cancel := context.WithTimeout(context.Background(), wait.Timeout) // t's context has ended in a cleanup
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, dept := range depts {

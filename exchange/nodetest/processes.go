@@ -4,10 +4,10 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // Processes is a cluster whose nodes are xinqiao serve processes.
@@ -31,7 +31,7 @@ func StartProcesses(t *testing.T, n *demo.Network, exe string) Processes {
 // Ready is like Cluster.Ready. It fails at once, with the node's log, if a process exits.
 func (p Processes) Ready(t *testing.T) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), wait.Timeout)
 	defer cancel()
 	check(t, p.WaitReady(ctx, p.running()...))
 	p.Sync(t, p.running()...)

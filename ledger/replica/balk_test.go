@@ -78,7 +78,7 @@ func TestShutdownEndsBesideABalkingFollower(t *testing.T) {
 		data := []byte("own command")
 		r.ApplyLog(raft.Log{Data: data, Extensions: mark("aa", data)}, time.Second)
 	}
-	within(t, 10*time.Second, "Shutdown", func() {
+	within(t, wait.Timeout, "Shutdown", func() {
 		if err := r.Shutdown().Error(); err != nil {
 			t.Error(err)
 		}

@@ -105,7 +105,7 @@ func TestByzantineOverwrite(t *testing.T) {
 		if !errors.Is(err, ErrCommitted) {
 			t.Errorf("the victim stops with %v", err)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(wait.Timeout):
 		t.Fatal("the victim goes on")
 	}
 	after := c.log(victim)

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestSenderEndsBehindARefusal does with a pipeline what raft does when a follower
@@ -47,16 +49,16 @@ func TestSenderEndsBehindARefusal(t *testing.T) {
 					}
 				}
 			}()
-			wait := 20 * time.Second
+			limit := wait.Timeout
 			if c.stays {
-				wait = time.Second
+				limit = time.Second
 			}
 			select {
 			case err := <-ended:
 				if c.stays {
 					t.Errorf("the sender came back with %v", err)
 				}
-			case <-time.After(wait):
+			case <-time.After(limit):
 				if !c.stays {
 					t.Error("the sender is stuck")
 				}
@@ -108,13 +110,17 @@ func TestFollowersHearOfACommit(t *testing.T) {
 	<-p.Consumer()
 	for _, c := range []struct{ committed, want uint64 }{{4, 4}, {4, 0}, {9, 5}, {9, 0}} {
 		from.committed(c.committed, false)
+		limit := wait.Timeout
+		if c.want == 0 {
+			limit = time.Second
+		}
 		select {
 		case got := <-heard:
 			if len(got.Entries) != 0 || got.Term != 7 || got.PrevLogEntry != 5 || got.PrevLogTerm != 7 || got.LeaderCommitIndex != c.want {
 				t.Errorf("%d is committed: the follower hears %+v, want position %d", c.committed, got, c.want)
 			}
 			<-p.Consumer()
-		case <-time.After(time.Second):
+		case <-time.After(limit):
 			if c.want != 0 {
 				t.Errorf("%d is committed: the follower hears nothing", c.committed)
 			}

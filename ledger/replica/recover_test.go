@@ -144,7 +144,7 @@ func TestRecoveryThatDoesNotHold(t *testing.T) {
 			defer r.close()
 			select {
 			case <-r.Fatal():
-			case <-time.After(20 * time.Second):
+			case <-time.After(wait.Timeout):
 				t.Error("it goes on")
 			}
 			if r.IsLeader() {

@@ -303,14 +303,14 @@ func TestOnePeerHoldsFewConnections(t *testing.T) {
 		defer c.Close()
 		conns = append(conns, c)
 	}
-	conns[0].SetReadDeadline(time.Now().Add(10 * time.Second))
+	conns[0].SetReadDeadline(time.Now().Add(wait.Timeout))
 	if _, err := conns[0].Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 		t.Errorf("the oldest connection must be pushed out: %v", err)
 	}
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
-	conns[5].SetReadDeadline(time.Now().Add(10 * time.Second))
+	conns[5].SetReadDeadline(time.Now().Add(wait.Timeout))
 	if _, err := conns[5].Read(make([]byte, 1)); err == nil || errors.Is(err, net.ErrClosed) {
 		t.Errorf("connections must end with the network: %v", err)
 	}

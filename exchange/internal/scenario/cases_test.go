@@ -155,7 +155,7 @@ func (c counter) await(t *testing.T, id, what string, ok func(cases.Case) bool) 
 
 func TestPrivacyCases(t *testing.T) {
 	t.Parallel()
-	cluster := nodetest.NewTLS13(t)
+	cluster := nodetest.NewWorkday(t)
 	cluster.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	cluster.Ready(t)
 	cluster.PublishMatters(t, demo.Zhujian)
@@ -304,7 +304,7 @@ func (c counter) checkOneNoticeEach(t *testing.T, number exchange.Case) {
 		if countEvents(t, c.Client, exchange.EventNoticeDue, n.Exchanges[0]) > 0 {
 			t.Error("a part of the notice was announced by itself")
 		}
-		must(c.DeliverNotice(t.Context(), n.ID, exchange.Delivery{Channel: "counter", At: time.Now()}))(t)
+		must(c.DeliverNotice(t.Context(), n.ID, exchange.Delivery{Channel: "counter", At: nodetest.Now()}))(t)
 	}
 	if notices, _, err = c.DueNotices(t.Context(), exchange.Page{}); err != nil || len(notices) > 0 {
 		t.Errorf("%v; still due: %+v", err, notices)
@@ -378,7 +378,7 @@ func (c counter) badInput(t *testing.T) {
 				Holder: demo.Gongan}}
 		},
 		"/without/0": func(p *cases.Plan) { p.Without = []string{"review"} },
-		"/notAfter":  func(p *cases.Plan) { p.NotAfter = time.Now().Add(-time.Hour) },
+		"/notAfter":  func(p *cases.Plan) { p.NotAfter = nodetest.Now().Add(-time.Hour) },
 		"/lang":      func(p *cases.Plan) { p.Lang = "fr" },
 	} {
 		p := demo.HousingPlan(number)

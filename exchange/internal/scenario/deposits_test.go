@@ -34,7 +34,7 @@ func depositsLease(t *testing.T, c *client.Client, who exchange.Subject, scan st
 		t.Fatal(err)
 	}
 	return exchange.DepositForm{Item: demo.Lease, Subject: who, Provenance: exchange.OriginalSeen,
-		KeepUntil: time.Now().AddDate(1, 0,
+		KeepUntil: nodetest.Now().AddDate(1, 0,
 			0), Fields: []exchange.LicenceField{{Field: "address", Value: depositsAddress},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}},
 		Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{strings.Repeat("a5", 32)},
@@ -76,7 +76,7 @@ func depositsRefusals(t *testing.T, keeper *client.Client, form exchange.Deposit
 	child := depositsLease(t, keeper, demo.Child(), depositsScan)
 	for pointer, spoil := range map[string]func(*exchange.DepositForm){
 		"/provenance":       func(f *exchange.DepositForm) { f.Provenance = "issued" },
-		"/keepUntil":        func(f *exchange.DepositForm) { f.KeepUntil = time.Now().AddDate(6, 0, 0) },
+		"/keepUntil":        func(f *exchange.DepositForm) { f.KeepUntil = nodetest.Now().AddDate(6, 0, 0) },
 		"/consent/evidence": func(f *exchange.DepositForm) { f.Consent.Evidence = nil },
 		"/consent/officers/1": func(f *exchange.DepositForm) {
 			f.Consent.Officers = []exchange.Operator{"op-0417",
@@ -103,7 +103,7 @@ func depositsRefusals(t *testing.T, keeper *client.Client, form exchange.Deposit
 
 func TestPrivacyDeposits(t *testing.T) {
 	t.Parallel()
-	c := nodetest.New(t)
+	c := nodetest.NewWorkdayGMTLS(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)
 	c.Ready(t)
 	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
@@ -143,7 +143,7 @@ func TestPrivacyDeposits(t *testing.T) {
 		t.Errorf("the same key gives deposit %s, then %s", first.ID, again.ID)
 	}
 	short := depositsLease(t, keeper, demo.Wife(), depositsScan+"\n")
-	short.Provenance, short.KeepUntil = exchange.Submitted, time.Now().Add(time.Minute)
+	short.Provenance, short.KeepUntil = exchange.Submitted, nodetest.Now().Add(time.Minute)
 	if _, err := keeper.Deposit(ctx, "first-lease", short); !exchange.Is(err, exchange.Conflict) {
 		t.Errorf("another form under the same key: %v", err)
 	}
@@ -301,7 +301,7 @@ func depositsOnHold(t *testing.T, c *nodetest.Cluster, item exchange.Item) {
 }
 
 func depositsSealed(t *testing.T, keeper *client.Client) {
-	doc := sealtest.New(time.Now()).Seal(sealtest.Document())
+	doc := sealtest.New(nodetest.Now()).Seal(sealtest.Document())
 	d, err := keeper.Deposit(t.Context(), "sealed-lease", depositsLease(t, keeper, demo.Elder(), string(doc.Zip())))
 	if err != nil || d.Seals == nil || d.Seals.Verdict != exchange.SealUnknownMaker {
 		t.Fatalf("a sealed lease: %+v, %v", d.Seals, err)

@@ -134,7 +134,7 @@ func eventsStart(t *testing.T) eventsWorld {
 	server := httptest.NewTLSServer(receiver)
 	t.Cleanup(server.Close) // after the nodes have stopped
 	collector := receiver.collectSyslog(t)
-	w := eventsWorld{nodetest.NewTLS13(t), t, receiver}
+	w := eventsWorld{nodetest.NewTLS13(t), t, receiver} // webhooks are verified by the real clock
 	w.writeSecrets(eventsSecret(1))
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.pem"), ca, 0o600))

@@ -121,8 +121,7 @@ func (v visitor) snoop(t *testing.T, by exchange.Dept, who exchange.Subject) (pa
 
 func TestPrivacyFeedback(t *testing.T) {
 	t.Parallel()
-	w := feedbackWorld{nodetest.NewTLS13(t)}
-	w.AvoidMidnight()
+	w := feedbackWorld{nodetest.NewWorkday(t)}
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	w.Ready(t)
 	w.PublishMatters(t, demo.Zhujian)
@@ -212,7 +211,7 @@ func (w feedbackWorld) complaint(t *testing.T) {
 	}
 	filed := portalData[citizen.Complaint](t, wife, path, portalFields{"text": grievance})
 	wife.refused(t, path, portalFields{"text": grievance}, http.StatusConflict)
-	if filed.Department != demo.Zhujian || time.Until(filed.Due) < citizen.ComplaintDays*24*time.Hour ||
+	if filed.Department != demo.Zhujian || filed.Due.Sub(nodetest.Now()) < citizen.ComplaintDays*24*time.Hour ||
 		w.lastEvent(t, exchange.EventComplaintFiled) != filed.ID {
 		t.Errorf("filed %+v", filed)
 	}
@@ -332,7 +331,7 @@ func (w feedbackWorld) consents(t *testing.T) {
 	used, deferred, unused := register("ZJ-USED"), register("ZJ-DEFERRED"), register("ZJ-UNUSED")
 	deferred.Supervisor = supervisor
 	deferred.Deferral = &exchange.RequestDeferral{Reason: exchange.ObstructsDuty,
-		Until: time.Now().Add(24 * time.Hour).Truncate(time.Second)}
+		Until: nodetest.Now().Add(24 * time.Hour).Truncate(time.Second)}
 	if a, b := ask(used), ask(deferred); a.Outcome == exchange.Refused || b.Outcome == exchange.Refused {
 		t.Fatalf("denied: %v, %v", a.Reasons, b.Reasons)
 	}
@@ -405,7 +404,7 @@ func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 
 func (w feedbackWorld) deadlinesAndStatements(t *testing.T) {
 	open := portalData[[]citizen.Complaint](t, w.visit(t, demo.Wife()), "/complaints", nil)[0]
-	w.Skew.Store(int64(time.Until(open.Due) + time.Hour))
+	w.Skew.Store(int64(open.Due.Sub(nodetest.Now()) + time.Hour))
 	n := must(w.Clients[demo.Renshe].Feedback(t.Context(), w.lastEvent(t, exchange.EventComplaintOverdue)))(t)
 	if n.State != "overdue" || n.Subject != demo.Wife() {
 		t.Errorf("the gateway learns %+v", n)

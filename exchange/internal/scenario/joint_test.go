@@ -29,7 +29,7 @@ type birth struct {
 
 func TestPrivacyJointCases(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewTLS13(t)
+	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.PublishMatters(t, demo.Weijian)
@@ -279,7 +279,7 @@ func (c counter) progress(t *testing.T) {
 	must(b.report(t, demo.Renshe, cases.Report{Step: "insurance", State: cases.SupplementNeeded, Reason: "请补交照片"}))(t)
 	paused := b.wantStep(t, "insurance", cases.SupplementNeeded)
 
-	c.Skew.Add(int64(time.Until(paused.Due) + time.Hour))
+	c.Skew.Add(int64(paused.Due.Sub(nodetest.Now()) + time.Hour))
 	wait.Until(t, "the lead reports the late step", func() bool {
 		return countEvents(t, c.Client, exchange.EventCaseOverdue, b.id) == 1
 	})

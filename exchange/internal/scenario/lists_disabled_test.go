@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
@@ -34,7 +33,7 @@ func bootstrapWithout(t *testing.T, c *nodetest.Cluster, feature ledger.Feature)
 			kept = append(kept, must(entry.Encode())(t))
 		}
 	}
-	cert := e.Sum(must(genesis.Verify(time.Now()))(t).AuthoritySignDER)
+	cert := e.Sum(must(genesis.Verify(nodetest.Now()))(t).AuthoritySignDER)
 	genesis.Frames[0] = must(ledger.NewFrame(e, keys, c.Origin, exchange.Authority, cert, 1, gm.Digest{}, kept))(t)
 	must(0, os.Remove(path))(t)
 	must(0, genesis.Write(path))(t)
@@ -42,7 +41,7 @@ func bootstrapWithout(t *testing.T, c *nodetest.Cluster, feature ledger.Feature)
 
 func TestListsAreRefusedWhileDisabled(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewTLS13(t)
+	c := nodetest.NewWorkday(t)
 	bootstrapWithout(t, c, ledger.FeatureLists)
 	bootstrapWithout(t, c, ledger.FeatureRepresentatives)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Shuiwu)

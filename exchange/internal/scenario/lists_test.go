@@ -55,7 +55,7 @@ func listsOpen(t *testing.T, c *nodetest.Cluster, requester, holder exchange.Dep
 	}
 	form := exchange.ConsentForm{Channel: "authenticated", Evidence: []string{strings.Repeat("5a", 32)},
 		Covered: exchange.Covered{Provider: holder, Subject: s, Matter: q.Matter,
-			Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: time.Now().Add(time.Hour),
+			Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: c.Now().Add(time.Hour),
 			MaxReads: demo.ReadsPerConsent}}
 	for _, v := range views {
 		form.Views = append(form.Views, exchange.ItemView{Item: item, View: v})
@@ -120,9 +120,8 @@ func listsEditItem(t *testing.T, c *nodetest.Cluster, dept exchange.Dept, item e
 // not be.
 func TestPrivacyOfLists(t *testing.T) {
 	t.Parallel()
-	year := exchange.MonthOf(time.Now()).Year()
-	c := nodetest.NewTLS13(t)
-	c.AvoidMidnight()
+	year := exchange.MonthOf(nodetest.Now()).Year()
+	c := nodetest.NewWorkday(t)
 	listsEditItem(t, c, demo.Renshe, demo.Contributions, func(item *exchange.CatalogueItem) { item.Rows.Max = 23 })
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	c.Ready(t)
@@ -270,7 +269,7 @@ func listsLicences(t *testing.T, c *nodetest.Cluster) (canary string) {
 		c.Sync(t, demo.Minzheng, demo.Zhujian)
 	}
 	limited := form("B")
-	limited.ValidTo = time.Now().Add(48 * time.Hour).Truncate(time.Second)
+	limited.ValidTo = nodetest.Now().Add(48 * time.Hour).Truncate(time.Second)
 	first := issue(form("A")) // before the item becomes a list
 	if _, err := issuer.In("en").IssueLicence(ctx, limited); !exchange.Is(err, exchange.Conflict) ||
 		!strings.Contains(exchange.AsError(err).Hint, "rows") {

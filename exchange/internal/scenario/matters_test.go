@@ -42,7 +42,7 @@ func mattersReview(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) []matt
 
 func TestMatters(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewTLS13(t)
+	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	reader := c.Clients[demo.Gongan]
@@ -97,7 +97,7 @@ func TestMatters(t *testing.T) {
 		}
 	})
 	t.Run("an exception is public", func(t *testing.T) {
-		until := time.Now().AddDate(0, 3, 0).Format(time.DateOnly)
+		until := nodetest.Now().AddDate(0, 3, 0).Format(time.DateOnly)
 		if err := publish(mattersSubsidy(fmt.Sprintf(
 			"type: household-register, origin: upload, exception: {reason: 档案尚未补录, until: %s}", until))); err != nil {
 			t.Fatal(err)

@@ -32,7 +32,7 @@ func bothOfficers() cases.Staff { return cases.Staff{Operator: handler, Supervis
 
 func TestSignedCases(t *testing.T) {
 	t.Parallel()
-	cluster := nodetest.NewTLS13(t)
+	cluster := nodetest.NewWorkday(t)
 	c := signingCounter{counter{cluster, cluster.Clients[demo.Zhujian].In("en")}, map[exchange.Operator]httpsig.Key{}}
 	standing := must(node.FoundingStanding(c.Config(t, demo.Zhujian).Genesis))(t)
 	operators := c.Config(t, demo.Zhujian).Operators
@@ -43,14 +43,14 @@ func TestSignedCases(t *testing.T) {
 			must(0, os.WriteFile(operators[i].Key, gm.MarshalPublicPEM(key.Public()), 0o600))(t)
 		}
 	}
-	must(0, c.Site(demo.Zhujian).SignRoster(operators, standing, time.Now()))(t)
+	must(0, c.Site(demo.Zhujian).SignRoster(operators, standing, nodetest.Now()))(t)
 	for dept, name := range map[exchange.Dept]string{demo.Gongan: "population-household-record.yaml",
 		demo.Shuiwu: "annual-income.yaml", demo.Renshe: "insurance-for-retirement.yaml"} {
 		file := filepath.Join(c.Config(t, dept).Rules, name)
 		rule := bytes.Replace(must(os.ReadFile(file))(t), []byte("dept: zhujian,"),
 			[]byte("dept: zhujian, signed: true,"), 1)
 		must(0, os.WriteFile(file, rule, 0o600))(t)
-		must(0, c.Site(dept).SignRules(standing, time.Now()))(t)
+		must(0, c.Site(dept).SignRules(standing, nodetest.Now()))(t)
 	}
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe, demo.Shuiwu)
 	c.Ready(t)
@@ -65,7 +65,7 @@ func (c signingCounter) signedExtension(t *testing.T) {
 	draft := c.alone(t, "ZJ-SIGNED-3", onPaper("marriage", "contributions"))
 	for range 2 {
 		a := demo.SignOnPaper(draft)
-		a.Signatures = c.sign(t, draft, cases.ForApplication, "", a.Staff, time.Now())
+		a.Signatures = c.sign(t, draft, cases.ForApplication, "", a.Staff, nodetest.Now())
 		got := must(c.SubmitCase(t.Context(), a))(t)
 		if !got.Ready {
 			t.Fatalf("with signatures: %+v", got.Needs)
@@ -96,14 +96,14 @@ func (c signingCounter) signedApplication(t *testing.T) {
 		return c.sign(t, of, cases.ForApplication, "", bothOfficers(), at)
 	}
 	application := demo.SignOnPaper(draft)
-	application.Staff, application.Signatures = bothOfficers(), sign(draft, time.Now())
+	application.Staff, application.Signatures = bothOfficers(), sign(draft, nodetest.Now())
 	other := must(c.PlanCase(t.Context(), demo.HousingPlan(number)))(t)
 	for _, bad := range []struct {
 		pointer string
 		edit    func(*cases.Application)
 	}{
-		{"/signatures/0", func(a *cases.Application) { a.Signatures = sign(other, time.Now()) }},
-		{"/signatures/0", func(a *cases.Application) { a.Signatures = sign(draft, time.Now().Add(-time.Hour)) }},
+		{"/signatures/0", func(a *cases.Application) { a.Signatures = sign(other, nodetest.Now()) }},
+		{"/signatures/0", func(a *cases.Application) { a.Signatures = sign(draft, nodetest.Now().Add(-time.Hour)) }},
 		{"/signatures/0", func(a *cases.Application) { a.Supervisor, a.Signatures = "", a.Signatures[:1] }},
 		{"/signatures/0", func(a *cases.Application) { a.Operator, a.Signatures[0].By = "op-0502", "op-0502" }},
 		{"/signatures/1", func(a *cases.Application) { a.Signatures[1].Value = a.Signatures[0].Value }},
@@ -118,14 +118,14 @@ func (c signingCounter) signedApplication(t *testing.T) {
 	}
 	hiding := draft.ToSign[0]
 	hiding.Requests = hiding.Requests[1:]
-	if _, err := client.SignBatch(hiding, bothOfficers(), handler, c.keys[handler], time.Now()); err == nil {
+	if _, err := client.SignBatch(hiding, bothOfficers(), handler, c.keys[handler], nodetest.Now()); err == nil {
 		t.Error("signed a root that covers a request which is not listed")
 	}
 
 	if got := must(c.SubmitCase(t.Context(), application))(t); !got.Ready || len(got.ToSign) > 0 {
 		t.Fatalf("after two calls: %+v, to sign %+v", got.Needs, got.ToSign)
 	}
-	application.Signatures = sign(draft, time.Now().Add(time.Second))
+	application.Signatures = sign(draft, nodetest.Now().Add(time.Second))
 	must(c.SubmitCase(t.Context(), application))(t)
 	rows := accessesIn(t, c.Cluster, demo.Zhujian, number)
 	if len(rows) != 8 {
@@ -160,7 +160,7 @@ func (c signingCounter) signedRetry(t *testing.T) {
 		t.Errorf("the remedy is %q", household.Remedy)
 	}
 	retry := cases.Update{Retry: []cases.Ref{household.Ref, income.Ref},
-		Signatures: c.sign(t, got, cases.ForRetry, "", bothOfficers(), time.Now())}
+		Signatures: c.sign(t, got, cases.ForRetry, "", bothOfficers(), nodetest.Now())}
 	for pointer, u := range map[string]cases.Update{
 		"/operator":     retry,
 		"/retry":        {Operator: handler, Signatures: retry.Signatures},
@@ -196,7 +196,7 @@ func (c signingCounter) signedStep(t *testing.T) {
 	id := birth{counter: lead, number: draft.Case}.at(t, demo.Zhujian)
 	referral := c.await(t, id, "the step is referred", func(got cases.Case) bool { return len(got.ToSign) > 0 })
 	report := cases.Report{Step: "fund", State: cases.Accepted, Staff: bothOfficers(),
-		Signatures: c.sign(t, referral, cases.ForAcceptance, "fund", staff, time.Now())}
+		Signatures: c.sign(t, referral, cases.ForAcceptance, "fund", staff, nodetest.Now())}
 	_, err := c.ReportStep(t.Context(), id, report)
 	wantError(t, err, exchange.CodeField, "/signatures/0")
 	report.Staff = staff

@@ -76,7 +76,7 @@ func deliverExport(t *testing.T, config string, rows int) {
 		export = fmt.Appendf(export, "%s,\n", s.ID)
 	}
 	must(0, os.WriteFile(path, export, 0o600))(t)
-	must(0, os.Chtimes(path, time.Time{}, time.Now().Add(time.Duration(rows-9)*time.Hour)))(t)
+	must(0, os.Chtimes(path, time.Time{}, nodetest.Now().Add(time.Duration(rows-9)*time.Hour)))(t)
 	must(0, os.WriteFile(path+".sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))(t)
 }
 
@@ -116,7 +116,7 @@ func (h pairHost) stampOf(t *testing.T, entry uint64) timestamp.Stamp {
 
 func TestStandbyWithExports(t *testing.T) {
 	t.Parallel()
-	c, item := nodetest.NewTLS13(t), demo.Catalogue(demo.Minzheng)[0]
+	c, item := nodetest.NewWorkday(t), demo.Catalogue(demo.Minzheng)[0]
 	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"

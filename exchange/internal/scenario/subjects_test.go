@@ -24,7 +24,8 @@ import (
 // subjectsConsent returns a consent at a window for exactly q.
 func subjectsConsent(q exchange.Question) exchange.ConsentForm {
 	f := exchange.ConsentForm{Covered: exchange.Covered{Provider: q.Holder, Subject: q.Subject, Matter: q.Matter,
-		Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 10},
+		Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: nodetest.Now().Add(72 * time.Hour),
+		MaxReads: 10},
 		Channel: "window", Officers: []exchange.Operator{"op-0417", "op-0502"}, Notice: demo.Told(),
 		Evidence: []string{strings.Repeat("a5", 32)}}
 	for _, v := range q.Views {
@@ -54,7 +55,7 @@ func subjectsDenied(a exchange.Answer, code exchange.Code) bool {
 
 func TestPrivacySubjectsWithDocuments(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewTLS13(t)
+	c := nodetest.NewWorkday(t)
 	c.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Weijian)
 	c.Ready(t)
 	police, newborn := c.Clients[demo.Gongan], demo.Newborn()

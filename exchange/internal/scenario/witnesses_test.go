@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -21,14 +20,14 @@ import (
 // Three of six members are no quorum of all, but are one of four named witnesses.
 func TestNamedWitnesses(t *testing.T) {
 	t.Parallel()
-	c := nodetest.NewTLS13(t)
+	c := nodetest.NewWorkday(t)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	ctx, socket := t.Context(), c.Admin(t, demo.Weijian)
 	standing := must(admin.Standing().Call(ctx, socket, admin.StandingQuery{}))(t)
 	change := must(standing.NameWitnesses([]exchange.Dept{demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe}))(t)
 	keys := openKeyring(t, c, "authority")
-	order := must(standing.Order(gm.Emmansun(), keys, time.Now(), change))(t)
+	order := must(standing.Order(gm.Emmansun(), keys, nodetest.Now(), change))(t)
 	named := must(admin.SubmitOrder().Call(ctx, socket, order))(t)[0]
 
 	trust := must(verify.ParseTrust(must(os.ReadFile(filepath.Join(c.Dir, "trust.json")))(t)))(t)

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// timeout only ends a test that would hang. It is no assertion about speed.
-const timeout = 2 * time.Minute
+// Timeout only ends a test that would hang. It is no assertion about speed. Use it for every such deadline.
+const Timeout = 2 * time.Minute
 
 // For calls check until it returns nil. On timeout it fails the test with the last error.
 func For(t testing.TB, condition string, check func() error) {
@@ -18,7 +18,7 @@ func For(t testing.TB, condition string, check func() error) {
 	start := time.Now()
 	for err := check(); err != nil; err = check() {
 		elapsed := time.Since(start)
-		if elapsed > timeout {
+		if elapsed > Timeout {
 			t.Fatalf("timed out waiting until %s: %v", condition, err)
 			return
 		}

@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/policy/rule"
 )
 
@@ -26,7 +27,7 @@ const (
 	street     = "STREET-" // begins each address
 )
 
-var started = time.Now().In(exchange.Zone())
+var started = nodetest.Now().In(exchange.Zone())
 
 // children are two minors, and somebody who has just turned 18.
 func children() (list []person) {
