@@ -142,9 +142,13 @@ func (n *Node) Fatal() <-chan error { return n.host.Fatal() }
 
 // Stop tells what goes on in the background to end and takes the node apart in
 // the reverse order: listeners first, so that nothing new arrives, then, once the
-// background is quiet, replication and the store.
+// background is quiet, replication and the store. A leader first hands the leadership over, because the other nodes
+// send it their entries through those listeners.
 func (n *Node) Stop(ctx context.Context) error {
 	n.cancel()
+	if n.cluster != nil && n.cluster.Replica != nil { // nil after a start that failed early
+		n.cluster.Replica.Retire(ctx)
+	}
 	return n.host.Close(ctx)
 }
 

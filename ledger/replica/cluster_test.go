@@ -438,6 +438,26 @@ func TestOrderlyShutdownHandsLeadershipOver(t *testing.T) {
 	}
 }
 
+// TestRetiredLeaderKeepsReplicating: a node that is stopping hands over first, and its last entries still commit.
+func TestRetiredLeaderKeepsReplicating(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t)
+	for _, v := range c.voters {
+		c.start(v.Dept)
+	}
+	was := c.leader()
+	retired := c.node(was)
+	wait.Until(t, "the leader has handed over", func() bool {
+		retired.Retire(t.Context()) // it does nothing until a voter has responded
+		return !retired.IsLeader()
+	})
+	c.propose(was, "last")
+	c.wantSame([]string{"last"}, "aa", "bb", "cc")
+	if c.leader() == was || retired.Electable() {
+		t.Error("the retired node leads, or would")
+	}
+}
+
 func TestWithoutQuorumNothingIsCommitted(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
@@ -530,7 +550,7 @@ func TestCommandThatDoesNotApplyStopsTheNode(t *testing.T) {
 		if !errors.Is(err, ledger.ErrHalted) {
 			t.Errorf("fatal: %v", err)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(wait.Timeout):
 		t.Fatal("no fatal error")
 	}
 	wait.Until(t, "raft to stop", func() bool { return c.nodes[leader].raft.State() == raft.Shutdown })

@@ -265,7 +265,8 @@ func raftConfig(cfg Config, logger hclog.Logger, notify chan<- bool) *raft.Confi
 	c.LocalID = raft.ServerID(cfg.Self)
 	c.HeartbeatTimeout = cfg.Heartbeat
 	c.ElectionTimeout = cfg.Heartbeat
-	c.LeaderLeaseTimeout = leaseTime(cfg.Heartbeat)
+	// A leader without responses steps down after this. It is the longest allowed, since safety rests on AwaitLease.
+	c.LeaderLeaseTimeout = cfg.Heartbeat
 	c.CommitTimeout = 500 * time.Millisecond // each follower gets a message that often, work or no work; of commits it hears at once
 	c.MaxAppendEntries = 32                  // entries are batches: see DESIGN.md
 	c.BatchApplyCh = true

@@ -28,6 +28,7 @@ import (
 var (
 	leaderNodes = flag.Int("leader.nodes", cityMembers, "members whose nodes BenchmarkLeaderChange runs")
 	leaderRate  = flag.Float64("leader.rate", 1, "exchanges a second, each with its own consent")
+	leaderStops = flag.Int("leader.stops", 3, "how many times a leader is stopped on purpose")
 	leaderPhase = flag.Duration("leader.phase", 15*time.Second, "least duration of each phase")
 )
 
@@ -42,8 +43,8 @@ const (
 func cityVoters() []exchange.Dept { return []exchange.Dept{demo.Gongan, demo.Renshe, demo.Shuiwu} }
 
 // BenchmarkLeaderChange runs the reference city's members as processes under a steady load. It kills the leader and
-// restarts it, then stops the next leader cleanly and restarts that. It fails if an exchange does not finish, a node
-// ends or halts, an acknowledged entry is missing on any node, or roots differ. Run it on Linux with -benchtime 1x.
+// restarts it, then does the same with several clean stops. It fails if an exchange does not finish, a node ends or
+// halts, an acknowledged entry is missing on any node, or roots differ. Run it on Linux with -benchtime 1x.
 func BenchmarkLeaderChange(b *testing.B) {
 	if *leaderNodes <= cityWitnesses || *leaderNodes > cityMembers || *leaderRate <= 0 {
 		b.Fatalf("want %d to %d nodes and a positive rate", cityWitnesses+1, cityMembers)
@@ -57,9 +58,11 @@ func BenchmarkLeaderChange(b *testing.B) {
 	r.load = startLoad(b, r.network, *leaderRate)
 	r.phase(b, "steady", func() {})
 	r.phase(b, "kill", func() { r.killLeader(b) })
-	r.phase(b, "restart1", func() { r.restart(b) })
-	r.phase(b, "stop", func() { r.stopLeader(b, syscall.SIGTERM) })
-	r.phase(b, "restart2", func() { r.restart(b) })
+	r.phase(b, "restart", func() { r.restart(b) })
+	for i := 1; i <= *leaderStops; i++ {
+		r.phase(b, fmt.Sprint("stop", i), func() { r.stopLeader(b, syscall.SIGTERM) })
+		r.phase(b, fmt.Sprint("restart", i), func() { r.restart(b) })
+	}
 	receipts, err := r.load.finish()
 	check(b, err)
 	var size uint64
