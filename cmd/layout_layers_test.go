@@ -46,8 +46,8 @@ func layers() []layer {
 		{formats, logic + " exchange/internal/core/memo exchange/internal/core/strictyaml"},
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",
 			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday" +
-				" exchange/internal/core/endpoint exchange/internal/core/tracing"},
-		{"exchange/source/...", logic + folders("supply") + " ledger/durable" +
+				" exchange/internal/core/endpoint exchange/internal/core/tracing exchange/internal/core/chunks"},
+		{"exchange/source/...", logic + folders("supply") + " ledger/durable exchange/internal/core/chunks" +
 			" exchange/internal/core/document exchange/internal/core/template exchange/internal/core/tracing"},
 		{"exchange/broker", logic + folders("core supply privacy")},
 		{"exchange/console/internal/web", logic + folders("core oversight")},

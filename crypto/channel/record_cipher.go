@@ -19,6 +19,8 @@ const (
 	blockSize  = 16
 	randomSize = 32
 	maxPadding = 256 // with its length byte
+	// fullRecord is the length of a record of maxPlaintext bytes, which has a whole block of padding.
+	fullRecord = headerLen + blockSize + maxPlaintext + gm.HashSize + blockSize
 )
 
 // secrets collects from a handshake what its record keys derive from.
@@ -65,6 +67,7 @@ func (s *secrets) ciphers() (client, server *recordCipher, err error) {
 // A recordCipher protects the records of one direction with HMAC-SM3 and then SM4-CBC (GB/T 38636 6.3.3.4).
 type recordCipher struct {
 	block    cipher.Block
+	parallel cipher.BlockMode // the same cipher, for independent blocks
 	mac      hash.Hash
 	sequence uint64
 	scratch  [gm.HashSize]byte
@@ -72,8 +75,12 @@ type recordCipher struct {
 
 func newRecordCipher(macKey, key []byte) (*recordCipher, error) {
 	block, err := gm.NewRecordBlock(key)
+	if err != nil {
+		return nil, err
+	}
 	mac := hmac.New(gm.Emmansun().NewHash, macKey)
-	return &recordCipher{block: block, mac: mac, sequence: 1}, err // Finished was record 0
+	const sequence = 1 // Finished was record 0
+	return &recordCipher{block: block, parallel: gm.NewParallelEncrypter(block), mac: mac, sequence: sequence}, nil
 }
 
 func appendHeader(b []byte, typ byte, length int) []byte {
@@ -93,20 +100,56 @@ func (c *recordCipher) nextMAC(typ byte, content []byte) []byte {
 
 // seal appends a record of at most maxPlaintext bytes of content to b.
 func (c *recordCipher) seal(b []byte, typ byte, content []byte) []byte {
+	start := len(b) + headerLen
+	b = c.appendPlain(b, typ, content)
+	iv, plain := b[start:start+blockSize], b[start+blockSize:]
+	cipher.NewCBCEncrypter(c.block, iv).CryptBlocks(plain, plain)
+	return b
+}
+
+// appendPlain appends a record that is not encrypted yet: its header, IV, content, MAC and padding.
+func (c *recordCipher) appendPlain(b []byte, typ byte, content []byte) []byte {
 	padding := blockSize - (len(content)+gm.HashSize)%blockSize
 	length := blockSize + len(content) + gm.HashSize + padding
 	b = appendHeader(slices.Grow(b, headerLen+length), typ, length)
 	iv := b[len(b) : len(b)+blockSize]
 	rand.Read(iv)
-	start := len(b) + len(iv)
-	b = append(b[:start], content...)
+	b = append(b[:len(b)+blockSize], content...)
 	b = append(b, c.nextMAC(typ, content)...)
 	for range padding {
 		b = append(b, byte(padding-1))
 	}
-	cipher.NewCBCEncrypter(c.block, iv).CryptBlocks(b[start:], b[start:])
 	return b
 }
+
+// sealFull returns the data records for content, whose length is a multiple of maxPlaintext. It overwrites buffer.
+//
+// CBC encrypts a record one block after the other, but SM4 is several times faster on many blocks at once. Each record
+// has its own IV, so the blocks at the same position in all records are encrypted together.
+func (c *recordCipher) sealFull(buffer, content []byte) []byte {
+	count := len(content) / maxPlaintext
+	records := slices.Grow(buffer[:0], count*fullRecord)
+	for one := range slices.Chunk(content, maxPlaintext) {
+		records = c.appendPlain(records, recordData, one)
+	}
+	blocks := make([]byte, count*blockSize) // the previous block of each record, at first its IV
+	for i := range count {
+		copy(blockAt(blocks, i*blockSize), records[i*fullRecord+headerLen:])
+	}
+	for at := headerLen + blockSize; at < fullRecord; at += blockSize {
+		for i := range count {
+			previous := blockAt(blocks, i*blockSize)
+			subtle.XORBytes(previous, previous, blockAt(records, i*fullRecord+at))
+		}
+		c.parallel.CryptBlocks(blocks, blocks)
+		for i := range count {
+			copy(blockAt(records, i*fullRecord+at), blockAt(blocks, i*blockSize))
+		}
+	}
+	return records
+}
+
+func blockAt(b []byte, at int) []byte { return b[at : at+blockSize] }
 
 // open decrypts the payload of the next record in place. Wrong padding and a wrong MAC take the same steps and have the
 // same result, so that neither tells anything about the plaintext.

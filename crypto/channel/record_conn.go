@@ -20,6 +20,12 @@ const (
 // maxEmptyRecords bounds the consecutive records that bring no data.
 const maxEmptyRecords = 16
 
+// A long Write encrypts between this many records at once.
+const (
+	minParallel = 4
+	maxParallel = 16
+)
+
 // A recordConn carries a channel's data after gmtls has completed the handshake. It writes the same records as gmtls,
 // with emmansun's SM3 and SM4.
 type recordConn struct {
@@ -90,7 +96,15 @@ func (c *recordConn) open(record []byte) ([]byte, error) {
 func (c *recordConn) Write(p []byte) (n int, err error) {
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	for content := range slices.Chunk(p, maxPlaintext) {
+	var records []byte // not kept, because most channels are idle
+	for c.writeErr == nil && len(p)-n >= minParallel*maxPlaintext {
+		size := min((len(p)-n)/maxPlaintext, maxParallel) * maxPlaintext
+		records = c.out.sealFull(records, p[n:n+size])
+		if _, c.writeErr = c.Conn.Write(records); c.writeErr == nil {
+			n += size
+		}
+	}
+	for content := range slices.Chunk(p[n:], maxPlaintext) {
 		if err := c.send(recordData, content); err != nil {
 			return n, err
 		}

@@ -37,7 +37,11 @@ func connected(t *testing.T, client, server func(*Config)) (dialed, accepted *Co
 
 func TestRecordsInteroperateWithGmtls(t *testing.T) {
 	t.Parallel()
-	sizes := []int{maxPlaintext - 1, maxPlaintext, maxPlaintext + 1, 100_000}
+	sizes := []int{maxPlaintext - 1, maxPlaintext, maxPlaintext + 1, 100_000,
+		(2*maxParallel+minParallel)*maxPlaintext + 1}
+	for records := minParallel; records <= maxParallel; records++ { // each number that is encrypted at once
+		sizes = append(sizes, records*maxPlaintext)
+	}
 	for size := 1; size < 300; size++ { // every padding, and each number of blocks that SM4 decrypts at once
 		sizes = append(sizes, size)
 	}
@@ -53,7 +57,7 @@ func TestRecordsInteroperateWithGmtls(t *testing.T) {
 		for _, size := range sizes {
 			sent := make([]byte, size)
 			for i := range sent {
-				sent[i] = byte(i * size)
+				sent[i] = byte(i*size + i/251)
 			}
 			go client.Write(sent)
 			got := make([]byte, size)

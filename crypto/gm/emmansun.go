@@ -9,6 +9,7 @@ import (
 	"math/big"
 	"sync"
 
+	ecipher "github.com/emmansun/gmsm/cipher"
 	esm2 "github.com/emmansun/gmsm/sm2"
 	esm3 "github.com/emmansun/gmsm/sm3"
 	esm4 "github.com/emmansun/gmsm/sm4"
@@ -123,6 +124,10 @@ func (*emmansun) newBlock(key []byte) (cipher.Block, error) { return esm4.NewCip
 
 // NewRecordBlock returns emmansun's SM4 for GM TLS records, whose suite prescribes CBC. Everything else uses NewAEAD.
 func NewRecordBlock(key []byte) (cipher.Block, error) { return esm4.NewCipher(key) }
+
+// NewParallelEncrypter encrypts each block by itself, with the CPU's vector instructions if the cipher is from
+// NewRecordBlock. It is a building block for CBC, and must never encrypt data directly.
+func NewParallelEncrypter(block cipher.Block) cipher.BlockMode { return ecipher.NewECBEncrypter(block) }
 
 func (e *emmansun) NewAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := e.newBlock(key)

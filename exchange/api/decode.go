@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/chunks"
 	"xinqiao/exchange/internal/core/fieldname"
 	"xinqiao/exchange/normalize"
 )
@@ -63,7 +64,7 @@ func read(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 		limit = maxRollBody
 		awaitRoll(w)
 	}
-	raw, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	raw, err := chunks.ReadAll(http.MaxBytesReader(w, r.Body, limit), min(r.ContentLength, limit))
 	if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {
 		return nil, &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge,
 			Msg: fmt.Sprintf("the body is larger than %d bytes", limit)}
@@ -255,15 +256,15 @@ func membersOf(t reflect.Type) map[string]jsonField {
 	if t.Kind() != reflect.Struct || reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
 		return nil
 	}
-	members := map[string]jsonField{}
-	for i := range t.NumField() {
-		if t.Field(i).Anonymous {
-			maps.Copy(members, membersOf(t.Field(i).Type))
+	members := make(map[string]jsonField, t.NumField())
+	for field := range t.Fields() {
+		if field.Anonymous {
+			maps.Copy(members, membersOf(field.Type))
 			continue
 		}
-		name, options, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
+		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 		if name != "" && name != "-" {
-			members[name] = jsonField{t.Field(i).Type, strings.Contains(options, "omit")}
+			members[name] = jsonField{field.Type, strings.Contains(options, "omit")}
 		}
 	}
 	return members

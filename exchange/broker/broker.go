@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"xinqiao/crypto/envelope"
@@ -143,7 +144,8 @@ type Broker struct {
 	withdrawals  *pastWithdrawals
 	earlierReads *earlierReads
 
-	erased chan struct{} // wakes EraseLoop
+	erased    chan struct{} // wakes EraseLoop
+	downloads atomic.Int32  // the calls of Copy.WriteFrom in progress
 
 	mu       sync.Mutex // protects the fields below
 	denials  DenialStats

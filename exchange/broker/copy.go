@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
-	"io"
 	"slices"
 
 	"xinqiao/crypto/canon"
@@ -174,43 +173,23 @@ func (c *Copy) Size() int64 { return int64(len(c.head)) + c.file.Size + int64(le
 // Tag names the copy's content.
 func (c *Copy) Tag() string { return c.answer.Entry.String() + c.file.Hash }
 
-// WriteFrom writes the copy from a byte on.
-func (c *Copy) WriteFrom(ctx context.Context, w io.Writer, from int64) error {
-	if from < int64(len(c.head)) {
-		if _, err := w.Write(c.head[from:]); err != nil {
-			return err
-		}
-		from = int64(len(c.head))
-	}
-	at := from - int64(len(c.head))
-	for at < c.file.Size {
-		n := int(at / exchange.PieceSize)
-		piece, err := c.verifiedPiece(ctx, n)
-		if err != nil {
-			return err
-		}
-		if _, err := w.Write(piece[at%exchange.PieceSize:]); err != nil {
-			return err
-		}
-		at = int64(n)*exchange.PieceSize + int64(len(piece))
-	}
-	_, err := w.Write(c.tail[at-c.file.Size:])
-	return err
-}
-
 func equalSum(sum gm.Digest, want []byte) bool { return bytes.Equal(sum[:], want) }
 
-// piece asks the holder for one, while the answer is not erased and what it rested on holds here
-// as well: the holder's node may be behind.
-func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
+// checkPermitted fails once the response is erased, or no longer permitted by what this node has verified.
+func (c *Copy) checkPermitted(ctx context.Context) error {
 	if err := c.b.party.RefuseErased("broker.Copy", c.answer.Author, c.answer.Entry); err != nil {
-		return nil, err
+		return err
 	}
 	q, err := sentRequest(c.b.party, c.entry)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := c.b.checkStillPermitted(ctx, c.entry, q, c.answer, &exchange.Answer{}); err != nil {
+	return c.b.checkStillPermitted(ctx, c.entry, q, c.answer, &exchange.Answer{})
+}
+
+// piece asks the holder for one. This node checks too, because the holder's node may be behind.
+func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
+	if err := c.checkPermitted(ctx); err != nil {
 		return nil, err
 	}
 	asked, err := canon.Marshal(pieceAsked{Entry: c.answer.Entry, Hash: c.file.Hash, Number: uint32(n)})

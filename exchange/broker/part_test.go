@@ -7,9 +7,12 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"hash/crc32"
 	"io"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -168,21 +171,56 @@ func TestCopyStops(t *testing.T) {
 		"an hour is over":      func(w *world, _ exchange.Answer) { w.advance(ledger.FilesWithin + time.Second) },
 		"the item is given up": func(w *world, _ exchange.Answer) { w.list(holder, 0) },
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c.play(t, func(t *testing.T, w *world) {
-				a, _, file := w.withScan()
-				copied := must[*Copy](t)(w.sites[asker].broker.Copy(t.Context(), "counter", a.ID, scanned))
-				to := &cutter{left: exchange.PieceSize, then: func() { stop(w, a); w.delivered() }}
-				if err := copied.WriteFrom(t.Context(), to, 0); err == nil || to.left < -exchange.PieceSize {
-					t.Errorf("%d bytes more, %v", -to.left, err)
-				}
-				if out, err := w.sites[holder].broker.Piece(t.Context(), asker, w.pieceOf(a, file, 2)); err == nil || out != nil {
-					t.Errorf("the holder lets %d bytes out, %v", len(out), err)
-				}
+		for _, chunks := range []int{1, 2} { // while the second is written, the third has left the holder
+			t.Run(fmt.Sprintf("%s after %d chunks", name, chunks), func(t *testing.T) {
+				t.Parallel()
+				c.play(t, func(t *testing.T, w *world) {
+					a, _, file := w.withScan()
+					copied := must[*Copy](t)(w.sites[asker].broker.Copy(t.Context(), "counter", a.ID, scanned))
+					to := &cutter{left: chunks * exchange.PieceSize}
+					to.then = func() { synctest.Wait(); stop(w, a); w.delivered() }
+					if err := copied.WriteFrom(t.Context(), to, 0); err == nil || -to.left != len(copied.head) {
+						t.Errorf("%d bytes more, %v", -to.left-len(copied.head), err)
+					}
+					out, err := w.sites[holder].broker.Piece(t.Context(), asker, w.pieceOf(a, file, 2))
+					if err == nil || out != nil {
+						t.Errorf("the holder lets %d bytes out, %v", len(out), err)
+					}
+				})
 			})
-		})
+		}
 	}
+}
+
+// TestCopyReadsAheadWhileQuick: only a download that is quick, and one of few, fetches a chunk before it is needed.
+func TestCopyReadsAheadWhileQuick(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		a, _, _ := w.withScan()
+		copied := must[*Copy](t)(w.sites[asker].broker.Copy(t.Context(), "counter", a.ID, scanned))
+		for name, tc := range map[string]struct {
+			took            time.Duration // each fetch
+			others, fetched int32
+		}{
+			"quick":          {fetched: 3},
+			"a slow network": {took: quickChunk, fetched: 2},
+			"one of many":    {others: fewDownloads, fetched: 2},
+		} {
+			var fetched atomic.Int32
+			w.sites[holder].broker.cfg.Vault = lyingVault{Vault: w.sites[holder].source, number: func(n int) int {
+				fetched.Add(1)
+				w.clock.Add(tc.took.Milliseconds())
+				return n
+			}}
+			w.sites[asker].broker.downloads.Store(tc.others)
+			w.ok(copied.WriteFrom(t.Context(), &cutter{left: 2 * exchange.PieceSize, then: func() {
+				synctest.Wait()
+				if fetched.Load() != tc.fetched {
+					t.Errorf("%s: %d chunks are fetched when two are written", name, fetched.Load())
+				}
+			}}, 0))
+		}
+	})
 }
 
 // TestCopyErased: nothing more of a file leaves the requester's node once that knows that the

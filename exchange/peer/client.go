@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/chunks"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -396,7 +397,7 @@ func receive(op string, dept exchange.Dept, path string, resp *http.Response, li
 	if resp.StatusCode != http.StatusOK {
 		limit = maxFailure
 	}
-	b, err := io.ReadAll(io.LimitReader(resp.Body, limit+1))
+	b, err := chunks.ReadAll(io.LimitReader(resp.Body, limit+1), resp.ContentLength)
 	switch {
 	case err != nil:
 		return nil, unanswered(op, true, err)

@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/supply/chunks"
+	"xinqiao/exchange/internal/core/chunks"
 )
 
 // originals are the files of one of the department's own systems. A record names one in a field

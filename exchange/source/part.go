@@ -3,11 +3,11 @@ package source
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"io/fs"
 	"math"
@@ -20,7 +20,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/supply/chunks"
+	"xinqiao/exchange/internal/core/chunks"
 )
 
 // ErrPart reports a file that is not what it is said to be, or could harm whoever opens it.
@@ -47,34 +47,27 @@ func DescribePart(e gm.Engine, r io.Reader) (exchange.Part, error) {
 
 // describe also returns the hashes of the pieces, one behind the other.
 func describe(e gm.Engine, r io.Reader) (p exchange.Part, hashes []byte, err error) {
-	whole, crc := e.NewHash(), crc32.NewIEEE()
+	d := newPartDigest(e)
 	buf := make([]byte, exchange.PieceSize)
 	for {
 		n, err := io.ReadFull(r, buf)
-		ends := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
-		if err != nil && !ends {
+		if err != nil && !endedEarly(err) {
 			return p, nil, err
 		}
-		if p.Size == 0 {
-			p.Type = typeOf(buf[:n])
+		if n > 0 {
+			d.add(buf[:n])
 		}
-		if p.Size += int64(n); p.Type == "" || p.Size > exchange.MaxPart {
+		if d.media == "" || d.size > exchange.MaxPart {
 			return p, nil, notTaken("the file is no PDF, OFD, PNG or JPEG file, or longer than %d bytes",
 				exchange.MaxPart)
 		}
-		if n > 0 {
-			whole.Write(buf[:n])
-			crc.Write(buf[:n])
-			sum := e.Sum(buf[:n])
-			hashes = append(hashes, sum[:]...)
-		}
-		if ends {
-			list := e.Sum(hashes)
-			p.Hash, p.Pieces, p.CRC = hex.EncodeToString(whole.Sum(nil)), hex.EncodeToString(list[:]), crc.Sum32()
-			return p, hashes, nil
+		if err != nil {
+			return d.part(), d.hashes, nil
 		}
 	}
 }
+
+func endedEarly(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
 // piece is the additional data of a sealed piece: whose record the file belongs to, which
 // file, and where in it the piece stands.
@@ -137,42 +130,83 @@ func magic(media string) string {
 
 // sealPieces writes the pieces and behind them the list of their hashes, and compares all of it
 // with what p says.
-func (v *Vault) sealPieces(w io.Writer, tag gm.Digest, p exchange.Part, r io.Reader) error {
-	whole, crc := v.engine.NewHash(), crc32.NewIEEE()
-	var hashes []byte
+func (v *Vault) sealPieces(w *os.File, tag gm.Digest, p exchange.Part, r io.Reader) error {
+	if s, ok := r.(*staged); ok && s.digest != nil && s.digest.part() == p {
+		return v.resealPieces(w, tag, s)
+	}
+	d := newPartDigest(v.engine)
 	buf := make([]byte, exchange.PieceSize)
 	for n := range p.Count() {
 		b := buf[:p.Length(n)]
-		if _, err := io.ReadFull(r, b); err != nil {
+		if _, err := io.ReadFull(r, b); endedEarly(err) {
 			return notTaken("the file ends before its size is reached")
+		} else if err != nil {
+			return err
 		}
-		if n == 0 && typeOf(b) != p.Type {
+		d.add(b)
+		if d.media != p.Type {
 			return notTaken("the file does not begin as %s does", p.Type)
 		}
-		whole.Write(b)
-		crc.Write(b)
-		sum := v.engine.Sum(b)
-		hashes = append(hashes, sum[:]...)
-		if err := v.sealPiece(w, tag, n, b); err != nil {
+		if err := v.writePiece(w, tag, n, b); err != nil {
 			return err
 		}
 	}
 	if _, err := io.ReadFull(r, buf[:1]); !errors.Is(err, io.EOF) {
 		return notTaken("the file goes on behind its size")
 	}
-	list := v.engine.Sum(hashes)
-	if hex.EncodeToString(whole.Sum(nil)) != p.Hash || hex.EncodeToString(list[:]) != p.Pieces || crc.Sum32() != p.CRC {
+	if d.part() != p {
 		return notTaken("the file has another hash than is said")
 	}
-	return v.sealPiece(w, tag, p.Count(), hashes)
+	return v.writePiece(w, tag, p.Count(), d.hashes)
 }
 
-func (v *Vault) sealPiece(w io.Writer, tag gm.Digest, n int, b []byte) error {
+// resealPieces is sealPieces for chunks that were hashed when they were staged. Their encryption authenticates them, so
+// they are not hashed again, and several are converted at once.
+func (v *Vault) resealPieces(w *os.File, tag gm.Digest, s *staged) error {
+	reseal := func(_ context.Context, n int) ([]byte, error) {
+		plain, err := s.piece(n)
+		if err != nil {
+			return nil, err
+		}
+		return v.sealPiece(tag, n, plain)
+	}
+	for sealed, err := range chunks.ReadAhead(context.Background(), 0, s.pieces, reseal) {
+		if err != nil {
+			return err
+		}
+		if err := writeSealed(w, sealed); err != nil {
+			return err
+		}
+		if err := w.Sync(); err != nil { // while the next ones are converted
+			return fmt.Errorf("place a file: %w", err)
+		}
+	}
+	return v.writePiece(w, tag, s.pieces, s.digest.hashes)
+}
+
+func (v *Vault) writePiece(w io.Writer, tag gm.Digest, n int, b []byte) error {
+	sealed, err := v.sealPiece(tag, n, b)
+	if err != nil {
+		return err
+	}
+	return writeSealed(w, sealed)
+}
+
+func (v *Vault) sealPiece(tag gm.Digest, n int, b []byte) ([]byte, error) {
 	sealed, err := v.keys.SealLocal(purposePart, canon.MustMarshal(piece{Format: 1, Tag: tag, Number: uint32(n)}), b)
 	if err != nil {
-		return fmt.Errorf("place a file: %w", err)
+		return nil, fmt.Errorf("place a file: %w", err)
 	}
-	if _, err := w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(sealed))), sealed...)); err != nil {
+	return sealed, nil
+}
+
+// writeSealed writes a sealed piece after its length.
+func writeSealed(w io.Writer, sealed []byte) error {
+	err := binary.Write(w, binary.BigEndian, uint32(len(sealed)))
+	if err == nil {
+		_, err = w.Write(sealed)
+	}
+	if err != nil {
 		return fmt.Errorf("place a file: %w", err)
 	}
 	return nil

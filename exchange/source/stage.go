@@ -35,11 +35,27 @@ func (v *Vault) Stage(id [16]byte, n int, b []byte) error {
 	if err != nil {
 		return err
 	}
-	sealed, err := v.keys.SealLocal(purposeStage, aad, b)
-	if err != nil {
-		return fmt.Errorf("keep a piece: %w", err)
+	digest := v.uploads.take(id)
+	if n == 0 {
+		digest = &stagedDigest{digest: newPartDigest(v.engine)}
 	}
-	if err := v.dir.Replace(name, sealed); err != nil {
+	if !digest.extendsWith(n, b) {
+		return v.writeStaged(name, aad, b)
+	}
+	digest.addLater(b)
+	if err := v.writeStaged(name, aad, b); err != nil {
+		return err
+	}
+	v.uploads.put(id, digest, name)
+	return nil
+}
+
+func (v *Vault) writeStaged(name string, aad, b []byte) error {
+	sealed, err := v.keys.SealLocal(purposeStage, aad, b)
+	if err == nil {
+		err = v.dir.Replace(name, sealed)
+	}
+	if err != nil {
 		return fmt.Errorf("keep a piece: %w", err)
 	}
 	return nil
@@ -47,14 +63,24 @@ func (v *Vault) Stage(id [16]byte, n int, b []byte) error {
 
 // Staged reads the pieces one behind the other.
 func (v *Vault) Staged(id [16]byte, pieces int) io.Reader {
-	return &staged{v: v, id: id, pieces: pieces}
+	s := &staged{v: v, id: id, pieces: pieces}
+	if digest := v.uploads.get(id); digest.covers(pieces) {
+		s.digest = digest.result()
+	}
+	return s
 }
 
 // Describe says what a file is.
-func (v *Vault) Describe(r io.Reader) (exchange.Part, error) { return DescribePart(v.engine, r) }
+func (v *Vault) Describe(r io.Reader) (exchange.Part, error) {
+	if s, ok := r.(*staged); ok && s.digest != nil {
+		return s.digest.part(), nil
+	}
+	return DescribePart(v.engine, r)
+}
 
 // Unstage deletes the pieces that are there.
 func (v *Vault) Unstage(id [16]byte, pieces int) error {
+	v.uploads.take(id)
 	for n := range pieces {
 		name, _, err := v.stagePlace(id, n)
 		if err == nil {
@@ -72,34 +98,44 @@ type staged struct {
 	v      *Vault
 	id     [16]byte
 	pieces int
+	digest *partDigest // of all pieces, if it is known and nothing has been read
 	next   int
 	now    bytes.Reader
 }
 
 func (s *staged) Read(b []byte) (int, error) {
+	s.digest = nil
 	for s.now.Len() == 0 {
 		if s.next == s.pieces {
 			return 0, io.EOF
 		}
-		name, aad, err := s.v.stagePlace(s.id, s.next)
+		plain, err := s.piece(s.next)
 		if err != nil {
 			return 0, err
-		}
-		sealed, err := os.ReadFile(name)
-		if errors.Is(err, fs.ErrNotExist) { // after a restore
-			return 0, notTaken("piece %d is gone: send all of it again", s.next)
-		}
-		if err != nil {
-			return 0, fmt.Errorf("read a piece: %w", err)
-		}
-		plain, err := s.v.keys.OpenLocal(purposeStage, aad, sealed)
-		if err != nil {
-			return 0, fmt.Errorf("read a piece: %w: %w", ErrDamaged, err)
 		}
 		s.now.Reset(plain)
 		s.next++
 	}
 	return s.now.Read(b)
+}
+
+func (s *staged) piece(n int) ([]byte, error) {
+	name, aad, err := s.v.stagePlace(s.id, n)
+	if err != nil {
+		return nil, err
+	}
+	sealed, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) { // after a restore
+		return nil, notTaken("piece %d is gone: send all of it again", n)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read a piece: %w", err)
+	}
+	plain, err := s.v.keys.OpenLocal(purposeStage, aad, sealed)
+	if err != nil {
+		return nil, fmt.Errorf("read a piece: %w", asDamage(err))
+	}
+	return plain, nil
 }
 
 var executable = regexp.MustCompile(`^(MZ|#!|\x7fELF)`)

@@ -57,6 +57,7 @@ type Vault struct {
 	records Manifest
 	keys    LocalKeys
 	engine  gm.Engine
+	uploads *stagedDigests
 }
 
 // location is what a record's tag is made of. It holds the identifier in the
@@ -73,7 +74,7 @@ func OpenVault(dir string, keys LocalKeys, e gm.Engine) (*Vault, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, exchange.Errorf("open vault: %w", err)
 	}
-	v := &Vault{dir: vaultdir.New(dir), keys: keys, engine: e}
+	v := &Vault{dir: vaultdir.New(dir), keys: keys, engine: e, uploads: &stagedDigests{}}
 	v.records = v.files()
 	return v, nil
 }

@@ -6,9 +6,10 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/chunks"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/ofd"
 	"xinqiao/exchange/internal/core/seal"
-	"xinqiao/exchange/internal/supply/chunks"
 )
 
 // TrustSeals sets the roots of trusted seals. Call it before the registry is in use.
@@ -20,7 +21,7 @@ func (r *Registry) sealsOf(ctx context.Context, f exchange.PartForm) (*exchange.
 	if f.Part.Type != ofd.MediaType {
 		return nil, nil
 	}
-	return r.seals.Get(f.Part, func() (*exchange.SealReport, int, error) {
+	return memo.Get(&r.seals, f.Part, func() (*exchange.SealReport, int, error) {
 		const findingSize = 2 << 10
 		file := chunks.NewReader(f.Part.Size, func(n int) ([]byte, error) {
 			return r.vault.Piece(f.Subject, f.Item, f.Part, n)

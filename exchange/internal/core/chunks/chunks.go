@@ -1,11 +1,22 @@
-// Package chunks gives random access to an attachment that is stored in chunks.
+// Package chunks reads attachments, which are stored and transferred in chunks.
 package chunks
 
 import (
+	"bytes"
 	"io"
 
 	"xinqiao/exchange"
 )
+
+// ReadAll is io.ReadAll for a body that is announced to have length bytes, or -1. It reads a chunk, with or without its
+// envelope, into one buffer. A longer announcement reserves no more than that.
+func ReadAll(r io.Reader, length int64) ([]byte, error) {
+	const envelope = 4096
+	var body bytes.Buffer
+	body.Grow(int(min(length, exchange.PieceSize+envelope)) + bytes.MinRead)
+	_, err := body.ReadFrom(r)
+	return body.Bytes(), err
+}
 
 // A Reader reads a file at any place, a piece at a time.
 type Reader struct {
