@@ -234,10 +234,12 @@ type FactChange struct {
 	Continues bool `cbor:"13,keyasint,omitempty"`
 }
 
-var (
-	keyForm     = regexp.MustCompile(`^[a-z0-9-]{2,40}$`)
-	partKeyForm = regexp.MustCompile(`^[0-9a-f]{64}$`)
-)
+var partKeyForm = regexp.MustCompile(`^[0-9a-f]{64}$`)
+
+// validKey reports whether key has 2 to maxKey lower-case letters, digits and hyphens.
+func validKey(key string) bool {
+	return len(key) >= 2 && len(key) <= maxKey && strings.Trim(key, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+}
 
 func (c *FactChange) check() error {
 	bad := func(what string) error { return fmt.Errorf("%w: fact: %s", ErrFormat, what) }
@@ -253,7 +255,7 @@ func (c *FactChange) check() error {
 		return bad("unknown action")
 	case c.Continues && (c.Type != FactStatus || c.Action != Set):
 		return bad("only a set of a status list can continue the previous version")
-	case !keyForm.MatchString(c.Key):
+	case !validKey(c.Key):
 		return bad("malformed key")
 	case c.Type == FactFeature && !reflect.DeepEqual(*c, Feature(c.Key).Enable()):
 		return bad("a feature is set, and has only a name")

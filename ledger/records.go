@@ -19,8 +19,10 @@ type factRecord struct {
 }
 
 func recordOfFact(f *Fact) Record {
-	return Record{TableFact, append([]byte{byte(f.Type)}, f.Key...), canon.MustMarshal(factRecord{*f, f.Time.UnixMilli()})}
+	return Record{TableFact, keyOfFact(f), canon.MustMarshal(factRecord{*f, f.Time.UnixMilli()})}
 }
+
+func keyOfFact(f *Fact) []byte { return append([]byte{byte(f.Type)}, f.Key...) }
 
 func decodeFact(key, value []byte) (*Fact, error) {
 	var r factRecord
@@ -29,7 +31,7 @@ func decodeFact(key, value []byte) (*Fact, error) {
 	}
 	f := r.Fact
 	f.Time = time.UnixMilli(r.Time).UTC()
-	if string(key) != string(recordOfFact(&f).Key) {
+	if string(key) != string(keyOfFact(&f)) {
 		return nil, fmt.Errorf("%w: a stored fact has the wrong key", ErrFormat)
 	}
 	return &f, nil

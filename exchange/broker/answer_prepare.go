@@ -1,12 +1,10 @@
 package broker
 
 import (
-	"crypto/rand"
 	"fmt"
 	"slices"
 
 	"xinqiao/crypto/canon"
-	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
@@ -76,7 +74,7 @@ func (x *incoming) buildResponse(entry ledger.ID, d decision, r result) (p prepa
 	if r.outcome == exchange.Refused {
 		return prepared{Request: x.digest, Denial: msg}, nil
 	}
-	sealed, err := envelope.Seal(x.cfg.Engine, rand.Reader, sealContext(x.digest, entry), msg, d.recipient)
+	sealed, err := x.party.SealResponse(d.recipient, sealContext(x.digest, entry), msg)
 	return prepared{Request: x.digest, Sealed: sealed, Gate: d.inputs.Gate,
 		Terms: &responseTerms{Material: c.material, Retain: r.retain, Licences: c.licences, Suspended: r.suspended}}, err
 }

@@ -53,7 +53,7 @@ func (x *outgoing) open(ctx context.Context, r *recordedReply) (none answerRecor
 func (r *recordedReply) decrypt(p *party.Party, holder grounds.Party) (resp response, err error) {
 	msg := r.reply.Denial
 	if r.reply.Sealed != nil {
-		if msg, err = p.Unseal(sealContext(r.digest, r.entry.ID), r.reply.Sealed); err != nil {
+		if msg, err = p.UnsealResponse(sealContext(r.digest, r.entry.ID), r.reply.Sealed); err != nil {
 			return resp, invalidReply(exchange.CodeEnvelope, "cannot decrypt the response", err)
 		}
 	}

@@ -96,21 +96,23 @@ const (
 )
 
 // Kinds lists them.
-func Kinds() []string {
-	return []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck, KindSession,
-		KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed, KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
-		KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing, KindOwnCorrection,
-		KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice,
-		KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool, KindSyslog,
-		KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
-		KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
-		KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
-		KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
-		KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
-		KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
-		KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp,
-		KindSigned}
-}
+func Kinds() []string { return slices.Clone(kinds) }
+
+var kinds = []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthority, KindIdempotency, KindAck,
+	KindSession,
+	KindDenials, KindNotice, KindDue, KindUse, KindInquiry, KindCorrection, KindUnsaid, KindRetained, KindDisposed,
+	KindLicence, KindLicenceName, KindUnsettled, KindHeld, KindNamed, KindTask, KindTaskDue,
+	KindFile, KindUpload, KindUploaded, KindEnd, KindAskedFor, KindViewing, KindOwnCorrection,
+	KindFlag, KindFlagCursor, KindWatch, KindReview, KindReviewNotice,
+	KindStaffLink, KindStatement, KindAdminLog, KindAdminSpool, KindSyslog,
+	KindEvent, KindEventCursor, KindDeadLetter, KindStanding, KindDeposit,
+	KindCase, KindCaseIndex, KindCaseDue, KindJoint, KindJointDue,
+	KindComplaint, KindComplaintIndex, KindComplaintDue, KindSatisfaction,
+	KindDisclosure, KindDraft, KindTopic, KindTopicIndex, KindDeclared,
+	KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
+	KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
+	KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp,
+	KindSigned}
 
 // Limits of a record, in bytes.
 const (
@@ -190,7 +192,7 @@ func (r Record) applyWhole(tx *bbolt.Tx) error {
 
 func (r Record) check() error {
 	switch {
-	case !slices.Contains(Kinds(), r.Kind):
+	case !slices.Contains(kinds, r.Kind):
 		return fmt.Errorf("%w: unknown kind %q", ErrRecord, r.Kind)
 	case len(r.Key) == 0 || len(r.Key) > MaxKey:
 		return fmt.Errorf("%w: %s: key of %d bytes: want 1 to %d", ErrRecord, r.Kind, len(r.Key), MaxKey)
@@ -217,7 +219,7 @@ func (s *Store) Get(kind string, key []byte) (value []byte, found bool, err erro
 
 // Count returns the number of records of a kind without reading them.
 func (s *Store) Count(kind string) (int, error) {
-	if !slices.Contains(Kinds(), kind) {
+	if !slices.Contains(kinds, kind) {
 		return 0, fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
 	}
 	var n uint64
@@ -245,7 +247,7 @@ func (s *Store) Each(kind string, fn func(key, value []byte) error) error {
 
 // EachFrom is Each for the records whose key is not below from.
 func (s *Store) EachFrom(kind string, from []byte, fn func(key, value []byte) error) error {
-	if !slices.Contains(Kinds(), kind) {
+	if !slices.Contains(kinds, kind) {
 		return fmt.Errorf("%w: unknown kind %q", ErrRecord, kind)
 	}
 	return s.eachFrom(bucketOf(kind), from, fn)

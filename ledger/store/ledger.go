@@ -93,8 +93,9 @@ func (s *Store) Flush(f ledger.Flush) error {
 }
 
 func putLeaves(tx *bbolt.Tx, f ledger.Flush) error {
+	leaves := newWriter(tx, bucketLeaf)
 	for i, leaf := range f.Leaves {
-		if err := put(tx, bucketLeaf, be64(f.First+uint64(i)), leaf); err != nil {
+		if err := leaves.put(be64(f.First+uint64(i)), leaf); err != nil {
 			return err
 		}
 	}
@@ -107,8 +108,14 @@ func putLeaves(tx *bbolt.Tx, f ledger.Flush) error {
 }
 
 func putState(tx *bbolt.Tx, f ledger.Flush) error {
+	tables := map[ledger.Table]bucketWriter{}
 	for _, r := range f.Records {
-		if err := put(tx, tableOf(r.Table), r.Key, r.Value); err != nil {
+		table, opened := tables[r.Table]
+		if !opened {
+			table = newWriter(tx, tableOf(r.Table))
+			tables[r.Table] = table
+		}
+		if err := table.put(r.Key, r.Value); err != nil {
 			return err
 		}
 	}

@@ -546,10 +546,24 @@ func (s *Store) lacks(tx *bbolt.Tx, bucket string) bool { return s.readOnly && i
 
 // put writes a value behind its checksum.
 func put(tx *bbolt.Tx, bucket string, key, value []byte) error {
-	sealed := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(value)), checksum(bucket, key, value))
+	return newWriter(tx, bucket).put(key, value)
+}
+
+// A bucketWriter is put for many records of one bucket.
+type bucketWriter struct {
+	name   string
+	bucket *bbolt.Bucket
+}
+
+func newWriter(tx *bbolt.Tx, bucket string) bucketWriter {
 	b := in(tx, bucket)
 	b.FillPercent = fillOf(bucket)
-	return b.Put(key, append(sealed, value...))
+	return bucketWriter{bucket, b}
+}
+
+func (w bucketWriter) put(key, value []byte) error {
+	sealed := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(value)), checksum(w.name, key, value))
+	return w.bucket.Put(key, append(sealed, value...))
 }
 
 // open checks a value that put wrote and returns a copy of it.
@@ -562,7 +576,8 @@ func open(bucket string, key, sealed []byte) ([]byte, error) {
 
 func checksum(bucket string, key, value []byte) uint32 {
 	table := crc32.MakeTable(crc32.Castagnoli)
-	sum := crc32.Update(0, table, []byte(bucket))
-	sum = crc32.Update(sum, table, []byte{0, byte(len(key) >> 8), byte(len(key))})
-	return crc32.Update(crc32.Update(sum, table, key), table, value)
+	head := append(make([]byte, 0, len(bucket)+3+len(key)), bucket...)
+	head = append(head, 0, byte(len(key)>>8), byte(len(key)))
+	head = append(head, key...)
+	return crc32.Update(crc32.Checksum(head, table), table, value)
 }

@@ -41,16 +41,8 @@ func BenchmarkCity(b *testing.B) {
 	b.Setenv("GOGC", "") // the nodes' default, whatever builds use
 	small, city := newCityNetwork(b, program), newCityNetwork(b, program)
 	fillCity(b, city)
-	const rounds, exchanges, startRounds = 3, 200, 5
-	var measured [2]cityFigures
-	for round := range rounds {
-		for i, n := range []*network{small, city} {
-			measured[i].add(b, n, round*(exchanges+1), exchanges, round == 0)
-		}
-	}
-	was, is := measured[0], measured[1]
-	b.ReportMetric(median(is.cpu)/median(was.cpu), "cpu-ratio")
-	b.ReportMetric(1000*median(is.cpu), "cpu-ms/exchange")
+	const startRounds = 5
+	was, is := measureCity(b, small), measureCity(b, city)
 	b.ReportMetric(is.memory/1e6, "MB")
 	b.ReportMetric((is.memory-was.memory)/1e6, "more-MB")
 	b.ReportMetric((is.evidence-was.evidence)/1024, "more-evidence-KiB")
@@ -199,7 +191,6 @@ func (w *writer) appendFacts(b *testing.B, author exchange.Dept, changes ...ledg
 
 // cityFigures are the measurements of one network.
 type cityFigures struct {
-	cpu            []float64 // seconds of all six nodes for an exchange with its consent, in each round
 	memory         float64   // bytes of the largest node, after its exchanges and pages
 	evidence       float64   // bytes
 	operatorChange []float64 // bytes
@@ -208,27 +199,55 @@ type cityFigures struct {
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
 
-// add starts a network, measures its exchanges and, with all, the other figures, and stops it.
-func (f *cityFigures) add(b *testing.B, n *network, first, exchanges int, all bool) {
+// measureCity starts a network, measures it after some exchanges, and stops it.
+func measureCity(b *testing.B, n *network) (f cityFigures) {
+	const exchanges = 200
 	n.startProcesses(b, n.depts...)
 	check(b, n.WaitReady(b.Context(), n.depts...))
-	check(b, n.exchanges(b.Context(), first, first+1))
-	before := n.idleCPU(b)
-	check(b, n.exchanges(b.Context(), first+1, first+1+exchanges))
-	f.cpu = append(f.cpu, (n.totalCPU(b)-before)/float64(exchanges))
-	var changes [][2]uint64
-	if all {
-		f.evidence = n.evidenceSize(b, first+1+exchanges)
-		f.measurePages(b, n)
-		for _, dept := range n.depts {
-			f.memory = max(f.memory, float64(n.Memory(dept)))
-		}
-		changes = n.changeOperators(b)
+	check(b, n.exchanges(b.Context(), 0, exchanges))
+	f.evidence = n.evidenceSize(b, exchanges)
+	f.measurePages(b, n)
+	for _, dept := range n.depts {
+		f.memory = max(f.memory, float64(n.Memory(dept)))
 	}
+	changes := n.changeOperators(b)
 	n.stopProcesses(b, n.depts...)
-	if all {
-		f.operatorChange = n.factBytes(b, changes)
+	f.operatorChange = n.factBytes(b, changes)
+	return f
+}
+
+// BenchmarkCityCPU compares the CPU time of an exchange with its consent on the two networks of BenchmarkCity. They run
+// side by side and take turns in short rounds, so that a change in the machine's speed affects both. Run it with
+// -benchtime 1x.
+func BenchmarkCityCPU(b *testing.B) {
+	program := buildProgram(b)
+	b.Setenv("GOGC", "") // the nodes' default, whatever builds use
+	networks := []*network{newCityNetwork(b, program), newCityNetwork(b, program)}
+	fillCity(b, networks[1])
+	for _, n := range networks {
+		n.startProcesses(b, n.depts...)
+		check(b, n.WaitReady(b.Context(), n.depts...))
+		check(b, n.exchanges(b.Context(), 0, 1))
 	}
+	time.Sleep(35 * time.Second) // a large database is checked once, 30 seconds after its start
+	const parts, rounds, exchanges = 3, 3, 100
+	var ratios []float64
+	next := 1
+	for range parts {
+		var cpu [2]float64
+		for range rounds {
+			for i, n := range networks {
+				before := n.idleCPU(b)
+				check(b, n.exchanges(b.Context(), next, next+exchanges))
+				cpu[i] += n.totalCPU(b) - before
+			}
+			next += exchanges
+		}
+		b.Logf("%.1f ms with the demo's data, %.1f ms with the city's", 1000*cpu[0]/(rounds*exchanges),
+			1000*cpu[1]/(rounds*exchanges))
+		ratios = append(ratios, cpu[1]/cpu[0])
+	}
+	b.ReportMetric(median(ratios), "cpu-ratio")
 }
 
 func (n *network) idleCPU(b *testing.B) float64 {

@@ -72,8 +72,10 @@ type Party struct {
 	// Lifecycle has the owners of the department's records. They are added before the node serves requests.
 	Lifecycle lifecycle.Registry
 
-	bodyKeys bodyKeys
-	escrowed records.Table[[]byte] // see escrow
+	tickets      ticketIndex
+	responseKeys responseKeys
+	bodyKeys     bodyKeys
+	escrowed     records.Table[[]byte] // see escrow
 
 	mu      sync.Mutex // protects the caches below
 	listing listing

@@ -3,6 +3,7 @@ package party
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
@@ -17,12 +18,35 @@ import (
 func (p *Party) OperatorProof(o exchange.Operator, supervising bool) grounds.OperatorProof {
 	proof := grounds.OperatorProof{Operator: o}
 	roster := p.Roster()
-	for i := range roster { // by index, as a large department has too many tickets to copy for each request
-		if t := &roster[i]; t.Operator == o && (proof.Role == "" || (t.Role == policy.Supervisor) == supervising) {
+	for _, i := range p.tickets.positions(roster, o) {
+		if t := &roster[i]; proof.Role == "" || (t.Role == policy.Supervisor) == supervising {
 			proof.Role, proof.Salt, proof.Key, proof.Unit = t.Role, t.Salt, t.Key, t.Unit
 		}
 	}
 	return proof
+}
+
+// A ticketIndex finds an operator's tickets among the thousands of a large department. Its zero value is empty.
+type ticketIndex struct {
+	mu         sync.Mutex
+	roster     []authority.Ticket // a new roster is a new slice
+	byOperator map[exchange.Operator][]int
+}
+
+func (x *ticketIndex) positions(roster []authority.Ticket, o exchange.Operator) []int {
+	if len(roster) == 0 {
+		return nil
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if len(roster) != len(x.roster) || &roster[0] != &x.roster[0] {
+		x.roster = roster
+		x.byOperator = make(map[exchange.Operator][]int, len(roster))
+		for i := range roster {
+			x.byOperator[roster[i].Operator] = append(x.byOperator[roster[i].Operator], i)
+		}
+	}
+	return x.byOperator[o]
 }
 
 // Why nobody at all is serving.

@@ -20,3 +20,27 @@ func TestTwoRoles(t *testing.T) {
 		}
 	}
 }
+
+func TestProofFollowsTheRoster(t *testing.T) {
+	t.Parallel()
+	var roster []authority.Ticket
+	p := &Party{Config: Config{Roster: func() []authority.Ticket { return roster }}}
+	a := authority.Ticket{Operator: "a", Role: "case_handler", Salt: [32]byte{1}}
+	b := authority.Ticket{Operator: "b", Role: "case_handler", Salt: [32]byte{2}}
+	absent := authority.Ticket{Operator: "a"}
+	for i, tc := range []struct {
+		roster []authority.Ticket
+		want   authority.Ticket
+	}{
+		{[]authority.Ticket{a, b}, a},
+		{[]authority.Ticket{b, a}, a},
+		{[]authority.Ticket{b}, absent},
+		{[]authority.Ticket{a}, a},
+		{nil, absent},
+	} {
+		roster = tc.roster
+		if proof := p.OperatorProof("a", false); proof.Ticket() != tc.want {
+			t.Errorf("roster %d: got %v, want %v", i, proof, tc.want)
+		}
+	}
+}
