@@ -22,9 +22,16 @@ SEED        = $(shell date +%s)
 WASM          = GOOS=js GOARCH=wasm
 WASM_PACKAGES = ./exchange/internal/oversight/offline/wasm/...
 
-# Programs, tests and linters are compiled alike, so that they share the build cache. Debug information costs a tenth of
-# the compiler's time; plain `go build` keeps it. deploy/packaging/stage.sh has the same flags.
-export GOFLAGS += -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+# These compile a quarter faster without inlining, and spend little time in their own code.
+NOT_INLINED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
+	github.com/xuri/... github.com/chromedp/... github.com/getkin/... google.golang.org/... go/... xinqiao/cmd/... \
+	github.com/cedar-policy/... github.com/prometheus/... github.com/spf13/... github.com/go-jose/... go.yaml.in/... \
+	$(patsubst %,xinqiao/exchange/%...,admin api bench broker console demo governance internal node)
+# Debug information costs a tenth of the compiler's time; plain `go build` keeps it. Compiling the functions of one
+# package in parallel costs almost as much. deploy/packaging/stage.sh has the same flags, and inlines everywhere.
+GC = -dwarf=false -c=1
+# Programs, tests and linters are compiled alike, so that they share the build cache.
+export GOFLAGS += -trimpath -ldflags=-w '-gcflags=all=$(GC)' $(NOT_INLINED:%='-gcflags=%=$(GC) -l')
 export CGO_ENABLED = 0
 # The compiler saves a sixth of its time if it collects garbage only at this size. BUILDGC= needs less memory.
 BUILDGC = GOGC=off GOMEMLIMIT=768MiB
@@ -62,13 +69,9 @@ UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm... 
 	github.com/santhosh-tekuri/... $(addprefix github.com/goccy/go-yaml/,scanner token parser)
 # Nor does it watch these codecs. Without inlining, it still sees their reads and writes of our values through reflect.
 CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/asn1
-# Inlining these takes longer than it saves.
-NOT_INLINED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
-	github.com/xuri/... github.com/chromedp/... github.com/getkin/... google.golang.org/... go/... xinqiao/cmd/... \
-	$(patsubst %,xinqiao/exchange/%...,admin api bench broker console demo internal node)
 # The detector clears the shadow memory of buffers up to 4 MB in place, which costs less than mapping it again.
 export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
-RACEGC    = -dwarf=false -d=checkptr=0
+RACEGC    = $(GC) -d=checkptr=0
 RACETEST  = env CGO_ENABLED=1 $(GOTEST) -race -p $(CORES) -parallel $(CORES) -gcflags='all=$(RACEGC)'
 RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \

@@ -102,7 +102,7 @@ func (l *Ledger) replicatesOnly(dept exchange.Dept) bool {
 	if fact == nil || !fact.Active || l.state.facts.get(FactFeature, string(FeatureBystanders)) == nil {
 		return false
 	}
-	m, err := l.members.decode(fact, DecodeMember)
+	m, err := decodeCached(&l.members, fact, DecodeMember)
 	return err == nil && !m.Voter && m.Standby.Raft == ""
 }
 

@@ -67,7 +67,7 @@ func (s *State) pending(dept exchange.Dept) bool {
 	if f == nil || f.Author != exchange.Authority || !f.Active {
 		return false
 	}
-	if certs, err := s.certs.decode(f, DecodeCerts); err != nil || !certs.Pending {
+	if certs, err := decodeCached(&s.certs, f, DecodeCerts); err != nil || !certs.Pending {
 		return false
 	}
 	for _, m := range s.facts[FactMember] {
@@ -145,7 +145,7 @@ func (v electorate) key(dept string) (gm.PublicKey, bool) {
 	if v.certs[dept] == nil {
 		return gm.PublicKey{}, false
 	}
-	certs, err := v.ledger.state.certs.decode(v.certs[dept], DecodeCerts)
+	certs, err := decodeCached(&v.ledger.state.certs, v.certs[dept], DecodeCerts)
 	if err != nil {
 		return gm.PublicKey{}, false
 	}

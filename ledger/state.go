@@ -225,7 +225,7 @@ func (s *State) signCert(dept exchange.Dept) []byte {
 	if !fact.Active {
 		return nil
 	}
-	certs, err := s.certs.decode(fact, DecodeCerts)
+	certs, err := decodeCached(&s.certs, fact, DecodeCerts)
 	if err != nil {
 		return nil
 	}

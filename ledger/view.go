@@ -195,7 +195,7 @@ func (l *Ledger) Await(ctx context.Context, author exchange.Dept, id ID) (index 
 
 // member decodes a member fact. The caller holds mu.
 func (l *Ledger) member(f *Fact) (Member, error) {
-	m, err := l.members.decode(f, DecodeMember)
+	m, err := decodeCached(&l.members, f, DecodeMember)
 	m.Administrators = slices.Clone(m.Administrators)
 	return m, err
 }
@@ -265,7 +265,7 @@ func (v *View) Certs(f *Fact) (Certs, error) { return v.state.certsOf(f) }
 
 // certsOf is DecodeCerts with a cache. The result shares its certificates with other callers.
 func (s *State) certsOf(f *Fact) (Certs, error) {
-	certs, err := s.certs.decode(f, DecodeCerts)
+	certs, err := decodeCached(&s.certs, f, DecodeCerts)
 	certs.Earlier = slices.Clone(certs.Earlier)
 	return certs, err
 }

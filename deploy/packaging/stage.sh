@@ -8,7 +8,7 @@ dir=$1 prefix=$2 os=$3 arch=$4
 umask 022
 
 # The same commit and Go version give the same bytes, whatever the caller's Go settings.
-export GOFLAGS='-trimpath -gcflags=all=-dwarf=false'
+export GOFLAGS="-trimpath '-gcflags=all=-dwarf=false -c=1'"
 export CGO_ENABLED=0 GOAMD64=v1 GOARM64=v8.0 GOEXPERIMENT='' LC_ALL=C
 host_os=$(go env GOHOSTOS) host_arch=$(go env GOHOSTARCH)
 scratch=$(mktemp -d)

@@ -40,7 +40,7 @@ func (p *pastWithdrawals) check(ctx context.Context, a *ledger.Access, index uin
 	if newest <= index {
 		return nil
 	}
-	withdrawn, err := p.verdicts.Get([2]uint64{index, newest}, func() (string, int, error) {
+	withdrawn, err := memo.Get(&p.verdicts, [2]uint64{index, newest}, func() (string, int, error) {
 		moments, err := p.party.Ledger.Moments(terms, index)
 		if err != nil {
 			return "", 0, err
@@ -82,7 +82,7 @@ func (p *pastWithdrawals) firstDenial(ctx context.Context, moments []ledger.Mome
 	}
 	f := withBasisInForce(present.Facts, q.Signing(p.party.Engine))
 	for _, m := range moments {
-		reader, _ := p.readers.Get(m.Size, func() (*grounds.Reader, int, error) {
+		reader, _ := memo.Get(&p.readers, m.Size, func() (*grounds.Reader, int, error) {
 			return grounds.NewReader(p.party.Engine, p.party.Ledger.Origin(), p.party.Log), readerSize, nil
 		})
 		if withdrawn := deniedUnder(m.View, reader, f, a, q, retain); withdrawn != "" {

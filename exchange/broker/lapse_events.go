@@ -28,8 +28,8 @@ type lapseEvents struct {
 	tables  tables
 	notices *notice.Tracker // its lock of a request also guards the deletion of the response
 
-	checks  *records.Timers       // by heldKey
-	cursors records.Plain[uint64] // by issuer: the version of its status list that was read last
+	checks  *records.Timers             // by heldKey
+	cursors records.Unencrypted[uint64] // by issuer: the version of its status list that was read last
 }
 
 // fromEarlierVersion marks the check of a licence that may have lapsed before the journal began.

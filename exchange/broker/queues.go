@@ -11,10 +11,10 @@ import (
 
 // queues hold the broker's pending work.
 type queues struct {
-	acks      *jobs.Queue[exchange.Dept] // holder of a response to acknowledge, by entry
-	summaries *jobs.Queue[[]byte]        // the tallies, each due at the end of its window
-	disposals *jobs.Queue[records.Stamp] // when to certify a disposal, and its method, by entry
-	tasks     *jobs.Queue[records.Stamp] // next attempt and system of an open task
+	acks      jobs.Queue[exchange.Dept] // holder of a response to acknowledge, by entry
+	summaries jobs.Queue[[]byte]        // the tallies, each due at the end of its window
+	disposals jobs.Queue[records.Stamp] // when to certify a disposal, and its method, by entry
+	tasks     jobs.Queue[records.Stamp] // next attempt and system of an open task
 }
 
 type (

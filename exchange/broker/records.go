@@ -9,17 +9,17 @@ import (
 
 // tables are the broker's local records, apart from its queues.
 type tables struct {
-	outbox   records.Plain[[]byte]        // prepared responses, by requester and request
-	requests records.Table[storedRequest] // sent requests, by system and idempotency key
-	answers  records.Table[storedAnswer]  // opened responses, by request
-	signed   records.Table[[]byte]        // the same as their holders signed them; 0.4.0 kept none
-	held     records.Plain[[]byte]        // licences in those responses, by material and request
-	retained records.Plain[time.Time]     // when a response must be disposed of, by entry
-	disposed records.Plain[records.Stamp] // when to certify a disposal, and its method, by entry
-	named    records.Table[named]         // attachments of a served response, by entry
-	uses     records.Timed[[]use]         // usage of limits, by account
-	tallies  records.Table[tally]         // denial counts, by requester and time window
-	tasks    records.Table[task]          // asynchronous requests, by system and idempotency key
+	outbox   records.Unencrypted[[]byte]        // prepared responses, by requester and request
+	requests records.Table[storedRequest]       // sent requests, by system and idempotency key
+	answers  records.Table[storedAnswer]        // opened responses, by request
+	signed   records.Table[[]byte]              // the same as their holders signed them; 0.4.0 kept none
+	held     records.Unencrypted[[]byte]        // licences in those responses, by material and request
+	retained records.Unencrypted[time.Time]     // when a response must be disposed of, by entry
+	disposed records.Unencrypted[records.Stamp] // when to certify a disposal, and its method, by entry
+	named    records.Table[named]               // attachments of a served response, by entry
+	uses     records.Timed[[]use]               // usage of limits, by account
+	tallies  records.Table[tally]               // denial counts, by requester and time window
+	tasks    records.Table[task]                // asynchronous requests, by system and idempotency key
 }
 
 func newTables(db *records.DB) tables {

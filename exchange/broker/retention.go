@@ -14,18 +14,18 @@ import (
 // late ones reads none.
 type retention struct {
 	party    *party.Party
-	retained records.Plain[time.Time]
+	retained records.Unencrypted[time.Time]
 
-	overdue     records.Plain[struct{}] // received, and not disposed of in time
-	uncertified records.Plain[struct{}] // provided, and without a certificate in time
-	late        *records.Timers         // when a response enters one of them
-	announce    *records.Timers         // when a received response gets its event
+	overdue     records.Unencrypted[struct{}] // received, and not disposed of in time
+	uncertified records.Unencrypted[struct{}] // provided, and without a certificate in time
+	late        *records.Timers               // when a response enters one of them
+	announce    *records.Timers               // when a received response gets its event
 }
 
 // retentionLock keeps a response from entering a set while it is disposed of.
 const retentionLock = "\x00retention"
 
-func newRetention(p *party.Party, retained records.Plain[time.Time]) *retention {
+func newRetention(p *party.Party, retained records.Unencrypted[time.Time]) *retention {
 	r := &retention{party: p, retained: retained,
 		overdue:     records.NewPlain(p.DB, "overdue", records.Empty(), records.UntilDisposed, records.Deleted),
 		uncertified: records.NewPlain(p.DB, "uncertified", records.Empty(), records.UntilDisposed, records.Deleted),

@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/authority"
@@ -76,7 +77,7 @@ func (rd *Reader) lists(v *ledger.View, f *ledger.Fact, digest gm.Digest) (bool,
 // rosterSource is the view's source behind a cache: every request reads the top of the same tree.
 func (rd *Reader) rosterSource(v *ledger.View) parts.Source {
 	return func(digest gm.Digest) (parts.Part, error) {
-		return rd.rosterParts.Get(digest, func() (parts.Part, int, error) {
+		return memo.Get(&rd.rosterParts, digest, func() (parts.Part, int, error) {
 			p, err := v.PartSource()(digest)
 			return p, len(p.Data) + gm.HashSize*(len(p.Branches)+len(p.Sequence)), err
 		})

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy"
@@ -94,7 +95,7 @@ type rulesKey struct {
 
 // rulesInParts reads each rule alone, whatever features are enabled: a decision sees only those of its item.
 func (rd *Reader) rulesInParts(src parts.Source, key rulesKey) (rule.Bundle, error) {
-	return rd.selections.Get(key, func() (b rule.Bundle, size int, err error) {
+	return memo.Get(&rd.selections, key, func() (b rule.Bundle, size int, err error) {
 		var data []byte
 		if key.item == "" {
 			data, err = src.Join(key.root)
@@ -122,7 +123,7 @@ func (rd *Reader) readEach(holder exchange.Dept, files map[string][]byte) rule.B
 
 // Rule is rule.ReadRule, but does not parse a text again that it has seen lately. The rule is shared.
 func (rd *Reader) Rule(text []byte) (r policy.Rule, ok bool) {
-	r, _ = rd.rules.Get(rd.engine.Sum(text), func() (policy.Rule, int, error) {
+	r, _ = memo.Get(&rd.rules, rd.engine.Sum(text), func() (policy.Rule, int, error) {
 		r, _ := rule.ReadRule("", text)
 		return r, len(text), nil
 	})

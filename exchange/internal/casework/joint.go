@@ -23,7 +23,7 @@ type Joint struct {
 	service *Service
 
 	unanchored records.Ordered[time.Time]
-	unsent     *jobs.Queue[records.Stamp] // by case and label
+	unsent     jobs.Queue[records.Stamp] // by case and label
 }
 
 // A task is what a job has to do towards a department. A job's label is the department followed by its task.

@@ -67,10 +67,10 @@ type Service struct {
 	party *party.Party
 	plans party.DailyQuota // by system
 
-	cases records.Timed[record] // with the time at which it is deleted
-	index records.Plain[[]byte] // case ids, by the keys in index.go
-	dueAt records.Plain[time.Time]
-	due   *jobs.Queue[time.Time] // by case
+	cases records.Timed[record]       // with the time at which it is deleted
+	index records.Unencrypted[[]byte] // case ids, by the keys in index.go
+	dueAt records.Unencrypted[time.Time]
+	due   jobs.Queue[time.Time] // by case
 
 	joint    *Joint
 	rechecks *rechecker

@@ -234,7 +234,7 @@ func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matter.Fi
 // Parse is matter.ParseBundle, but does not parse a text again that it has seen lately.
 func (r *Registry) Parse(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matter.File, error) {
 	return matter.ParseBundleWith(lead, version, texts, func(name string, text []byte) (matter.File, error) {
-		f, err := r.files.Get(r.party.Engine.Sum(text), func() (matter.File, int, error) {
+		f, err := memo.Get(&r.files, r.party.Engine.Sum(text), func() (matter.File, int, error) {
 			f, err := matter.Parse(name, text)
 			return f, len(text), err
 		})

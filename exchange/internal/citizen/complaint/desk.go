@@ -44,12 +44,12 @@ type Desk struct {
 	cfg   Config
 	party *party.Party
 
-	records    records.Timed[record] // with the time at which it is deleted
-	index      records.Plain[[]byte] // record ids, by the keys of record.indexKeys
-	totals     records.Plain[uint64] // ratings, see monthKey
+	records    records.Timed[record]       // with the time at which it is deleted
+	index      records.Unencrypted[[]byte] // record ids, by the keys of record.indexKeys
+	totals     records.Unencrypted[uint64] // ratings, see monthKey
 	deadlines  *records.Timers
-	statements *jobs.Queue[time.Time]   // complaints to record on the ledger, and questions and answers to send
-	due        records.Plain[time.Time] // its table
+	statements jobs.Queue[time.Time]          // complaints to record on the ledger, and questions and answers to send
+	due        records.Unencrypted[time.Time] // its table
 }
 
 // New returns a Desk and declares its tables.

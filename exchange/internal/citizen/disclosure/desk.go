@@ -76,7 +76,7 @@ type Desk struct {
 	register *Register
 	party    *party.Party
 	topics   records.Timed[topic] // by ID; the time is that of its deletion
-	index    records.Plain[struct{}]
+	index    records.Unencrypted[struct{}]
 }
 
 // NewDesk returns a Desk and declares its tables.

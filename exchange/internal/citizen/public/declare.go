@@ -49,7 +49,7 @@ type Declarer struct {
 	party   *party.Party
 	spared  SparedFunc
 	ratings citizen.Satisfaction
-	next    records.Plain[time.Time] // the first month that is not declared yet
+	next    records.Unencrypted[time.Time] // the first month that is not declared yet
 }
 
 // A SparedFunc counts the cases of the period [from, to), their materials, and those that nobody had to bring.

@@ -85,8 +85,8 @@ type Config struct {
 // A Journal is a node's ordered list of events. It is safe for concurrent use.
 type Journal struct {
 	cfg     Config
-	events  records.Plain[[]byte]
-	cursors records.Plain[position]
+	events  records.Unencrypted[[]byte]
+	cursors records.Unencrypted[position]
 	keyed   sync.Mutex // serializes the commits that must look for duplicates
 
 	mu        sync.Mutex // protects the fields below

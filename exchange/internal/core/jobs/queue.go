@@ -43,8 +43,31 @@ type Stats struct {
 
 // A Queue is a table of pending work. A job is handled in every run from its due time until its handler commits
 // Done, so handlers must be idempotent. A Queue is safe for concurrent use, but runs must not overlap.
-type Queue[T any] struct {
-	table    records.Plain[T]
+type Queue[T any] interface {
+	// Every calls run like the function Every, and sleeps while the queue is empty.
+	Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
+		run func(context.Context) error)
+	// Len returns the number of jobs, due or not.
+	Len() (int, error)
+	// Enqueue returns the change that adds or reschedules a job, for the caller's transaction.
+	Enqueue(key []byte, v T) records.Change
+	// Done returns the change that removes a job, for the caller's transaction.
+	Done(key []byte) records.Change
+	// Keys returns the keys of all jobs, due or not.
+	Keys() ([][]byte, error)
+	// Admit counts one more job for a group unless it already has limit jobs. Each run resets the count from the table.
+	Admit(group string, limit int) bool
+	// Stats returns a snapshot without reading the store.
+	Stats() Stats
+	// RunOnce calls handle for each due job and returns the failures.
+	RunOnce(ctx context.Context, handle func(context.Context, Job[T]) error) error
+	// RunBatches is like RunOnce, with one call for each group that has due jobs. Groups come in no fixed order.
+	RunBatches(ctx context.Context, handle func(context.Context, []Job[T]) error) error
+}
+
+// queue is behind an interface to keep builds short; see records.Source.
+type queue[T any] struct {
+	table    records.Unencrypted[T]
 	each     func(fn func(key []byte, v T) error) error // in the order of Options.Due, if there is one
 	clock    func() time.Time
 	opts     Options[T]
@@ -58,11 +81,11 @@ type Queue[T any] struct {
 }
 
 // NewQueue returns a queue of the records in table.
-func NewQueue[T any](table records.Plain[T], clock func() time.Time, opts Options[T]) *Queue[T] {
+func NewQueue[T any](table records.Unencrypted[T], clock func() time.Time, opts Options[T]) Queue[T] {
 	if opts.Group == nil {
 		opts.Group = func(Job[T]) string { return "" }
 	}
-	q := &Queue[T]{table: table, each: table.Each, clock: clock, opts: opts}
+	q := &queue[T]{table: table, each: table.Each, clock: clock, opts: opts}
 	if opts.Due != nil {
 		ordered := records.OrderBy(table, func(key []byte, v T) (time.Time, bool) {
 			if job := (Job[T]{key, v}); q.valid(job) {
@@ -75,15 +98,14 @@ func NewQueue[T any](table records.Plain[T], clock func() time.Time, opts Option
 	return q
 }
 
-func (q *Queue[T]) valid(job Job[T]) bool { return q.opts.Valid == nil || q.opts.Valid(job) }
+func (q *queue[T]) valid(job Job[T]) bool { return q.opts.Valid == nil || q.opts.Valid(job) }
 
-// Every calls run like the function Every, and sleeps while the queue is empty.
-func (q *Queue[T]) Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
+func (q *queue[T]) Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
 	run func(context.Context) error) {
 	WhileBusy(ctx, log, interval, warning, q.idle, run)
 }
 
-func (q *Queue[T]) idle() <-chan struct{} {
+func (q *queue[T]) idle() <-chan struct{} {
 	written := q.table.Written()
 	if n, err := q.table.Count(); n > 0 || err != nil {
 		return nil
@@ -94,20 +116,15 @@ func (q *Queue[T]) idle() <-chan struct{} {
 	return written
 }
 
-// Len returns the number of jobs, due or not.
-func (q *Queue[T]) Len() (int, error) { return q.table.Count() }
+func (q *queue[T]) Len() (int, error) { return q.table.Count() }
 
-// Enqueue returns the change that adds or reschedules a job, for the caller's transaction.
-func (q *Queue[T]) Enqueue(key []byte, v T) records.Change { return q.table.Set(key, v) }
+func (q *queue[T]) Enqueue(key []byte, v T) records.Change { return q.table.Set(key, v) }
 
-// Done returns the change that removes a job, for the caller's transaction.
-func (q *Queue[T]) Done(key []byte) records.Change { return q.table.Unset(key) }
+func (q *queue[T]) Done(key []byte) records.Change { return q.table.Unset(key) }
 
-// Keys returns the keys of all jobs, due or not.
-func (q *Queue[T]) Keys() ([][]byte, error) { return q.table.Keys() }
+func (q *queue[T]) Keys() ([][]byte, error) { return q.table.Keys() }
 
-// Admit counts one more job for a group unless it already has limit jobs. Each run resets the count from the table.
-func (q *Queue[T]) Admit(group string, limit int) bool {
+func (q *queue[T]) Admit(group string, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.groups == nil && q.depth+q.admitted < limit { // no group can be full, so none is counted
@@ -128,8 +145,7 @@ func (q *Queue[T]) Admit(group string, limit int) bool {
 	return true
 }
 
-// Stats returns a snapshot without reading the store.
-func (q *Queue[T]) Stats() Stats {
+func (q *queue[T]) Stats() Stats {
 	now := q.clock()
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -140,8 +156,7 @@ func (q *Queue[T]) Stats() Stats {
 	return s
 }
 
-// RunOnce calls handle for each due job and returns the failures.
-func (q *Queue[T]) RunOnce(ctx context.Context, handle func(context.Context, Job[T]) error) error {
+func (q *queue[T]) RunOnce(ctx context.Context, handle func(context.Context, Job[T]) error) error {
 	batches, err := q.scan()
 	due := slices.Concat(batches...)
 	if q.opts.Shuffle {
@@ -150,14 +165,13 @@ func (q *Queue[T]) RunOnce(ctx context.Context, handle func(context.Context, Job
 	return errors.Join(err, q.run(ctx, len(due), func(i int) error { return handle(ctx, due[i]) }))
 }
 
-// RunBatches is like RunOnce, with one call for each group that has due jobs. Groups come in no fixed order.
-func (q *Queue[T]) RunBatches(ctx context.Context, handle func(context.Context, []Job[T]) error) error {
+func (q *queue[T]) RunBatches(ctx context.Context, handle func(context.Context, []Job[T]) error) error {
 	batches, err := q.scan()
 	return errors.Join(err, q.run(ctx, len(batches), func(i int) error { return handle(ctx, batches[i]) }))
 }
 
 // scan returns the jobs for one run, by group. With an error, it still returns the jobs that it could read.
-func (q *Queue[T]) scan() (batches [][]Job[T], err error) {
+func (q *queue[T]) scan() (batches [][]Job[T], err error) {
 	q.mu.Lock()
 	seen := q.dueSince
 	q.mu.Unlock()
@@ -198,7 +212,7 @@ func (q *Queue[T]) scan() (batches [][]Job[T], err error) {
 }
 
 // run calls handle with the numbers below n. The calling goroutine is one of the workers.
-func (q *Queue[T]) run(ctx context.Context, n int, handle func(int) error) error {
+func (q *queue[T]) run(ctx context.Context, n int, handle func(int) error) error {
 	errs := make([]error, n)
 	var next atomic.Int64
 	work := func() {

@@ -23,7 +23,7 @@ var errHandler = errors.New("handler failed")
 type fixture struct {
 	records.Store
 	db    *records.DB
-	queue *Queue[records.Stamp]
+	queue Queue[records.Stamp]
 	rows  map[string][]byte // by kind, a space and key
 	reads int               // of jobs
 	now   time.Time

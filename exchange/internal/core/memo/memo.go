@@ -10,7 +10,7 @@ const budget = 12 << 20
 const overhead = 256
 
 // A Table holds recently used results by a key that determines them. It is safe for concurrent use, and its zero value
-// is empty.
+// is empty. It has no methods, because every package that can reach a Table would compile them again.
 type Table[K comparable, V any] struct {
 	mu            sync.Mutex
 	recent, older map[K]entry[V]
@@ -24,7 +24,7 @@ type entry[V any] struct {
 
 // Get returns the value for a key, from compute if the table does not have it. compute also returns the size of what it
 // has read. It runs without a lock, and its errors are not kept.
-func (t *Table[K, V]) Get(key K, compute func() (value V, size int, err error)) (V, error) {
+func Get[K comparable, V any](t *Table[K, V], key K, compute func() (value V, size int, err error)) (V, error) {
 	t.mu.Lock()
 	e, recent := t.recent[key]
 	known := recent
@@ -40,12 +40,12 @@ func (t *Table[K, V]) Get(key K, compute func() (value V, size int, err error)) 
 		e = entry[V]{value, size}
 	}
 	if !recent {
-		t.put(key, e)
+		put(t, key, e)
 	}
 	return e.value, nil
 }
 
-func (t *Table[K, V]) put(key K, e entry[V]) {
+func put[K comparable, V any](t *Table[K, V], key K, e entry[V]) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.recent == nil || t.used > budget {

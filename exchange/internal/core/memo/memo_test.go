@@ -10,7 +10,7 @@ func TestTableKeepsWhatIsUsedWithinItsBudget(t *testing.T) {
 	computed := map[int]int{}
 	get := func(key int) {
 		t.Helper()
-		got, err := table.Get(key, func() (int, int, error) {
+		got, err := Get(&table, key, func() (int, int, error) {
 			computed[key]++
 			return -key, budget / 10, nil
 		})
@@ -28,7 +28,7 @@ func TestTableKeepsWhatIsUsedWithinItsBudget(t *testing.T) {
 	}
 
 	failure := errors.New("not yet")
-	if _, err := table.Get(-1, func() (int, int, error) { return 0, 0, failure }); !errors.Is(err, failure) {
+	if _, err := Get(&table, -1, func() (int, int, error) { return 0, 0, failure }); !errors.Is(err, failure) {
 		t.Errorf("a failure: %v", err)
 	}
 	get(-1)

@@ -90,16 +90,24 @@ func (x *timeIndex) eachFrom(from time.Time, fn func(at time.Time, key, raw []by
 	})
 }
 
-// An Ordered table is a Plain table that can also be read in the order of a time in its records.
-type Ordered[T any] struct {
+// An Ordered table can also be read in the order of a time in its records.
+type Ordered[T any] interface {
+	Unencrypted[T]
+	// EachSince calls fn for the records whose time is not before from, in time order. It continues past a malformed
+	// record and reports it at the end.
+	EachSince(from time.Time, fn func(key []byte, v T) error) error
+}
+
+type ordered[T any] struct {
 	Plain[T]
 	index *timeIndex
 }
 
 // OrderBy indexes a table by time. Records for which timeOf is not ok, and malformed ones, come first with the zero
 // time, so that a reader finds and reports them.
-func OrderBy[T any](t Plain[T], timeOf func(key []byte, v T) (at time.Time, ok bool)) Ordered[T] {
-	return Ordered[T]{t, newTimeIndex(t.bucket, func(key, raw []byte) (time.Time, bool) {
+func OrderBy[T any](table Unencrypted[T], timeOf func(key []byte, v T) (at time.Time, ok bool)) Ordered[T] {
+	t := Plain[T]{table.source(), table.format()}
+	return &ordered[T]{t, newTimeIndex(t.bucket, func(key, raw []byte) (time.Time, bool) {
 		if v, ok := t.codec.decode(raw); ok {
 			if at, ok := timeOf(key, v); ok {
 				return at, true
@@ -109,15 +117,13 @@ func OrderBy[T any](t Plain[T], timeOf func(key []byte, v T) (at time.Time, ok b
 	})}
 }
 
-// EachSince calls fn for the records whose time is not before from, in time order. It continues past a malformed
-// record and reports it at the end.
-func (t Ordered[T]) EachSince(from time.Time, fn func(key []byte, v T) error) error {
-	return t.decodeEach(func(visit func(key, raw []byte) error) error {
+func (t *ordered[T]) EachSince(from time.Time, fn func(key []byte, v T) error) error {
+	return decodeEach(t.Plain, func(visit func(key, raw []byte) error) error {
 		return t.index.eachFrom(from, func(_ time.Time, key, raw []byte) error { return visit(key, raw) })
 	}, fn)
 }
 
 // ByTime indexes a table whose values are times.
-func ByTime(t Plain[time.Time]) Ordered[time.Time] {
+func ByTime(t Unencrypted[time.Time]) Ordered[time.Time] {
 	return OrderBy(t, func(_ []byte, at time.Time) (time.Time, bool) { return at, true })
 }

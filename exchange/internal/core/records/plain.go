@@ -7,8 +7,19 @@ import (
 	"time"
 )
 
-// A Plain table does not encrypt its values. It is for indexes without personal data, and for data that is
-// encrypted already.
+// An Unencrypted table is for indexes without personal data, and for data that is encrypted already. Use it as the type
+// of a field; see Source.
+type Unencrypted[T any] interface {
+	Source
+	Get(key []byte) (v T, found bool, err error)
+	Set(key []byte, v T) Change
+	Each(fn func(key []byte, v T) error) error
+	EachFrom(from []byte, fn func(key []byte, v T) error) error
+	Backfill(fn func(key []byte, v T) []Timer) func(key, raw []byte) ([]Timer, error)
+	format() Codec[T]
+}
+
+// Plain implements Unencrypted.
 type Plain[T any] struct {
 	bucket
 	codec Codec[T]
@@ -19,13 +30,15 @@ func NewPlain[T any](db *DB, kind string, codec Codec[T], r Retention, e Erasure
 	return Plain[T]{db.declare(kind, r, e), codec}
 }
 
+func (t Plain[T]) format() Codec[T] { return t.codec }
+
 // Get returns a record, or the zero value if there is none.
 func (t Plain[T]) Get(key []byte) (v T, found bool, err error) {
 	raw, found, err := t.db.store.Get(t.kind, key)
 	if err != nil || !found {
 		return v, false, err
 	}
-	v, err = t.decode(key, raw)
+	v, err = decode(t, key, raw)
 	return v, true, err
 }
 
@@ -35,17 +48,17 @@ func (t Plain[T]) Set(key []byte, v T) Change {
 }
 
 // Each calls fn for the records in key order. It continues past a malformed record and reports it at the end.
-func (t Plain[T]) Each(fn func(key []byte, v T) error) error { return t.decodeEach(t.scan, fn) }
+func (t Plain[T]) Each(fn func(key []byte, v T) error) error { return decodeEach(t, t.scan, fn) }
 
 // EachFrom is Each for the records whose key is not below from.
 func (t Plain[T]) EachFrom(from []byte, fn func(key []byte, v T) error) error {
-	return t.decodeEach(func(visit func(key, raw []byte) error) error { return t.scanFrom(from, visit) }, fn)
+	return decodeEach(t, func(visit func(key, raw []byte) error) error { return t.scanFrom(from, visit) }, fn)
 }
 
-func (t Plain[T]) decodeEach(scan func(func(key, raw []byte) error) error, fn func(key []byte, v T) error) error {
+func decodeEach[T any](t Plain[T], scan func(func(key, raw []byte) error) error, fn func(key []byte, v T) error) error {
 	var malformed error
 	err := scan(func(key, raw []byte) error {
-		v, err := t.decode(key, raw)
+		v, err := decode(t, key, raw)
 		if err != nil {
 			malformed = err
 			return nil
@@ -55,7 +68,7 @@ func (t Plain[T]) decodeEach(scan func(func(key, raw []byte) error) error, fn fu
 	return cmp.Or(err, malformed)
 }
 
-func (t Plain[T]) decode(key, raw []byte) (T, error) {
+func decode[T any](t Plain[T], key, raw []byte) (T, error) {
 	v, ok := t.codec.decode(raw)
 	if !ok {
 		return v, fmt.Errorf("malformed %s record %x", t.kind, key)

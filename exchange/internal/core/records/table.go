@@ -14,8 +14,8 @@ var ErrStop = errors.New("stop the scan")
 
 // A Source is a table of any type.
 //
-// Table and Timed are interfaces to keep builds short: the compiler generates the methods of a generic struct again in
-// every package that can reach it, even through unexported fields. Plain is part of the released API.
+// The tables are interfaces to keep builds short: the compiler generates the methods of a generic struct again in every
+// package that can reach it, even through unexported fields. The struct Plain is part of the released API.
 type Source interface {
 	Kind() string
 	Unset(key []byte) Change

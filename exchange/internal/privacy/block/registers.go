@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -71,7 +72,7 @@ func (s *Service) knownRegisters(ctx context.Context) ([]register, error) {
 		return nil, party.LedgerError(op, err)
 	}
 	for _, r := range claimed {
-		was, err := s.proven.Get(r.key.Version, func() (bool, int, error) {
+		was, err := memo.Get(&s.proven, r.key.Version, func() (bool, int, error) {
 			was, err := s.wasRegister(r.key)
 			return was, provenSize, err
 		})

@@ -19,10 +19,10 @@ func (m *Manager) Owner(id string) (exchange.Unit, error) { return m.unitOf(id) 
 // exchanges. A follow-up check stays open whatever happens to its consent, so it is read only at its deadlines and
 // when its subject answers. Every other inquiry is active, and is read by each survey.
 type inquiryStates struct {
-	active   *records.Timers         // always due
-	wake     *records.Timers         // when a follow-up check becomes active again
-	announce *records.Timers         // follow-up checks that need their event
-	late     records.Plain[struct{}] // follow-up checks that are past their deadline, and not active
+	active   *records.Timers               // always due
+	wake     *records.Timers               // when a follow-up check becomes active again
+	announce *records.Timers               // follow-up checks that need their event
+	late     records.Unencrypted[struct{}] // follow-up checks that are past their deadline, and not active
 }
 
 func newInquiryStates(db *records.DB, inquiries records.Table[inquiry]) inquiryStates {

@@ -36,9 +36,9 @@ type Service struct {
 	peer        Peer
 	answers     AnswerSearch
 	recovery    Recovery
-	corrections records.Table[correction] // by correction ID
-	unsent      *jobs.Queue[struct{}]     // corrections with messages to deliver
-	bySubject   records.Plain[struct{}]   // people's own requests, by subjectPrefix and correction ID
+	corrections records.Table[correction]     // by correction ID
+	unsent      jobs.Queue[struct{}]          // corrections with messages to deliver
+	bySubject   records.Unencrypted[struct{}] // people's own requests, by subjectPrefix and correction ID
 	tracker     tracker
 }
 

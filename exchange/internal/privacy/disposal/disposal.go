@@ -26,7 +26,7 @@ const Recorded = "recorded"
 // Config connects a Log to the stored responses. A key is a party.BodyKey.
 type Config struct {
 	// Pending has the disposals that await their certificates: when it is due, and the method of disposal.
-	Pending records.Plain[records.Stamp]
+	Pending records.Unencrypted[records.Stamp]
 	// Kept reports whether a response has not been disposed of, as far as this node knows.
 	Kept func(key []byte) (bool, error)
 	// Discard deletes this node's copy of a response.
@@ -41,9 +41,9 @@ type Config struct {
 type Log struct {
 	party   *party.Party
 	cfg     Config
-	notes   records.Plain[[]byte] // at the holder: sealed by the requester, by noteKey
-	awaited records.Plain[uint64] // at a restored requester: the ledger's size at the restore, by awaitedKey
-	asked   chan struct{}         // closed once every awaited holder has been asked
+	notes   records.Unencrypted[[]byte] // at the holder: sealed by the requester, by noteKey
+	awaited records.Unencrypted[uint64] // at a restored requester: the ledger's size at the restore, by awaitedKey
+	asked   chan struct{}               // closed once every awaited holder has been asked
 
 	mu     sync.Mutex
 	untold map[exchange.Dept]bool // holders that may lack a note; protected by mu

@@ -42,7 +42,7 @@ const stateKey = "state"
 // A Record stores the State.
 type Record struct {
 	db    *records.DB
-	table records.Plain[[]byte]
+	table records.Unencrypted[[]byte]
 }
 
 // NewRecord declares the table. It needs no running node.

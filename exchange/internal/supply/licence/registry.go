@@ -38,14 +38,14 @@ type Registry struct {
 	sealRoots seal.Roots
 	seals     memo.Table[exchange.Part, *exchange.SealReport]
 
-	licences  records.Table[licence]     // by item and subject, and slot if there are several
-	serials   records.Plain[[]byte]      // key in licences, by serial number; and each subject's slots
-	expiries  records.Plain[time.Time]   // when a licence expires
-	lastAsked records.Ordered[time.Time] // when an expiring licence was last requested
-	files     records.Timed[placed]      // when to delete a file from the vault
-	uploading records.Timed[upload]      // uploads in progress
-	uploaded  records.Timed[upload]      // completed uploads
-	unsettled *jobs.Queue[struct{}]      // licences with changes to commit to the vault or the ledger
+	licences  records.Table[licence]         // by item and subject, and slot if there are several
+	serials   records.Unencrypted[[]byte]    // key in licences, by serial number; and each subject's slots
+	expiries  records.Unencrypted[time.Time] // when a licence expires
+	lastAsked records.Ordered[time.Time]     // when an expiring licence was last requested
+	files     records.Timed[placed]          // when to delete a file from the vault
+	uploading records.Timed[upload]          // uploads in progress
+	uploaded  records.Timed[upload]          // completed uploads
+	unsettled jobs.Queue[struct{}]           // licences with changes to commit to the vault or the ledger
 }
 
 // New returns a Registry and declares its tables. Attachments outlive their licence by keepFiles.

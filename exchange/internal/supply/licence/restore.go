@@ -25,7 +25,7 @@ const (
 	epochSize = 8
 )
 
-func newSerials(db *records.DB) records.Plain[[]byte] {
+func newSerials(db *records.DB) records.Unencrypted[[]byte] {
 	return records.NewPlain(db, "licencename", records.Bytes[[]byte](), records.Indefinite, records.Kept)
 }
 

@@ -24,8 +24,8 @@ import (
 type Manifest struct {
 	files   vaultdir.Versioned
 	db      *records.DB
-	entries records.Plain[[]byte]  // by file name: the version's number and sum
-	refused atomic.Pointer[string] // the last file that Read refused
+	entries records.Unencrypted[[]byte] // by file name: the version's number and sum
+	refused atomic.Pointer[string]      // the last file that Read refused
 }
 
 const numberSize = 8

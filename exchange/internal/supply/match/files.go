@@ -93,7 +93,7 @@ func (s files) remove(list ...file) (changes []records.Change, err error) {
 	return changes, nil
 }
 
-func eachWithPrefix(table records.Plain[[]byte], prefix []byte, visit func(key []byte)) error {
+func eachWithPrefix(table records.Unencrypted[[]byte], prefix []byte, visit func(key []byte)) error {
 	return table.EachFrom(prefix, func(key, _ []byte) error {
 		if !bytes.HasPrefix(key, prefix) {
 			return records.ErrStop

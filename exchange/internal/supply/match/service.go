@@ -51,7 +51,7 @@ type Service struct {
 	cfg     Config
 	party   *party.Party
 	matches records.Table[[]byte] // record as JSON, by keyOf
-	due     *jobs.Queue[time.Time]
+	due     jobs.Queue[time.Time]
 	ends    *records.Timers
 	files   files
 	reading chan struct{} // has an element for each file in memory

@@ -40,7 +40,7 @@ func tracked(e ledger.Entry) bool {
 type Detector struct {
 	host  *host.Host
 	db    *records.DB
-	table records.Plain[[]byte]
+	table records.Unencrypted[[]byte]
 
 	mu      sync.Mutex // protects what follows
 	log     intents

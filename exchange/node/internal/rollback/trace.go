@@ -25,7 +25,7 @@ const (
 type Tracer struct {
 	host  *host.Host
 	db    *records.DB
-	table records.Plain[struct{}] // has markingKey once every decision that needs a mark gets one
+	table records.Unencrypted[struct{}] // has markingKey once every decision that needs a mark gets one
 
 	reconciled atomic.Bool
 	marking    atomic.Bool // table has markingKey

@@ -18,7 +18,7 @@ const countKey = "count"
 // stamps stores a node's stamps. They are not secret, so they are not encrypted and outlive every key.
 type stamps struct {
 	db     *records.DB
-	table  records.Plain[[]byte]
+	table  records.Unencrypted[[]byte]
 	engine gm.Engine
 }
 

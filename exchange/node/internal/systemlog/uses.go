@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/core/endpoint"
+	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -103,7 +104,7 @@ func (l *Log) SignedUses(ctx context.Context, all bool) (uses []impact.Use, err 
 // verifyOnce returns no systems for an invalid list, which admits none at its own node either.
 func (l *Log) verifyOnce(list, member *ledger.Fact) map[string]rights {
 	version := listVersion{list.Version, member.Version}
-	signed, _ := l.lists.Get(version, func() (map[string]rights, int, error) {
+	signed, _ := memo.Get(&l.lists, version, func() (map[string]rights, int, error) {
 		signed, _ := l.verify(list)
 		return signed, len(list.Content), nil
 	})
