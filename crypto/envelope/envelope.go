@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -176,28 +177,65 @@ func Seal(e gm.Engine, rand io.Reader, context, plaintext []byte, to ...Recipien
 // returns ErrFormat, ErrNotRecipient, ErrTooLong or ErrOpen, and plaintext only when
 // every chunk was authentic.
 func Open(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte) ([]byte, error) {
-	h, head, rest, err := parse(sealed)
+	m, body, err := unlockWhole(e, id, u, context, sealed)
 	if err != nil {
 		return nil, err
-	}
-	body := rest[saltSize+gm.HashSize:]
-	m, err := unlock(e, id, u, context, h, head, rest[:saltSize], rest[saltSize:saltSize+gm.HashSize])
-	if err != nil {
-		return nil, err
-	}
-	chunks := max(1, (len(body)+sealedChunk-1)/sealedChunk)
-	if len(body)-chunks*gm.TagSize > MaxPlaintext {
-		return nil, fmt.Errorf("open %d bytes: %w: the limit is %d", len(sealed), ErrTooLong, MaxPlaintext)
 	}
 	plaintext := make([]byte, 0, len(body))
-	for i := range chunks {
-		n := min(sealedChunk, len(body))
-		if plaintext, err = m.open(plaintext, body[:n], i == chunks-1); err != nil {
+	for chunk, last := range sealedChunks(body) {
+		if plaintext, err = m.open(plaintext, chunk, last); err != nil {
 			return nil, err
 		}
-		body = body[n:]
 	}
 	return plaintext, nil
+}
+
+// OpenInPlace is Open that allocates no plaintext: the result is the beginning of sealed. After ErrOpen, the content of
+// sealed is undefined.
+func OpenInPlace(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte) ([]byte, error) {
+	m, body, err := unlockWhole(e, id, u, context, sealed)
+	if err != nil {
+		return nil, err
+	}
+	plaintext := sealed[:0]
+	for chunk, last := range sealedChunks(body) {
+		opened, err := m.open(chunk[:0], chunk, last)
+		if err != nil {
+			return nil, err
+		}
+		plaintext = append(plaintext, opened...)
+	}
+	return plaintext, nil
+}
+
+// unlockWhole returns the keys and the chunks of an envelope that is in memory.
+func unlockWhole(e gm.Engine, id gm.Digest, u Unwrapper, context, sealed []byte) (m *message, body []byte, err error) {
+	h, head, rest, err := parse(sealed)
+	if err != nil {
+		return nil, nil, err
+	}
+	m, err = unlock(e, id, u, context, h, head, rest[:saltSize], rest[saltSize:saltSize+gm.HashSize])
+	if err != nil {
+		return nil, nil, err
+	}
+	body = rest[saltSize+gm.HashSize:]
+	chunks := max(1, (len(body)+sealedChunk-1)/sealedChunk)
+	if len(body)-chunks*gm.TagSize > MaxPlaintext {
+		return nil, nil, fmt.Errorf("open %d bytes: %w: the limit is %d", len(sealed), ErrTooLong, MaxPlaintext)
+	}
+	return m, body, nil
+}
+
+// sealedChunks yields each chunk of body, and whether it is the last. An empty body is one empty chunk.
+func sealedChunks(body []byte) iter.Seq2[[]byte, bool] {
+	return func(yield func([]byte, bool) bool) {
+		for ; len(body) > sealedChunk; body = body[sealedChunk:] {
+			if !yield(body[:sealedChunk], false) {
+				return
+			}
+		}
+		yield(body, true)
+	}
 }
 
 // OpenAny is Open for a reader who has the key, but not the id under which it is a recipient.

@@ -43,6 +43,13 @@ func (h holder) open(context, sealed []byte) ([]byte, error) {
 	if !errors.Is(streamErr, err) || err == nil && !bytes.Equal(whole, streamed) {
 		h.t.Errorf("Open gives %d bytes and %v, a Reader %d bytes and %v", len(whole), err, len(streamed), streamErr)
 	}
+	if len(sealed) < MaxPlaintext {
+		buffer := bytes.Clone(sealed)
+		inPlace, inPlaceErr := OpenInPlace(h.engine, h.ID, h, context, buffer)
+		if !errors.Is(inPlaceErr, err) || !bytes.Equal(inPlace, whole) || !bytes.HasPrefix(buffer, whole) {
+			h.t.Errorf("Open gives %d bytes and %v, OpenInPlace %d and %v", len(whole), err, len(inPlace), inPlaceErr)
+		}
+	}
 	return whole, err
 }
 

@@ -40,7 +40,7 @@ type Peer interface {
 	Ask(ctx context.Context, holder exchange.Dept, request []byte) ([]byte, error)
 	// Tell sends an encrypted message about a correction.
 	Tell(ctx context.Context, to exchange.Dept, word []byte) error
-	// Piece fetches an encrypted chunk of an attachment.
+	// Piece fetches an encrypted chunk of an attachment. The caller owns the result.
 	Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error)
 }
 

@@ -200,7 +200,7 @@ func (c *Copy) piece(ctx context.Context, n int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	piece, err := c.b.party.Unseal(pieceContext(asked), sealed)
+	piece, err := c.b.party.UnsealInPlace(pieceContext(asked), sealed)
 	if err != nil {
 		return nil, invalidReply(exchange.CodeEnvelope, "cannot decrypt a chunk of the attachment", err)
 	}

@@ -92,5 +92,11 @@ func (d *download) writeWhileQuick(ctx context.Context) error {
 func (d *download) write(chunk []byte) error {
 	n, err := d.to.Write(chunk[d.at%exchange.PieceSize:])
 	d.at += int64(n)
+	if peer, ok := d.b.cfg.Peer.(recycler); ok {
+		peer.Recycle(chunk)
+	}
 	return err
 }
+
+// A recycler is a Peer that reads later chunks into the memory of earlier ones, so that a download makes no garbage.
+type recycler interface{ Recycle(chunk []byte) }

@@ -324,6 +324,9 @@ func (c carrier) Piece(ctx context.Context, to exchange.Dept, asked []byte) ([]b
 	return c.w.sites[to].broker.Piece(ctx, c.from, asked)
 }
 
+// Recycle spoils a chunk, as reading the next one into it would.
+func (carrier) Recycle(chunk []byte) { clear(chunk[:cap(chunk)]) }
+
 // answersAbout is the search that a node has an index for.
 func (s *site) answersAbout(about exchange.Subject, item exchange.Item, _ ledger.ID) (ids []ledger.ID, err error) {
 	for _, a := range s.w.accesses(s.dept) {

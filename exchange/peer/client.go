@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"sync"
 	"time"
 
 	"xinqiao/crypto/canon"
@@ -45,6 +46,7 @@ type Client struct {
 	turns     turns
 	tenures   tenures
 	lookups   lookups
+	recycled  sync.Pool // of *[]byte
 }
 
 // maxConns bounds the connections to one node.
@@ -119,6 +121,20 @@ func (c *Client) Tell(ctx context.Context, dept exchange.Dept, word []byte) erro
 // Piece asks the holder's node for a piece of a file that an answer names.
 func (c *Client) Piece(ctx context.Context, holder exchange.Dept, asked []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Piece", holder, pathPiece, asked)
+}
+
+// Recycle takes back the memory of a result of Piece, for a later call. The caller must not use it any more.
+func (c *Client) Recycle(chunk []byte) { c.recycled.Put(&chunk) }
+
+// buffer returns memory for the response on a route, or nil.
+func (c *Client) buffer(path string) []byte {
+	if path != pathPiece {
+		return nil
+	}
+	if chunk, ok := c.recycled.Get().(*[]byte); ok {
+		return *chunk
+	}
+	return nil
 }
 
 // Forward hands a frame to the leader's node. nil is the leader's word that it
@@ -352,7 +368,7 @@ func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path s
 		resp, sent, kept, err := c.send(ctx, "http://"+string(dept)+path, body)
 		if err == nil {
 			defer resp.Body.Close()
-			return receive(op, dept, path, resp, limit.out)
+			return c.receive(op, dept, path, resp, limit.out)
 		}
 		if !sent {
 			err = c.lookups.explain(dept, err)
@@ -393,11 +409,11 @@ func (c *Client) send(ctx context.Context, url string, body []byte) (resp *http.
 }
 
 // receive reads an answer or the error in its place.
-func receive(op string, dept exchange.Dept, path string, resp *http.Response, limit int64) ([]byte, error) {
+func (c *Client) receive(op string, dept exchange.Dept, path string, resp *http.Response, limit int64) ([]byte, error) {
 	if resp.StatusCode != http.StatusOK {
 		limit = maxFailure
 	}
-	b, err := chunks.ReadAll(io.LimitReader(resp.Body, limit+1), resp.ContentLength)
+	b, err := chunks.ReadInto(c.buffer(path), io.LimitReader(resp.Body, limit+1), resp.ContentLength)
 	switch {
 	case err != nil:
 		return nil, unanswered(op, true, err)

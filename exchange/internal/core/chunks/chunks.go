@@ -10,9 +10,12 @@ import (
 
 // ReadAll is io.ReadAll for a body that is announced to have length bytes, or -1. It reads a chunk, with or without its
 // envelope, into one buffer. A longer announcement reserves no more than that.
-func ReadAll(r io.Reader, length int64) ([]byte, error) {
+func ReadAll(r io.Reader, length int64) ([]byte, error) { return ReadInto(nil, r, length) }
+
+// ReadInto is ReadAll that overwrites buffer, if it is large enough.
+func ReadInto(buffer []byte, r io.Reader, length int64) ([]byte, error) {
 	const envelope = 4096
-	var body bytes.Buffer
+	body := bytes.NewBuffer(buffer[:0])
 	body.Grow(int(min(length, exchange.PieceSize+envelope)) + bytes.MinRead)
 	_, err := body.ReadFrom(r)
 	return body.Bytes(), err

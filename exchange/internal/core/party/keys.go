@@ -78,10 +78,22 @@ func (p *Party) Unseal(context, sealed []byte) ([]byte, error) {
 	return p.unsealWith(func(o Opener) envelope.Unwrapper { return o }, context, sealed)
 }
 
+// UnsealInPlace is Unseal that overwrites sealed with the result.
+func (p *Party) UnsealInPlace(context, sealed []byte) ([]byte, error) {
+	return p.openAsRecipient(func(o Opener) ([]byte, error) {
+		return envelope.OpenInPlace(p.Engine, o.ID, o, context, sealed)
+	})
+}
+
 func (p *Party) unsealWith(key func(Opener) envelope.Unwrapper, context, sealed []byte) ([]byte, error) {
+	return p.openAsRecipient(func(o Opener) ([]byte, error) {
+		return envelope.Open(p.Engine, o.ID, key(o), context, sealed)
+	})
+}
+
+func (p *Party) openAsRecipient(open func(Opener) ([]byte, error)) ([]byte, error) {
 	for _, o := range p.Openers() {
-		raw, err := envelope.Open(p.Engine, o.ID, key(o), context, sealed)
-		if !errors.Is(err, envelope.ErrNotRecipient) {
+		if raw, err := open(o); !errors.Is(err, envelope.ErrNotRecipient) {
 			return raw, err
 		}
 	}
