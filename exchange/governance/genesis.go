@@ -40,10 +40,32 @@ type Anchors struct {
 	Members                                    map[exchange.Dept]ledger.Member
 	Certs                                      map[exchange.Dept]ledger.Certs
 	Size                                       uint64 // number of entries in Frames
+
+	root *cert.Root
 }
+
+// ParsedRoot returns the certificate in RootDER, as Genesis.Verify has checked it.
+func (a *Anchors) ParsedRoot() *cert.Root { return a.root }
 
 // ReadGenesis reads and checks a genesis file.
 func ReadGenesis(path string) (Genesis, error) {
+	g, err := loadGenesis(path)
+	if err == nil {
+		_, err = g.Verify(time.Now())
+	}
+	return g, err
+}
+
+// ReadAnchors reads a genesis file, and returns the result of Genesis.Verify.
+func ReadAnchors(path string, now time.Time) (*Anchors, error) {
+	g, err := loadGenesis(path)
+	if err != nil {
+		return nil, err
+	}
+	return g.Verify(now)
+}
+
+func loadGenesis(path string) (Genesis, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return Genesis{}, fmt.Errorf("read the genesis: %w", err)
@@ -52,8 +74,7 @@ func ReadGenesis(path string) (Genesis, error) {
 	if err != nil {
 		return Genesis{}, fmt.Errorf("%s: %w", filepath.Base(path), err)
 	}
-	_, err = g.Verify(time.Now())
-	return g, err
+	return g, nil
 }
 
 // ParseGenesis decodes a genesis; Genesis.Verify checks it.
@@ -88,9 +109,9 @@ func (g Genesis) Verify(now time.Time) (*Anchors, error) {
 			return nil, fmt.Errorf("genesis: %w", err)
 		}
 	}
-	root, err := cert.ParseRoot(a.RootDER)
+	a.root, err = cert.ParseRoot(a.RootDER)
 	if err == nil {
-		a.Authority, err = root.VerifyIssued(a.AuthoritySignDER, now)
+		a.Authority, err = a.root.VerifyIssued(a.AuthoritySignDER, now)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("genesis: the authority's certificate: %w", err)

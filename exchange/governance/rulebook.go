@@ -176,16 +176,12 @@ func FoundingStanding(path string) (Standing, error) {
 // the genesis has admitted: what they signed would be shown as the department's own. A
 // department that is told to be no member has nobody who signs.
 func (s Standing) Vouched(genesis string, dept exchange.Dept, now time.Time) error {
-	g, err := ReadGenesis(genesis)
-	if err != nil {
-		return err
-	}
-	a, err := g.Verify(now)
+	a, err := ReadAnchors(genesis, now)
 	if err != nil {
 		return err
 	}
 	told := a.VerifyMembers(gm.Emmansun(), s.Signed, now).Members
-	if m := s.Member(dept); s.Origin != g.Origin || m.Active && !reflect.DeepEqual(told[dept], m.Member) {
+	if m := s.Member(dept); s.Origin != a.Origin || m.Active && !reflect.DeepEqual(told[dept], m.Member) {
 		return fmt.Errorf("%w: %s", ErrUnproven, dept)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"sync"
 	"time"
 
 	"xinqiao/exchange"
@@ -43,7 +44,9 @@ type Calendar struct {
 }
 
 // Shipped returns the calendar of China, from 2025 on: each year is a file in cn.
-func Shipped() Calendar {
+func Shipped() Calendar { return embeddedCalendar() }
+
+var embeddedCalendar = sync.OnceValue(func() Calendar {
 	names, err := fs.Glob(shipped, "cn/*.json")
 	if err != nil {
 		panic(err) // the pattern is a constant
@@ -62,7 +65,7 @@ func Shipped() Calendar {
 		panic(err)
 	}
 	return c
-}
+})
 
 // With returns a calendar that knows years as well, each in the place of what c has
 // of it.

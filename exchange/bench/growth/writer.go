@@ -103,12 +103,8 @@ type frame struct {
 }
 
 // open opens the keys, the stores of the replicas and the ledger. Call close even if it fails.
-func (w *writer) open(n *network, replicas []exchange.Dept) error {
-	genesis, err := governance.ReadGenesis(filepath.Join(n.Dir, "genesis.json"))
-	if err != nil {
-		return err
-	}
-	if w.anchors, err = genesis.Verify(n.now()); err != nil {
+func (w *writer) open(n *network, replicas []exchange.Dept) (err error) {
+	if w.anchors, err = governance.ReadAnchors(filepath.Join(n.Dir, "genesis.json"), n.now()); err != nil {
 		return err
 	}
 	w.engine, w.keys, w.chains = gm.Emmansun(), map[exchange.Dept]*keyring.Keyring{}, map[exchange.Dept]chain{}

@@ -21,7 +21,8 @@ type Locale struct {
 	code       string
 	flag       string // code, if it is from the command line
 	catalogues fs.FS
-	messages   lang.Catalogue // loaded for --lang zh only
+	messages   lang.Catalogue // chinese while the language is zh, and otherwise nil
+	chinese    lang.Catalogue // loaded when it is first needed
 }
 
 // AddLanguageFlag adds --lang. Each file in catalogues is a zh-CN.json that maps keys to Chinese.
@@ -57,22 +58,35 @@ func (l *Locale) Set(code string) error {
 // Default selects zh, en or "" for the output, as the environment does. It does not change a citizen's notice.
 func (l *Locale) Default(code string) error {
 	l.code = code
-	l.messages = lang.Catalogue{}
+	l.messages = nil
 	if code != "zh" {
 		return nil
 	}
 	var err error
-	if l.messages, err = lang.LoadTranslations(source.Translations(), "i18n"); err != nil {
-		return err
+	if l.chinese == nil {
+		l.chinese, err = loadChinese(l.catalogues)
 	}
-	return fs.WalkDir(l.catalogues, ".", func(name string, entry fs.DirEntry, err error) error {
+	l.messages = l.chinese
+	return err
+}
+
+func loadChinese(catalogues fs.FS) (lang.Catalogue, error) {
+	all, err := lang.LoadTranslations(source.Translations(), "i18n")
+	if err != nil {
+		return nil, err
+	}
+	err = fs.WalkDir(catalogues, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		messages, err := lang.LoadTranslations(l.catalogues, path.Dir(name))
-		maps.Copy(l.messages, messages)
+		messages, err := lang.LoadTranslations(catalogues, path.Dir(name))
+		maps.Copy(all, messages)
 		return err
 	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 // Content returns the language of node responses, rule explanations, diagnoses and the demo.

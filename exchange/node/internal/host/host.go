@@ -3,7 +3,6 @@
 package host
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -183,14 +182,8 @@ var ErrHalfRestored = errors.New("a restore of the data directory was interrupte
 
 // OpenIdentity opens the keyring, certificates and genesis, and sets ID.
 func (h *Host) OpenIdentity() (err error) {
-	if h.ID, err = LoadIdentity(h.Config, h.Clock(), h.Log); err != nil {
+	if h.ID, err = loadIdentity(h.Config, h.Clock(), h.Options); err != nil {
 		return err
-	}
-	if h.Second != nil && h.Second.Name() == h.ID.Second.Name() {
-		h.ID.Second = gm.Count(h.Second, &h.ID.Counts.Second)
-	}
-	if h.Root != nil && bytes.Equal(h.Root.DER(), h.ID.Anchors.RootDER) {
-		h.ID.root = h.Root
 	}
 	h.OnClose("keyring", func(context.Context) error { return h.ID.Keys.Close() })
 	return nil

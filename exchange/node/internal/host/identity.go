@@ -1,6 +1,7 @@
 package host
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"errors"
@@ -44,25 +45,25 @@ type Identity struct {
 // one department's: a node that starts with another's keys would sign what
 // nobody accepts.
 func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) {
+	return loadIdentity(c, now, Options{Log: log})
+}
+
+// loadIdentity is LoadIdentity with the Second and Root of o.
+func loadIdentity(c Config, now time.Time, o Options) (*Identity, error) {
 	id := &Identity{}
 	var err error
-	if id.Engine, id.Second, err = gm.ByName(c.Engine); err != nil {
+	if id.Engine, id.Second, err = openEngines(c.Engine, o.Second); err != nil {
 		return nil, err
-	}
-	for _, e := range []gm.Engine{id.Engine, id.Second} {
-		if err := gm.SelfTest(e); err != nil {
-			return nil, exchange.Errorf("self-test of the %s engine: %w", e.Name(), err)
-		}
 	}
 	id.Engine, id.Second = gm.Count(id.Engine, &id.Counts.Engine), gm.Count(id.Second, &id.Counts.Second)
-	genesis, err := governance.ReadGenesis(c.Genesis)
-	if err != nil {
+	if id.Anchors, err = governance.ReadAnchors(c.Genesis, now); err != nil {
 		return nil, err
 	}
-	if id.Anchors, err = genesis.Verify(now); err != nil {
-		return nil, err
+	id.root = id.Anchors.ParsedRoot()
+	if o.Root != nil && bytes.Equal(o.Root.DER(), id.Anchors.RootDER) {
+		id.root = o.Root
 	}
-	if id.Revocations, err = OpenRevocations(c.CRL, id.Anchors.RootDER, log, now); err != nil {
+	if id.Revocations, err = OpenRevocations(c.CRL, id.Anchors.RootDER, o.Log, now); err != nil {
 		return nil, fmt.Errorf("crl: %w", err)
 	}
 	if id.SealRoots, err = ReadSealRoots(c.SealRoots); err != nil {
@@ -76,11 +77,6 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 		return nil, err
 	}
 	id.Web.Store(web)
-	// Parsed once: this is asked about in every exchange, and a root's own signature
-	// does not change.
-	if id.root, err = cert.ParseRoot(id.Anchors.RootDER); err != nil {
-		return nil, err
-	}
 	identify := func(usage cert.Usage) func([]byte, time.Time) (string, gm.PublicKey, error) {
 		return func(der []byte, at time.Time) (string, gm.PublicKey, error) {
 			who, err := id.root.Verify(der, at)
@@ -102,6 +98,23 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 	}
 	id.use(creds)
 	return id, nil
+}
+
+// openEngines returns the configured engines after their self-tests. See Options.Second for replacement.
+func openEngines(name string, replacement gm.Engine) (first, second gm.Engine, err error) {
+	if first, second, err = gm.ByName(name); err != nil {
+		return nil, nil, err
+	}
+	configured := []gm.Engine{first, second}
+	if replacement != nil && replacement.Name() == second.Name() {
+		configured, second = configured[:1], replacement
+	}
+	for _, e := range configured {
+		if err := gm.SelfTest(e); err != nil {
+			return nil, nil, exchange.Errorf("self-test of the %s engine: %w", e.Name(), err)
+		}
+	}
+	return first, second, nil
 }
 
 // ReadWebCertificate reads the certificate of the HTTPS listener and its key.

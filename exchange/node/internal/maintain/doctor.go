@@ -320,7 +320,7 @@ func (d *doctor) certificate(name, path string, usage cert.Usage) {
 		return
 	}
 	if d.anchors != nil {
-		if _, err := cert.Verify(d.anchors.RootDER, der, d.clock()); err != nil && !errors.Is(err, cert.ErrExpired) {
+		if _, err := d.anchors.ParsedRoot().Verify(der, d.clock()); err != nil && !errors.Is(err, cert.ErrExpired) {
 			d.add(name, FindingFail, ReasonCertForeign, err.Error())
 			return
 		}

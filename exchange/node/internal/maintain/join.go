@@ -140,7 +140,7 @@ func checkOwn(c host.Config, in Invitation, a *governance.Anchors, now time.Time
 		if err != nil {
 			return certs, fmt.Errorf("%s certificate: %w", f.usage, err)
 		}
-		who, err := cert.Verify(a.RootDER, der, now)
+		who, err := a.ParsedRoot().Verify(der, now)
 		switch {
 		case err != nil:
 			return certs, fmt.Errorf("verify the %s certificate against the genesis root: %w", f.usage, err)

@@ -258,11 +258,7 @@ func (s *restoring) whose(c host.Config, sm3 string, head backupHead, seal backu
 		return fmt.Errorf("%w: it is of the ledger %q with a different genesis; genesis.json is of %q",
 			ErrBackupForeign, body.Origin, a.Origin)
 	}
-	root, err := cert.ParseRoot(a.RootDER)
-	if err != nil {
-		return err
-	}
-	who, err := root.VerifyIssued(body.Cert, time.UnixMilli(body.At)) // an expired node must still be saved
+	who, err := a.ParsedRoot().VerifyIssued(body.Cert, time.UnixMilli(body.At)) // an expired node must still be saved
 	if err != nil || who.Usage != cert.Signing || who.Dept != string(body.Dept) ||
 		!gm.Emmansun().Verify(who.Key, gm.Preimage(backupDomain, seal.Body), seal.Sig) {
 		return errors.Join(fmt.Errorf("%w: %s has not signed it", ErrBackup, body.Dept), err)
