@@ -2,8 +2,6 @@ package cmd
 
 import (
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"reflect"
 	"strings"
 	"testing"
@@ -16,11 +14,11 @@ func TestCBORKeysAreUnique(t *testing.T) {
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+		parsed, err := parseSource(name, source)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for node := range ast.Preorder(file) {
+		for node := range ast.Preorder(parsed.file) {
 			s, ok := node.(*ast.StructType)
 			if !ok {
 				continue

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -85,14 +86,26 @@ func (i *inspector) parse() {
 		if path.Ext(name) != ".go" || strings.Contains("/"+name, "/testdata/") {
 			continue
 		}
-		fset := token.NewFileSet()
-		f, err := parser.ParseFile(fset, name, i.files[name], parser.ParseComments|parser.SkipObjectResolution)
+		s, err := parseSource(name, i.files[name])
 		if err != nil {
 			i.report("parse", name, 1, "%v", err)
 			continue
 		}
-		i.sources = append(i.sources, source{name, path.Dir(name), strings.HasSuffix(name, "_test.go"), f, fset})
+		i.sources = append(i.sources, s)
 	}
+}
+
+// parsed holds the sources by name and text, because several tests inspect nearly the same tree.
+var parsed = new(sync.Map)
+
+// parseSource returns a syntax tree that other tests share.
+func parseSource(name string, text []byte) (source, error) {
+	parse, _ := parsed.LoadOrStore([2]string{name, string(text)}, sync.OnceValues(func() (source, error) {
+		fset := token.NewFileSet()
+		f, err := parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution)
+		return source{name, path.Dir(name), strings.HasSuffix(name, "_test.go"), f, fset}, err
+	}))
+	return parse.(func() (source, error))()
 }
 
 // places holds the top level and the names of folders.

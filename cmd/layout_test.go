@@ -7,11 +7,13 @@ import (
 	"bytes"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/tools/txtar"
@@ -20,15 +22,23 @@ import (
 // tree is a repository's files by slash-separated path.
 type tree map[string][]byte
 
-// repository reads the repository above this package, without what git ignores
-// as a whole folder.
+// repository returns the repository above this package. A test may add or replace files, but not change their bytes.
 func repository(t *testing.T) tree {
 	t.Helper()
+	files, err := readRepository()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return maps.Clone(files)
+}
+
+// readRepository leaves out what git ignores as a whole folder.
+var readRepository = sync.OnceValues(func() (tree, error) {
 	root, files := os.DirFS(".."), tree{}
 	ignored := map[string]bool{".git": true}
 	list, err := fs.ReadFile(root, ".gitignore")
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
 	for lines := bufio.NewScanner(bytes.NewReader(list)); lines.Scan(); {
 		if line := lines.Text(); strings.HasPrefix(line, "/") {
@@ -51,11 +61,8 @@ func repository(t *testing.T) tree {
 		files[name], err = fs.ReadFile(root, name)
 		return err
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return files
-}
+	return files, err
+})
 
 // TestLayout holds the house.
 func TestLayout(t *testing.T) {

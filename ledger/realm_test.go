@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -66,6 +67,22 @@ func newRealm(t testing.TB, at time.Time, life time.Duration) *realm {
 }
 
 // enrol gives dept a new key and a certificate of it.
+// realms holds a realm for each lifetime. They all begin at the time at which every synctest bubble starts.
+var realms = new(sync.Map)
+
+// sharedRealm is newRealm for a test that has just entered its bubble. The test may replace parties.
+func sharedRealm(t testing.TB, life time.Duration) *realm {
+	t.Helper()
+	known, ok := realms.Load(life)
+	if !ok {
+		known, _ = realms.LoadOrStore(life, newRealm(t, time.Now(), life))
+	}
+	r := *known.(*realm)
+	r.parties = maps.Clone(r.parties)
+	r.second = gmtest.Memoize(gm.Tjfoc())
+	return &r
+}
+
 func (r *realm) enrol(t testing.TB, dept exchange.Dept, at time.Time, life time.Duration) *party {
 	t.Helper()
 	keys, err := keyring.Generate(gm.Emmansun())

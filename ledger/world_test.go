@@ -73,7 +73,7 @@ func inWorld(t *testing.T, c worldConfig, f func(*testing.T, *world)) {
 		if c.certs == 0 {
 			c.certs = 100 * time.Hour
 		}
-		w := &world{t: t, slow: c.slow, realm: newRealm(t, time.Now(), c.certs), nodes: map[exchange.Dept]*node{}}
+		w := &world{t: t, slow: c.slow, realm: sharedRealm(t, c.certs), nodes: map[exchange.Dept]*node{}}
 		if c.storage == nil {
 			c.storage = func(exchange.Dept) Storage { return newMemStorage() }
 		}

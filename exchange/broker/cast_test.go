@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
@@ -77,7 +78,8 @@ func newCast(t testing.TB) *cast {
 
 func generateCast(t testing.TB) *cast {
 	t.Helper()
-	c := &cast{engine: gm.Emmansun(), base: time.Date(2026, 11, 3, 9, 0, 0, 0, time.UTC), members: map[exchange.Dept]*member{}, known: &sync.Map{}}
+	c := &cast{engine: gmtest.Memoize(gm.Emmansun()), base: time.Date(2026, 11, 3, 9, 0, 0, 0, time.UTC),
+		members: map[exchange.Dept]*member{}, known: &sync.Map{}}
 	caKeys := must[*keyring.Keyring](t)(keyring.Generate(c.engine))
 	ca, _, err := cert.NewCA("test root", caKeys.TLSSigner(), c.base.Add(-time.Hour), 5*365*24*time.Hour)
 	if err != nil {

@@ -256,7 +256,7 @@ func BenchmarkDecideAmongMany(b *testing.B) {
 	begin := time.Now()
 	const times = 200
 	for range times {
-		if !w.engine.Verify(w.authority.keys.SignPublic(), gm.Preimage(grounds.DomainRequest, body), sig) {
+		if !gm.Emmansun().Verify(w.authority.keys.SignPublic(), gm.Preimage(grounds.DomainRequest, body), sig) {
 			b.Fatal("not signed")
 		}
 	}

@@ -150,6 +150,16 @@ func (n *Node) problems() (reasons []string) {
 // Ready reports whether the node can conduct exchanges.
 func (n *Node) Ready() bool { return len(n.problems()) == 0 }
 
+// Progress returns how many ledger entries the node has applied, and how many of them it has verified and indexed.
+func (n *Node) Progress() (applied, indexed uint64) {
+	stats := n.host.Ledger.Stats()
+	if n.pair.active == nil { // a standby has no index
+		return stats.Size, stats.Verified
+	}
+	lag, _ := n.query.IndexLag()
+	return stats.Size, stats.Verified - min(lag, stats.Verified)
+}
+
 // WaitReady blocks until the node is ready or ctx ends.
 func (n *Node) WaitReady(ctx context.Context) error {
 	for !n.Ready() {

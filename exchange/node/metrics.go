@@ -44,7 +44,8 @@ func sampleState(n *Node, s metrics.Scrape) {
 		n.metrics.Peers.NameMembers()
 		sampleQuotas(s, n.broker)
 		s.Gauge("systems_not_after_timestamp_seconds",
-			"Earliest expiry of a calling system's access, Unix time; 0 without systems.", metrics.Unix(n.systemsEnd()))
+			"Earliest expiry of a calling system's access, Unix time; 0 without systems.",
+			metrics.Unix(systemsEnd(n.api.Systems())))
 	}
 	standby.Sample(s, h, n.pair.Role)
 	s.Ledger(stats, lag)

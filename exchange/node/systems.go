@@ -42,8 +42,8 @@ func (n *Node) mayAsk(system string) bool {
 }
 
 // systemsEnd returns when the first system cannot call any more, the zero time without any.
-func (n *Node) systemsEnd() (first time.Time) {
-	for _, s := range n.api.Systems() {
+func systemsEnd(systems []api.System) (first time.Time) {
+	for _, s := range systems {
 		if end := s.Ends(); first.IsZero() || end.Before(first) {
 			first = end
 		}

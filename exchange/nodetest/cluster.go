@@ -151,7 +151,7 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
 			TLSClientConfig:    &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: roots},
-			DisableCompression: true, // Sync reads the metrics often
+			DisableCompression: true,
 		},
 	}
 	for _, s := range c.Sites {
@@ -167,13 +167,9 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 
 func readRoot(t testing.TB, genesisFile string) *cert.Root {
 	t.Helper()
-	genesis, err := governance.ReadGenesis(genesisFile)
+	anchors, err := governance.ReadAnchors(genesisFile, time.Now())
 	check(t, err)
-	der, err := cert.DecodePEM([]byte(genesis.Root))
-	check(t, err)
-	root, err := cert.ParseRoot(der)
-	check(t, err)
-	return root
+	return anchors.ParsedRoot()
 }
 
 // Now returns the time on the nodes' clock.
@@ -289,7 +285,8 @@ func (c *Cluster) Ready(t testing.TB) {
 // a write at one node and a read at another.
 func (c *Cluster) Sync(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
-	awaitEntries(t, c.get, c.Running(), depts)
+	progress := func(dept exchange.Dept) (applied, indexed uint64) { return c.Nodes[dept].Progress() }
+	awaitEntries(t, progress, c.Running(), depts)
 }
 
 func (c *Cluster) get(ctx context.Context, dept exchange.Dept, path string) (int, string, error) {

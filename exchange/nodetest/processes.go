@@ -40,7 +40,8 @@ func (p Processes) Ready(t *testing.T) {
 // Sync is like Cluster.Sync.
 func (p Processes) Sync(t *testing.T, depts ...exchange.Dept) {
 	t.Helper()
-	awaitEntries(t, p.Get, p.running(), depts)
+	progress := func(dept exchange.Dept) (applied, indexed uint64) { return scrapeProgress(t, p.Get, dept) }
+	awaitEntries(t, progress, p.running(), depts)
 }
 
 func (p Processes) running() []exchange.Dept {

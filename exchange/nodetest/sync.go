@@ -23,31 +23,32 @@ func (get getter) page(ctx context.Context, dept exchange.Dept, path string) (st
 	return body, err
 }
 
-// awaitEntries waits until readers have indexed what writers have applied. It uses metrics, because reading an entry
-// through the API is audited and would append another.
-func awaitEntries(t testing.TB, get getter, writers, readers []exchange.Dept) {
+// awaitEntries waits until readers have verified and indexed what writers have applied. progress is Node.Progress.
+func awaitEntries(t testing.TB, progress func(exchange.Dept) (applied, indexed uint64),
+	writers, readers []exchange.Dept) {
 	t.Helper()
-	var target float64
-	indexed := map[exchange.Dept]float64{}
-	read := func(dept exchange.Dept) (applied float64) {
-		m := scrape(t, get, dept)
-		indexed[dept] = m["xinqiao_ledger_verified_entries"] - m["xinqiao_ledger_index_lag_entries"]
-		return m["xinqiao_ledger_entries"]
-	}
+	var target uint64
 	for _, dept := range writers {
-		target = max(target, read(dept))
+		applied, _ := progress(dept)
+		target = max(target, applied)
 	}
 	for _, dept := range readers {
-		if indexed[dept] >= target {
-			continue
-		}
 		wait.For(t, string(dept)+" has caught up", func() error {
-			if read(dept); indexed[dept] < target {
-				return fmt.Errorf("%v of %v entries are indexed", indexed[dept], target)
+			if _, indexed := progress(dept); indexed < target {
+				return fmt.Errorf("%d of %d entries are indexed", indexed, target)
 			}
 			return nil
 		})
 	}
+}
+
+// scrapeProgress is Node.Progress for a process. It uses metrics, because reading an entry through the API is audited
+// and would append another.
+func scrapeProgress(t testing.TB, get getter, dept exchange.Dept) (applied, indexed uint64) {
+	t.Helper()
+	m := scrape(t, get, dept)
+	return uint64(m["xinqiao_ledger_entries"]),
+		uint64(max(0, m["xinqiao_ledger_verified_entries"]-m["xinqiao_ledger_index_lag_entries"]))
 }
 
 func scrape(t testing.TB, get getter, dept exchange.Dept) map[string]float64 {

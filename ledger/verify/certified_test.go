@@ -51,7 +51,7 @@ func (g *growing) certificate(by dept, r CertifiedRecord) string {
 }
 
 func checkCertificate(page string, trust Trust) Report {
-	r, _ := Check(strings.NewReader(page), int64(len(page)), trust, Options{Now: ledgerTime})
+	r, _ := check(engine, second, strings.NewReader(page), int64(len(page)), trust, Options{Now: ledgerTime})
 	return r
 }
 

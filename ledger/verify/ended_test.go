@@ -150,7 +150,7 @@ func TestNothingIsSignedUnderAnEndedCertificate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Run(c.file, trust, nil); c.want == "" && err != nil || c.want != "" && reason(err) != c.want {
+		if _, err := rerun(c.file, trust, nil); c.want == "" && err != nil || c.want != "" && reason(err) != c.want {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}

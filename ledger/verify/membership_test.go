@@ -327,7 +327,7 @@ type vector struct {
 func judged(v vector) string {
 	trust, err := ParseTrust(v.trust)
 	if err == nil {
-		_, err = Run(v.file, trust, nil)
+		_, err = rerun(v.file, trust, nil)
 	}
 	switch {
 	case err == nil:

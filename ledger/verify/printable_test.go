@@ -48,7 +48,7 @@ func TestPrintableIsCheckedAsRead(t *testing.T) {
 		"text in the proof":    {replace(proofEnd, "--><p>另有一次</p><!--"+proofEnd), ReasonContainer},
 		"no proof":             {withoutProof, ReasonContainer},
 	} {
-		if r, err := Run([]byte(c.file), trust, nil); r.Reason != c.want || r.Proven != (c.want == "") {
+		if r, err := rerun([]byte(c.file), trust, nil); r.Reason != c.want || r.Proven != (c.want == "") {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
 		}
 	}
@@ -72,7 +72,7 @@ func FuzzPrintable(f *testing.F) {
 	f.Add(uint(len(page)/2), "-->")
 	f.Fuzz(func(t *testing.T, at uint, text string) {
 		at %= uint(len(page) + 1)
-		if r, _ := Run([]byte(page[:at]+text+page[at:]), trust, nil); r.Proven && strings.Trim(text, " \r\n") != "" {
+		if r, _ := rerun([]byte(page[:at]+text+page[at:]), trust, nil); r.Proven && strings.Trim(text, " \r\n") != "" {
 			t.Errorf("with %q at %d: %s", text, at, r)
 		}
 	})

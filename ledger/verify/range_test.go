@@ -172,7 +172,7 @@ func TestALyingExporterOfARangeIsFound(t *testing.T) {
 	w.story(t)
 	all := Range{0, w.tree.Size()}
 	for name, lie := range rangeLies {
-		if _, err := Run(w.lyingRange(t, lie.do(w.parts(all, w.body)), func(a *attack) { w.retold(t, a) }), w.trust(), nil); reason(err) != lie.want {
+		if _, err := rerun(w.lyingRange(t, lie.do(w.parts(all, w.body)), func(a *attack) { w.retold(t, a) }), w.trust(), nil); reason(err) != lie.want {
 			t.Errorf("%s: %v, want %q", name, err, lie.want)
 		}
 	}
@@ -210,7 +210,7 @@ func TestALyingExporterOfARangeIsFound(t *testing.T) {
 			a.files[fileReportText] = bytes.Replace(a.files[fileReportText], []byte("1 denied"), []byte("2 denied"), 1)
 		}, ReasonReport},
 	} {
-		if _, err := Run(w.lyingRange(t, w.parts(all, w.body), c.change), w.trust(), nil); reason(err) != c.want {
+		if _, err := rerun(w.lyingRange(t, w.parts(all, w.body), c.change), w.trust(), nil); reason(err) != c.want {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}
@@ -457,10 +457,10 @@ func TestARangeIsJudgedLikeItsEntries(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Run(file, w.trust(), judgeInto(&mu, one)); err != nil {
+		if _, err := rerun(file, w.trust(), judgeInto(&mu, one)); err != nil {
 			t.Fatal(err)
 		}
-		r, err := Run(exported(t, w, w.rangeOf(t, Range{0, w.tree.Size()}, w.body)), w.trust(), judgeInto(&mu, whole))
+		r, err := rerun(exported(t, w, w.rangeOf(t, Range{0, w.tree.Size()}, w.body)), w.trust(), judgeInto(&mu, whole))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -475,7 +475,7 @@ func TestARangeIsJudgedLikeItsEntries(t *testing.T) {
 		s := w.rangeOf(t, Range{first, w.tree.Size()}, w.body)
 		s.Rests, s.Fact = w.resting(t)
 		later := map[ledger.ID]pastly{}
-		if _, err := Run(exported(t, w, s), w.trust(), judgeInto(&mu, later)); err != nil {
+		if _, err := rerun(exported(t, w, s), w.trust(), judgeInto(&mu, later)); err != nil {
 			t.Fatal(err)
 		}
 		for i := first; i < w.tree.Size(); i++ {

@@ -339,7 +339,7 @@ func TestALyingExporterIsFound(t *testing.T) {
 			t.Parallel()
 			a := made{world: w, by: "minzheng", file: archive}.opened(t)
 			tc.change(t, a)
-			r, err := Run(a.archive(t), trust, nil)
+			r, err := rerun(a.archive(t), trust, nil)
 			if got := reason(err); got != tc.want || r.Proven != (tc.want == "") {
 				t.Errorf("reason %q (%v), want %q", got, err, tc.want)
 			}
@@ -377,7 +377,7 @@ func TestAnEntryItsAuthorNeverSigned(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := Run(b, trust, nil); reason(err) != tc.want {
+			if _, err := rerun(b, trust, nil); reason(err) != tc.want {
 				t.Errorf("%v, want %s", err, tc.want)
 			}
 		})
@@ -450,7 +450,7 @@ func TestTrustDecides(t *testing.T) {
 			t.Parallel()
 			trust := w.trust()
 			tc.change(&trust)
-			if _, err := Run(archive, trust, nil); reason(err) != tc.want {
+			if _, err := rerun(archive, trust, nil); reason(err) != tc.want {
 				t.Errorf("%v, want %q", err, tc.want)
 			}
 		})

@@ -11,6 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
+	"xinqiao/crypto/gm/gmtest"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -21,9 +22,15 @@ const origin = "test.xinqiao/sm"
 
 var (
 	engine = gm.Emmansun()
+	second = gmtest.Memoize(gm.Tjfoc())
 	// ledgerTime is that of the entries; certificates are made a day before.
 	ledgerTime = time.Date(2026, 3, 2, 8, 30, 0, 0, time.UTC)
 )
+
+// rerun is Run for many variants of one file: the slow engine verifies the signatures that they share once.
+func rerun(file []byte, t Trust, judge Judge) (Report, error) {
+	return check(engine, second, bytes.NewReader(file), int64(len(file)), t, Options{Judge: judge})
+}
 
 // dept is one department with its key in hand.
 type dept struct {
