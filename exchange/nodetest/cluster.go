@@ -45,12 +45,15 @@ func Bootstrap(t testing.TB) *demo.Network {
 
 func demoMembers() int { return len(demo.Departments()) }
 
+// population is shared by all clusters, which only read it.
+var population = sync.OnceValues(demo.People)
+
 func bootstrap(t testing.TB, members int, now time.Time) *demo.Network {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "xq") // t.TempDir can be too long for the path of the admin socket
 	check(t, err)
 	t.Cleanup(func() { check(t, os.RemoveAll(dir)) })
-	people, err := demo.People()
+	people, err := population()
 	check(t, err)
 	subjects := []exchange.Subject{
 		demo.Wife(), demo.Husband(), demo.Child(), demo.Unmarried(), demo.Elder(), demo.Widow(), demo.Newborn(),

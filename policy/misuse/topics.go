@@ -3,10 +3,10 @@ package misuse
 import "slices"
 
 // A topics holds one window for each topic of a rule. Nearly every case and subject is seen once, so a window of one
-// mark goes into a table of fixed size, 5 MiB, and only the others into the cache.
+// mark goes into a table of at most 5 MiB, and only the others into the cache.
 type topics struct {
 	windows cache[topic, window]
-	singles [][singleWays]single // by the topic's hash; nil until it is needed
+	singles []*[singleWays]single // by the topic's hash; the table and each set are nil until they are needed
 }
 
 // A full set gives up its oldest mark. The table therefore holds about the latest 100,000.
@@ -25,9 +25,13 @@ func (t topic) id() uint64 { return (t.key^t.actor*0x9e3779b97f4a7c15)*0xff51afd
 
 func (t *topics) set(id uint64) []single {
 	if t.singles == nil {
-		t.singles = make([][singleWays]single, 1<<singleSetBits)
+		t.singles = make([]*[singleWays]single, 1<<singleSetBits)
 	}
-	return t.singles[id>>(64-singleSetBits)][:]
+	i := id >> (64 - singleSetBits)
+	if t.singles[i] == nil {
+		t.singles[i] = new([singleWays]single)
+	}
+	return t.singles[i][:]
 }
 
 // update calls fn with the window of a topic, and keeps what fn leaves in it.
@@ -68,9 +72,12 @@ func (t *topics) put(s single) {
 
 // eachSingle calls fn for every slot that is in use.
 func (t *topics) eachSingle(fn func(*single)) {
-	for i := range t.singles {
-		for j := range t.singles[i] {
-			if s := &t.singles[i][j]; s.id != 0 {
+	for _, set := range t.singles {
+		if set == nil {
+			continue
+		}
+		for i := range set {
+			if s := &set[i]; s.id != 0 {
 				fn(s)
 			}
 		}

@@ -325,7 +325,11 @@ func (w partWriter) putLong(name, path string) error {
 		return fmt.Errorf("back up %s: %w", name, err)
 	}
 	defer f.Close()
-	buf := make([]byte, longStep)
+	info, err := f.Stat()
+	if err != nil {
+		return fmt.Errorf("back up %s: %w", name, err)
+	}
+	buf := make([]byte, min(info.Size()+1, longStep)) // most files are short, and one read finds their end
 	for at := uint64(0); ; {
 		n, err := io.ReadFull(f, buf)
 		ends := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
