@@ -22,16 +22,16 @@ SEED        = $(shell date +%s)
 WASM          = GOOS=js GOARCH=wasm
 WASM_PACKAGES = ./exchange/internal/oversight/offline/wasm/...
 
-# These compile a quarter faster without inlining, and spend little time in their own code.
-NOT_INLINED = github.com/sijms/... github.com/jackc/... github.com/microsoft/... gitee.com/... github.com/pdfcpu/... \
-	github.com/xuri/... github.com/chromedp/... github.com/getkin/... google.golang.org/... go/... xinqiao/cmd/... \
-	github.com/cedar-policy/... github.com/prometheus/... github.com/spf13/... github.com/go-jose/... go.yaml.in/... \
-	$(patsubst %,xinqiao/exchange/%...,admin api bench broker console demo governance internal node)
+# These compile a quarter faster without inlining, and spend little time in their own code, but for those in INLINED.
+# Keep both lists short: each pattern costs `make test` almost half a second.
+NOT_INLINED = github.com/... gitee.com/... google.golang.org/... xinqiao/cmd/... xinqiao/exchange/...
+INLINED     = .../gmsm/... .../cbor/... xinqiao/exchange/table
 # Debug information costs a tenth of the compiler's time; plain `go build` keeps it. Compiling the functions of one
 # package in parallel costs almost as much. deploy/packaging/stage.sh has the same flags, and inlines everywhere.
 GC = -dwarf=false -c=1
 # Programs, tests and linters are compiled alike, so that they share the build cache.
-export GOFLAGS += -trimpath -ldflags=-w '-gcflags=all=$(GC)' $(NOT_INLINED:%='-gcflags=%=$(GC) -l')
+export GOFLAGS += -trimpath -ldflags=-w '-gcflags=all=$(GC)' $(NOT_INLINED:%='-gcflags=%=$(GC) -l') \
+	$(INLINED:%='-gcflags=%=$(GC)')
 export CGO_ENABLED = 0
 # The compiler saves a sixth of its time if it collects garbage only at this size. BUILDGC= needs less memory.
 BUILDGC = GOGC=off GOMEMLIMIT=768MiB
@@ -73,9 +73,9 @@ CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/asn1
 export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
 RACEGC    = $(GC) -d=checkptr=0
 RACETEST  = env CGO_ENABLED=1 $(GOTEST) -race -p $(CORES) -parallel $(CORES) -gcflags='all=$(RACEGC)'
-RACEFLAGS = $(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
-	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l') \
-	$(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l')
+RACEFLAGS = $(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l') $(foreach p,$(INLINED),-gcflags='$(p)=$(RACEGC)') \
+	$(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
+	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l')
 
 .PHONY: programs extras story install dist java java-client test-install test-arch
 .PHONY: help build demo demo-tour test test-all trials race tagged compat interop vet check check-js fmt clean
