@@ -40,7 +40,8 @@ func (p *party) signers(cert gm.Digest) (SigningKey, bool) {
 type realm struct {
 	ca      *cert.CA
 	root    *cert.Root
-	second  gm.Engine // shared by the nodes
+	engine  gm.Engine // shared by the nodes
+	second  gm.Engine // likewise
 	parties map[exchange.Dept]*party
 }
 
@@ -56,7 +57,7 @@ func newRealm(t testing.TB, at time.Time, life time.Duration) *realm {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &realm{ca: ca, second: gmtest.Memoize(gm.Tjfoc()), parties: map[exchange.Dept]*party{}}
+	r := &realm{ca: ca, engine: gm.Emmansun(), second: gmtest.Memoize(gm.Tjfoc()), parties: map[exchange.Dept]*party{}}
 	if r.root, err = cert.ParseRoot(root); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +80,7 @@ func sharedRealm(t testing.TB, life time.Duration) *realm {
 	}
 	r := *known.(*realm)
 	r.parties = maps.Clone(r.parties)
-	r.second = gmtest.Memoize(gm.Tjfoc())
+	r.engine, r.second = gmtest.Memoize(gm.Emmansun()), gmtest.Memoize(gm.Tjfoc())
 	return &r
 }
 

@@ -102,7 +102,7 @@ func (w *world) advance(d time.Duration) { w.at.Add(int64(d)) }
 func (w *world) config(d exchange.Dept, s Storage) Config {
 	p := w.realm.parties[d]
 	return Config{Origin: testOrigin, Self: d, Signers: p.signers,
-		AuthorityCert: w.realm.parties[exchange.Authority].cert, Engine: gm.Emmansun(), Second: w.realm.second,
+		AuthorityCert: w.realm.parties[exchange.Authority].cert, Engine: w.realm.engine, Second: w.realm.second,
 		Storage: s, Identify: w.realm.identify, Clock: w.clock, Log: slog.New(slog.DiscardHandler)}
 }
 

@@ -112,7 +112,8 @@ type Cluster struct {
 	Tune func(exchange.Dept, *node.Options)
 
 	offset  time.Duration // of the nodes' clock from the real one, without Skew
-	second  gm.Engine     // shared, so that tjfoc verifies each signature once; nil in benchmarks
+	engine  gm.Engine     // shared, so that each engine verifies a signature once; nil in benchmarks
+	second  gm.Engine     // likewise
 	root    *cert.Root    // likewise for certificates
 	counted sync.Once
 }
@@ -143,7 +144,8 @@ func newCluster(t testing.TB, n *demo.Network) *Cluster {
 		Clients: map[exchange.Dept]*client.Client{},
 	}
 	if _, benchmark := t.(*testing.B); !benchmark {
-		c.second, c.root = gmtest.Memoize(gm.Tjfoc()), readRoot(t, c.Config(t, n.Sites[0].Dept).Genesis)
+		c.engine, c.second = gmtest.Memoize(gm.Emmansun()), gmtest.Memoize(gm.Tjfoc())
+		c.root = readRoot(t, c.Config(t, n.Sites[0].Dept).Genesis)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.WebCA) {
@@ -214,6 +216,7 @@ func (c *Cluster) Config(t testing.TB, dept exchange.Dept) node.Config {
 func (c *Cluster) Options(dept exchange.Dept) node.Options {
 	log := slog.New(slog.NewJSONHandler(&c.Log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	options := node.Options{
+		Engine:      c.engine,
 		Second:      c.second,
 		Root:        c.root,
 		Log:         log.With("department", string(dept)),

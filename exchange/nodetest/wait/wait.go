@@ -23,7 +23,7 @@ func For(t testing.TB, condition string, check func() error) {
 			return
 		}
 		// Back off, so that an expensive check does not starve the work that it waits for.
-		time.Sleep(min(time.Millisecond+elapsed/10, 200*time.Millisecond))
+		time.Sleep(min(2*time.Millisecond+elapsed/5, 200*time.Millisecond))
 	}
 }
 

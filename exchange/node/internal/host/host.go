@@ -49,8 +49,8 @@ type Options struct {
 	LinkRound time.Duration
 	// Link, if set, may replace or refuse each connection that this node has opened to a member. Tests break links so.
 	Link func(to exchange.Dept, conn net.Conn) (net.Conn, error)
-	// Second replaces the configured second engine if it has the same name. Tests share one among their nodes.
-	Second gm.Engine
+	// Engine and Second replace the configured engines that have their names. Tests share them among their nodes.
+	Engine, Second gm.Engine
 	// Root replaces the genesis's root if it is the same certificate. Tests share one, with its verified chains.
 	Root *cert.Root
 }

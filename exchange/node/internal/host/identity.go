@@ -48,11 +48,17 @@ func LoadIdentity(c Config, now time.Time, log *slog.Logger) (*Identity, error) 
 	return loadIdentity(c, now, Options{Log: log})
 }
 
-// loadIdentity is LoadIdentity with the Second and Root of o.
+// loadIdentity is LoadIdentity with the engines and the root of o.
 func loadIdentity(c Config, now time.Time, o Options) (*Identity, error) {
 	id := &Identity{}
 	var err error
-	if id.Engine, id.Second, err = openEngines(c.Engine, o.Second); err != nil {
+	if id.Engine, id.Second, err = gm.ByName(c.Engine); err != nil {
+		return nil, err
+	}
+	if id.Engine, err = testOrReplace(id.Engine, o.Engine); err != nil {
+		return nil, err
+	}
+	if id.Second, err = testOrReplace(id.Second, o.Second); err != nil {
 		return nil, err
 	}
 	id.Engine, id.Second = gm.Count(id.Engine, &id.Counts.Engine), gm.Count(id.Second, &id.Counts.Second)
@@ -100,21 +106,15 @@ func loadIdentity(c Config, now time.Time, o Options) (*Identity, error) {
 	return id, nil
 }
 
-// openEngines returns the configured engines after their self-tests. See Options.Second for replacement.
-func openEngines(name string, replacement gm.Engine) (first, second gm.Engine, err error) {
-	if first, second, err = gm.ByName(name); err != nil {
-		return nil, nil, err
+// testOrReplace returns a configured engine after its self-test, or the replacement from Options.
+func testOrReplace(configured, replacement gm.Engine) (gm.Engine, error) {
+	if replacement != nil && replacement.Name() == configured.Name() {
+		return replacement, nil
 	}
-	configured := []gm.Engine{first, second}
-	if replacement != nil && replacement.Name() == second.Name() {
-		configured, second = configured[:1], replacement
+	if err := gm.SelfTest(configured); err != nil {
+		return nil, exchange.Errorf("self-test of the %s engine: %w", configured.Name(), err)
 	}
-	for _, e := range configured {
-		if err := gm.SelfTest(e); err != nil {
-			return nil, nil, exchange.Errorf("self-test of the %s engine: %w", e.Name(), err)
-		}
-	}
-	return first, second, nil
+	return configured, nil
 }
 
 // ReadWebCertificate reads the certificate of the HTTPS listener and its key.
