@@ -172,7 +172,8 @@ func TestALyingExporterOfARangeIsFound(t *testing.T) {
 	w.story(t)
 	all := Range{0, w.tree.Size()}
 	for name, lie := range rangeLies {
-		if _, err := rerun(w.lyingRange(t, lie.do(w.parts(all, w.body)), func(a *attack) { w.retold(t, a) }), w.trust(), nil); reason(err) != lie.want {
+		file := w.lyingRange(t, lie.do(w.parts(all, w.body)), func(a *attack) { w.retold(t, a) })
+		if _, err := rerun(file, w.trust(), nil); reason(err) != lie.want {
 			t.Errorf("%s: %v, want %q", name, err, lie.want)
 		}
 	}
