@@ -146,7 +146,10 @@ func (t *matchTrial) writeFiles(rows int) {
 		}
 		t.check(errors.Join(w.Flush(), file.Close()))
 	}
-	write("register-%d.csv", rows, func(n int) (string, string) {
+	write("register-%d.csv", rows+1, func(n int) (string, string) {
+		if n == rows { // somebody who is not on the roll: a file with a round number of rows is held as truncated
+			return benchPerson(2 * rows)
+		}
 		id, name := benchPerson(n)
 		if n%1000 == 0 {
 			id = []string{id[:16], id[:10] + "****" + id[14:], id[:15] + "000", id[:16] + id[15:]}[n/1000%4]
