@@ -137,6 +137,19 @@ func (v *View) AllGrants() (list []*Fact) {
 	return list
 }
 
+// GrantsOf returns those of AllGrants that dept provides or receives, in no particular order.
+func (v *View) GrantsOf(dept exchange.Dept) (list []*Fact) {
+	if v.past {
+		return slices.DeleteFunc(v.AllGrants(), func(f *Fact) bool { return f.Provider != dept && f.Grantee != dept })
+	}
+	for pair := range v.state.grants.byPair {
+		if pair.provider == dept || pair.grantee == dept {
+			list = append(list, v.pairGrants(pair).facts...)
+		}
+	}
+	return list
+}
+
 // DecodedGrants returns what decode makes of those of AllGrants that are between provider and grantee. The result is
 // kept and shared until one of them changes, so decode must depend on nothing else, and must not keep the list.
 func DecodedGrants[T any](v *View, provider, grantee exchange.Dept, decode func([]*Fact) T) T {

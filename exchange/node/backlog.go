@@ -58,7 +58,7 @@ func (b *backlog) watchDeadlines(ctx context.Context) {
 }
 
 func (b *backlog) countShares(ctx context.Context) error {
-	s, err := b.publisher.Shares(ctx)
+	s, err := b.publisher.WatchedShares(ctx)
 	if err != nil {
 		return err
 	}

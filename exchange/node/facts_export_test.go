@@ -18,3 +18,8 @@ func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) erro
 	}
 	return n.broker.Party().Append(ctx, "test", entries...)
 }
+
+// WatchedShares returns what a node's periodic check of deadlines reads.
+func WatchedShares(ctx context.Context, n *Node) (ShareStanding, error) {
+	return n.publisher.WatchedShares(ctx)
+}

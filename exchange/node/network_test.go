@@ -88,6 +88,7 @@ func TestAdministration(t *testing.T) {
 		{"exported as a range", exportsRanges},
 		{"past decisions", pastDecisions},
 		{"every operation attacked", everyOperationAttacked},
+		{"deadlines of shares", watchedShares},
 		{"flood of share steps", floodOfShareSteps},
 		{"broken link to the leader", brokenLeaderLink},
 	})

@@ -37,8 +37,7 @@ func (v *Inventory) read(ctx context.Context, now time.Time) (s snapshot, err er
 	self := v.host.Config.Department
 	err = v.host.Ledger.Read(ctx, func(view *ledger.View) error {
 		s = snapshot{stamp: stamp{hour: now.Truncate(time.Hour).Unix()}, parts: v.host.Ledger.PartSource()}
-		facts := slices.DeleteFunc(view.AllGrants(),
-			func(f *ledger.Fact) bool { return f.Provider != self && f.Grantee != self })
+		facts := view.GrantsOf(self)
 		for _, t := range []ledger.FactType{ledger.FactBaseline, ledger.FactCert, ledger.FactMember, ledger.FactRules,
 			ledger.FactRestrictions, ledger.FactRoster, ledger.FactMatters} {
 			facts = append(facts, view.Fact(t, string(self)), view.Fact(t, string(exchange.Authority)))

@@ -29,6 +29,13 @@ func (p *Publisher) OwnShares(ctx context.Context) (governance.ShareStanding, er
 	})
 }
 
+// WatchedShares is Shares without the grants of other providers that no step is about. Those have no deadline, and
+// this department cannot withdraw them. A city has thousands, which are too slow to decode every minute.
+func (p *Publisher) WatchedShares(ctx context.Context) (governance.ShareStanding, error) {
+	self := p.host.Config.Department
+	return p.shares(ctx, func(f *ledger.Fact) bool { return f.Type == ledger.FactGrant && f.Provider != self })
+}
+
 // RulesOf returns a department's rules in force.
 func (p *Publisher) RulesOf(ctx context.Context, dept exchange.Dept) (rules []policy.Rule, err error) {
 	reader := p.broker.Party().Reader
@@ -70,7 +77,7 @@ func (p *Publisher) WithdrawEndedGrants(ctx context.Context) error {
 	defer cancel()
 	p.sharing.Lock()
 	defer p.sharing.Unlock()
-	s, err := p.Shares(ctx)
+	s, err := p.WatchedShares(ctx)
 	if err != nil {
 		return err
 	}

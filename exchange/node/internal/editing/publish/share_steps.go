@@ -30,7 +30,8 @@ type shareStep struct {
 	grant  string           // the key of the grant that the step is about, if nobody applied for it
 }
 
-// complete adds the grants and steps to a standing, except those to skip. open has the items without conditions.
+// complete adds the grants and steps to a standing, except those to skip. A step that stays keeps the grant that it is
+// about. open has the items without conditions.
 func (c *shareSteps) complete(ctx context.Context, l *ledger.Ledger, s governance.ShareStanding, open map[heldItem]bool,
 	skip func(*ledger.Fact) bool) (governance.ShareStanding, error) {
 	c.mu.Lock()
@@ -95,13 +96,14 @@ func (c *shareSteps) compact(ctx context.Context, l *ledger.Ledger, s governance
 
 func (c *shareSteps) standing(ctx context.Context, l *ledger.Ledger, s governance.ShareStanding, open map[heldItem]bool,
 	skip func(*ledger.Fact) bool) (_ governance.ShareStanding, now time.Time, err error) {
-	var grants []*ledger.Fact
+	steps := slices.DeleteFunc(slices.Clone(c.steps), func(step shareStep) bool { return skip(step.fact) })
+	var grants, ofSteps []*ledger.Fact
 	err = l.Read(ctx, func(v *ledger.View) error {
 		now = v.Now()
-		grants = v.AllGrants()
-		for _, step := range c.steps {
+		grants, ofSteps = v.AllGrants(), nil
+		for _, step := range steps {
 			if step.grant != "" { // its story goes on after it was withdrawn
-				grants = append(grants, v.Fact(ledger.FactGrant, step.grant))
+				ofSteps = append(ofSteps, v.Fact(ledger.FactGrant, step.grant))
 			}
 		}
 		return nil
@@ -109,19 +111,18 @@ func (c *shareSteps) standing(ctx context.Context, l *ledger.Ledger, s governanc
 	if err != nil {
 		return s, now, err
 	}
+	grants = append(slices.DeleteFunc(grants, skip), ofSteps...)
 	slices.SortFunc(grants, func(a, b *ledger.Fact) int { return strings.Compare(a.Key, b.Key) })
 	grants = slices.CompactFunc(grants, func(a, b *ledger.Fact) bool { return a.Key == b.Key })
-	for _, f := range slices.DeleteFunc(grants, skip) {
+	for _, f := range grants {
 		if _, ok := grounds.GrantOf(f); ok {
 			s.Grants = append(s.Grants, governance.StandingGrant{Content: f.Content, By: f.Author,
 				Active: f.Active && (f.NotAfter == 0 || now.Unix() < f.NotAfter)})
 		}
 	}
-	for _, step := range c.steps {
-		if f := step.fact; !skip(f) {
-			s.Steps = append(s.Steps, governance.StandingStep{Content: f.Content, By: f.Author, At: f.Time,
-				Unconditional: step.wanted != nil && unconditional(*step.wanted, open)})
-		}
+	for _, step := range steps {
+		s.Steps = append(s.Steps, governance.StandingStep{Content: step.fact.Content, By: step.fact.Author,
+			At: step.fact.Time, Unconditional: step.wanted != nil && unconditional(*step.wanted, open)})
 	}
 	return s, now, nil
 }
