@@ -165,7 +165,8 @@ vet:
 	@$(WASM) go vet $(WASM_PACKAGES)
 
 # The slowest packages start first. The last line counts the tests. In CI a skipped test is a failure.
-# TESTBIN keeps the linked tests for the next run; TESTBIN= saves that disk space.
+# TESTBIN keeps the linked tests and programs for the next run; TESTBIN= saves that disk space.
+test: export XINQIAO_TEST_PROGRAMS = $(abspath $(TESTBIN:%=%/programs))
 test: JOBS = $$(($(CORES) + 2))
 test:
 	@$(TESTSUM) -budget .ci/budgets/test.txt -keep '$(TESTBIN)' $(GOTEST) $(SLOWEST) ./... ./.ci/testsum

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,8 +17,9 @@ import (
 // binaries builds both commands once for all end-to-end tests. They are not
 // built with the race detector: six such processes would starve each other.
 var binaries = sync.OnceValues(func() (dir string, err error) {
-	dir = binariesDir()
-	if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+	// make test names a directory that outlasts the run, so that unchanged programs are not linked again.
+	dir = cmp.Or(os.Getenv("XINQIAO_TEST_PROGRAMS"), binariesDir())
+	if err := errors.Join(os.RemoveAll(binariesDir()), os.MkdirAll(dir, 0o700)); err != nil {
 		return "", err
 	}
 	build := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
