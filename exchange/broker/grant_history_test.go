@@ -2,6 +2,7 @@ package broker
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +12,25 @@ import (
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
+
+func TestGrantsOfADepartment(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		w.ok(w.sites[holder].ledger.Read(t.Context(), func(v *ledger.View) error {
+			for dept, party := range map[exchange.Dept]bool{holder: true, asker: true, "nobody": false} {
+				want := slices.DeleteFunc(v.AllGrants(), func(f *ledger.Fact) bool {
+					return f.Provider != dept && f.Grantee != dept
+				})
+				got := v.GrantsOf(dept)
+				slices.SortFunc(got, func(a, b *ledger.Fact) int { return strings.Compare(a.Key, b.Key) })
+				if !slices.Equal(got, want) || party != (len(got) > 0) {
+					t.Errorf("%s has %d grants, want %d", dept, len(got), len(want))
+				}
+			}
+			return nil
+		}))
+	})
+}
 
 // A withdrawn grant that has left memory still gives a denial its reason.
 func TestDenialNamesAGrantOnDisk(t *testing.T) {

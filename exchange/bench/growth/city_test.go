@@ -226,7 +226,7 @@ func BenchmarkCityCPU(b *testing.B) {
 	fillCity(b, networks[1])
 	for _, n := range networks {
 		n.startProcesses(b, n.depts...)
-		check(b, n.WaitReady(b.Context(), n.depts...))
+		n.makeLeader(b, bystander) // an exchange costs less if one of its parties leads
 		check(b, n.exchanges(b.Context(), 0, 1))
 	}
 	time.Sleep(35 * time.Second) // a large database is checked once, 30 seconds after its start
@@ -248,6 +248,22 @@ func BenchmarkCityCPU(b *testing.B) {
 		ratios = append(ratios, cpu[1]/cpu[0])
 	}
 	b.ReportMetric(median(ratios), "cpu-ratio")
+}
+
+// makeLeader restarts whoever leads until the voter does, and returns when all nodes are ready.
+func (n *network) makeLeader(b *testing.B, voter exchange.Dept) {
+	const mostRestarts = 20
+	for range mostRestarts {
+		check(b, n.WaitReady(b.Context(), n.depts...))
+		leader, err := n.Leader(b.Context())
+		check(b, err)
+		if leader == voter {
+			return
+		}
+		n.stopProcesses(b, leader)
+		n.startProcesses(b, leader)
+	}
+	b.Fatalf("%s does not become the leader", voter)
 }
 
 func (n *network) idleCPU(b *testing.B) float64 {
