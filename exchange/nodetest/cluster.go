@@ -288,7 +288,7 @@ func (c *Cluster) Ready(t testing.TB) {
 }
 
 // Sync waits until depts have verified and indexed every entry that any running node has applied. Call it between
-// a write at one node and a read at another.
+// a write at one node and a read at another. Without depts, it waits for every running node.
 func (c *Cluster) Sync(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
 	progress := func(dept exchange.Dept) (applied, indexed uint64) { return c.Nodes[dept].Progress() }

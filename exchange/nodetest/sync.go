@@ -23,10 +23,14 @@ func (get getter) page(ctx context.Context, dept exchange.Dept, path string) (st
 	return body, err
 }
 
-// awaitEntries waits until readers have verified and indexed what writers have applied. progress is Node.Progress.
+// awaitEntries waits until readers have verified and indexed what writers have applied. Without readers, it waits for
+// every writer. progress is Node.Progress.
 func awaitEntries(t testing.TB, progress func(exchange.Dept) (applied, indexed uint64),
 	writers, readers []exchange.Dept) {
 	t.Helper()
+	if len(readers) == 0 {
+		readers = writers
+	}
 	var target uint64
 	for _, dept := range writers {
 		applied, _ := progress(dept)
