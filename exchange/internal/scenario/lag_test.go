@@ -1,18 +1,23 @@
 package scenario_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"sync"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
+	"xinqiao/policy/authority"
 )
 
 // gatedWriter blocks while its gate is locked.
@@ -65,6 +70,7 @@ func (c counter) holderBehind(t *testing.T) {
 	resume := sync.OnceFunc(gate.Unlock)
 	defer resume()
 	checkRenewal := resubmitRenewal(t, c.Cluster, demo.Shuiwu)
+	checkAnswers := c.answerUnseen(t, demo.Shuiwu)
 	draft := c.alone(t, "ZJ-CASE-34", onPaper("marriage", "contributions"))
 	got := must(c.SubmitCase(t.Context(), demo.SignOnPaper(draft)))(t)
 	wantNeed(t, got, "applicant", "income", cases.Waiting, "holder-unavailable")
@@ -74,8 +80,43 @@ func (c counter) holderBehind(t *testing.T) {
 	}
 	resume()
 	checkRenewal()
+	checkAnswers()
 	c.await(t, got.ID, "the retry succeeds", func(got cases.Case) bool { return got.Ready })
 	if rows := accessesIn(t, c.Cluster, demo.Shuiwu, got.Case); len(rows) != 1 || rows[0].Outcome != exchange.Allowed {
 		t.Errorf("the holder's entries: %+v", rows)
+	}
+}
+
+// answerUnseen has a stalled node answer a share request that it has not received, and review an emergency. It must not
+// claim that they do not exist. Call check after the stall.
+func (c counter) answerUnseen(t *testing.T, stalled exchange.Dept) (check func()) {
+	t.Helper()
+	wanted := governance.CharterGrant{Provider: stalled, Requester: demo.Zhujian, Item: demo.IncomeCertificate,
+		Views: []string{"taxable_income:value"}, Purposes: []exchange.Purpose{demo.StoryPurpose}, Scenario: "资格审核",
+		Basis: "社会救助暂行办法 第五十八条", From: c.Now(), To: c.Now().AddDate(1, 0, 0)}
+	request := must(c.Nodes[demo.Zhujian].Share(t.Context(),
+		governance.ShareAct{Kind: "request", Document: "函〔2026〕12号", Wanted: &wanted}))(t)
+	refusal := governance.ShareAct{Kind: "refuse", Request: request.ID, Text: "超出履职所需",
+		Article: "政务数据共享条例 第二十一条"}
+	review := governance.ReviewAct{Emergency: request.ID}
+	behind := c.Nodes[stalled]
+
+	impatient, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if _, err := behind.Share(impatient, refusal); !exchange.Is(err, exchange.Unavailable) {
+		t.Errorf("an answer to a request that the node has not received: %v", err)
+	}
+	impatient, cancel = context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if _, err := behind.Review(impatient, review); !exchange.Is(err, exchange.Unavailable) {
+		t.Errorf("a review of an emergency that the node may not have received: %v", err)
+	}
+	return func() {
+		if got, err := behind.Share(t.Context(), refusal); err != nil || got.State != authority.ShareRefused {
+			t.Errorf("the same answer after the stall: state %q, %v", got.State, err)
+		}
+		if _, err := behind.Review(t.Context(), review); !errors.Is(err, authority.ErrReview) {
+			t.Errorf("a review of an emergency that does not exist: %v", err)
+		}
 	}
 }

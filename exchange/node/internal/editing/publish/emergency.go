@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/governance"
+	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
 
@@ -19,11 +20,15 @@ func (p *Publisher) Review(ctx context.Context, a governance.ReviewAct) (authori
 // ReviewSigned is Review with a commitment to the statement that an officer signed.
 func (p *Publisher) ReviewSigned(ctx context.Context, a governance.ReviewAct,
 	commitment gm.Digest) (authority.Emergency, error) {
-	s, err := p.wholeStanding(ctx)
-	if err != nil {
-		return authority.Emergency{}, err
-	}
-	change, err := s.Review(a, p.host.Config.Department, p.host.Clock())
+	var change ledger.FactChange
+	err := p.confirmRefusal(ctx, authority.ErrReview, func() error {
+		s, err := p.wholeStanding(ctx)
+		if err != nil {
+			return err
+		}
+		change, err = s.Review(a, p.host.Config.Department, p.host.Clock())
+		return err
+	})
 	if err != nil {
 		return authority.Emergency{}, err
 	}

@@ -111,14 +111,12 @@ func unconditional(g authority.Grant, open map[heldItem]bool) bool {
 func (p *Publisher) Share(ctx context.Context, a governance.ShareAct) (governance.ShareInfo, error) {
 	p.sharing.Lock()
 	defer p.sharing.Unlock()
-	s, err := p.Shares(ctx)
-	if err != nil {
-		return governance.ShareInfo{}, err
-	}
-	if err := p.listed(ctx, a.Wanted); err != nil {
-		return governance.ShareInfo{}, err
-	}
-	id, changes, err := s.Act(a, p.host.Config.Department, p.host.Clock())
+	var id string
+	var changes []ledger.FactChange
+	err := p.confirmRefusal(ctx, authority.ErrStep, func() (err error) {
+		id, changes, err = p.planStep(ctx, a)
+		return err
+	})
 	if err != nil {
 		return governance.ShareInfo{}, err
 	}
@@ -127,7 +125,8 @@ func (p *Publisher) Share(ctx context.Context, a governance.ShareAct) (governanc
 			return governance.ShareInfo{}, err
 		}
 	}
-	if s, err = p.Shares(ctx); err != nil {
+	s, err := p.Shares(ctx)
+	if err != nil {
 		return governance.ShareInfo{}, err
 	}
 	if err := p.tidy(ctx, s); err != nil {
@@ -145,6 +144,18 @@ func (p *Publisher) Share(ctx context.Context, a governance.ShareAct) (governanc
 	}
 	p.host.Log.Info("share request", "step", a.Kind, "request", id)
 	return list[i], nil
+}
+
+// planStep returns the ID of the request that a is about, and the changes that take the step.
+func (p *Publisher) planStep(ctx context.Context, a governance.ShareAct) (string, []ledger.FactChange, error) {
+	s, err := p.Shares(ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	if err := p.listed(ctx, a.Wanted); err != nil {
+		return "", nil, err
+	}
+	return s.Act(a, p.host.Config.Department, p.host.Clock())
 }
 
 // listed refuses to ask for what the provider's catalogue does not have in force. An item

@@ -3,6 +3,7 @@ package publish
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -36,6 +37,18 @@ func (p *Publisher) wholeStanding(ctx context.Context) (governance.Standing, err
 	}
 	s.Corrections, err = p.LedgerCorrections(ctx)
 	return s, err
+}
+
+// confirmRefusal runs check. If it fails with refusal, this node may only be behind, so check runs again after the node
+// has caught up. A node that cannot catch up returns a retryable error instead of the refusal.
+func (p *Publisher) confirmRefusal(ctx context.Context, refusal error, check func() error) error {
+	if err := check(); !errors.Is(err, refusal) {
+		return err
+	}
+	if err := p.cluster.SyncWithLeader(ctx); err != nil {
+		return err
+	}
+	return check()
 }
 
 // Snapshot returns the governance snapshot with the part that q selects.
