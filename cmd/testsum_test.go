@@ -23,6 +23,9 @@ func TestCISummary(t *testing.T) {
 			`{"Action":"fail","Package":"p","Test":"TestC"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"
 		build = `{"ImportPath":"p","Action":"build-output","Output":"p.go:1: undefined: x\n"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"
 		panic = `{"Action":"output","Package":"p","Test":"TestD","Output":"panic: it broke\n"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"
+		hang  = `{"Action":"output","Package":"p","Test":"TestA","Output":"--- PASS: TestA (0.20s)\n"}` + "\n" +
+			`{"Action":"output","Package":"p","Test":"TestA","Output":"panic: test timed out\n"}` + "\n" +
+			`{"Action":"pass","Package":"p","Test":"TestA"}` + "\n" + `{"Action":"fail","Package":"p"}` + "\n"
 	)
 	bin := buildTestsum(t)
 	for i, c := range []struct {
@@ -37,6 +40,7 @@ func TestCISummary(t *testing.T) {
 		{pass + fail, "CI=", 0, 1, "1 passed, 1 failed, 0 skipped", "--- FAIL: p TestC"},
 		{pass + build, "CI=", 1, 1, "1 passed, 0 failed, 0 skipped", "undefined: x"},
 		{pass + panic, "CI=", 1, 1, "1 passed, 0 failed, 0 skipped", "it broke"},
+		{hang, "CI=", 1, 1, "1 passed, 0 failed, 0 skipped", "panic: test timed out"},
 		{pass + end, "CI=", 1, 1, "1 passed, 0 failed, 0 skipped", "ok"},
 		{"", "CI=", 0, 1, "", "0 passed, 0 failed, 0 skipped"},
 	} {

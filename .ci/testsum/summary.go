@@ -60,6 +60,9 @@ func (s *summary) end(e event, said []string) {
 		return
 	}
 	name := e.Package + " " + e.Test
+	said, later := cutAtResult(said)
+	packageKey := e.Package + "\x00"
+	s.said[packageKey] = append(s.said[packageKey], later...)
 	switch e.Action {
 	case "pass":
 		s.passed++
@@ -73,6 +76,17 @@ func (s *summary) end(e event, said []string) {
 		s.skipped++
 		s.skips = append(s.skips, name+": "+reason(said))
 	}
+}
+
+// cutAtResult splits a test's output after the line with its result. The rest is not the test's own: go test gives it
+// the stack traces of a timeout, if it was the last test to end.
+func cutAtResult(said []string) (own, later []string) {
+	for i, line := range said {
+		if strings.HasPrefix(line, "--- PASS: ") || strings.HasPrefix(line, "--- SKIP: ") {
+			return said[:i+1], said[i+1:]
+		}
+	}
+	return said, nil
 }
 
 // endPackage prints a package's closing line. A package that fails outside its
