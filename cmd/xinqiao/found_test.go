@@ -355,7 +355,7 @@ func serveProcess(t *testing.T, dir string) *exec.Cmd {
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
-		_ = cmd.Wait()
+		_ = awaitExit(t, cmd)
 		_ = log.Close()
 	})
 	return cmd

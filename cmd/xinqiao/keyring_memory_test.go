@@ -299,7 +299,7 @@ func stopAgent(t *testing.T, agent *exec.Cmd, dir string, secrets map[string][]b
 	if err := agent.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if err := agent.Wait(); err != nil {
+	if err := awaitExit(t, agent); err != nil {
 		t.Errorf("the agent ends with %v", err)
 	}
 	log, err := os.ReadFile(filepath.Join(dir, "agent.log"))

@@ -336,7 +336,7 @@ func TestKeyringServe(t *testing.T) {
 	if err := agent.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	if err := agent.Wait(); err != nil {
+	if err := awaitExit(t, agent); err != nil {
 		t.Error(err)
 	}
 	for line := range strings.Lines(log.String()) {

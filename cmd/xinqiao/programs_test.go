@@ -10,8 +10,10 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"xinqiao/cmd/xinqiao/internal/keystore"
+	"xinqiao/exchange/nodetest/wait"
 )
 
 // binaries builds both commands once for all end-to-end tests. They are not
@@ -74,4 +76,16 @@ func exits(t *testing.T, name string, args ...string) (int, string) {
 		t.Fatal(err)
 	}
 	return 0, string(out)
+}
+
+// awaitExit is cmd.Wait for a process that must end by itself. On timeout it kills the process and fails the test,
+// which goes on and can print the process's log.
+func awaitExit(t *testing.T, cmd *exec.Cmd) error {
+	t.Helper()
+	overdue := time.AfterFunc(wait.Timeout, func() { _ = cmd.Process.Kill() }) // it may have just ended
+	err := cmd.Wait()
+	if !overdue.Stop() {
+		t.Errorf("timed out waiting until this process ends: %s", cmd)
+	}
+	return err
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
@@ -54,18 +53,8 @@ func (h *handmade) refuses(dept exchange.Dept) {
 // fails waits until a running node exits with an error.
 func (h *handmade) fails(dept exchange.Dept) {
 	h.t.Helper()
-	ended := make(chan error, 1)
-	p := h.processes[dept]
-	go func() { ended <- p.Wait() }()
-	select {
-	case err := <-ended:
-		if err == nil {
-			h.t.Errorf("%s ends as if all was well", dept)
-		}
-	case <-time.After(wait.Timeout):
-		h.t.Errorf("%s starts and goes on", dept)
-		_ = p.Process.Kill()
-		<-ended
+	if awaitExit(h.t, h.processes[dept]) == nil {
+		h.t.Errorf("%s ends as if all was well", dept)
 	}
 }
 
@@ -77,8 +66,16 @@ func (h *handmade) busy() {
 	}
 }
 
-// gonganCosigns has gongan cosign new entries. With zhujian stopped, no checkpoint forms without it.
+// gonganCosigns has gongan cosign new entries. Only such a cosignature proves that its disk was later rolled back.
 func (h *handmade) gonganCosigns() {
+	h.t.Helper()
+	h.cosignsWithoutZhujian()
+	h.serve(demo.Zhujian)
+	h.ready(demo.Zhujian)
+}
+
+// cosignsWithoutZhujian stops zhujian, so that new entries need gongan's vote and their checkpoint its cosignature.
+func (h *handmade) cosignsWithoutZhujian() {
 	h.t.Helper()
 	h.kill(demo.Zhujian)
 	h.busy()
@@ -86,8 +83,6 @@ func (h *handmade) gonganCosigns() {
 		page, _ := h.get(demo.Minzheng, "/metrics")
 		return strings.Contains(page, "\nxinqiao_ledger_cosigned_lag_entries 0\n")
 	})
-	h.serve(demo.Zhujian)
-	h.ready(demo.Zhujian)
 }
 
 func (h *handmade) gone(path ...string) bool {
@@ -164,7 +159,7 @@ func TestOldDiskStartsFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	minzheng := h.processes[demo.Minzheng]
-	if err := errors.Join(minzheng.Process.Signal(syscall.SIGTERM), minzheng.Wait()); err != nil {
+	if err := errors.Join(minzheng.Process.Signal(syscall.SIGTERM), awaitExit(t, minzheng)); err != nil {
 		t.Fatal(err)
 	}
 	h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq")

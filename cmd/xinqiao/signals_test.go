@@ -125,7 +125,7 @@ func TestHangupReloads(t *testing.T) {
 	h.ready(demo.Zhujian)
 	admits("third")
 	noError(t, node.Process.Signal(syscall.SIGTERM))
-	noError(t, node.Wait())
+	noError(t, awaitExit(t, node))
 
 	t.Log("systemd hears of the start, without a quorum, and of reloads; an invalid file is not started again")
 	h.kill(demo.Gongan)

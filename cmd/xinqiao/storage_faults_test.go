@@ -94,8 +94,7 @@ func TestDamagedFiles(t *testing.T) {
 		h.votesAgain(demo.Gongan)
 	}
 	h.rescuesDeletedLedger(demo.Gongan)
-	h.kill(demo.Zhujian) // now the repaired node's vote is needed
-	h.busy()
+	h.cosignsWithoutZhujian() // the repaired node votes, and minzheng can later prove that its empty disk is not new
 	h.kill(demo.Gongan)
 	h.run(scrub...)
 
@@ -186,8 +185,9 @@ func TestFullDisk(t *testing.T) {
 	}
 	log := filepath.Join(h.dir, "gongan", "node.log")
 	untilLogged(t, log, "the disk is full")
-	if _ = h.processes[demo.Gongan].Wait(); h.processes[demo.Gongan].ProcessState.ExitCode() != cli.ExitFailed {
-		t.Errorf("the node ended with %v", h.processes[demo.Gongan].ProcessState)
+	node := h.processes[demo.Gongan]
+	if _ = awaitExit(t, node); node.ProcessState.ExitCode() != cli.ExitFailed {
+		t.Errorf("the node ended with %v", node.ProcessState)
 	}
 	output, err := os.ReadFile(log)
 	noError(t, err)

@@ -64,7 +64,7 @@ func (u unit) await(want string) {
 // exits waits for the server's end, and checks its exit code and a part of its log.
 func (u unit) exits(code int, logged string) {
 	u.t.Helper()
-	_ = u.process.Wait()
+	_ = awaitExit(u.t, u.process)
 	log := read(u.t, u.log)
 	if u.process.ProcessState.ExitCode() != code || !strings.Contains(log, logged) {
 		u.t.Fatalf("%v, want code %d and %q:\n%s", u.process.ProcessState, code, logged, log)
