@@ -178,6 +178,10 @@ func faultyGateway(t *testing.T) *httptest.Server {
 	var mu sync.Mutex
 	attempts := map[string]int{}
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" { // no attempt: a client with two hosts asks this whenever a call takes a second
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		_, _ = io.Copy(io.Discard, r.Body)
