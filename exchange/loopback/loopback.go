@@ -22,11 +22,20 @@ const (
 	lowestPort = 10240
 	endOfPorts = 32768
 	blockSize  = 32
+	// firstLasting divides a block: Claim gives out the ports before this offset, and ClaimLasting the rest.
+	firstLasting = 23
 )
 
 // Claim returns n addresses that are free and that nobody else who
 // asks here is given before Close, or before this process has ended.
-func Claim(n int) (*Ports, error) {
+func Claim(n int) (*Ports, error) { return claimPart(n, 1, firstLasting) }
+
+// ClaimLasting is Claim for addresses that stay in use after Close, such as those in a trial's configuration files.
+// Claim never returns them, not even while their nodes are stopped.
+func ClaimLasting(n int) (*Ports, error) { return claimPart(n, firstLasting, blockSize) }
+
+// claimPart takes the ports of each block from the offset start up to, but not including, the offset end.
+func claimPart(n, start, end int) (*Ports, error) {
 	p := &Ports{}
 	for _, block := range rand.Perm((endOfPorts - lowestPort) / blockSize) {
 		first := lowestPort + block*blockSize
@@ -35,7 +44,7 @@ func Claim(n int) (*Ports, error) {
 			continue // another's, or somebody's port
 		}
 		p.claims = append(p.claims, claim)
-		for port := first + 1; port < first+blockSize && len(p.Addrs) < n; port++ {
+		for port := first + start; port < first+end && len(p.Addrs) < n; port++ {
 			if l, err := net.Listen("tcp", address(port)); err == nil && l.Close() == nil {
 				p.Addrs = append(p.Addrs, address(port))
 			}

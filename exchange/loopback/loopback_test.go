@@ -34,3 +34,29 @@ func TestPortsAreClaimed(t *testing.T) {
 		t.Errorf("%d ports", len(owners))
 	}
 }
+
+func TestClaimLeavesLastingPortsAlone(t *testing.T) {
+	t.Parallel()
+	released := func(claim func(int) (*Ports, error)) map[string]bool {
+		addrs := map[string]bool{}
+		for range 100 { // often enough for both to choose some of the same blocks
+			p, err := claim(24)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, addr := range p.Addrs {
+				addrs[addr] = true
+			}
+			if err := p.Close(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return addrs
+	}
+	lasting := released(ClaimLasting)
+	for addr := range released(Claim) {
+		if lasting[addr] {
+			t.Fatalf("Claim has returned %s, where a stopped node may start again", addr)
+		}
+	}
+}

@@ -35,7 +35,7 @@ func (t Trial) Hosts() []exchange.Dept {
 
 // AddStandby gives the holder of a running trial a second host, and starts it.
 func (t Trial) AddStandby(ctx context.Context, exe string) error {
-	ports, err := loopback.Claim(4)
+	ports, err := loopback.ClaimLasting(4)
 	if err != nil {
 		return err
 	}

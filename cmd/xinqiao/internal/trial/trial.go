@@ -109,7 +109,7 @@ func (t Trial) Create(ctx context.Context) error {
 }
 
 func (t Trial) create(ctx context.Context) error {
-	ports, err := loopback.Claim(3 * len(Departments()))
+	ports, err := loopback.ClaimLasting(3 * len(Departments()))
 	if err != nil {
 		return err
 	}
