@@ -183,6 +183,8 @@ func TestDoctor(t *testing.T) {
 	n.Start(t, demo.Gongan)
 	p.finds("alone", p.look(0, nil), "node leader", node.FindingFail, node.ReasonNotReady)
 	n.Stop(t, demo.Gongan)
+	startDuringDoctor(t, p, n.Config(t, demo.Gongan))
+	doctorDuringStart(t, p, n.Config(t, demo.Gongan))
 
 	path := filepath.Join(n.Config(t, demo.Gongan).Data, "ledger.db")
 	s, err := store.Open(path, store.Options{})

@@ -90,6 +90,9 @@ func runSteps(steps []step) error {
 	return nil
 }
 
+// doctorWithin is how long a start waits for doctor. After that it goes on, and fails if the ledger is still in use.
+const doctorWithin = time.Minute
+
 func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
@@ -98,8 +101,14 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 	n.codes = console.NewCodes(n.host.Clock)
 	n.systemLog = systemlog.New(n.host)
 	n.admins = adminauth.New(n.host, n.blocked, func() *party.Party { return n.broker.Party() })
+	unlock := func() {}
+	defer func() { unlock() }()
 	err := runSteps([]step{
 		{"identity", n.host.OpenIdentity},
+		{"lock", func() error { // after the keys, so that a key agent that hangs does not hold up doctor
+			unlock, _ = host.LockStart(ctx, cfg, n.host.Log, doctorWithin)
+			return nil
+		}},
 		{"store", n.host.OpenStore},
 		{"ledger", n.host.OpenLedger},
 		{"rollback", func() error { return rollback.Prepare(n.host) }},

@@ -144,6 +144,9 @@ type doctor struct {
 	found []Finding
 	runs  bool // a node answers its administrator in the data directory
 
+	starts     bool // the node is still starting, so its ports and its ledger must be left alone
+	allowStart func()
+
 	upgradeFrom   string // the release from which an upgrade is checked; empty if none is
 	hasVaultItems bool   // the catalogue has an item that no source serves
 
@@ -172,7 +175,8 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 		return d.found
 	}
 	d.add("config", FindingOK, "", path)
-	d.runs = d.cfg.Runs()
+	d.findNode(ctx)
+	defer d.allowStart()
 	if d.runs {
 		d.fetchStatus(ctx)
 	}
@@ -214,11 +218,26 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	return d.found
 }
 
+// startWithin is how long doctor waits for a node that is starting.
+const startWithin = 5 * time.Second
+
+// findNode finds out whether the node runs. If it does not, it cannot start until allowStart is called.
+func (d *doctor) findNode(ctx context.Context) {
+	var locked bool
+	d.allowStart, locked = host.LockStart(ctx, d.cfg, d.log, startWithin)
+	d.runs = d.cfg.Runs()
+	d.starts = !d.runs && !locked
+	if d.runs {
+		d.allowStart()
+	}
+}
+
 // others looks at what only somebody with this node's identity can: the other members, and the
 // ledger with them.
 func (d *doctor) others(ctx context.Context) {
 	id, err := host.LoadIdentity(d.cfg, d.clock(), d.log)
 	if err != nil {
+		d.allowStart()
 		if !slices.ContainsFunc(d.found, func(f Finding) bool { return f.State == FindingFail }) { // or it was said
 			d.add("config", FindingFail, ReasonConfig, err.Error())
 		}
@@ -226,6 +245,7 @@ func (d *doctor) others(ctx context.Context) {
 	}
 	defer id.Keys.Close()
 	d.ledger(ctx, id) // first: it has the members' addresses
+	d.allowStart()
 	// Peers refuse a withdrawn or expired node, which says nothing about their health.
 	if !slices.ContainsFunc(d.found, func(f Finding) bool {
 		return f.Reason == ReasonWithdrawn || f.Reason == ReasonCertEnded && f.Check != "web.cert"

@@ -33,6 +33,9 @@ import (
 
 // ports finds out whether this node listens, or could.
 func (d *doctor) ports(ctx context.Context) {
+	if d.starts {
+		return
+	}
 	var dial net.Dialer
 	listen := d.cfg.Listen
 	ports := [][2]string{{"listen.raft", listen.Raft}, {"listen.peer", listen.Peer}, {"listen.web", listen.Web}}
@@ -298,6 +301,10 @@ func (d *doctor) clocks(answers map[exchange.Dept]told) {
 func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if d.runs {
 		d.running(ctx, id)
+		return
+	}
+	if d.starts {
+		d.add("ledger", FindingFail, ReasonLocked, d.cfg.Data)
 		return
 	}
 	h := host.New(d.cfg, host.Options{Log: d.log, Clock: d.clock})

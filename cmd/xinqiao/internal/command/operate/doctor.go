@@ -59,8 +59,7 @@ needs a decision; see xinqiao manual operate/upgrade.`,
 	return cmd
 }
 
-// starts waits until the node runs. To look earlier could take from it the ports and the store
-// that it is about to open.
+// starts waits until the node runs. An earlier look could find nothing wrong with the stopped node, and end the wait.
 func starts(ctx context.Context, path string, end time.Time) bool {
 	cfg, err := cli.LoadNode(path)
 	for err == nil && !cfg.Runs() {

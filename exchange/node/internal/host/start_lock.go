@@ -1,0 +1,43 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"time"
+
+	"xinqiao/ledger/durable"
+)
+
+const startLockPoll = 20 * time.Millisecond
+
+// LockStart takes the lock that keeps a node's start apart from doctor. To check a stopped node, doctor opens its
+// ledger and listens on its ports, and a start at that moment would find them in use.
+//
+// The lock is on the signing certificate's file, which exists before the data directory does and which no other
+// department uses. If that file cannot be locked at all, the caller goes on without the lock.
+//
+// LockStart reports false if another process still holds the lock after the given time, or when ctx ends. In any
+// case unlock can be called, and more than once.
+func LockStart(ctx context.Context, c Config, log *slog.Logger, within time.Duration) (unlock func(), ok bool) {
+	file, err := os.Open(c.SignCert)
+	if err != nil {
+		return func() {}, true
+	}
+	unlock = func() { _ = file.Close() } // nothing was written
+	busy := func() bool { return errors.Is(durable.TryLock(file), durable.ErrLocked) }
+	if !busy() {
+		return unlock, true
+	}
+	log.Info("waiting for another process that starts or checks this node")
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	for busy() {
+		if ctx.Err() != nil {
+			return unlock, false
+		}
+		Sleep(ctx, startLockPoll)
+	}
+	return unlock, true
+}
