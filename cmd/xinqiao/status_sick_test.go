@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -30,6 +29,8 @@ func closedRaftPort(t *testing.T, h *handmade) {
 	}
 	h.kill(demo.Gongan)
 	h.statusShows("en", `Leader +(minzheng|zhujian)`)
+	// With an entry missing, gongan cannot be elected. As the leader it would not need its Raft port.
+	h.order("set", demo.Minzheng, "--name-en", "Ahead of gongan")
 	moved := h.address()
 	writeFile(t, path, strings.Replace(string(original), cfg.Listen.Raft, moved, 1))
 	defer writeFile(t, path, string(original))
@@ -41,9 +42,7 @@ func closedRaftPort(t *testing.T, h *handmade) {
 	doctorShows(t, h, demo.Minzheng, `warn +raft gongan .*`+cfg.Listen.Raft, `warn +member gongan .*`+problem,
 		`warn +spare nodes`)
 	doctorShows(t, h, demo.Gongan, `FAIL +node health .*`+problem+moved)
-	if out, _ := h.try("doctor", "--config", "minzheng/node.yaml"); !strings.Contains(out, "gongan 的 Raft 端口") {
-		t.Errorf("doctor does not describe the fault in its default language:\n%s", out)
-	}
+	h.doctorPrints([]string{`.*gongan 的 Raft 端口`}, "--config", "minzheng/node.yaml") // in its default language
 }
 
 // failingDisk makes the health check's writes to gongan's vault fail, and then lets them succeed.
@@ -112,10 +111,15 @@ func awaitSickGongan(t *testing.T, h *handmade, fault, problem string) {
 
 func doctorShows(t *testing.T, h *handmade, dept exchange.Dept, patterns ...string) {
 	t.Helper()
-	out, _ := h.try("doctor", "--config", string(dept)+"/node.yaml", "--lang", "en")
-	for _, pattern := range patterns {
-		if !regexp.MustCompile("(?m)^" + pattern).MatchString(out) {
-			t.Errorf("no line of the doctor of %s matches %q:\n%s", dept, pattern, out)
-		}
-	}
+	h.doctorPrints(patterns, "--config", string(dept)+"/node.yaml", "--lang", "en")
+}
+
+// doctorPrints waits until doctor prints a line that starts with each pattern. After an election, a node takes some
+// seconds to name a fault again.
+func (h *handmade) doctorPrints(patterns []string, flags ...string) {
+	h.t.Helper()
+	wait.For(h.t, "doctor names the fault", func() error {
+		out, _ := h.try(append([]string{"doctor"}, flags...)...)
+		return matchLines(out, patterns)
+	})
 }

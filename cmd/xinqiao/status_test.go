@@ -34,13 +34,18 @@ func (h *handmade) statusShows(language string, patterns ...string) {
 	h.t.Helper()
 	wait.For(h.t, "the status is as expected", func() error {
 		out := h.run("status", "--config", "minzheng/node.yaml", "--lang", language)
-		for _, pattern := range patterns {
-			if !regexp.MustCompile("(?m)^" + pattern).MatchString(out) {
-				return fmt.Errorf("no line matches %q:\n%s", pattern, out)
-			}
-		}
-		return nil
+		return matchLines(out, patterns)
 	})
+}
+
+// matchLines checks that out has a line that starts with each pattern.
+func matchLines(out string, patterns []string) error {
+	for _, pattern := range patterns {
+		if !regexp.MustCompile("(?m)^" + pattern).MatchString(out) {
+			return fmt.Errorf("no line matches %q:\n%s", pattern, out)
+		}
+	}
+	return nil
 }
 
 // Peers of the last release are tested in cmd/internal/compat.

@@ -71,9 +71,13 @@ func (u unit) exits(code int, logged string) {
 	}
 }
 
-// rescuesDeletedLedger deletes a running node's ledger with its admin socket, and follows doctor's advice.
-func (h *handmade) rescuesDeletedLedger(dept exchange.Dept) {
+// rescuesDeletedLedger deletes a running node's ledger with its admin socket, and follows doctor's advice. The
+// other voters are down meanwhile: an election would stop the node, which can no longer store its vote.
+func (h *handmade) rescuesDeletedLedger(dept exchange.Dept, others ...exchange.Dept) {
 	t := h.t
+	for _, other := range others {
+		h.kill(other)
+	}
 	dir := filepath.Join(h.dir, string(dept))
 	config, data := filepath.Join(dir, "node.yaml"), filepath.Join(dir, "data")
 	for _, name := range []string{"ledger.db", "raft", "admin.sock"} {
@@ -89,6 +93,9 @@ func (h *handmade) rescuesDeletedLedger(dept exchange.Dept) {
 		t.Error("the metrics do not show the loss")
 	}
 	h.kill(dept)
+	for _, other := range others {
+		h.serve(other)
+	}
 	noError(t, os.Rename(data, data+".old"))
 	h.run("restore", "--config", config, "--in", "rescue.xqb")
 	h.votesAgain(dept)
