@@ -59,6 +59,7 @@ const (
 	CodeKeys          Code = "XQ-KEYS-UNAVAILABLE"    // whatever holds this node's keys does not answer
 	CodeRestored      Code = "XQ-NODE-RESTORED"       // a restored node awaits the ledger or a confirmation
 	CodeStandby       Code = "XQ-NODE-STANDBY"        // this host is not the department's active one
+	CodeUpgrade       Code = "XQ-NODE-UPGRADE"        // the node is in upgrade mode: its ledger lacks a feature
 	CodeBusy          Code = "XQ-NODE-BUSY"           // a queue is full
 	CodeQuota         Code = "XQ-PEER-QUOTA"          // the holder has denied so much that it only counts now
 )

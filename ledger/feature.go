@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 )
@@ -103,6 +104,8 @@ const (
 	FeatureEndpoints Feature = "endpoints"
 	// FeatureCertificateGuide has a person's certificate say how its recipient checks it.
 	FeatureCertificateGuide Feature = "certificate-guide"
+	// Feature06 is the one feature of release 0.6.0. Whatever a node of 0.5.0 cannot read waits for it.
+	Feature06 Feature = "0.6"
 )
 
 // ErrFeatureDisabled means that an entry requires a feature that the sharing authority has not enabled.
@@ -192,6 +195,7 @@ func gates() []gate {
 		{feature: FeatureMovedMatters},
 		{feature: FeatureEndpoints},
 		{feature: FeatureCertificateGuide},
+		{feature: Feature06},
 	}
 }
 
@@ -209,9 +213,34 @@ func Features() []Feature {
 	return features
 }
 
+// RequiredFeatures returns the features without which a node does no business.
+func RequiredFeatures() []Feature {
+	return slices.DeleteFunc(Features(), func(f Feature) bool { return f == Feature06 })
+}
+
+// releasePrefix begins the key of a feature that is named after a release.
+const releasePrefix = "release-"
+
+// Key returns the key of the feature's fact. A key begins with a letter and has no dots, and a node of the last
+// release must be able to read it to say that it is too old. So the feature 0.6 has the key release-0-6.
+func (f Feature) Key() string {
+	if !strings.Contains(string(f), ".") {
+		return string(f)
+	}
+	return releasePrefix + strings.ReplaceAll(string(f), ".", "-")
+}
+
+// FeatureOf returns the feature whose fact has the key.
+func FeatureOf(key string) Feature {
+	if release, ok := strings.CutPrefix(key, releasePrefix); ok && strings.Contains(release, "-") {
+		return Feature(strings.ReplaceAll(release, "-", "."))
+	}
+	return Feature(key)
+}
+
 // Enable returns the change by which the sharing authority enables f.
 func (f Feature) Enable() FactChange {
-	return FactChange{Type: FactFeature, Key: string(f), Action: Set}
+	return FactChange{Type: FactFeature, Key: f.Key(), Action: Set}
 }
 
 // Enabled reports whether this node has verified the entry that enables f. Other nodes may verify it earlier, so
@@ -219,13 +248,13 @@ func (f Feature) Enable() FactChange {
 func (l *Ledger) Enabled(f Feature) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	fact := l.state.facts.get(FactFeature, string(f))
+	fact := l.state.facts.get(FactFeature, f.Key())
 	return fact != nil && fact.Version <= l.verified
 }
 
 // enabled reports whether f's entry has been applied. What Apply does may depend on it: all replicas see it at the
 // same index.
-func (s *State) enabled(f Feature) bool { return s.facts.get(FactFeature, string(f)) != nil }
+func (s *State) enabled(f Feature) bool { return s.facts.get(FactFeature, f.Key()) != nil }
 
 // checkGates refuses entries that require a disabled feature. Both the author and the leader call it before an
 // entry is proposed: once it is in the log, an older node halts at it, whatever the state machine decides.
@@ -235,7 +264,7 @@ func (l *Ledger) checkGates(entries ...Entry) error {
 		if e.Fact == nil || e.Fact.Type != FactFeature {
 			continue
 		}
-		if err := Feature(e.Fact.Key).among(l.state.supported); err != nil {
+		if err := FeatureOf(e.Fact.Key).among(l.state.supported); err != nil {
 			return err
 		}
 	}

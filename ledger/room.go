@@ -82,7 +82,7 @@ func (s *State) put(f *Fact) (created bool) {
 		s.rooms.facts[r]++
 	}
 	if f.Type == FactFeature && s.tooOld == nil {
-		s.tooOld = Feature(f.Key).among(s.supported)
+		s.tooOld = FeatureOf(f.Key).among(s.supported)
 	}
 	if f.Type == FactEarlierStatus {
 		dept, _ := cutCatalogueKey(f.Key)

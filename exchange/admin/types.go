@@ -307,6 +307,8 @@ type Attachment struct {
 type FeatureReport struct {
 	Enabled []ledger.Feature  `json:"enabled"`
 	Members []feature.Support `json:"members"`
+	// UpgradeMode is true while the node does no business because a required feature is not enabled.
+	UpgradeMode bool `json:"upgradeMode"`
 }
 
 // SourceAcceptance names an item and the number of rows that its owner has found to be right.

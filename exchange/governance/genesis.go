@@ -39,7 +39,8 @@ type Anchors struct {
 	Authority                                  cert.Identity
 	Members                                    map[exchange.Dept]ledger.Member
 	Certs                                      map[exchange.Dept]ledger.Certs
-	Size                                       uint64 // number of entries in Frames
+	Size                                       uint64           // number of entries in Frames
+	Features                                   []ledger.Feature // that Frames enable
 
 	root *cert.Root
 }
@@ -143,6 +144,8 @@ func (a *Anchors) readMembers() error {
 				a.Members[dept], err = ledger.DecodeMember(e.Fact.Content)
 			case ledger.FactCert:
 				a.Certs[dept], err = ledger.DecodeCerts(e.Fact.Content)
+			case ledger.FactFeature:
+				a.Features = append(a.Features, ledger.FeatureOf(e.Fact.Key))
 			}
 			if err != nil {
 				return fmt.Errorf("genesis: %w", err)

@@ -158,7 +158,7 @@ func FoundingStanding(path string) (Standing, error) {
 					return s, fmt.Errorf("genesis: %w", err)
 				}
 			case ledger.FactFeature:
-				s.Features = append(s.Features, ledger.Feature(e.Fact.Key))
+				s.Features = append(s.Features, ledger.FeatureOf(e.Fact.Key))
 			case ledger.FactMember:
 				m, err := ledger.DecodeMember(e.Fact.Content)
 				if err != nil {

@@ -19,10 +19,13 @@ const unrecorded = `/standing /features /status /systems /systems/history /sourc
 	/blocks/incomplete /cases/withdrawals /restore/missing /systems/signed /vault/check
 	/ledger/search /ledger/index /ledger/entry /ledger/proof /ledger/timestamp`
 
-// newAdminServer returns a server without operations that records its acts.
+// newAdminServer returns a server without operations that records its acts, and refuses most in upgrade mode.
 func newAdminServer(h *host.Host) *admin.Server {
 	s := admin.NewServer(h.Log)
 	s.Around = func(by admin.Principal, path string, in any, run func() error) error {
+		if err := h.Upgrade.CheckOperation(path); err != nil {
+			return err
+		}
 		if slices.Contains(strings.Fields(unrecorded), path) {
 			return run()
 		}

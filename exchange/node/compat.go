@@ -533,6 +533,7 @@ func StorageReason(err error) Reason { return maintain.StorageReason(err) }
 // Reasons of findings about the program's version.
 const (
 	ReasonTooOld           = maintain.ReasonTooOld
+	ReasonUpgradeMode      = maintain.ReasonUpgradeMode
 	ReasonUpgradeData      = maintain.ReasonUpgradeData
 	ReasonUpgradeStep      = maintain.ReasonUpgradeStep
 	ReasonUpgradeUnchecked = maintain.ReasonUpgradeUnchecked

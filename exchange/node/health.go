@@ -100,7 +100,8 @@ func allChecks(n *Node) []check {
 		}
 	}
 	facts := ""
-	if n.publisher != nil && !n.published.Load() {
+	upgrading := n.host.Upgrade.Refusal()
+	if n.publisher != nil && !n.published.Load() && upgrading == nil {
 		facts = n.publisher.Blocker()
 	}
 	if tooOld, ok := errors.AsType[*ledger.TooOldError](n.host.Ledger.Halted()); ok { // the others would follow from it
@@ -123,7 +124,9 @@ func allChecks(n *Node) []check {
 		{Name: "keys", OK: keys == "", Why: keys},
 		{Name: "cosigning", OK: cosigning == "", Why: cosigning, Tolerance: &tolerance},
 	}
-	if err := n.restored.blocked.Load(); err != nil {
+	if upgrading != nil {
+		checks = append(checks, check{Name: "upgrade", Why: upgrading.Msg + ": " + upgrading.Hint})
+	} else if err := n.restored.blocked.Load(); err != nil {
 		checks = append(checks, check{Name: "restore", Why: err.Msg})
 	}
 	if deleted := n.host.DeletedData(); deleted != nil {

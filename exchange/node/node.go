@@ -142,6 +142,9 @@ func (n *Node) blocked() *exchange.Error {
 	if err := n.pair.unavailable(); err != nil {
 		return err
 	}
+	if err := n.host.Upgrade.Refusal(); err != nil {
+		return err
+	}
 	return n.restored.refusal()
 }
 
@@ -167,14 +170,16 @@ func (n *Node) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	work := []assemble.Job{n.watch, n.host.WatchData, n.monitor.Run, n.backlog.watchDeadlines, n.backlog.countNotices,
-		n.restored.tracer.Run, n.restored.advance, n.restored.expire, systemEndpoints{n}.awaitFeature}
+	work := []assemble.Job{n.watch, n.host.WatchData, n.monitor.Run, n.backlog.countNotices,
+		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire,
+		systemEndpoints{n}.awaitFeature}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
 		work = append(work, part.AllJobs(n.restored.await)...)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.wg.Go(func() {
+		runUpgradeMode(ctx, n.host, n.cluster) // the jobs and the other nodes' requests wait for the next two steps
 		n.restored.run(ctx)
 		if n.publisher.PublishInitial(ctx, initial) {
 			n.sources.ProbeSoon() // records the loads

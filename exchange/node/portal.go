@@ -50,7 +50,11 @@ func (n *Node) openPortal() error {
 		}
 		return names
 	}
-	handler, err := portal.New(c)
+	pages, err := portal.New(c)
+	if err != nil {
+		return err
+	}
+	handler, err := closedForUpgrade(h, pages)
 	if err != nil {
 		return err
 	}

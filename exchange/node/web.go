@@ -83,6 +83,10 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	guarded, err := closedForUpgrade(h, pages)
+	if err != nil {
+		return err
+	}
 	docs, mux := api.Docs(), n.front.Routes
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
@@ -91,7 +95,7 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	mux.HandleFunc("POST "+suspendPath, n.serveSuspension)
 	secure := h.WebTLS()
 	secure.GetConfigForClient = n.webTLS
-	if err := n.listenWeb(faces(n.api, pages, mux), mux, secure); err != nil {
+	if err := n.listenWeb(faces(n.api, guarded, mux), mux, secure); err != nil {
 		return err
 	}
 	return n.openAdmin(ctx)

@@ -8,7 +8,7 @@ import (
 )
 
 // Version is the product's version. Nodes report it to their peers.
-const Version = "0.5.0-dev"
+const Version = "0.6.0-dev"
 
 // Info identifies a build.
 type Info struct {

@@ -36,8 +36,10 @@ func (l *Locale) Translate(err error) string {
 	case *hintError:
 		return strings.TrimRight(l.Translate(e.err), "\n") + "\n" + l.Translate(e.hint)
 	case *admin.Error:
-		if text, ok := strings.CutPrefix(e.Message, string(exchange.CodeStandby)+" "); ok {
-			return string(exchange.CodeStandby) + " " + l.Chain(text)
+		for _, code := range []exchange.Code{exchange.CodeStandby, exchange.CodeUpgrade} {
+			if text, ok := strings.CutPrefix(e.Message, string(code)+" "); ok {
+				return string(code) + " " + l.Chain(text)
+			}
 		}
 	case *fs.PathError:
 		return l.Translate(pathError(e))

@@ -37,6 +37,11 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonTooOld: {"台账已启用本程序不支持的功能", "安装更新的版本，再启动节点；数据没有损坏",
 		"the ledger has enabled a feature that this program does not know",
 		"install a newer version and start the node; its data is intact"},
+	node.ReasonUpgradeMode: {"台账缺少本版本必需的功能",
+		"在所有节点上安装本版本并启动，再由主管部门运行 xinqiao feature enable；见 xinqiao manual operate/upgrade",
+		"the ledger lacks features that this version requires",
+		"install and start this version at all nodes, then have the sharing authority run xinqiao feature enable; " +
+			"see xinqiao manual operate/upgrade"},
 	node.ReasonUpgradeData: {"升级会影响该目录项",
 		"现在更正数据或授权；新的配置项在即将重启时再添加；运行 xinqiao source check 可查看所有行和处理办法",
 		"the upgrade affects this item",

@@ -73,6 +73,9 @@ func (t Trial) Start(ctx context.Context, exe string) error {
 			return err
 		}
 	}
+	if err := poll(ctx, readyWithin, t.leaveUpgradeMode); err != nil {
+		return fmt.Errorf("enable the features: %w", err)
+	}
 	for _, dept := range Departments() {
 		check := func(ctx context.Context) error { return t.ready(ctx, dept) }
 		if dept == Holder && t.HasStandby() {
@@ -83,6 +86,19 @@ func (t Trial) Start(ctx context.Context, exe string) error {
 		}
 	}
 	return nil
+}
+
+// leaveUpgradeMode does the sharing authority's step of an upgrade, if the trial's ledger lacks a required feature.
+func (t Trial) leaveUpgradeMode(ctx context.Context) error {
+	cfg, err := node.Load(t.Config(Requester))
+	if err != nil {
+		return err
+	}
+	report, err := admin.ListFeatures().Call(ctx, admin.NewClient(cfg.Data), admin.None{})
+	if err != nil || !report.UpgradeMode {
+		return err
+	}
+	return t.Order(ctx, "feature", "enable")
 }
 
 // startNode calls exited if the process ends while this one is running.

@@ -18,7 +18,7 @@ import (
 // Features lists the enabled features and queries every member for its version.
 func (c *Cluster) Features(ctx context.Context) (admin.FeatureReport, error) {
 	enabled := slices.DeleteFunc(ledger.Features(), func(f ledger.Feature) bool { return !c.host.Ledger.Enabled(f) })
-	return admin.FeatureReport{Enabled: enabled, Members: c.survey(ctx)}, nil
+	return admin.FeatureReport{Enabled: enabled, Members: c.survey(ctx), UpgradeMode: c.host.Upgrade.Active()}, nil
 }
 
 // survey queries both hosts of every member: a standby follows the ledger too.
@@ -52,13 +52,12 @@ func queryOtherHost(ctx context.Context, h *host.Host, dept exchange.Dept, m led
 	return new(feature.Query(ctx, client, dept))
 }
 
-// checkFeatures refuses an order that enables a feature which some member does not support. No order can avoid this
-// check: a node that is too old to make it cannot decode the order either.
+// checkFeatures refuses an order that enables a feature which some member does not support.
 func (c *Cluster) checkFeatures(ctx context.Context, order []ledger.Entry) error {
 	var enabling []ledger.Feature
 	for _, e := range order {
-		if f := e.Fact; f != nil && f.Type == ledger.FactFeature && !c.host.Ledger.Enabled(ledger.Feature(f.Key)) {
-			enabling = append(enabling, ledger.Feature(f.Key))
+		if f := e.Fact; f != nil && f.Type == ledger.FactFeature && !c.host.Ledger.Enabled(ledger.FeatureOf(f.Key)) {
+			enabling = append(enabling, ledger.FeatureOf(f.Key))
 		}
 	}
 	if len(enabling) == 0 {
@@ -67,13 +66,12 @@ func (c *Cluster) checkFeatures(ctx context.Context, order []ledger.Entry) error
 	if err := c.SyncWithLeader(ctx); err != nil { // a node that is behind may not know all members
 		return err
 	}
-	members := c.survey(ctx)
-	if slices.Equal(enabling, []ledger.Feature{ledger.FeatureRenewals}) {
-		// Expired members are unreachable, and an expired authority cannot withdraw anybody, until this is enabled.
-		members = slices.DeleteFunc(members, func(m feature.Support) bool {
-			return m.Error != "" &&
-				cmp.Or(c.host.Ledger.CheckSigner(exchange.Authority), c.host.Ledger.CheckSigner(m.Department)) != nil
-		})
-	}
-	return feature.Check(members, enabling...)
+	return feature.Check(slices.DeleteFunc(c.survey(ctx), c.isShutOut), enabling...)
+}
+
+// isShutOut reports whether an unreachable member must not keep features from being enabled. One whose certificates
+// have expired or were withdrawn cannot connect, and an authority whose own have expired cannot withdraw anybody.
+func (c *Cluster) isShutOut(m feature.Support) bool {
+	return m.Error != "" &&
+		cmp.Or(c.host.Ledger.CheckSigner(exchange.Authority), c.host.Ledger.CheckSigner(m.Department)) != nil
 }

@@ -59,11 +59,16 @@ func (c *Cluster) renewExpired(ctx context.Context) error {
 	if c.Replica.Leader() == "" || held.Sign == nil || h.Ledger.CheckSigner(h.Config.Department) == nil {
 		return nil
 	}
-	err := c.SyncWithLeader(ctx)
-	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, levelWithin)
-		defer cancel()
-		_, err = h.RecordRenewal(ctx, false)
+	return c.RecordCertificates(ctx)
+}
+
+// RecordCertificates catches up with the leader, and puts the configured certificates in force unless they are.
+func (c *Cluster) RecordCertificates(ctx context.Context) error {
+	if err := c.SyncWithLeader(ctx); err != nil {
+		return err
 	}
+	ctx, cancel := context.WithTimeout(ctx, levelWithin)
+	defer cancel()
+	_, err := c.host.RecordRenewal(ctx, false)
 	return err
 }

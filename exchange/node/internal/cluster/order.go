@@ -41,7 +41,7 @@ func (c *Cluster) Standing(ctx context.Context) (governance.Standing, error) {
 		s.Successions = v.Successions()
 		s.Features = nil
 		for _, f := range v.All(ledger.FactFeature) {
-			s.Features = append(s.Features, ledger.Feature(f.Key))
+			s.Features = append(s.Features, ledger.FeatureOf(f.Key))
 		}
 		for _, f := range v.All(ledger.FactMember) {
 			m := governance.StandingMember{Department: exchange.Dept(f.Key), Active: f.Active, Version: f.Version, Serial: f.Serial}

@@ -23,6 +23,7 @@ import (
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/supply/manifest"
 	"xinqiao/exchange/internal/supply/vaultdir"
+	"xinqiao/exchange/node/internal/upgrade"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -65,6 +66,7 @@ type Host struct {
 	ID       *Identity
 	Store    *store.Store
 	Ledger   *ledger.Ledger
+	Upgrade  *upgrade.Mode // set with Ledger
 	Endpoint *channel.Endpoint
 	Peers    *peer.Client
 
@@ -90,7 +92,7 @@ type Host struct {
 	Recalled atomic.Bool
 	// OnRollback is ledger.Config.OnRollback. Set it before the node talks to peers.
 	OnRollback func(note []byte)
-	// BeforeAppend is ledger.Config.BeforeAppend. Set it before the ledger starts.
+	// BeforeAppend may refuse an entry of this node before it is sent. Set it before the ledger starts.
 	BeforeAppend func(ledger.Entry) error
 	// RecordsChecked is set once the records have been compared with the ledger.
 	RecordsChecked atomic.Bool
@@ -234,6 +236,7 @@ func (h *Host) OpenLedger() (err error) {
 		_ = h.markTooOld(err) // the stored ledger gives the same error again
 		return err
 	}
+	h.Upgrade = upgrade.New(h.Ledger, h.ID.Anchors.Features)
 	h.Subscribe(Subscriber{Batch: prioritize(h.Priority, h.Ledger.Verified)})
 	h.OnClose("feature marker", func(context.Context) error { return h.markTooOld(h.Ledger.Halted()) })
 	return nil
@@ -247,7 +250,15 @@ func (h *Host) LedgerConfig(forks ledger.Evidence) ledger.Config {
 		Verified: h.Subscribers.deliver, Resume: h.Subscribers.resume, CheckEntries: h.checkEntries,
 		OnRollback: func(note []byte) { h.OnRollback(note) }, OnCheckpoint: h.noteCheckpoint,
 		Host: Number(h.Config), Passive: func() bool { return h.Mode == Passive },
-		BeforeAppend: func(e ledger.Entry) error { return h.BeforeAppend(e) }}
+		BeforeAppend: h.checkOwnEntry}
+}
+
+// checkOwnEntry is ledger.Config.BeforeAppend.
+func (h *Host) checkOwnEntry(e ledger.Entry) error {
+	if err := h.Upgrade.CheckEntry(e); err != nil {
+		return err
+	}
+	return h.BeforeAppend(e)
 }
 
 // ErrForeignData reports a data directory that holds the ledger of another

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 	"xinqiao/policy/rule"
 )
@@ -123,7 +124,7 @@ func Reasons() []Reason {
 		ReasonEndpointsOff, ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
-		ReasonTooOld, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
+		ReasonTooOld, ReasonUpgradeMode, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
 // When a look is not well.
@@ -147,8 +148,9 @@ type doctor struct {
 	starts     bool // the node is still starting, so its ports and its ledger must be left alone
 	allowStart func()
 
-	upgradeFrom   string // the release from which an upgrade is checked; empty if none is
-	hasVaultItems bool   // the catalogue has an item that no source serves
+	otherProgram bool             // the node runs another version than this program
+	features     []ledger.Feature // that the node's ledger has enabled
+	hasFeatures  bool             // features is known
 
 	status    admin.ClusterStatus // of a running node
 	diskHangs bool
@@ -191,6 +193,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.certificates()
 	d.forwardedCertificates()
 	d.ownFiles()
+	d.referencedFiles()
 	d.data()
 	d.ports(ctx)
 	d.runningHealth()
@@ -381,6 +384,23 @@ func (d *doctor) ownFiles() {
 	}
 	_, err = host.ReadAllItems(d.cfg)
 	d.judge("catalogue", err, ReasonOwnFiles, d.cfg.Catalogue)
+}
+
+// referencedFiles reads the other files without which a node does not start, and checks the operators' names.
+func (d *doctor) referencedFiles() {
+	if _, err := host.ReadNotices(gm.Emmansun(), d.cfg.Notices); err != nil {
+		d.add("notices", FindingFail, ReasonConfig, err.Error())
+	}
+	if _, err := host.ReadSystems(d.cfg); err != nil {
+		d.add("systems", FindingFail, ReasonConfig, err.Error())
+	}
+	for _, operator := range d.cfg.Operators {
+		if operator.ID == exchange.PortalOperator {
+			d.addMessage("operators", FindingWarn, ReasonConfig, exchange.Messagef(
+				"rename the operator %s: that name is reserved for the citizen portal, so its requests are refused",
+				operator.ID))
+		}
+	}
 }
 
 // signatures looks whether the rules are what two administrators have signed, and until

@@ -39,9 +39,10 @@ func (d *doctor) notReady(check, why string) {
 		f.Reason = ReasonDeleted
 		// The node's own report is more exact.
 		d.found = slices.DeleteFunc(d.found, func(own Finding) bool { return own.Reason == ReasonDeleted })
-	}
-	if check == "version" {
+	case "version":
 		f.Reason = ReasonTooOld
+	case "upgrade":
+		f.Reason = ReasonUpgradeMode
 	}
 	for _, key := range d.status.ProblemKeys {
 		if key.Error() == why {

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/checkpoint"
 )
 
@@ -24,11 +25,12 @@ func (d *doctor) fetchStatus(ctx context.Context) {
 	if d.nodeHangs {
 		d.add("node status", FindingFail, ReasonNotReady, err.Error())
 	} else if errors.Is(err, admin.ErrUnknownOperation) {
-		d.runningRelease(firstRelease)
+		d.otherProgram = true // doctor must name the upgrade's path also beside a node that has no status
 	} else if err != nil {
 		d.add("expiry", FindingWarn, ReasonNotReady, err.Error())
 	} else {
-		d.runningRelease(ownVersion(s))
+		version := ownVersion(s) // a node with a fault may not report it
+		d.otherProgram = version != "" && version != buildinfo.Version
 	}
 	d.status = s
 }

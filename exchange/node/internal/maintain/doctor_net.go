@@ -334,7 +334,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	if err == nil {
 		d.recorded = recordedMembers(h.Ledger)
 		d.stoppedHealth(ctx, h)
-		d.stoppedRelease(h.Ledger)
+		d.stoppedFeatures(h)
 		s := h.Ledger.Stats()
 		value = fmt.Sprintf("%d, %d cosigned", s.Size, s.CosignedSize)
 		applied = h.Ledger.AppliedIndex()

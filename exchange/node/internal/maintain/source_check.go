@@ -83,14 +83,11 @@ func (d *doctor) sources(ctx context.Context) {
 		if running {
 			d.notLoaded(own.Reports(), loaded)
 		}
-		if !running || d.upgradeFrom != "" {
+		if !running || d.otherProgram {
 			loaded = d.readSource(ctx, name, &own, loaded, running)
 		}
 		_ = own.Close() // nothing was written
 	}
-	d.hasVaultItems = slices.ContainsFunc(items, func(item exchange.CatalogueItem) bool {
-		return !slices.ContainsFunc(loaded, func(r source.Report) bool { return r.Item == item.Item })
-	})
 	for _, r := range loaded {
 		d.found = append(d.found, sourceFindings(r)...)
 	}
@@ -107,11 +104,6 @@ func (d *doctor) readSource(ctx context.Context, name string, own *source.Depart
 	if reported {
 		d.found = append(d.found, upgradeFindings(loaded, next)...)
 		return loaded
-	}
-	if d.upgradeFrom != "" {
-		for _, r := range next {
-			d.found = append(d.found, upgradeWarnings(r, rowEffects(source.Report{}, r))...)
-		}
 	}
 	return append(loaded, next...)
 }

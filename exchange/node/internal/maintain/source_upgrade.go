@@ -2,7 +2,6 @@ package maintain
 
 import (
 	"errors"
-	"maps"
 	"slices"
 
 	"xinqiao/exchange"
@@ -90,31 +89,4 @@ func translatable(text string, key *exchange.Message) error {
 		return key
 	}
 	return errors.New(text)
-}
-
-// sourceSteps names the settings that version 0.4.0 may need, where only a request about a subject would show it.
-func sourceSteps(c source.Config) (steps []*exchange.Message) {
-	if db := c.Database; db != nil {
-		for _, item := range slices.Sorted(maps.Keys(db.Queries)) {
-			if !db.Queries[item].StoredRows {
-				steps = append(steps, exchange.Messagef("%s: if its query computes no totals, set stored_rows: true "+
-					"when you restart; otherwise its rows wait for the first scan", item))
-			}
-		}
-	}
-	service := c.Service
-	if service == nil {
-		return steps
-	}
-	for _, item := range slices.Sorted(maps.Keys(service.Items)) {
-		if len(service.Found) == 0 && len(service.Items[item].Found) == 0 {
-			steps = append(steps, exchange.Messagef("%s: if the service can return an empty result, list its success "+
-				"code under found; otherwise such requests fail", item))
-		}
-	}
-	if service.Login != nil && len(service.Login.RejectedStatus) == 0 {
-		steps = append(steps, exchange.Messagef("if the login rejects a password with nothing but a redirect, a page "+
-			"or status 400, 403 or 500, set login.rejected_status when you restart"))
-	}
-	return steps
 }

@@ -66,7 +66,7 @@ func (s *Set) appendLoad(ctx context.Context, c ledger.FactChange) error {
 // RecordLoads records the data of the published items. What it cannot record is not served, and a request tries again.
 func (s *Set) RecordLoads(ctx context.Context) {
 	mappings := s.mappings()
-	if len(mappings) == 0 || !s.recordsLoads() {
+	if len(mappings) == 0 || s.host.Upgrade.Active() {
 		return
 	}
 	listed, _ := s.party.Listed(ctx) // fails only if the ledger has halted

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
+	"xinqiao/exchange/node/internal/upgrade"
 	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
@@ -245,7 +246,8 @@ func (m *Monitor) problemKeys(problems []string) map[int]*exchange.Message {
 	keys := map[int]*exchange.Message{}
 	_, cosigning := m.cosigning()
 	_, fault := m.Fault()
-	known := []*exchange.Message{cosigning, fault, m.host.DeletedData()}
+	upgrading := upgrade.Error()
+	known := []*exchange.Message{cosigning, fault, m.host.DeletedData(), {Key: upgrading.Msg + ": " + upgrading.Hint}}
 	if e, ok := errors.AsType[*exchange.Error](m.host.CheckKeys()); ok && e.Key != nil {
 		known = append(known, &exchange.Message{Key: e.Key.Key + ": " + e.Hint, Args: e.Key.Args})
 	}

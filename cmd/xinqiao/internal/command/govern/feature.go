@@ -60,6 +60,10 @@ func printFeatures(cmd *cobra.Command, w io.Writer, report admin.FeatureReport) 
 				cmp.Or(strings.Map(cli.SafeRune, m.Standby.Version), "unreachable"))
 		}
 	}
+	if report.UpgradeMode {
+		cli.Notef(cmd, "This node is in upgrade mode. It does no business until the sharing authority has enabled "+
+			"the features; see xinqiao manual operate/upgrade.\n")
+	}
 }
 
 func newFeatureEnable() *cobra.Command {

@@ -48,10 +48,10 @@ type hostVersion struct {
 	standby  bool
 }
 
-// hostVersions lists both hosts of every active member.
+// hostVersions lists both hosts of every member that has certificates.
 func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.FeatureReport) (hosts []hostVersion) {
 	for _, m := range s.Members {
-		if !m.Active {
+		if !m.Active || !m.CertActive {
 			continue
 		}
 		first := hostVersion{name: string(m.Department)}
@@ -107,8 +107,8 @@ func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChan
 	enabling := func(keep func(ledger.Feature) bool) string {
 		var names []string
 		for _, c := range changes {
-			if keep(ledger.Feature(c.Key)) {
-				names = append(names, c.Key)
+			if f := ledger.FeatureOf(c.Key); keep(f) {
+				names = append(names, string(f))
 			}
 		}
 		return strings.Join(names, ", ")

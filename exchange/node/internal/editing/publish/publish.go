@@ -139,11 +139,8 @@ func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms r
 	if err != nil {
 		return err
 	}
-	bundle, err := rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(standing, signed.Files), words)
-	if err != nil {
-		return err
-	}
-	return p.checkRuleFeatures(bundle)
+	_, err = rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(standing, signed.Files), words)
+	return err
 }
 
 func factOf(k rule.Kind) ledger.FactType {
