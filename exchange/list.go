@@ -38,8 +38,7 @@ type Row struct {
 	Licence *LicenceStanding // if the row is a licence
 }
 
-// NeedsLists reports whether the item is a list or has parameters. Its source then has several rows per subject, and
-// it can be published only once the ledger feature "lists" is enabled.
+// NeedsLists reports whether the item is a list or has parameters. Its source then has several rows per subject.
 func (c CatalogueItem) NeedsLists() bool { return c.Rows != nil || len(c.Params) > 0 }
 
 // A Total is a predicate over all rows of a list, such as count(property_no)<=0 or sum(amount)>=1200.50.

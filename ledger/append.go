@@ -127,9 +127,6 @@ func (l *Ledger) newAppending(e Entry) (*appending, error) {
 	if e.Author != l.cfg.Self {
 		return nil, fmt.Errorf("%w: entry of another department", ErrFormat)
 	}
-	if err := l.checkGates(e); err != nil {
-		return nil, err
-	}
 	return &appending{id: e.ID, raw: raw, hash: merkle.LeafHash(l.cfg.Engine, raw), there: make(chan struct{}, 1), fail: make(chan error, 1),
 		once: e.Kind == KindClock, renewal: e.IsRenewal()}, nil
 }

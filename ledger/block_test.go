@@ -10,8 +10,6 @@ import (
 func TestBlocksAreSetOnce(t *testing.T) {
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
 		w.settle()
-		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureRepresentatives.Enable()))
-		w.settle()
 		block := FactChange{Type: FactBlock, Key: label("tag").String(), Action: Set}
 		key := FactChange{Type: FactBlockKey, Key: "minzheng", Action: Set}
 		for _, step := range []struct {

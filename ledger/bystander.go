@@ -99,14 +99,14 @@ func (l *Ledger) Bystander(dept exchange.Dept) bool {
 // replicatesOnly reports whether dept is a member with neither a vote nor a standby. The caller holds mu.
 func (l *Ledger) replicatesOnly(dept exchange.Dept) bool {
 	fact := l.state.facts.get(FactMember, string(dept))
-	if fact == nil || !fact.Active || l.state.facts.get(FactFeature, string(FeatureBystanders)) == nil {
+	if fact == nil || !fact.Active {
 		return false
 	}
 	m, err := decodeCached(&l.members, fact, DecodeMember)
 	return err == nil && !m.Voter && m.Standby.Raft == ""
 }
 
-// Observer reports whether a member has no vote and no standby, and is no witness. It needs FeatureBystanders.
+// Observer reports whether a member has no vote and no standby, and is no witness.
 func (l *Ledger) Observer(dept exchange.Dept) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

@@ -17,18 +17,12 @@ import (
 // withBystander runs f while the leader publishes checkpoints, and renshe is an idle member that compares heads.
 func withBystander(t *testing.T, c worldConfig, f func(*testing.T, *world, *node)) {
 	inWorld(t, c, func(t *testing.T, w *world) {
-		w.order("rounds", FeatureRounds.Enable())
 		w.order("witnesses", NameWitnesses([]exchange.Dept{"gongan", "minzheng", "zhujian"}, 0))
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		idle := w.node("renshe")
 		go idle.CompareLoop(ctx, &witnesses{world: w})
 		w.publishing(t, &witnesses{world: w}, func() {
-			w.quiesce()
-			if got := w.bystanders(); len(got) > 0 {
-				t.Errorf("bystanders without the feature: %v", got)
-			}
-			w.order("bystanders", FeatureBystanders.Enable())
 			w.quiesce()
 			f(t, w, idle)
 		})
@@ -77,7 +71,6 @@ func TestWhoIsABystander(t *testing.T) {
 func TestPartyStaysInvolvedUntilACheckpoint(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		w.order("bystanders", FeatureBystanders.Enable())
 		w.publishing(t, &witnesses{world: w}, w.quiesce)
 		if _, err := w.leader().answer("access"); err != nil {
 			t.Fatal(err)

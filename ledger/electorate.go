@@ -78,14 +78,6 @@ func (s *State) pending(dept exchange.Dept) bool {
 	return s.facts.get(FactWitnesses, string(exchange.Authority)).Ref().Version < f.Version
 }
 
-func (c *FactChange) setsPending() bool {
-	if c.Type != FactCert {
-		return false
-	}
-	certs, err := DecodeCerts(c.Content)
-	return err == nil && certs.Pending
-}
-
 // AppliedWitnesses returns the members that cosign checkpoints in the applied state, in order of name.
 func (l *Ledger) AppliedWitnesses() []exchange.Dept {
 	l.mu.RLock()

@@ -2,23 +2,31 @@ package ledger
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"testing"
 
 	"xinqiao/exchange"
 )
 
-// Version 0.1.0 halts at any kind above KindErase and any fact type above FactEarlierStatus.
-func TestNewKindsAreGated(t *testing.T) {
-	gated := func(e Entry) bool { return slices.ContainsFunc(gates(), func(g gate) bool { return g.covers(e) }) }
-	for kind := range kindNames {
-		if got, want := gated(Entry{Kind: kind}), kind > KindErase; got != want {
-			t.Errorf("kind %s: gated is %t, want %t", kind, got, want)
-		}
+// A node halts at an entry kind or fact type that it does not know. Whoever adds one must have its author and the leader
+// refuse it until Feature06 is enabled, and test that in place of these limits.
+func TestLastReleaseKnowsEveryEntry(t *testing.T) {
+	if kind := slices.Max(slices.Collect(maps.Keys(kindNames))); kind != KindStatement {
+		t.Errorf("the kind %s is new", kind)
 	}
-	for typ := range factNames {
-		if got, want := gated(Entry{Kind: KindFact, Fact: &FactChange{Type: typ}}), typ > FactFeature; got != want {
-			t.Errorf("fact type %s: gated is %t, want %t", typ, got, want)
+	if typ := slices.Max(slices.Collect(maps.Keys(factNames))); typ != FactSignedSystems {
+		t.Errorf("the fact type %s is new", typ)
+	}
+}
+
+func TestFeatureKeys(t *testing.T) {
+	if key := Feature06.Key(); key != "release-0-6" {
+		t.Errorf("the key of 0.6 is %s", key)
+	}
+	for _, f := range append(Features(), "0.7", "1.10") {
+		if got := FeatureOf(f.Key()); got != f {
+			t.Errorf("%s comes back as %s", f, got)
 		}
 	}
 }
@@ -36,7 +44,7 @@ func TestFeatureFactFormat(t *testing.T) {
 		"has content":    func(c *FactChange) { c.Content = []byte{1} },
 		"malformed name": func(c *FactChange) { c.Key = "Data Time" },
 	} {
-		c := FeatureDataTime.Enable()
+		c := Feature06.Enable()
 		change(&c)
 		if err := c.check(); !errors.Is(err, ErrFormat) {
 			t.Errorf("%s: got %v, want ErrFormat", name, err)
@@ -44,43 +52,23 @@ func TestFeatureFactFormat(t *testing.T) {
 	}
 }
 
-func TestGate(t *testing.T) {
-	const feature = FeatureDataTime
-	for name, g := range map[string]gate{
-		"kind":      {feature: feature, kinds: []Kind{KindFact}},
-		"fact type": {feature: feature, facts: []FactType{FactAuthority}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-				w.settle()
-				author, entry := w.node("zhujian"), withdrawConsent("zhujian")
-				author.gates, w.leader().gates = []gate{g}, []gate{g}
-
-				w.write("gongan", factEntry("gongan", label("by a member"), feature.Enable()))
-				w.settle()
-				if _, err := author.Append(t.Context(), entry); !errors.Is(err, ErrFeatureDisabled) {
-					t.Fatalf("author: got %v, want ErrFeatureDisabled", err)
-				}
-				frame := w.realm.parties["zhujian"].frameOf(t, w.last("zhujian"), entry)
-				if err := w.leader().CheckFrame(frame); !errors.Is(err, ErrFeatureDisabled) {
-					t.Fatalf("leader: got %v, want ErrFeatureDisabled", err)
-				}
-
-				w.write(exchange.Authority, factEntry(exchange.Authority, label("by the authority"), feature.Enable()))
-				w.settle()
-				if p, err := author.Append(t.Context(), entry); err != nil || p.Result != Committed {
-					t.Fatalf("after enabling: %v, %v", p.Result, err)
-				}
-
-				w.settle()
-				restarted := w.restart("zhujian", author.cfg.Storage)
-				w.settle()
-				if !restarted.Enabled(feature) || restarted.Enabled("another") {
-					t.Error("the enabled features changed with a restart")
-				}
-			})
-		})
-	}
+func TestOnlyTheAuthorityEnablesAFeature(t *testing.T) {
+	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
+		w.settle()
+		member := w.node("zhujian")
+		w.write("gongan", factEntry("gongan", label("by a member"), Feature06.Enable()))
+		w.settle()
+		if member.Enabled(Feature06) {
+			t.Fatal("a member has enabled the feature")
+		}
+		w.write(exchange.Authority, factEntry(exchange.Authority, label("by the authority"), Feature06.Enable()))
+		w.settle()
+		restarted := w.restart("zhujian", member.cfg.Storage)
+		w.settle()
+		if !restarted.Enabled(Feature06) || restarted.Enabled("another") {
+			t.Error("the enabled features changed with a restart")
+		}
+	})
 }
 
 // On every way by which a ledger reaches a program, an unknown feature gives a TooOldError and nothing else.

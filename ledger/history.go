@@ -20,7 +20,7 @@ func historyTypes() []FactType {
 
 // inLists reports whether facts of the type are in the stored lists.
 func (s *State) inLists(t FactType) bool {
-	return slices.Contains(historyTypes(), t) && s.enabled(FeatureLiveLimits)
+	return slices.Contains(historyTypes(), t) && s.hasLiveLimits()
 }
 
 // A Selection names the facts of a type: all, those with a grantee, or those between a provider and a grantee.
@@ -38,11 +38,6 @@ func (sel Selection) has(f *Fact) bool {
 }
 
 func byVersion(a, b *Fact) int { return cmp.Compare(a.Version, b.Version) }
-
-// startsLists reports whether the leaf enabled FeatureLiveLimits.
-func (n newLeaf) startsLists() bool {
-	return n.created && n.fact.Type == FactFeature && n.fact.Key == string(FeatureLiveLimits)
-}
 
 // keepLists updates the lists and counts for the fact of a leaf, and returns the records that changed.
 func (s *State) keepLists(n newLeaf) []Record {

@@ -90,14 +90,6 @@ func (s *State) keepsActive(c *FactChange) bool {
 
 func (e Entry) setsRoles() bool { return e.Fact != nil && e.Fact.Type == FactHost }
 
-func (c *FactChange) setsStandby() bool {
-	if c.Type != FactMember {
-		return false
-	}
-	m, err := DecodeMember(c.Content)
-	return err == nil && m.Standby != Addresses{}
-}
-
 func (s *State) roles(dept exchange.Dept) Roles {
 	f := s.facts.get(FactHost, string(dept))
 	if f == nil {

@@ -13,7 +13,6 @@ import (
 // withTwoHosts runs test with zhujian's hosts paired. The first is active.
 func withTwoHosts(t *testing.T, test func(t *testing.T, w *world, first, second *node, paired Roles)) {
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		w.order("standby", FeatureStandby.Enable())
 		first := w.node("zhujian")
 		paired, err := SetRoles(t.Context(), first.Ledger, Roles{}, Roles{Active: FirstHost, Session: 7})
 		if err != nil {
@@ -108,23 +107,6 @@ func TestOneOfTwoRivalChangesCommits(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestStandbyNeedsItsFeature(t *testing.T) {
-	t.Parallel()
-	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		n := w.leader()
-		_, err := SetRoles(t.Context(), n.Ledger, Roles{}, Roles{Active: FirstHost})
-		if !errors.Is(err, ErrFeatureDisabled) {
-			t.Errorf("the host fact: %v", err)
-		}
-		for standby, want := range map[Addresses]error{{}: nil, {"b:1", "b:2"}: ErrFeatureDisabled} {
-			member := FactChange{Type: FactMember, Content: canon.MustMarshal(Member{Standby: standby})}
-			if err := n.checkGates(Entry{Fact: &member}); !errors.Is(err, want) {
-				t.Errorf("a member with %v: %v", standby, err)
-			}
-		}
-	})
 }
 
 func TestMalformedHostFacts(t *testing.T) {

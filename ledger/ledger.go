@@ -73,7 +73,6 @@ type Ledger struct {
 	cfg           Config
 	members       contentCache[Member]
 	idents        *Identities
-	gates         []gate
 	queue         chan *appending
 	clocks        chan *appending // a clock entry or change of roles, which goes in front of the queue
 	pending       atomic.Int64    // bytes of the entries in queue
@@ -177,7 +176,7 @@ func Open(cfg Config) (*Ledger, error) {
 func newLedger(cfg Config) *Ledger {
 	l := &Ledger{cfg: cfg, queue: make(chan *appending, maxPending), busy: map[Pressure]uint64{}, clocks: make(chan *appending, 1), clockOld: -1, halt: make(chan struct{}), stop: make(chan struct{}),
 		disputed: map[gm.Digest]struct{}{}, expected: map[ID][]*appending{}, witnesses: map[exchange.Dept]witnessed{}, opened: cfg.Clock(), changed: make(chan struct{}),
-		idents: NewIdentities(cfg.Engine, cfg.Identify), gates: gates(),
+		idents:   NewIdentities(cfg.Engine, cfg.Identify),
 		flushNow: newSignal(), publishNow: newSignal(), requestNow: newSignal(), entriesWanted: newSignal()}
 	l.involved.note(0, time.Now(), everybody)
 	if l.cfg.Crash == nil {

@@ -14,11 +14,6 @@ func TestLoadRights(t *testing.T) {
 			c := FactChange{Type: FactLoad, Key: CatalogueKey("minzheng", number), Action: Set, Replaces: replaces}
 			return w.node(author).Append(t.Context(), factEntry(author, label(name), c))
 		}
-		if _, err := set("minzheng", "early", 0, 0); !errors.Is(err, ErrFeatureDisabled) {
-			t.Fatalf("before the feature: %v", err)
-		}
-		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureLoads.Enable()))
-		w.settle()
 		if p, err := set("zhujian", "foreign", 0, 0); err != nil || p.Result != Rejected {
 			t.Errorf("another department's load: %v, %v", p.Result, err)
 		}

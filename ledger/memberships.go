@@ -91,11 +91,3 @@ func (l *Ledger) MemberFor(f *Fact, published time.Time) (*Fact, error) {
 	then.Content = canon.MustMarshal(m)
 	return &then, nil
 }
-
-func (c *FactChange) retiresAdministrators() bool {
-	if c.Type != FactMember {
-		return false
-	}
-	m, err := DecodeMember(c.Content)
-	return err == nil && m.RetiredHash != ""
-}

@@ -45,7 +45,7 @@ func (c *FactChange) hasRoot() bool {
 func (s *State) complete(c *FactChange) bool {
 	missing := func(d gm.Digest) bool { return s.fact(FactPart, PartKey(d)) == nil }
 	if c.Type != FactPart {
-		return !c.hasRoot() || !s.enabled(FeatureParts) || !missing(c.Commitment)
+		return !c.hasRoot() || !s.checksRoots() || !missing(c.Commitment)
 	}
 	p, err := parts.Decode(c.Content)
 	return err == nil && c.Key == PartKey(parts.Digest(s.engine, c.Content)) &&

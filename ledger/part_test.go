@@ -36,12 +36,6 @@ func TestDocumentTakesEffectOnlyWithAllParts(t *testing.T) {
 		tree := parts.OfText(e, text)
 		leaf, root := SetPart(e, tree.Parts[0]), SetPart(e, tree.Parts[1])
 		rules := FactChange{Type: FactRules, Key: "minzheng", Action: Set, Serial: 9, Commitment: tree.Root}
-		for _, c := range []FactChange{leaf, rules} {
-			_, err := w.node("minzheng").Append(t.Context(), factEntry("minzheng", label("early"), c))
-			if !errors.Is(err, ErrFeatureDisabled) {
-				t.Errorf("%s before the feature: %v", c.Type, err)
-			}
-		}
 		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureParts.Enable()))
 		w.settle()
 

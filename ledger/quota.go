@@ -136,7 +136,7 @@ func (s *State) exceeded(author exchange.Dept, c *FactChange, now time.Time) (Qu
 // records returns the quota of a department's authority records and cases on a day.
 func (s *State) records(dept exchange.Dept, now time.Time) Quota {
 	q := Quota{Name: "daily-records", Limit: MaxDaily}
-	if s.enabled(FeatureLiveLimits) {
+	if s.hasLiveLimits() {
 		q.Limit = maxDailyRecords
 	}
 	if d := s.rooms.daily[dept]; d.day == dayOf(now.UnixMilli()) {
@@ -161,7 +161,7 @@ func (v *View) Exceeded(author exchange.Dept, c *FactChange) (Quota, bool) {
 // returns the fullest.
 func (v *View) Quotas(dept exchange.Dept) (list []Quota) {
 	s := v.state
-	if !s.enabled(FeatureLiveLimits) {
+	if !s.hasLiveLimits() {
 		return nil
 	}
 	list = append(list, s.dailyQuota(FactStep, dept, v.now), s.dailyQuota(FactRecall, dept, v.now))

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"errors"
 	"fmt"
 	"testing"
 
@@ -14,12 +13,6 @@ func TestRecallRights(t *testing.T) {
 		Grantee: exchange.Authority, Content: []byte{1}}
 	golden.Value(t, "recall", recall)
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		w.settle()
-		_, err := w.node("minzheng").Append(t.Context(), factEntry("minzheng", label("early"), recall))
-		if !errors.Is(err, ErrFeatureDisabled) {
-			t.Fatalf("before the feature: got %v", err)
-		}
-		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureRecalls.Enable()))
 		w.settle()
 		for i, c := range []struct {
 			author, grantee exchange.Dept

@@ -17,11 +17,6 @@ func (e Entry) IsRenewal() bool {
 		e.Fact != nil && e.Fact.Type == FactCert && e.Fact.Action == Set && e.Fact.Key == string(e.Author)
 }
 
-func (e Entry) enablesRenewals() bool {
-	return e.Author == exchange.Authority && e.Fact != nil && e.Fact.Type == FactFeature &&
-		e.Fact.Key == string(FeatureRenewals)
-}
-
 // LastValid returns the end of a certificate's validity if err says that it was asked about at another time.
 func LastValid(err error) (time.Time, bool) {
 	period, ok := errors.AsType[interface {
@@ -37,7 +32,7 @@ func LastValid(err error) (time.Time, bool) {
 // renews reports whether a frame has only renewals, and FeatureRenewals is enabled before or by it.
 func (s *State) renews(f *parsedFrame) bool {
 	return !slices.ContainsFunc(f.entries, func(e Entry) bool { return !e.IsRenewal() }) &&
-		(s.facts.get(FactFeature, string(FeatureRenewals)) != nil || f.entries[0].enablesRenewals())
+		(s.takesLateRenewals() || f.entries[0].enablesRenewals())
 }
 
 // onlyRenewals reports whether all leaves of the frame that the first of items began are renewals.

@@ -50,7 +50,7 @@ func TestExpiredKeySignsOnlyItsRenewal(t *testing.T) {
 		}
 
 		// A leader that lets anything else through is caught by every node.
-		e := factEntry(exchange.Authority, label("expired"), FeatureLists.Enable())
+		e := factEntry(exchange.Authority, label("expired"), Feature06.Enable())
 		e.Origin = w.clock().UnixMilli()
 		w.write(exchange.Authority, e)
 		synctest.Wait()

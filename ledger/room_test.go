@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -204,9 +203,8 @@ func TestStatusListIsBoundedByRate(t *testing.T) {
 	const parts = 10_001 // the last key has five digits
 	for n := range parts {
 		c := part(n)
-		gated := slices.ContainsFunc(gates(), func(g gate) bool { return g.covers(Entry{Kind: KindFact, Fact: c}) })
-		if err := c.check(); err != nil || gated != (n >= MaxCatalogueParts) || c.mayWrite("zhujian", nil) {
-			t.Fatalf("%s: gated is %t, %v", c.Key, gated, err)
+		if err := c.check(); err != nil || c.mayWrite("zhujian", nil) {
+			t.Fatalf("%s: %v", c.Key, err)
 		}
 		if n > 0 && n%MaxCatalogueParts == 0 {
 			s.time += statusWindow.Milliseconds() - 1

@@ -6,8 +6,7 @@ import (
 )
 
 const (
-	// roundEvery is the time between two rounds of cosigning while nobody waits for a checkpoint. Without
-	// FeatureRounds it is publishEvery, because older nodes cannot request a round.
+	// roundEvery is the time between two rounds of cosigning while nobody waits for a checkpoint.
 	roundEvery = 2 * time.Second
 	// publishRest is the longest rest between two rounds of cosigning.
 	publishRest = 500 * time.Millisecond
@@ -54,9 +53,6 @@ func restAfter(round func()) time.Duration {
 // awaitRound rests, and then waits until a round is due or somebody needs one. It reports false when ctx has ended.
 func (l *Ledger) awaitRound(ctx context.Context, rest time.Duration) bool {
 	pause(ctx.Done(), rest)
-	if !l.Enabled(FeatureRounds) {
-		return ctx.Err() == nil
-	}
 	due := time.NewTimer(roundEvery - rest)
 	defer due.Stop()
 	for l.wantedSize() == 0 && !l.wantsClock() {
@@ -110,7 +106,7 @@ func (l *Ledger) RequestLoop(ctx context.Context, request func(ctx context.Conte
 		case <-l.entriesWanted:
 		case <-l.requestNow:
 			size = l.wantedSize()
-			if size == 0 || !l.Enabled(FeatureRounds) {
+			if size == 0 {
 				continue
 			}
 		}

@@ -22,7 +22,6 @@ func (w *world) order(name string, c FactChange) {
 func TestRoundsAreRareUnlessSomebodyWaits(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		w.order("rounds", FeatureRounds.Enable())
 		var cosigned atomic.Int64
 		count := func(_ exchange.Dept, c checkpoint.Cosignature) checkpoint.Cosignature { cosigned.Add(1); return c }
 		follower := w.node("renshe")

@@ -31,8 +31,8 @@ func (l *Ledger) scrutinyOf(items []newLeaf) scrutiny {
 	signedHere := l.vouched.signedHere(first.frame.hash)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	feature := l.state.facts.get(FactFeature, string(FeatureFrameChains))
-	chained, onlyFacts := feature != nil && feature.Version <= first.index, true
+	chained := l.state.chainsFramesAt(first.index)
+	onlyFacts := true
 	for _, item := range items {
 		if item.leaf.Frame != first.leaf.Frame {
 			break

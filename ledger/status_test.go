@@ -20,12 +20,8 @@ func (n *node) statusChange(action Action, continues bool) Entry {
 
 func withStatusChanges(t *testing.T, test func(t *testing.T, w *world, holder *node, access Entry)) {
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		n := w.node("minzheng")
-		if _, err := n.Append(t.Context(), n.statusChange(Set, true)); !errors.Is(err, ErrFeatureDisabled) {
-			t.Fatalf("before the feature: %v", err)
-		}
-		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureStatusChanges.Enable()))
 		w.settle()
+		n := w.node("minzheng")
 		test(t, w, n, accessEntry("minzheng", "zhujian", label("access"), n.basis()))
 	})
 }

@@ -5,7 +5,7 @@ import "testing"
 func TestStretchWaitsForAFlush(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
-		w.order("new", FeatureRounds.Enable())
+		w.order("new", Feature06.Enable())
 		n := w.leader()
 		if n.Stats().Flushed == n.Size() {
 			t.Fatal("the last entry is on disk already")

@@ -21,7 +21,7 @@ func struckKey(dept string, digest gm.Digest) string {
 
 // strikesOnDisk reports whether c is a strike that leaves records instead of extending Fact.Struck.
 func (s *State) strikesOnDisk(c *FactChange) bool {
-	return c.Action == Strike && s.enabled(FeatureLiveLimits)
+	return c.Action == Strike && s.hasLiveLimits()
 }
 
 // takeStrikes records the digests that a committed entry has struck for the first time.

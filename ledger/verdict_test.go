@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"errors"
 	"testing"
 
 	"xinqiao/crypto/canon/golden"
@@ -27,11 +26,6 @@ func TestVerdictRights(t *testing.T) {
 			c.Replaces = replaces
 			return w.node(author).Append(t.Context(), factEntry(author, label(name), c))
 		}
-		if _, err := commit("minzheng", "early", 0); !errors.Is(err, ErrFeatureDisabled) {
-			t.Fatalf("before the feature: got %v, want ErrFeatureDisabled", err)
-		}
-		w.write(exchange.Authority, factEntry(exchange.Authority, label("enable"), FeatureVerdicts.Enable()))
-		w.settle()
 		if p, err := commit("zhujian", "foreign", 0); err != nil || p.Result != Rejected {
 			t.Errorf("another department's verdict: %v, %v", p.Result, err)
 		}

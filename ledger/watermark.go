@@ -173,7 +173,8 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 		forged.Err = err
 		return forged
 	}
-	first, chained := f.signedBy(l.cfg.Engine, key), l.Enabled(FeatureFrameChains)
+	first := f.signedBy(l.cfg.Engine, key)
+	chained := l.chainsNewFrames()
 	if slices.ContainsFunc(f.entries, func(e Entry) bool { return e.governs() || !chained && e.Fact != nil }) {
 		// What everything later rests on is asked of both, whatever the first says.
 		if second := f.signedBy(l.cfg.Second, key); second != first {
@@ -184,7 +185,7 @@ func (l *Ledger) CheckFrame(frame []byte) error {
 	if !first {
 		return forged
 	}
-	if err := l.checkGates(f.entries...); err != nil {
+	if err := l.checkSupported(f.entries); err != nil {
 		return err
 	}
 	if err := l.checkRenewals(f, now); err != nil {

@@ -109,8 +109,19 @@ needs:
 `
 )
 
-// newAgingSite founds the exchange. beforeStart, if set, runs before the nodes start.
-func newAgingSite(t *testing.T, beforeStart func(*agingSite)) *agingSite {
+// newAgingSite founds the exchange, starts it, and has the holder share its item.
+func newAgingSite(t *testing.T) *agingSite {
+	s := foundAgingSite(t)
+	s.start(s.depts...)
+	s.ready()
+	s.renew("holder", "rule")
+	s.renew("requester", "grant")
+	s.renew("requester", "exception")
+	return s
+}
+
+// foundAgingSite writes the files of the exchange, and starts no node.
+func foundAgingSite(t *testing.T) *agingSite {
 	nodetest.CountStart(t)
 	s := &agingSite{T: t, depts: []string{"holder", "requester", "witness"}, nodes: map[string]*node.Node{},
 		crls: map[string]string{}, second: gmtest.Memoize(gm.Tjfoc())}
@@ -151,15 +162,7 @@ func newAgingSite(t *testing.T, beforeStart func(*agingSite)) *agingSite {
 	s.write("holder/exports/marriages.csv", "id,status\n"+agingSubject+",已婚\n")
 	s.write("holder/exports/marriages.csv.sm3", s.run("sm hash holder/exports/marriages.csv"))
 	s.write("holder/catalogue.json", fmt.Sprintf(agingCatalogue, 1))
-	if beforeStart != nil {
-		beforeStart(s)
-	}
 	s.openProxy()
-	s.start(s.depts...)
-	s.ready()
-	s.renew("holder", "rule")
-	s.renew("requester", "grant")
-	s.renew("requester", "exception")
 	return s
 }
 

@@ -18,7 +18,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -232,7 +232,7 @@ func (s *agingSite) disclose(accesses int) (audit func()) {
 
 func TestTenYearsOfRenewals(t *testing.T) {
 	t.Parallel()
-	s := newAgingSite(t, nil)
+	s := newAgingSite(t)
 	s.changeAdministrators("witness", "--leave audit-1 --since "+s.now().AddDate(2, 0, 0).Format(time.RFC3339))
 	evidence, renewed := []string{s.exchange()}, map[string]int{}
 	firstAudit := s.disclose(1)
@@ -271,33 +271,19 @@ func TestTenYearsOfRenewals(t *testing.T) {
 	s.run("doctor --config holder/node.yaml")
 }
 
-// withoutNewFeatures makes the genesis that of a ledger which 0.2.0 has founded.
-func withoutNewFeatures(s *agingSite) {
-	g, err := governance.ReadGenesis(s.path("genesis.json"))
-	s.check(err)
+// withoutFeatures makes the genesis that of a ledger without any feature, so that its nodes start in upgrade mode.
+func withoutFeatures(s *agingSite) {
 	keys, err := keyring.Open(s.path("authority/keys.xq"), []byte(s.read("passphrase")), gm.Emmansun())
 	s.check(err)
-	body, entries, err := ledger.OpenFrame(gm.Emmansun(), g.Frames[0], keys.SignPublic())
-	s.check(err)
-	var kept [][]byte
-	for _, e := range entries {
-		if f := ledger.Feature(e.Fact.Key); f != ledger.FeatureRenewals && f != ledger.FeatureCosigners {
-			raw, err := e.Encode()
-			s.check(err)
-			kept = append(kept, raw)
-		}
-	}
-	g.Frames[0], err = ledger.NewFrame(gm.Emmansun(), keys, g.Origin, exchange.Authority, body.Cert,
-		1, gm.Digest{}, kept)
-	s.check(err)
+	defer keys.Close()
 	for _, dir := range append([]string{"."}, s.depts...) {
-		s.check(g.Write(s.path(dir + "/genesis.json")))
+		nodetest.DropFeatures(s.T, s.path(dir+"/genesis.json"), keys, ledger.Features()...)
 	}
 }
 
 func TestTenYearsOfNeglect(t *testing.T) {
 	t.Parallel()
-	s := newAgingSite(t, withoutNewFeatures)
+	s := newAgingSite(t)
 	first := s.exchange()
 	s.expectAnnouncements()
 	s.moveTo(time.Now().AddDate(10, 0, 0))
@@ -309,25 +295,7 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.run("restore --try --config holder/node.yaml --in expired.xqb")
 	s.stop("holder")
 
-	for _, kind := range []string{"root", "issuing-ca", "crl"} {
-		s.renew("holder", kind)
-	}
-	for _, dept := range s.depts {
-		s.renew(dept, "https")
-		s.renew(dept, "certificate")
-	}
-	s.start("holder", "requester") // the third stays away, and must not block the repair
-	wait.Until(t, "a leader is elected", func() bool { return s.status("holder").Leader != "" })
-	s.refused("the authority must first run xinqiao authority renew", "renew --config holder/node.yaml")
-	s.run("member list --config holder/node.yaml -o json > standing.json")
-	s.refused("the authority's certificate expired", "feature enable"+orderFiles)
-	_, commands := s.manual()
-	for _, line := range commands["authority"] {
-		s.run("%s", strings.ReplaceAll(line, "/etc/xinqiao/node.yaml", "holder/node.yaml"))
-		if strings.HasPrefix(line, "authority renew") {
-			s.moveTo(s.now().Add(2 * time.Hour)) // the file is carried across town
-		}
-	}
+	s.renewAllExpired()
 	s.ready()
 	s.start("witness")
 	s.ready()
@@ -342,6 +310,51 @@ func TestTenYearsOfNeglect(t *testing.T) {
 	s.checkExpiredHolder()
 	s.checkArchive()
 	s.checkLateRecovery()
+}
+
+// renewAllExpired renews every certificate as the manual says, while the nodes are stopped. It starts two of the three.
+func (s *agingSite) renewAllExpired() {
+	for _, kind := range []string{"root", "issuing-ca", "crl"} {
+		s.renew("holder", kind)
+	}
+	for _, dept := range s.depts {
+		s.renew(dept, "https")
+		s.renew(dept, "certificate")
+	}
+	s.start("holder", "requester") // the third stays away, and must not block the repair
+	wait.Until(s, "a leader is elected", func() bool { return s.status("holder").Leader != "" })
+	s.refused("the authority must first run xinqiao authority renew", "renew --config holder/node.yaml")
+	s.run("member list --config holder/node.yaml -o json > standing.json")
+	s.refused("the authority's certificate expired", "feature enable"+orderFiles)
+	_, commands := s.manual()
+	for _, line := range commands["authority"] {
+		s.run("%s", strings.ReplaceAll(line, "/etc/xinqiao/node.yaml", "holder/node.yaml"))
+		if strings.HasPrefix(line, "authority renew") {
+			s.moveTo(s.now().Add(2 * time.Hour)) // the file is carried across town
+		}
+	}
+}
+
+// Neither expired certificates nor a voter that never returns keep a ledger in upgrade mode.
+func TestUpgradeAfterTenYears(t *testing.T) {
+	t.Parallel()
+	s := foundAgingSite(t)
+	withoutFeatures(s)
+	s.start(s.depts...)
+	for _, dept := range s.depts {
+		wait.Until(t, dept+" has a checkpoint", func() bool { return s.status(dept).Cosigned > 0 })
+		s.expectProblem(dept, "upgrade mode")
+	}
+	s.moveTo(time.Now().AddDate(10, 0, 0))
+	s.stop(s.depts...)
+	s.renewAllExpired()
+	for dept := range s.nodes {
+		wait.Until(t, dept+" has recorded its certificates", func() bool { return len(s.status(dept).Problems) == 1 })
+		s.expectProblem(dept, "upgrade mode")
+	}
+	s.order("feature enable")
+	s.ready()
+	s.renew("holder", "rule")
 }
 
 // expectAnnouncements moves the clock to 30 days before each expiry of each node.

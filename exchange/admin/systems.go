@@ -16,7 +16,6 @@ func SystemHistory() Operation[None, SystemChanges] {
 type SystemChanges struct {
 	Changes []SystemChange `json:"changes"`
 	Pending int            `json:"pending"` // configurations that wait to be recorded
-	Enabled bool           `json:"enabled"` // the ledger feature that records them
 }
 
 // A SystemChange is one system as it was added, as it is after a change, or as it was before its removal.
@@ -46,9 +45,8 @@ type WithheldReason string
 
 // The reasons.
 const (
-	WithheldDisabled WithheldReason = "feature-off" // the ledger lacks the feature endpoints
-	WithheldUnsigned WithheldReason = "unsigned"    // the signed list lacks it, or has another version
-	WithheldOnHold   WithheldReason = "on-hold"     // after a restore, it differs from what the ledger recorded
+	WithheldUnsigned WithheldReason = "unsigned" // the signed list lacks it, or has another version
+	WithheldOnHold   WithheldReason = "on-hold"  // after a restore, it differs from what the ledger recorded
 )
 
 // SystemListStatus says how the configured systems compare with the department's signed list.

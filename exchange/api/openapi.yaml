@@ -3157,7 +3157,7 @@ components:
         deferral:
           description: >-
             Defers the notice, and keeps the access off the subject's list in the citizen portal, until a time at most
-            a year ahead. It needs a `supervisor` and the feature `citizens`. Signatures cover `until` in UTC.
+            a year ahead. It needs a `supervisor`. Signatures cover `until` in UTC.
           type: [object, 'null']
           additionalProperties: false
           required: [reason, until]

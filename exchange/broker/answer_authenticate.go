@@ -72,10 +72,7 @@ func (x *incoming) verifyRequest(ctx context.Context) (req request, rejection *e
 	if err := req.Question().Check(x.party.PopulationOf(req.Subject)); err != nil {
 		return req, malformed(err.Code)
 	}
-	if req.Subject.Kind == exchange.Roll && x.party.CheckMatches() != nil {
-		return req, malformed(exchange.CodeSubject)
-	}
-	if x.cfg.Ledger.Enabled(ledger.FeatureOwnRecords) && misusesPortalOperator(req) {
+	if misusesPortalOperator(req) {
 		return req, malformed(exchange.CodeField)
 	}
 	if req.Deferral != nil && x.party.CheckDeferral(ctx, req.Question(), party.FromMillis(req.Issued)) != nil {

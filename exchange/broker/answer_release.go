@@ -45,9 +45,6 @@ func (x *incoming) releaseData(ctx context.Context, p prepared) ([]byte, error) 
 		return nil, &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: opAnswer,
 			Msg: "the holder no longer has this response", Hint: "send a new request with a new key"}
 	}
-	if !x.cfg.Ledger.Enabled(ledger.FeatureRevalidation) {
-		p.Terms = nil // an older requester would reject a revalidated response on every retry
-	}
 	switch err := x.revalidator.release(ctx, receipt, p.Gate, x.cfg.Engine.Sum(p.Sealed), x.req, p.Terms); {
 	case exchange.Is(err, exchange.Denied):
 		// The committed entry stays and counts as a read. The next entry refers to it, and shows the final outcome.

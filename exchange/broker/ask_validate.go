@@ -24,10 +24,10 @@ func (x *outgoing) validate(ctx context.Context, key string) (err error) {
 	if err := q.Check(x.party.PopulationOf(q.Subject)); err != nil { // a ledger has real or synthetic identifiers
 		return err
 	}
-	if err := x.party.CheckRequested(ctx, q.Subject); err != nil { // the kind of subject is enabled; an area is our own
+	if err := x.party.CheckRequested(ctx, q.Subject); err != nil { // an area must be our own
 		return err
 	}
-	if q.Operator == exchange.PortalOperator && x.cfg.Ledger.Enabled(ledger.FeatureOwnRecords) {
+	if q.Operator == exchange.PortalOperator {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/operator", Op: opAsk,
 			Msg: "this name is reserved for people's own requests", Hint: "name the officer who handles the case"}
 	}

@@ -63,9 +63,8 @@ func termsOf(v *ledger.View, a *ledger.Access) []*ledger.Fact {
 		v.Fact(ledger.FactCatalogueReview, string(a.Holder)),
 		v.Fact(ledger.FactMember, string(a.Holder)),
 		v.Fact(ledger.FactRestrictions, string(a.Requester)),
-		v.Fact(ledger.FactMember, string(a.Requester)),
-		v.Fact(ledger.FactFeature, string(ledger.FeatureRuleIsolation)),
-		v.Fact(ledger.FactFeature, string(ledger.FeatureParts)))
+		v.Fact(ledger.FactMember, string(a.Requester)))
+	terms = append(terms, grounds.DecidingFeatures(v)...)
 	return slices.DeleteFunc(terms, func(f *ledger.Fact) bool { return f == nil })
 }
 

@@ -236,11 +236,7 @@ func TestReliedIgnoresOnlyTheClosing(t *testing.T) {
 
 func TestHolderDeniesMovedMatter(t *testing.T) {
 	t.Parallel()
-	upgradedCast(t).play(t, func(t *testing.T, w *world) {
-		enable := func(f ledger.Feature) {
-			w.decree(f.Enable())
-			w.delivered()
-		}
+	newCast(t).play(t, func(t *testing.T, w *world) {
 		// A case registers its duties without asking whether the matter has moved.
 		ask := func(number exchange.Case, want ...exchange.Code) {
 			t.Helper()
@@ -262,11 +258,9 @@ func TestHolderDeniesMovedMatter(t *testing.T) {
 			w.decree(ledger.FactChange{Type: ledger.FactSuccession, Key: string(asker), Action: ledger.Set,
 				Content: canon.MustMarshal(moved), Replaces: w.factRef(ledger.FactSuccession, string(asker)).Version})
 		}
-		enable(ledger.FeatureSuccessions)
 		ask("BEFORE")
 		move(testMatter)
-		ask("AFTER")
-		enable(ledger.FeatureMovedMatters)
+		ask("AFTER", exchange.DenyMatter)
 		move(testMatter, "000000000001")
 		ask("BEFORE")
 		ask("AFTER", exchange.DenyMatter)

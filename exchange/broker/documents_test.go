@@ -150,7 +150,7 @@ func TestRetiredMatterStopsOnlyItsOwnUse(t *testing.T) {
 		w.publishRule("{dept: gongan, matters: [000725001000]", "{dept: gongan, matters: [000714003000]")
 		w.wantDecided("before", id)
 		w.baseline(withoutSubsidy...)
-		w.wantDecided("as release 0.3.0 decides", id, exchange.DenyUndetermined)
+		w.wantDecided("without the feature, as old entries are replayed", id, exchange.DenyUndetermined)
 		w.decree(ledger.FeatureRuleIsolation.Enable())
 		w.wantDecided("with the feature", id)
 		w.baseline("{code: 000725001000, zh: 住房保障, en: Housing}, ", "")

@@ -75,7 +75,7 @@ func TestFormat(t *testing.T) {
 			Disclosed: []material.Disclosure{{Salt: run(6), Field: "marital_status", Value: "已婚"}},
 			Findings:  []material.Finding{{Field: "birth_date", Predicate: "age>=18", Holds: true, Mode: exchange.Mask, Part: "1994******"}}},
 		Reasons: []exchange.Reason{{Code: exchange.DenyPurpose, Article: "809-21", Detail: "housing"}}}
-	golden.Value(t, "response", resp) // as sent without ledger.FeatureDataTime
+	golden.Value(t, "response", resp) // without the time of the data
 	resp.DataTime = 1795339801000
 	golden.Value(t, "response-dated", resp)
 	findings := resp.Presentation.Findings

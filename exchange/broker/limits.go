@@ -119,7 +119,7 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 			return a, err
 		}
 	}
-	if f.Named && f.Baseline != nil && b.cfg.Ledger.Enabled(ledger.FeatureNameChecks) {
+	if f.Named && f.Baseline != nil {
 		a.names, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "names", string(q.Requester),
 			party.SubjectKey(q.Subject), string(q.Item))
 		if err != nil {
@@ -127,12 +127,8 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		}
 		a.names.tries = this
 	}
-	nameIsProbe := f.Named && a.names == nil
-	if draws := b.guesses(q, ends); (len(draws) > 0 || nameIsProbe) && f.Baseline != nil {
+	if draws := b.guesses(q, ends); len(draws) > 0 && f.Baseline != nil {
 		a.probes, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), draws, "probes", string(q.Requester), party.SubjectKey(q.Subject), string(q.Item))
-		if nameIsProbe {
-			a.probes.tries = this // a right one is free, however often it is stated
-		}
 	}
 	for _, one := range a.all() {
 		one.request, one.issued = this[0], q.Issued

@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -31,9 +30,7 @@ func (q *sourceQuery) readRows(ctx context.Context, present func([]material.Row)
 		return q.resultOfError(ctx, errors.New("the source has no items with several rows"))
 	}
 	rows, at, err := source.FetchRows(ctx, q.permit, q.item, q.req.Subject)
-	if q.cfg.Ledger.Enabled(ledger.FeatureDataTime) {
-		q.noteDataTime(at)
-	}
+	q.noteDataTime(at)
 	if len(rows) == 0 || q.item.Item.Class() != exchange.DepositClass { // a list of deposits only says which are kept
 		if err := q.checkComplete(); err != nil {
 			return result{}, err

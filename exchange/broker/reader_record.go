@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/normalize"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -36,7 +35,7 @@ func (r recordReader) read(ctx context.Context) (result, error) {
 
 func (r recordReader) fetchMaterial(ctx context.Context) (material.Material, error) {
 	dated, ok := r.cfg.Source.(datedSource)
-	if !ok || !r.cfg.Ledger.Enabled(ledger.FeatureDataTime) {
+	if !ok {
 		return r.cfg.Source.Fetch(ctx, r.permit, r.req.Subject)
 	}
 	m, at, err := dated.FetchDated(ctx, r.permit, r.req.Subject)
@@ -114,8 +113,7 @@ func (r recordReader) nameDiffers(value func(exchange.Field) (string, bool)) (wh
 	field := r.decision.inputs.NameField
 	stored, present := value(field) // a source omits a damaged cell
 	equal, err := normalize.Equal("text", stored, r.req.SubjectName)
-	empty := stored == "" && r.cfg.Ledger.Enabled(ledger.FeatureNameChecks)
-	if err != nil || !present || empty {
+	if err != nil || !present || stored == "" {
 		return exchange.Reason{Code: exchange.DenyIncomparable, Detail: string(field)}, !equal
 	}
 	return exchange.Reason{Code: exchange.DenyIdentity, Detail: "name"}, !equal

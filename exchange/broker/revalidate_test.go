@@ -128,26 +128,21 @@ func TestResendAfterChange(t *testing.T) {
 	}
 }
 
-// Before the feature is enabled, and for an outbox record of an older version, any change brings a new decision.
-func TestOlderVersionsGetNewDecision(t *testing.T) {
+// An outbox record from before revalidation has no terms, so any change brings a new decision.
+func TestOutboxRecordWithoutTermsGetsNewDecision(t *testing.T) {
 	t.Parallel()
-	upgradedCast(t).play(t, func(t *testing.T, w *world) {
+	newCast(t).play(t, func(t *testing.T, w *world) {
 		q := w.request(question(w.consent(3)))
 		msg := w.signed(w.members[asker], q)
 		w.replyTo(msg)
-		w.revokeOtherLicence()
-		if r := w.replyTo(msg); r.Sealed == nil || w.released(holder) != 2 {
-			t.Errorf("feature disabled: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
-		}
-		w.decree(ledger.FeatureRevalidation.Enable())
 		key := outboxKey(asker, q.ID, gm.Digest{}, false)
 		p, _, err := w.sites[holder].broker.outbox(key)
 		w.ok(err)
 		p.Terms = nil
 		w.ok(w.sites[holder].store.Put(store.KindOutbox, key, canon.MustMarshal(p)))
 		w.revokeOtherLicence()
-		if r := w.replyTo(msg); r.Sealed == nil || w.released(holder) != 3 {
-			t.Errorf("older record: %d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
+		if r := w.replyTo(msg); r.Sealed == nil || w.released(holder) != 2 {
+			t.Errorf("%d sealed bytes, %d accesses", len(r.Sealed), w.released(holder))
 		}
 	})
 }

@@ -4,12 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
-	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 	"xinqiao/policy"
 )
@@ -76,21 +74,14 @@ func (e exported) FetchDated(
 	return m, e.at, err
 }
 
-// An older node would refuse a response with the time of the data.
-func TestDataTimeNeedsItsFeature(t *testing.T) {
+func TestResponseHasTheTimeOfItsData(t *testing.T) {
 	t.Parallel()
-	upgradedCast(t).play(t, func(t *testing.T, w *world) {
+	newCast(t).play(t, func(t *testing.T, w *world) {
 		id, at, b := w.consent(5), w.now().Add(-72*time.Hour), w.sites[holder].broker
 		b.cfg.Source = exported{b.cfg.Source, at}
-		for _, dated := range []bool{false, true} {
-			if dated {
-				w.decree(ledger.FeatureDataTime.Enable())
-				synctest.Wait()
-			}
-			got := must[exchange.Answer](t)(w.askWith(rand.Text(), question(id)))
-			if got.Outcome != exchange.Allowed || got.AsOf.Equal(at) != dated {
-				t.Errorf("enabled %t: %v as of %v", dated, got.Outcome, got.AsOf)
-			}
+		got := must[exchange.Answer](t)(w.askWith(rand.Text(), question(id)))
+		if got.Outcome != exchange.Allowed || !got.AsOf.Equal(at) {
+			t.Errorf("%v as of %v", got.Outcome, got.AsOf)
 		}
 	})
 }

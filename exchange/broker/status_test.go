@@ -51,18 +51,6 @@ func TestOtherLicenceLeavesNoStaleEntry(t *testing.T) {
 	}
 }
 
-func TestStatusChangeNeedsBothFeatures(t *testing.T) {
-	t.Parallel()
-	for _, only := range []ledger.Feature{ledger.FeatureRevalidation, ledger.FeatureStatusChanges} {
-		upgradedCast(t).play(t, func(t *testing.T, w *world) {
-			w.decree(only.Enable())
-			w.sites[holder].once("holder-after-outbox", w.revokeOtherLicence)
-			w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith("k", question(w.consent(1)))).Reasons))
-			w.wantResults(ledger.Stale, ledger.Committed)
-		})
-	}
-}
-
 // The overtaken response gets no entry, whose tag would link the subject to the licence, and uses no quota.
 func TestOwnLicenceChangesBeforeTheCommit(t *testing.T) {
 	t.Parallel()

@@ -8,9 +8,9 @@ import (
 )
 
 func TestEnableFeatures(t *testing.T) {
-	s := Standing{Features: []ledger.Feature{ledger.FeatureDataTime}}
-	got, err := s.EnableFeatures("revalidation", "data-time", "revalidation")
-	if want := []ledger.FactChange{ledger.FeatureRevalidation.Enable()}; err != nil || !reflect.DeepEqual(got, want) {
+	s := Standing{Features: []ledger.Feature{ledger.FeatureParts}}
+	got, err := s.EnableFeatures("0.6", "parts", "0.6")
+	if want := []ledger.FactChange{ledger.Feature06.Enable()}; err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("named features: got %v, %v; want %v", got, err, want)
 	}
 	if got, err := s.EnableFeatures(); err != nil || len(got) != len(ledger.Features())-1 {

@@ -95,7 +95,7 @@ func TestGenesisFramesFormAChain(t *testing.T) {
 	key, f := testKey{private}, Founding{Origin: "city.gov.example/ledger"}
 	entries := make([][]byte, 2*ledger.MaxFrameEntries+1)
 	for i := range entries {
-		entries[i] = key.told(t, f.Origin, exchange.Authority, ledger.FeatureWitnesses.Enable()).Entry
+		entries[i] = key.told(t, f.Origin, exchange.Authority, ledger.Feature06.Enable()).Entry
 	}
 	frames, err := f.frames(gm.Emmansun(), key, entries)
 	if err != nil || len(frames) != 3 {

@@ -184,7 +184,7 @@ func (s Standing) Member(dept exchange.Dept) StandingMember {
 	if i := slices.IndexFunc(s.Members, func(m StandingMember) bool { return m.Department == dept }); i >= 0 {
 		m = s.Members[i]
 	}
-	m.Pending = m.Pending || !m.Active && slices.Contains(s.Features, ledger.FeatureCosigners)
+	m.Pending = m.Pending || !m.Active
 	return m
 }
 
@@ -230,9 +230,6 @@ func (m StandingMember) Certify(c ledger.Certs) ledger.FactChange {
 // force. It is read by the members of the standing.
 func (s Standing) NewBaseline(text []byte) (ledger.FactChange, error) {
 	content, err := baselineBundle(text, s.terms())
-	if err == nil {
-		err = s.checkBaselineFeatures(content)
-	}
 	return ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority), Action: ledger.Set, Replaces: s.Baseline, Content: content}, err
 }
 
@@ -249,11 +246,8 @@ func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 	}
 	var entries, attached [][]byte
 	for _, change := range changes {
-		if slices.Contains(s.Features, ledger.FeatureParts) {
-			var own [][]byte
-			change, own = splitBaseline(e, change)
-			attached = append(attached, own...)
-		}
+		change, own := splitBaseline(e, change)
+		attached = append(attached, own...)
 		id, err := ledger.NewID()
 		if err != nil {
 			return nil, err

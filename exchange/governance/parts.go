@@ -17,18 +17,10 @@ import (
 // MaxOrder bounds an order, in bytes: a frame, and the parts of a baseline.
 const MaxOrder = ledger.MaxFrame + 2*rule.MaxBaseline
 
-// errNeedsParts refuses what older nodes could not read while they may be running.
-func errNeedsParts(what string, files map[string][]byte) error {
-	return exchange.Errorf(
-		"%w: %s: %d bytes need the feature parts: upgrade all nodes, then run xinqiao feature enable",
-		rule.ErrTooLarge, what, rule.TextSize(files))
-}
-
-// newBundle returns an unsigned bundle: in parts, if it is large enough for that and the ledger takes them. It refuses
-// one that could not be published with its two signatures.
-func (s Standing) newBundle(e gm.Engine, m rule.Manifest, files map[string][]byte) (rule.Signed, error) {
-	if m.Kind.Divisible() && rule.TextSize(files) > rule.MaxUndivided &&
-		slices.Contains(s.Features, ledger.FeatureParts) {
+// newBundle returns an unsigned bundle: in parts, if it is large enough for that. It refuses one that could not
+// be published with its two signatures.
+func newBundle(e gm.Engine, m rule.Manifest, files map[string][]byte) (rule.Signed, error) {
+	if m.Kind.Divisible() && rule.TextSize(files) > rule.MaxUndivided {
 		return rule.NewSignedInParts(e, m, files)
 	}
 	bundle, err := rule.NewSigned(e, m, files)
@@ -38,7 +30,8 @@ func (s Standing) newBundle(e gm.Engine, m rule.Manifest, files map[string][]byt
 	trial := bundle
 	trial.Signatures = slices.Repeat([]rule.Signature{{Key: fmt.Sprintf("%x", [gm.PublicKeySize]byte{})}}, 2)
 	if _, err := trial.Encode(); err != nil || !rule.FitsOneEntry(files) {
-		return bundle, errNeedsParts(string(m.Kind), files)
+		return bundle, exchange.Errorf("%w: %s: %d bytes do not fit into one ledger entry",
+			rule.ErrTooLarge, m.Kind, rule.TextSize(files))
 	}
 	return bundle, nil
 }

@@ -27,10 +27,9 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func withParts() Standing {
+func emptyStanding() Standing {
 	zero := fmt.Sprintf("%x", gm.Digest{})
-	return Standing{Origin: "test", Last: zero, Cert: zero, Features: []ledger.Feature{ledger.FeatureParts},
-		Rules: &RuleStanding{}}
+	return Standing{Origin: "test", Last: zero, Cert: zero, Rules: &RuleStanding{}}
 }
 
 // baselineOf returns a valid baseline of exactly this size.
@@ -56,16 +55,8 @@ examples:
 func TestBaselineAtItsLimits(t *testing.T) {
 	t.Parallel()
 	e := gm.Emmansun()
-	s := withParts()
+	s := emptyStanding()
 	s.Members = []StandingMember{{Department: "zhujian", Active: true, Member: ledger.Member{Name: "住建"}}}
-	old := s
-	old.Features = nil
-	if _, err := old.NewBaseline(baselineOf(rule.MaxFile)); err != nil {
-		t.Errorf("the largest baseline of release 0.3.0: %v", err)
-	}
-	if _, err := old.NewBaseline(baselineOf(rule.MaxFile + 1)); !strings.Contains(fmt.Sprint(err), "feature enable") {
-		t.Errorf("one byte more without the feature: %v", err)
-	}
 	if _, err := s.NewBaseline(baselineOf(rule.MaxBaseline + 1)); !strings.Contains(fmt.Sprint(err), "limit") {
 		t.Errorf("over the limit: %v", err)
 	}
@@ -105,30 +96,27 @@ func TestBundlesAtTheirLimits(t *testing.T) {
 	e := gm.Emmansun()
 	keys := must(keyring.Generate(e))
 	for _, c := range []struct {
-		name           string
-		files          map[string][]byte
-		fits, oneEntry bool
-		warnings       int
+		name     string
+		files    map[string][]byte
+		fits     bool
+		warnings int
 	}{
-		{"small", filesOf(3, 1000), true, true, 0},
-		{"nearly one entry", filesOf(80, 1000), true, true, 0},
-		{"more than one entry", filesOf(90, 1000), true, false, 0},
-		{"too many for one entry", filesOf(257, 50), true, false, 0},
-		{"below 80 %", filesOf(rule.MaxFiles*4/5-1, 50), true, false, 0},
-		{"80 %", filesOf(rule.MaxFiles*4/5, 50), true, false, 1},
-		{"most files", filesOf(rule.MaxFiles, rule.MaxText/rule.MaxFiles), true, false, 2},
-		{"largest files", filesOf(rule.MaxText/rule.MaxFile, rule.MaxFile), true, false, 1 + rule.MaxText/rule.MaxFile},
-		{"one file more", filesOf(rule.MaxFiles+1, 50), false, false, 1},
-		{"one byte more in each", filesOf(rule.MaxFiles, rule.MaxText/rule.MaxFiles+1), false, false, 2},
+		{"small", filesOf(3, 1000), true, 0},
+		{"nearly one entry", filesOf(80, 1000), true, 0},
+		{"more than one entry", filesOf(90, 1000), true, 0},
+		{"too many for one entry", filesOf(257, 50), true, 0},
+		{"below 80 %", filesOf(rule.MaxFiles*4/5-1, 50), true, 0},
+		{"80 %", filesOf(rule.MaxFiles*4/5, 50), true, 1},
+		{"most files", filesOf(rule.MaxFiles, rule.MaxText/rule.MaxFiles), true, 2},
+		{"largest files", filesOf(rule.MaxText/rule.MaxFile, rule.MaxFile), true, 1 + rule.MaxText/rule.MaxFile},
+		{"one file more", filesOf(rule.MaxFiles+1, 50), false, 1},
+		{"one byte more in each", filesOf(rule.MaxFiles, rule.MaxText/rule.MaxFiles+1), false, 2},
 	} {
 		if got := len(NearLimits(c.files)); got != c.warnings {
 			t.Errorf("%s: %d warnings, want %d", c.name, got, c.warnings)
 		}
 		m := rule.Manifest{Kind: rule.KindRules, Origin: "test", Publisher: "minzheng", Version: 1}
-		if _, err := (Standing{}).newBundle(e, m, c.files); c.oneEntry == errors.Is(err, rule.ErrTooLarge) {
-			t.Errorf("%s, without the feature: %v", c.name, err)
-		}
-		bundle, err := withParts().newBundle(e, m, c.files)
+		bundle, err := newBundle(e, m, c.files)
 		if c.fits == errors.Is(err, rule.ErrTooLarge) {
 			t.Errorf("%s: %v", c.name, err)
 		}
@@ -156,7 +144,7 @@ func TestRosterAtItsLimit(t *testing.T) {
 	for i := range authority.MaxRoster + 1 {
 		people = append(people, authority.Operator{ID: exchange.Operator(fmt.Sprint("op-", i)), Role: "clerk"})
 	}
-	if _, err := NextRoster(e, "zhujian", dir, people, withParts(), now, now.Add(time.Hour)); err == nil {
+	if _, err := NextRoster(e, "zhujian", dir, people, emptyStanding(), now, now.Add(time.Hour)); err == nil {
 		t.Error("a roster over the limit is accepted")
 	}
 	old := Standing{Origin: "test", Rules: &RuleStanding{}}
@@ -167,7 +155,7 @@ func TestRosterAtItsLimit(t *testing.T) {
 	if !errors.Is(refusal, rule.ErrTooLarge) {
 		t.Errorf("one more without the feature: %v", refusal)
 	}
-	next := must(NextRoster(e, "zhujian", dir, people[1:], withParts(), now, now.Add(time.Hour)))
+	next := must(NextRoster(e, "zhujian", dir, people[1:], emptyStanding(), now, now.Add(time.Hour)))
 	if err := next.Sign(must(keyring.Generate(e))); err != nil || len(NearLimits(next.Files)) != 1 {
 		t.Fatalf("signing a full roster: %v, %v", err, NearLimits(next.Files))
 	}

@@ -157,8 +157,6 @@ func FoundingStanding(path string) (Standing, error) {
 				if s.Rules.Baseline, err = BaselineContent(tree.Source(gm.Emmansun()), f); err != nil {
 					return s, fmt.Errorf("genesis: %w", err)
 				}
-			case ledger.FactFeature:
-				s.Features = append(s.Features, ledger.FeatureOf(e.Fact.Key))
 			case ledger.FactMember:
 				m, err := ledger.DecodeMember(e.Fact.Content)
 				if err != nil {

@@ -149,7 +149,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		next.last = &last
 	}
 	next.Manifest = m
-	if next.next, err = d.standing.newBundle(d.engine, m, files); err != nil {
+	if next.next, err = newBundle(d.engine, m, files); err != nil {
 		return nil, err
 	}
 	half, begun, err := unlessReturned(halfFile(d.dir, kind))
@@ -159,7 +159,7 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 	// Of what the first has signed the second takes over the validity alone. All else
 	// has to come out of these texts again, whatever that manifest says.
 	m.NotBefore, m.NotAfter = begun.NotBefore, begun.NotAfter
-	again, err := d.standing.newBundle(d.engine, m, files)
+	again, err := newBundle(d.engine, m, files)
 	if err != nil {
 		return nil, err
 	}

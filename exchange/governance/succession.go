@@ -105,9 +105,6 @@ func (s Standing) Succeed(m Move) ([]ledger.FactChange, error) {
 
 func (s Standing) checkMove(m Move) error {
 	switch {
-	case !slices.Contains(s.Features, ledger.FeatureSuccessions):
-		return exchange.Errorf("a succession needs the feature successions: upgrade all nodes, then run xinqiao " +
-			"feature enable")
 	case m.To == m.From || !s.Member(m.To).Active:
 		return exchange.Errorf("the successor %s must be another department, and a member", m.To)
 	case m.Document == "" || !policy.Printable(m.Document):

@@ -29,10 +29,6 @@ func (s Standing) NamedWitnesses() []exchange.Dept {
 
 // NameWitnesses returns the change that limits cosigning to the departments. Without any, all members cosign again.
 func (s Standing) NameWitnesses(depts []exchange.Dept) (ledger.FactChange, error) {
-	if !slices.Contains(s.Features, ledger.FeatureWitnesses) {
-		return ledger.FactChange{}, fmt.Errorf("%w: %s; enable it with xinqiao feature enable",
-			ledger.ErrFeatureDisabled, ledger.FeatureWitnesses)
-	}
 	if slices.Equal(slices.Sorted(slices.Values(depts)), s.NamedWitnesses()) {
 		return ledger.FactChange{}, errors.New("nothing to sign: these are the witnesses already")
 	}

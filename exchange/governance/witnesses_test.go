@@ -9,7 +9,7 @@ import (
 )
 
 func TestNameWitnesses(t *testing.T) {
-	s := Standing{Features: ledger.Features(), Witnesses: &StandingWitnesses{Version: 9}}
+	s := Standing{Witnesses: &StandingWitnesses{Version: 9}}
 	for i, dept := range []exchange.Dept{"aa", "bb", "cc", "dd", "ee"} {
 		s.Members = append(s.Members, StandingMember{Department: dept, Active: true, Member: ledger.Member{Voter: i < 3}})
 	}

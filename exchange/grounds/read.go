@@ -235,12 +235,7 @@ func (rd *Reader) readStatus(v *ledger.View, q Request, r *Reading) error {
 	r.beside(holds.part(q.Item))
 	*r.Basis.At(ledger.SlotReview) = holds.review.Ref()
 	item, known := holds.Item(q.Item)
-	if catalogue.HasManyPurposes(item) { // older nodes find such an item incomplete
-		feature := v.Fact(ledger.FactFeature, string(ledger.FeatureParts))
-		r.beside(feature)
-		known = feature != nil
-	}
-	if known {
+	if known && r.acceptsPurposes(v, item) {
 		r.Facts.ItemKnown, r.Gate = catalogue.Offers(item, q.Subject.Kind, q.Purpose, q.Views), gateOf(item, q.Views)
 		r.NameField, r.Fields, r.Item = item.NameField, item.Fields, item
 		if item.CheckParams(q.Params) != nil {

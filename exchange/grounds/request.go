@@ -47,8 +47,7 @@ type Request struct {
 	Expires       int64            `cbor:"20,keyasint"`
 	Seen          uint64           `cbor:"21,keyasint,omitempty"` // leaves that the requester has applied: the holder catches up before it decides
 
-	// Watch makes this a standing request: it asks for no value, only to be told when one of Views changes. It is sent
-	// only once ledger.FeatureWatches is enabled.
+	// Watch makes this a standing request: it asks for no value, only to be told when one of Views changes.
 	Watch bool `cbor:"30,keyasint,omitempty"`
 
 	Expect map[exchange.Field]string `cbor:"22,keyasint,omitempty"` // what fields in mode compare are compared with
@@ -59,12 +58,12 @@ type Request struct {
 
 	Params exchange.Params `cbor:"25,keyasint,omitempty"` // sent only for an item that declares them
 
-	// Batch is set if the people have signed the root of a batch. Only cases send it, which need ledger.FeatureCases.
+	// Batch is set if the people have signed the root of a batch. Only cases send it.
 	Batch *exchange.BatchProof `cbor:"26,keyasint,omitempty"`
 
-	Deferral *Deferral `cbor:"27,keyasint,omitempty"` // sent only once ledger.FeatureCitizens is enabled
+	Deferral *Deferral `cbor:"27,keyasint,omitempty"`
 
-	Admission *Admission `cbor:"31,keyasint,omitempty"` // sent only once ledger.FeatureMatches is enabled
+	Admission *Admission `cbor:"31,keyasint,omitempty"`
 }
 
 // A Deferral keeps an access from its subject until a time. The request's supervisor has approved it.

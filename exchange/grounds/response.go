@@ -23,17 +23,16 @@ type Response struct {
 	Reasons      []exchange.Reason      `cbor:"9,keyasint,omitempty"`
 	Retain       string                 `cbor:"10,keyasint,omitempty"`
 	Annotations  [][]byte               `cbor:"11,keyasint,omitempty"` // of the files that it names, each signed
-	// DataTime is when the source's data was exported, in Unix ms, if that was before AsOf. It is sent only
-	// once ledger.FeatureDataTime is enabled.
+	// DataTime is when the source's data was exported, in Unix ms, if that was before AsOf.
 	DataTime int64 `cbor:"12,keyasint,omitempty"`
-	// List takes the place of Presentation if the item is a list, which needs ledger.FeatureLists.
+	// List takes the place of Presentation if the item is a list.
 	List *material.List `cbor:"13,keyasint,omitempty"`
 	// Table takes the place of Presentation if the item is a table: its file, as exchange.Part. The one annotation has
-	// the manifest. It needs ledger.FeatureDeliveries.
+	// the manifest.
 	Table string `cbor:"14,keyasint,omitempty"`
 	// Admitted takes the place of Presentation if the holder accepts a roll or confirms a relationship.
 	Admitted bool `cbor:"15,keyasint,omitempty"`
-	// Certificate is a signed verify.CertifiedRecord, if a person asks for one. That needs ledger.FeatureOwnRecords.
+	// Certificate is a signed verify.CertifiedRecord, if a person asks for one.
 	Certificate []byte `cbor:"16,keyasint,omitempty"`
 }
 

@@ -72,12 +72,9 @@ func (rd *Reader) layer(
 	if err == nil {
 		return whole, nil
 	}
-	// The feature changes nothing for a bundle that compiles as a whole, so a decision names it only here.
-	feature := v.Fact(ledger.FactFeature, string(ledger.FeatureRuleIsolation))
-	if feature == nil || words.Baseline == nil {
+	if words.Baseline == nil || !r.isolatesRules(v) {
 		return rule.Bundle{}, err
 	}
-	r.beside(feature)
 	return parse(&rd.mu, &rd.isolated, f, [2]uint64{}, func([]byte) (rule.Bundle, error) {
 		if f.Type == ledger.FactRules {
 			return rd.readEach(exchange.Dept(f.Key), h.files), nil
@@ -93,7 +90,7 @@ type rulesKey struct {
 	item   exchange.Item
 }
 
-// rulesInParts reads each rule alone, whatever features are enabled: a decision sees only those of its item.
+// rulesInParts reads each rule alone: a decision sees only those of its item.
 func (rd *Reader) rulesInParts(src parts.Source, key rulesKey) (rule.Bundle, error) {
 	return memo.Get(&rd.selections, key, func() (b rule.Bundle, size int, err error) {
 		var data []byte

@@ -31,10 +31,9 @@ const (
 	NoUnitStaff    Cause = "no-unit-staff"  // the unit
 
 	// Only the endpoint's own node knows these.
-	NoScope    Cause = "no-scope" // the scope
-	FeatureOff Cause = "feature-off"
-	Unsigned   Cause = "unsigned"
-	OnHold     Cause = "on-hold"
+	NoScope  Cause = "no-scope" // the scope
+	Unsigned Cause = "unsigned"
+	OnHold   Cause = "on-hold"
 )
 
 // A Call is what the calls of an endpoint have in common, beyond the other fields of its Use.

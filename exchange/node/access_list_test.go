@@ -53,13 +53,11 @@ func TestAccessList(t *testing.T) {
 	c := &centre{Cluster: nodetest.NewWorkday(t), people: got(demo.People())(t),
 		made: map[exchange.Subject][]exchange.Receipt{}}
 	c.giveOfficersKeys(t)
-	founder := c.signers(t, demo.Zhujian, "../authority")
-	founder.dropFromGenesis(ledger.FeatureListNames)
 	c.keepKeyring(t, demo.Gongan, demo.Shuiwu)
 	c.Start(t, c.All()...)
 	c.Ready(t)
 	c.logins, c.network, c.accesses = node.CitizenServices(c.Nodes[demo.Renshe])
-	t.Run("laws and signed names await the feature", func(t *testing.T) { c.enablesNames(t, founder.keys["authority"]) })
+	t.Run("a statement has laws and names", c.namesAndLaws)
 	t.Run("either party's final verdict of misuse shows", c.judgedMisuse)
 	t.Run("nobody can misname alone", c.falseNames)
 	t.Run("every access of a random workload appears", c.randomWorkload)
@@ -70,7 +68,7 @@ func TestAccessList(t *testing.T) {
 	t.Run("logins", c.loginMethods)
 	t.Run("every member checks the proof", c.membersCheck)
 	t.Run("the members share the entry of a login", c.sharedEntry)
-	changes := reorganisation{c, founder.keys["authority"]}
+	changes := reorganisation{c, c.AuthorityKeys(t)}
 	t.Run("a court order", changes.courtOrder)
 	t.Run("blocks", changes.blocks)
 	t.Run("a deferred access appears when the deferral ends", c.deferred)

@@ -16,10 +16,8 @@ import (
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
-	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
 
@@ -64,19 +62,8 @@ func (c *centre) wantStatement(t *testing.T, s exchange.Subject, l lang.Language
 	}
 }
 
-func (c *centre) enablesNames(t *testing.T, authority *keyring.Keyring) {
+func (c *centre) namesAndLaws(t *testing.T) {
 	c.readByLaw(t, 5)
-	// Any statement with names would fail the check of a list without them.
-	if list, report := c.list(t, c.subject(5)); !report.Proven || report.List.Names != nil ||
-		list.Accesses[0].Laws != nil {
-		t.Errorf("the list has fields that older nodes cannot read: %+v", report.List)
-	}
-	c.wantStatement(t, c.subject(5), lang.EN, "Civil Affairs", "A duty under the law")
-
-	n := c.Nodes[demo.Minzheng]
-	order, err := got(n.Standing(t.Context()))(t).Order(gm.Emmansun(), authority, nodetest.Now(),
-		ledger.FeatureListNames.Enable())
-	got(n.Submit(t.Context(), got(order, err)(t)))(t)
 	c.wantStatement(t, c.subject(5), lang.EN, "Housing and Urban-Rural Development asked for your data once",
 		"Marriage registration record", "Marital status (in full)", "Housing support eligibility", "公共租赁住房管理办法 第七条")
 }

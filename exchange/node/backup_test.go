@@ -18,8 +18,6 @@ import (
 func TestErasedStaysErased(t *testing.T) {
 	t.Parallel()
 	n := found(t)
-	founder := (&centre{Cluster: n.Cluster}).signers(t, demo.Zhujian, "../authority")
-	founder.dropFromGenesis(ledger.FeatureEndpoints)
 	stamping := n.stamping(t, demo.Zhujian)
 	n.Configure = stamping.configure
 	n.Start(t, n.All()...)
@@ -74,6 +72,6 @@ func TestErasedStaysErased(t *testing.T) {
 	})
 	t.Run("time-stamps", stampsRestored)
 	t.Run("signed systems", func(t *testing.T) { signedSystems(t, n, demo.Zhujian) })
-	t.Run("endpoints", func(t *testing.T) { systemEndpoints(t, n, founder.keys["authority"]) })
+	t.Run("endpoints", func(t *testing.T) { systemEndpoints(t, n) })
 	t.Run("rollbacks", func(t *testing.T) { rollbacks(t, n) })
 }

@@ -520,7 +520,6 @@ const (
 	ReasonEndpointGrant     = maintain.ReasonEndpointGrant
 	ReasonEndpointStaff     = maintain.ReasonEndpointStaff
 	ReasonEndpointScope     = maintain.ReasonEndpointScope
-	ReasonEndpointsOff      = maintain.ReasonEndpointsOff
 	ReasonEndpointUnchecked = maintain.ReasonEndpointUnchecked
 )
 

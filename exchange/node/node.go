@@ -171,8 +171,7 @@ func (n *Node) run(ctx context.Context) error {
 		return err
 	}
 	work := []assemble.Job{n.watch, n.host.WatchData, n.monitor.Run, n.backlog.countNotices,
-		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire,
-		systemEndpoints{n}.awaitFeature}
+		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
 		work = append(work, part.AllJobs(n.restored.await)...)

@@ -14,7 +14,6 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/proxy"
-	"xinqiao/ledger"
 )
 
 // openPortal opens the citizen portal's listener, if it is configured. It serves nothing else.
@@ -42,7 +41,6 @@ func (n *Node) openPortal() error {
 	c.Transport = h.ID.OIDC
 	c.Centre = h.Config.Department
 	c.Contact = h.Config.Contact
-	c.Guided = func() bool { return h.Ledger.Enabled(ledger.FeatureCertificateGuide) }
 	c.Departments = func() map[exchange.Dept]lang.Text {
 		names := map[exchange.Dept]lang.Text{}
 		for dept, m := range h.Members() {

@@ -121,7 +121,7 @@ func (r *representing) setUp(t *testing.T) {
 		rule := fmt.Appendf(nil, registerRule, kind[:5], item, strings.Join(registerFields(kind), ": compare, "))
 		check(t, os.WriteFile(filepath.Join(r.Config(t, demo.Minzheng).Rules, string(kind[:5])+".yaml"), rule, 0o600))
 	}
-	authority := reorganisation{r.centre, r.signers(t, demo.Zhujian, "../authority").keys["authority"]}
+	authority := reorganisation{r.centre, r.AuthorityKeys(t)}
 	baseline := strings.Replace(string(mustRead(t, "../demo/rules/baseline.yaml")), "relationships:\n", listed, 1)
 	setBaseline := func(text string) {
 		standing := authority.standing(t, demo.Renshe, admin.StandingQuery{})

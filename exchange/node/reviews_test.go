@@ -20,7 +20,6 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/review"
 	"xinqiao/exchange/internal/oversight/review/emergency"
@@ -59,30 +58,10 @@ func newCasework(t *testing.T) casework {
 		t.Cleanup(func() { w.check(keys.Close()) })
 		w.keys[filepath.Base(dir)] = keys
 	}
-	w.dropFromGenesis(ledger.FeatureVerdicts)
 	giveUnits(t, w.network)
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian)
 	w.Ready(t)
 	return w
-}
-
-func (w casework) dropFromGenesis(f ledger.Feature) {
-	path := w.Config(w.t, demo.Zhujian).Genesis
-	g, err := governance.ReadGenesis(path)
-	w.check(err)
-	var frame ledger.Frame
-	var body ledger.FrameBody
-	w.check(canon.Unmarshal(g.Frames[0], &frame))
-	w.check(canon.Unmarshal(frame.Body, &body))
-	entries := slices.DeleteFunc(frame.Entries, func(raw []byte) bool {
-		e, err := ledger.DecodeEntry(raw)
-		return err == nil && e.Fact.Type == ledger.FactFeature && e.Fact.Key == string(f)
-	})
-	g.Frames[0], err = ledger.NewFrame(gm.Emmansun(), w.keys["authority"], body.Origin, body.Dept, body.Cert, 1,
-		gm.Digest{}, entries)
-	w.check(err)
-	w.check(os.Remove(path))
-	w.check(g.Write(path))
 }
 
 func (w casework) cases() *review.Cases { return node.ReviewCases(w.Nodes[demo.Zhujian]) }
@@ -148,7 +127,7 @@ func TestReviewCases(t *testing.T) {
 	w.take("audit", review.Act{Case: second, Action: exchange.StepProposed, Seen: 1, Verdict: exchange.VerdictJustified,
 		Text: "正常办件"})
 	w.take("security", review.Act{Case: second, Action: exchange.StepConfirmed, Seen: 2})
-	w.commitsOnceEnabled(first, second)
+	w.commitsVerdicts(first, second)
 	w.provesInPython(t, w.get(first).Commitment.Entry)
 	w.servesLogPlatform(first, second)
 	w.notifiesHolder(access, secondAccess)
@@ -234,22 +213,7 @@ func (w casework) suspendsAndLifts(id string) {
 	}
 }
 
-func (w casework) commitsOnceEnabled(ids ...string) {
-	for _, id := range ids {
-		v, err := w.cases().View(w.t.Context(), officer("audit"), id)
-		if err != nil || v.State != exchange.ReviewClosed || v.Commitment.State != exchange.CommitmentPending ||
-			!v.AwaitsFeature {
-			w.t.Fatalf("before the feature: %+v, %v", v, err)
-		}
-	}
-	w.Start(w.t, demo.Weijian, demo.Shuiwu) // every member has to report its version
-	w.Ready(w.t)
-	standing, err := w.Nodes[demo.Minzheng].Standing(soon(w.t))
-	w.check(err)
-	order, err := standing.Order(gm.Emmansun(), w.keys["authority"], nodetest.Now(), ledger.FeatureVerdicts.Enable())
-	w.check(err)
-	_, err = w.Nodes[demo.Minzheng].Submit(soon(w.t), order)
-	w.check(err)
+func (w casework) commitsVerdicts(ids ...string) {
 	for _, id := range ids {
 		wait.Until(w.t, "the verdict is verified", func() bool {
 			return w.get(id).Commitment.State == exchange.CommitmentVerified

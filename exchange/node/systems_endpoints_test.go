@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/demo"
@@ -20,7 +19,6 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/ledger"
 	"xinqiao/ledger/replica"
 )
 
@@ -37,28 +35,18 @@ func marriageEndpoint(name, field string) string {
 		"purpose: housing-eligibility, matter: 000725001000, basis: consent}", name, field)
 }
 
-// systemEndpoints needs a ledger without the feature endpoints, and a signed list at zhujian.
-func systemEndpoints(t *testing.T, n *network, authority *keyring.Keyring) {
+// systemEndpoints needs a signed list at zhujian.
+func systemEndpoints(t *testing.T, n *network) {
 	signed := newEndpointList(t, n, demo.Zhujian)
 	unsigned := newEndpointList(t, n, demo.Renshe)
 	a := marriageEndpoint("aa", "marital_status")
 	b := marriageEndpoint("bb", "spouse_name")
 
-	signed.configure("exchange", a, b)
+	signed.configure("exchange")
 	signed.signAndPublish()
-	signed.want("[] [aa bb]")
-	signed.wantDoctor("warn endpoints-off", "warn endpoints-off")
-	if c := unsigned.reload("exchange", a); fmt.Sprint(c.Withheld) != "[{legacy aa feature-off}]" {
-		t.Errorf("reload: %+v", c)
-	}
-	if c := unsigned.lastChange(); c.Change != "added" || c.Endpoints != nil || signed.next(n.Now()) != nil {
-		t.Errorf("endpoints reach the ledger before their feature: %+v", c)
-	}
-
-	order, err := got(n.Nodes[demo.Zhujian].Standing(t.Context()))(t).Order(gm.Emmansun(), authority, nodetest.Now(),
-		ledger.FeatureEndpoints.Enable())
-	got(n.Nodes[demo.Zhujian].Submit(t.Context(), got(order, err)(t)))(t)
-	wait.Until(t, "the endpoint is recorded without a reload", func() bool {
+	unsigned.reload("exchange")
+	unsigned.reload("exchange", a)
+	wait.Until(t, "the endpoint is recorded", func() bool {
 		return slices.Equal(unsigned.lastChange().Fields, []string{"endpoints"})
 	})
 	unsigned.want("[aa] []")

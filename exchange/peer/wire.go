@@ -212,5 +212,5 @@ type Status struct {
 	Leader   exchange.Dept `cbor:"7,keyasint"` // as far as the node knows
 	Time     int64         `cbor:"8,keyasint"` // of the node's clock, Unix ms
 	Halted   bool          `cbor:"9,keyasint"`
-	NoKey    bool          `cbor:"10,keyasint,omitempty"` // it cannot sign; sent only with ledger.FeatureCosigners
+	NoKey    bool          `cbor:"10,keyasint,omitempty"` // it cannot sign
 }

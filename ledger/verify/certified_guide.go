@@ -12,7 +12,7 @@ import (
 const guidedStart = "<!-- xinqiao-certificate/2\n"
 
 // GuidedCertificate is PrintableCertificate with a certificate number, and with the steps by which a recipient checks
-// it. Verifiers up to version 0.4.0 reject this page, so nodes use it only with ledger.FeatureCertificateGuide.
+// it.
 func GuidedCertificate(signed []byte, lang string) ([]byte, error) {
 	_, c, err := decodeCertificate(signed)
 	if err != nil {

@@ -23,7 +23,7 @@ const (
 // MaxPurposes bounds the purposes of one item. More than maxList of them need ledger.FeatureParts.
 const MaxPurposes = 1000
 
-// HasManyPurposes reports whether an item has more purposes than releases up to 0.3.0 accept.
+// HasManyPurposes reports whether an item has more purposes than a ledger without the feature parts accepts.
 func HasManyPurposes(c exchange.CatalogueItem) bool {
 	return c.Conditions != nil && len(c.Conditions.Purposes) > maxList
 }

@@ -60,7 +60,6 @@ func (p *parser) need(n rule.Node) {
 	case Exchange:
 		need.Holders = []exchange.Dept{p.holder(o["holder"], need)}
 		need.MustExist = o["must_exist"].Bool()
-		p.UsesMustExist = p.UsesMustExist || o["must_exist"].Present()
 		readRequest(&need, o)
 	case Deposit:
 		for _, e := range o["holders"].List() {

@@ -29,8 +29,6 @@ type File struct {
 	Name string
 	// Lines has the line of each need by its id.
 	Lines map[string]int
-	// UsesMustExist is true if a need has the key must_exist, which releases up to 0.3.0 cannot parse.
-	UsesMustExist bool
 }
 
 // ParseBundle reads all files of one department, and returns them in order of matter.

@@ -31,7 +31,7 @@ func TextSize(files map[string][]byte) (size int) {
 	return size
 }
 
-// FitsOneEntry reports whether every release accepts these files in a baseline or bundle that does not stand in parts,
+// FitsOneEntry reports whether a baseline or bundle may have these files without standing in parts,
 // provided that its encoding is within MaxBundle.
 func FitsOneEntry(files map[string][]byte) bool {
 	return len(files) <= maxUndividedFiles && len(files[RosterFile]) <= authorities.MaxSize &&

@@ -258,7 +258,7 @@ func (s Signed) check(e gm.Engine, t Terms, covered func(Manifest) bool, may fun
 	return nil
 }
 
-// checkUndivided applies the limits that every release has for a bundle in one entry.
+// checkUndivided applies the limits of a bundle in one entry.
 func (m Manifest) checkUndivided(files map[string][]byte) error {
 	if m.InParts() {
 		return nil

@@ -6,7 +6,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
 )
@@ -15,7 +14,6 @@ import (
 type View struct {
 	cases.Case
 	People []PersonView
-	Wards  bool // an adult's guardian can sign
 	// Names has the names of the codes in each need's request.
 	Names map[cases.Ref]map[string]string
 }
@@ -48,7 +46,7 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 	} else if r.System != d.Caller.System {
 		return View{}, noCase()
 	}
-	v := View{Names: map[cases.Ref]map[string]string{}, Wards: d.party.Ledger.Enabled(ledger.FeatureRepresentatives)}
+	v := View{Names: map[cases.Ref]map[string]string{}}
 	if v.Case, err = d.permitted(ctx, r); err != nil {
 		return v, err
 	}

@@ -70,9 +70,6 @@ func (s *Service) checkExtensible(c *record) error {
 	switch {
 	case !c.leads():
 		return conflict("ask "+string(c.Matter.Lead)+" to extend it", "only the lead extends a joint case")
-	case len(c.Peers) > 0 && !s.party.Ledger.Enabled(ledger.FeatureCaseExtensions):
-		return conflict("ask the sharing authority to enable it; see xinqiao manual operate/upgrade",
-			"the feature %s is not enabled", ledger.FeatureCaseExtensions)
 	case misnamed != nil:
 		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
 			misnamed.Party)

@@ -55,10 +55,10 @@ type message struct {
 	Withdraw *lineRef    `cbor:"9,keyasint,omitempty"`
 	Close    bool        `cbor:"10,keyasint,omitempty"`
 
-	Names map[string]nameResult `cbor:"11,keyasint,omitempty"` // by party; needs ledger.FeatureNameChecks
-	// Mismatches tells the lead which holder has another name for a party. It needs the same feature.
+	Names map[string]nameResult `cbor:"11,keyasint,omitempty"` // by party
+	// Mismatches tells the lead which holder has another name for a party.
 	Mismatches map[string]exchange.Dept `cbor:"12,keyasint,omitempty"`
-	// Extend has the needs and legal bases that an extension replaces. It needs ledger.FeatureCaseExtensions.
+	// Extend has the needs and legal bases that an extension replaces.
 	Extend *referral `cbor:"13,keyasint,omitempty"`
 }
 

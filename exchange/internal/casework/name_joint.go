@@ -6,15 +6,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
 
 // namesFor returns the lead's results for the parties that another department knows.
 func (j *Joint) namesFor(r *record, dept exchange.Dept) map[string]nameResult {
-	if !j.party.Ledger.Enabled(ledger.FeatureNameChecks) {
-		return nil
-	}
 	names := map[string]nameResult{}
 	for _, p := range r.People {
 		if r.involves(dept, &p) {
@@ -77,7 +73,7 @@ func (j *Joint) receiveNames(ctx context.Context, r *record, names map[string]na
 
 // reportMismatches tells the lead, once, about each name that differs at this department.
 func (j *Joint) reportMismatches(r *record) {
-	if r.leads() || !j.party.Ledger.Enabled(ledger.FeatureNameChecks) {
+	if r.leads() {
 		return
 	}
 	for i := range r.Names {

@@ -31,10 +31,6 @@ const maxName = 100
 // Plan stores the draft of a case, or of an extension, and returns it with a consent sheet for each person. Nothing is
 // requested yet.
 func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (cases.Case, error) {
-	if !s.party.Ledger.Enabled(ledger.FeatureCases) {
-		return cases.Case{}, conflict("ask the sharing authority to enable it; see xinqiao manual operate/upgrade",
-			"the feature %s is not enabled", ledger.FeatureCases)
-	}
 	begin := s.newDraft
 	if p.Extends != "" {
 		begin = s.newExtension

@@ -55,7 +55,7 @@ func (s *Service) confirmSigner(ctx context.Context, r *record, signed *cases.Si
 	}
 	confirmed, err := s.cfg.Consents.ConfirmDeputy(ctx, &d, clerk, c.Subject, c.NotAfter)
 	if err != nil {
-		return under(signerField(*signed)+"/evidence", err) // while the feature is disabled, that is what is missing
+		return under(signerField(*signed)+"/evidence", err)
 	}
 	if signed.Guardian != nil {
 		signed.Guardian = confirmed

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
-	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
@@ -88,8 +87,6 @@ func explainEdit(r *web.Request, err error) error {
 		return approval.ErrUnchanged
 	case errors.Is(err, approval.ErrTooLarge):
 		return approval.ErrTooLarge
-	case errors.Is(err, ledger.ErrFeatureDisabled):
-		return web.Invalid("", "edit.error.feature")
 	case errors.Is(err, approval.ErrBroken):
 		return r.Untranslated("edit.error.invalid", err)
 	case file != nil && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)):

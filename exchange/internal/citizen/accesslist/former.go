@@ -15,9 +15,6 @@ import (
 func (s *Service) former(ctx context.Context, scope verify.ListScope) (list []verify.StatedFormer, err error) {
 	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		list = nil
-		if f := v.Fact(ledger.FactFeature, string(ledger.FeatureSuccessions)); f == nil || f.Version > scope.Size {
-			return nil
-		}
 		for _, m := range v.All(ledger.FactMember) {
 			dept := exchange.Dept(m.Key)
 			left := !m.Active && m.Version <= scope.Size && !m.Time.Before(scope.Since())

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
-	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
 
@@ -64,10 +63,6 @@ func (s *Service) Download(ctx context.Context, who citizen.Login) ([]byte, erro
 	g, err := s.gather(ctx, who)
 	if err != nil {
 		return nil, err
-	}
-	if !slices.ContainsFunc(g.statements, func(s verify.ListStatement) bool { return s.Names != nil }) &&
-		!s.party.Ledger.Enabled(ledger.FeatureListNames) {
-		g.Names = nil // an older xqverify can read the file until the feature is enabled
 	}
 	return s.prove(ctx, g)
 }

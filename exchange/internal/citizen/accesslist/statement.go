@@ -149,19 +149,19 @@ func (s *Service) accesses(
 	return found, nil
 }
 
-// addAccesses states the accesses. An older centre cannot read laws, verdicts and names, so they await the feature.
+// addAccesses states the accesses, with their laws, verdicts of misuse and names.
 func (s *Service) addAccesses(ctx context.Context, statement *verify.ListStatement, found entries) error {
-	indices, enabled := slices.Sorted(maps.Keys(found)), s.party.Ledger.Enabled(ledger.FeatureListNames)
+	indices := slices.Sorted(maps.Keys(found))
 	misused, err := s.cfg.Misused(indices)
 	if err != nil {
 		return err
 	}
 	for _, index := range indices {
-		detail, err := s.detail(found[index].Entry, enabled)
+		detail, err := s.detail(found[index].Entry)
 		if err != nil {
 			return err
 		}
-		stated := verify.StatedAccess{Index: index, Detail: detail, Misuse: enabled && misused[index]}
+		stated := verify.StatedAccess{Index: index, Detail: detail, Misuse: misused[index]}
 		if detail != nil && detail.Roll > 0 {
 			if stated.Unsent, err = s.cfg.Unsent(found[index].Entry.Author, found[index].Entry.ID); err != nil {
 				return err
@@ -169,7 +169,7 @@ func (s *Service) addAccesses(ctx context.Context, statement *verify.ListStateme
 		}
 		statement.Accesses = append(statement.Accesses, stated)
 	}
-	if !enabled || len(found) == 0 {
+	if len(found) == 0 {
 		return nil
 	}
 	g, err := glossary.Read(ctx, s.party)
@@ -207,7 +207,7 @@ func (s *Service) addUnanswered(
 
 // detail returns what the person sees of an access, or nil if this node lacks its detail. It leaves out the officers,
 // the values that were compared, and the reasons of a denial.
-func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, error) {
+func (s *Service) detail(e ledger.Entry) (*verify.StatedDetail, error) {
 	raw, ok, err := s.party.Body(e.Author, e.ID)
 	if err != nil || !ok {
 		return nil, err
@@ -224,7 +224,7 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	q, err := party.ReadUnverified(body.Request)
 	d.Roll = uint32(body.Subject.RollSize())
 	d.Hit = d.Roll > 0 && q.Admission != nil
-	if q.Authority != nil && s.party.Ledger.Enabled(ledger.FeatureRepresentatives) {
+	if q.Authority != nil {
 		claimed, _ := authority.Decode(q.Authority.Record) // a malformed record names nobody
 		d.Actor = viewlog.Masked(claimed.Actor())
 		d.Check = claimed.Request.AsksRelationship()
@@ -233,13 +233,11 @@ func (s *Service) detail(e ledger.Entry, withLaws bool) (*verify.StatedDetail, e
 	if err == nil && q.Authority != nil && e.Access.Outcome != exchange.Refused {
 		if record, err := authority.Decode(q.Authority.Record); err == nil {
 			d.Basis = string(record.Basis)
-			if record.Order != nil && withLaws {
+			if record.Order != nil {
 				d.Laws = []string{singleSpaced(record.Order.Number)}
 			}
 			for _, statute := range record.Statute {
-				if withLaws {
-					d.Laws = append(d.Laws, singleSpaced(statute.Citation()))
-				}
+				d.Laws = append(d.Laws, singleSpaced(statute.Citation()))
 			}
 		}
 	}

@@ -255,9 +255,6 @@ func (r *Register) beginWrite() (unlock func(), err error) {
 	if err := r.cfg.Ready(); err != nil {
 		return nil, err
 	}
-	if !r.party.Ledger.Enabled(ledger.FeatureCitizens) {
-		return nil, Refusal{Cause: Disabled}
-	}
 	r.writing.Lock()
 	return r.writing.Unlock, nil
 }

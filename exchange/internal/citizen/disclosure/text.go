@@ -120,7 +120,7 @@ const (
 	OwnDraft Cause = "own-draft" // the reviewer wrote it
 	Changed  Cause = "changed"   // somebody else has acted in the meantime
 	Full     Cause = "full"      // a limit on the number of records is reached
-	Disabled Cause = "disabled"  // the feature citizens is not enabled
+
 )
 
 // A Refusal names the cause and, if there is one, the field. It never quotes the input.

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/ledger"
 )
 
 const (
@@ -88,10 +87,6 @@ func (s *Service) Call(
 	m := message{To: dept, Nonce: party.Nonce(), Op: op, Proof: who.Proof, Body: request}
 	if dept == s.party.Self {
 		return s.dispatch(ctx, dept, m)
-	}
-	if !s.party.Ledger.Enabled(ledger.FeatureCitizens) {
-		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown, Op: "inquiry.Call",
-			Msg: "the feature citizens is not enabled", Hint: "upgrade all nodes, then run xinqiao feature enable"}
 	}
 	sealed, err := s.seal(ctx, domainRequest, m)
 	if err != nil {

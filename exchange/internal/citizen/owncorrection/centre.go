@@ -100,9 +100,6 @@ func (s *Service) File(ctx context.Context, who citizen.Login, f citizen.Correct
 // List implements citizen.Corrections.
 func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.CorrectionList, error) {
 	all := citizen.CorrectionList{Corrections: []citizen.Correction{}, Silent: []exchange.Dept{}}
-	if !s.party.Ledger.Enabled(ledger.FeatureOwnRecords) {
-		return all, nil
-	}
 	names, err := glossary.Read(ctx, s.party)
 	if err != nil {
 		return all, err

@@ -9,7 +9,6 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/exchange/lang"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -65,10 +64,7 @@ func (s *Service) route(ctx context.Context, who citizen.Login, holder exchange.
 // offered returns the best route to each item: one that accepts the person's login, and then the widest.
 func (s *Service) offered(ctx context.Context, who citizen.Login, holder exchange.Dept,
 	item exchange.Item) ([]ownrequest.Route, error) {
-	switch {
-	case !s.cfg.Party.Ledger.Enabled(ledger.FeatureOwnRecords):
-		return nil, notOffered("the feature own-records is not enabled")
-	case who.Method == citizen.AtCounter:
+	if who.Method == citizen.AtCounter {
 		return nil, notOffered("no record is shown at a counter")
 	}
 	routes, err := s.cfg.Requests.Routes(ctx, holder, item, who.Subject.Kind, readable(who))

@@ -16,11 +16,7 @@ type certificateView struct {
 
 // certificate returns the file to an app, and a page with the file to a browser.
 func (p *portal) certificate(q *request, record citizen.OwnRecord) (any, error) {
-	write := verify.PrintableCertificate
-	if p.Guided != nil && p.Guided() {
-		write = verify.GuidedCertificate
-	}
-	file, err := write(record.Certificate, string(q.language))
+	file, err := verify.GuidedCertificate(record.Certificate, string(q.language))
 	if err != nil {
 		return nil, err
 	}

@@ -36,8 +36,6 @@ type Config struct {
 	Population    exchange.Population
 	Centre        exchange.Dept // this department
 	Contact       string        // its telephone number or address
-	// Guided reports whether ledger.FeatureCertificateGuide is enabled. If it is nil, it is not.
-	Guided func() bool
 
 	Logins   citizen.Logins
 	Visits   citizen.Visits

@@ -64,9 +64,6 @@ func NewDeclarer(p *party.Party, spared SparedFunc, ratings citizen.Satisfaction
 // Declare records the finished months that are still missing. After a failure it may repeat a declaration, which is
 // harmless: only the first counts.
 func (d *Declarer) Declare(ctx context.Context) error {
-	if !d.party.Ledger.Enabled(ledger.FeatureCitizens) {
-		return nil
-	}
 	key, now := []byte("next"), d.party.Clock().Add(-declareAfter)
 	next, _, err := d.next.Get(key)
 	if err != nil {

@@ -2,7 +2,6 @@
 package feature
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,9 +16,6 @@ import (
 
 // Version is the version that this node reports to its peers.
 const Version = buildinfo.Version
-
-// firstVersion is the only release that reports no version.
-const firstVersion = "0.1.0"
 
 // Peers queries other members' nodes. *peer.Client implements it.
 type Peers interface {
@@ -62,7 +58,7 @@ func Query(ctx context.Context, peers Peers, dept exchange.Dept) Support {
 	if err != nil {
 		return Support{Department: dept, Error: err.Error()}
 	}
-	return Support{Department: dept, Version: cmp.Or(status.Version, firstVersion), Features: features}
+	return Support{Department: dept, Version: status.Version, Features: features}
 }
 
 // Check returns an error that names every host that lacks one of the features or could not be queried.

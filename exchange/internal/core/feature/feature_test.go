@@ -31,10 +31,10 @@ func TestCheck(t *testing.T) {
 
 func TestCheckRefusesOnlyStandbysKnownToBeTooOld(t *testing.T) {
 	check := func(standby Support) error {
-		return Check([]Support{{Department: "aa", Features: ledger.Features(), Standby: &standby}}, ledger.FeatureLoads)
+		return Check([]Support{{Department: "aa", Features: ledger.Features(), Standby: &standby}}, ledger.Feature06)
 	}
-	const want = "the other host of aa runs version 0.3.0, which lacks loads"
-	if err := check(Support{Version: "0.3.0"}); err == nil || !strings.Contains(err.Error(), want) {
+	const want = "the other host of aa runs version 0.5.0, which lacks 0.6"
+	if err := check(Support{Version: "0.5.0"}); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 	if err := check(Support{Error: "no route"}); err != nil {

@@ -63,13 +63,11 @@ func (g Glossary) Fields(holder exchange.Dept, item exchange.Item) Names {
 
 // Read returns the names in the catalogues and the baseline.
 func Read(ctx context.Context, p *party.Party) (g Glossary, err error) {
-	// Members compare the names in an access list with each other, so those of withdrawn members wait for a feature.
-	withFormer := p.Ledger.Enabled(ledger.FeatureSuccessions)
 	var words rule.Vocabulary
 	err = p.Ledger.Read(ctx, func(v *ledger.View) (err error) {
 		g.items = map[exchange.Dept][]grounds.Listed{}
 		for _, m := range v.All(ledger.FactMember) {
-			if m.In(v.Now()) || withFormer && !m.Active {
+			if m.In(v.Now()) || !m.Active {
 				dept := exchange.Dept(m.Key)
 				g.items[dept] = p.Reader.Holdings(v, dept).Items
 			}

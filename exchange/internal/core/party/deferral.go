@@ -5,19 +5,13 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 )
 
-// CheckDeferral refuses the deferral of a request that is issued at a time, if the law does not allow its length or
-// if older nodes could not read it.
+// CheckDeferral refuses the deferral of a request that is issued at a time, if the law does not allow its length.
 func (p *Party) CheckDeferral(ctx context.Context, q exchange.Question, issued time.Time) error {
 	bad := func(pointer, msg, hint string) error {
 		return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.Ask", Pointer: pointer,
 			Msg: msg, Hint: hint}
-	}
-	if q.Holder != p.Self && !p.Ledger.Enabled(ledger.FeatureCitizens) {
-		return bad("/deferral", "a deferral in a request needs the feature citizens",
-			"upgrade all nodes, then run xinqiao feature enable")
 	}
 	law, err := p.Law(ctx)
 	if err != nil {

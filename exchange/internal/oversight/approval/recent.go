@@ -19,8 +19,7 @@ type recentChange struct {
 type inputs struct {
 	files                    gm.Digest
 	baseline, member, serial uint64
-	members, features        int
-	struck                   int
+	members, struck          int
 	inForce                  bool
 }
 
@@ -29,7 +28,7 @@ func (s *Service) readCurrent(kind rule.Kind, standing governance.Standing) Chan
 	held := standing.Rules.Bundles[kind]
 	files, unreadable := s.cfg.Drafts.Fingerprint(kind)
 	in := inputs{files: files, baseline: standing.Baseline, member: standing.Member(s.cfg.Self).Version,
-		serial: held.Serial, members: len(standing.Members), features: len(standing.Features), struck: len(held.Struck),
+		serial: held.Serial, members: len(standing.Members), struck: len(held.Struck),
 		inForce: held.Content != nil}
 	now := s.cfg.Clock()
 	if last, ok := s.recent[kind]; ok && unreadable == nil && last.inputs == in && last.freshAt(now) {

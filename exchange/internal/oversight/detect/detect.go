@@ -58,8 +58,6 @@ type Config struct {
 	Ticket func(context.Context, exchange.Operator) (authority.Ticket, error)
 	// Serves reports whether a department's roster on the ledger has a ticket, and has not struck it.
 	Serves func(context.Context, exchange.Dept, authority.Ticket) (bool, error)
-	// HoldersVerify reports whether ledger.FeatureSignedReviews is enabled.
-	HoldersVerify func() bool
 	// Send carries a confirmation to a holder.
 	Send func(context.Context, exchange.Dept, []byte) error
 	// Record records an audited read on the ledger.

@@ -100,9 +100,8 @@ func newSite(t *testing.T) *site {
 		Serves: func(_ context.Context, _ exchange.Dept, t authority.Ticket) (bool, error) {
 			return t == s.chief, nil
 		},
-		HoldersVerify: func() bool { return true },
-		Ready:         func() error { return nil },
-		CatchUp:       func(context.Context) error { return nil },
+		Ready:   func() error { return nil },
+		CatchUp: func(context.Context) error { return nil },
 	}
 	return s
 }

@@ -16,7 +16,7 @@ type notice struct {
 	Supervisor exchange.Operator `cbor:"1,keyasint"`
 	Rows       []uint64          `cbor:"2,keyasint"` // ascending
 	Confirmed  int64             `cbor:"3,keyasint"` // Unix ms
-	// Ticket and Proof need ledger.FeatureSignedReviews.
+	// Ticket and Proof are absent if the supervisor signed before holders verified confirmations.
 	Ticket *authority.Ticket `cbor:"6,keyasint,omitempty"`
 	Proof  *signing.Proof    `cbor:"7,keyasint,omitempty"`
 }
@@ -86,9 +86,6 @@ func (d *Detector) byHolder(rows []uint64) map[exchange.Dept][]uint64 {
 }
 
 func (d *Detector) split(rows []uint64) *signing.Split {
-	if !d.cfg.HoldersVerify() {
-		return nil
-	}
 	return signing.NewSplit(d.byHolder(rows))
 }
 

@@ -20,7 +20,6 @@ type Overview struct {
 	Items     []Item
 	Databases []string // the sources' names
 	Draft     string   // the ID of the officer's unfinished draft
-	Standby   bool     // the department has a second host, which gets no uploads until loads are recorded
 }
 
 // An Item is a catalogue entry with the state of its source.

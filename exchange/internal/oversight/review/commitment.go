@@ -81,9 +81,9 @@ func (c *Cases) checked(ctx context.Context, r *record) (exchange.Review, error)
 	return out, err
 }
 
-// commitVerdicts appends the pending commitments, once the ledger takes them.
+// commitVerdicts appends the pending commitments.
 func (c *Cases) commitVerdicts(ctx context.Context) error {
-	if !c.party.Ledger.Enabled(ledger.FeatureVerdicts) || !c.committing.TryLock() {
+	if !c.committing.TryLock() {
 		return nil
 	}
 	defer c.committing.Unlock()

@@ -25,7 +25,7 @@ type notice struct {
 	Review  string   `cbor:"1,keyasint"`
 	Entries []uint64 `cbor:"2,keyasint"`
 	Steps   []step   `cbor:"3,keyasint"`
-	// Proof has the signatures of the only step. It needs ledger.FeatureSignedReviews.
+	// Proof has the signatures of the only step.
 	Proof *signing.Proof `cbor:"4,keyasint,omitempty"`
 }
 

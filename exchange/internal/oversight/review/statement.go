@@ -8,7 +8,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/oversight/signing"
-	"xinqiao/ledger"
 )
 
 // NewStatement returns a department's statement, without the fields that are empty.
@@ -54,9 +53,6 @@ func (c *Cases) verdictStatement(r *record) signing.Statement {
 
 // split divides a case's entries among the other departments that will be notified of a proposal or a suspension.
 func (c *Cases) split(r *record, next step) (*signing.Split, error) {
-	if !c.party.Ledger.Enabled(ledger.FeatureSignedReviews) {
-		return nil, nil
-	}
 	byHolder, err := c.accesses(c.party.Self, r.Entries)
 	entries := map[exchange.Dept][]uint64{}
 	for holder, held := range byHolder {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 	"xinqiao/policy/calendar"
 )
 
@@ -41,7 +40,6 @@ type View struct {
 	Serving, Stopped []exchange.Operator
 	Foreign          []exchange.ReviewedOperator // operators of other departments
 	DefaultDue       time.Time
-	AwaitsFeature    bool // the ledger does not take commitments yet
 }
 
 // View returns a case for an officer. The caller audits the read.
@@ -56,7 +54,7 @@ func (c *Cases) View(ctx context.Context, o Officer, id string) (View, error) {
 	can := func(action exchange.ReviewAction) bool { return r.permits(c.cfg.Staff, o, action) == nil }
 	v := View{OwnAct: c.cfg.Staff.Is(o.ID, r.Involved...), CanRecord: can(exchange.StepAsked),
 		CanPropose: can(exchange.StepProposed), CanConfirm: can(exchange.StepConfirmed),
-		CanSuspend: can(exchange.StepSuspended), AwaitsFeature: !c.party.Ledger.Enabled(ledger.FeatureVerdicts)}
+		CanSuspend: can(exchange.StepSuspended)}
 	for _, p := range r.Operators {
 		if p.Department != c.party.Self {
 			v.Foreign = append(v.Foreign, p)

@@ -28,7 +28,7 @@ type Statement struct {
 	Origin     string        `cbor:"2,keyasint"` // of the ledger
 	Department exchange.Dept `cbor:"3,keyasint"`
 	Fields     []Field       `cbor:"4,keyasint"`
-	// Split, if set, lets holders verify the decision. It needs ledger.FeatureSignedReviews.
+	// Split, if set, lets holders verify the decision.
 	Split *Split `cbor:"5,keyasint,omitempty"`
 }
 

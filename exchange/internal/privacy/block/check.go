@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 )
 
 // OpCheck is the member operation that Answer serves.
@@ -29,8 +28,7 @@ type checkRequest struct {
 // evidence, every block of the subject counts.
 func (s *Service) Blocked(ctx context.Context, subject, actor exchange.Subject, onPaper bool) (bool, error) {
 	registers, failure := s.registers(ctx)
-	q := checkRequest{Subject: subject, Actor: actor,
-		OnPaper: onPaper && s.party.Ledger.Enabled(ledger.FeatureSubjectBlocks)}
+	q := checkRequest{Subject: subject, Actor: actor, OnPaper: onPaper}
 	for _, r := range registers {
 		q.Register = r.key.Author
 		blocked, err := s.ask(ctx, r, q)

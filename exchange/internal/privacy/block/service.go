@@ -130,12 +130,6 @@ func (s *Service) record(ctx context.Context, own facts, id string, form exchang
 }
 
 func (s *Service) checkForm(ctx context.Context, f exchange.BlockForm) error {
-	// Without the second feature, no member could ask about the block.
-	for _, feature := range []ledger.Feature{ledger.FeatureRepresentatives, ledger.FeatureCitizens} {
-		if err := s.party.RequireFeature(feature, "a block"); err != nil {
-			return err
-		}
-	}
 	law, err := s.party.Law(ctx)
 	if err != nil {
 		return err

@@ -76,9 +76,6 @@ func (s *Service) protecting(ctx context.Context, f facts, subject exchange.Subj
 
 // WithoutSubject lists the registers that this node answers for, and that have a block whose subject it does not know.
 func (s *Service) WithoutSubject(ctx context.Context) (list []exchange.Dept, err error) {
-	if !s.party.Ledger.Enabled(ledger.FeatureSubjectBlocks) {
-		return nil, nil
-	}
 	kept, err := s.kept(ctx)
 	for _, f := range kept {
 		if errors.Is(s.linkSubjects(ctx, f), errNoSubject) {

@@ -29,13 +29,13 @@ type caseRecord struct {
 	Entry []byte    `cbor:"3,keyasint"` // that opens it: trying again appends the same
 }
 
-// caseNames returns the keys under which a case can be stored, first the one for a new case. Until the feature cases
-// is enabled, all subjects share one record, which is the only one that version 0.1.0 finds.
+// caseNames returns the keys under which a case can be stored, first the one for a new case. A case that was opened
+// before the feature cases has one record for all its subjects.
 func (m *Manager) caseNames(c exchange.Case, holder exchange.Dept, s exchange.Subject) ([][]byte, error) {
 	name := string(c) + "\x00" + string(holder)
 	shared, err := m.party.Keys.LocalTag("case", []byte(name))
-	if err != nil || !m.party.Ledger.Enabled(ledger.FeatureCases) {
-		return [][]byte{shared[:]}, err
+	if err != nil {
+		return nil, err
 	}
 	own, err := m.party.Keys.LocalTag("case", []byte(name+"\x00"+party.SubjectKey(s)))
 	return [][]byte{own[:], shared[:]}, err

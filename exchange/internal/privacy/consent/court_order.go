@@ -58,9 +58,6 @@ func (m *Manager) unsignedOrder(ctx context.Context, id authority.ID,
 		return authority.Record{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opCourtOrder,
 			Msg: msg, Hint: hint}
 	}
-	if err := m.party.RequireFeature(ledger.FeatureCourtOrders, "a court order"); err != nil {
-		return authority.Record{}, err
-	}
 	base, err := m.party.Baseline(ctx)
 	switch {
 	case err != nil:

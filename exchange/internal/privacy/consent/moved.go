@@ -46,7 +46,7 @@ func opensNewWork(form any) bool {
 func (m *Manager) MovedMatter(ctx context.Context, r grounds.Reading) (exchange.Dept, error) {
 	const op = "consent.MovedMatter"
 	f := r.Facts
-	if !m.party.Ledger.Enabled(ledger.FeatureMovedMatters) || f.Own.Present || f.Authority.Basis == policy.Emergency {
+	if f.Own.Present || f.Authority.Basis == policy.Emergency {
 		return "", nil
 	}
 	succession, err := m.party.Fact(ctx, ledger.FactSuccession, string(f.Requester))

@@ -12,7 +12,7 @@ import (
 )
 
 // checkParams refuses a legal basis whose parameters are not those that the provider's items declare: it would cover
-// no request. Items declare parameters only once the feature "lists" is enabled, so no older node receives any.
+// no request.
 func (m *Manager) checkParams(ctx context.Context, op string, c exchange.Covered) error {
 	items := slices.Sorted(maps.Keys(c.Params))
 	for _, v := range c.Views {

@@ -40,30 +40,24 @@ const (
 	// lastReserve keeps the node clear of the ledger's own limit: what the ledger has refused stays refused under its
 	// id, and the case would never be opened.
 	lastReserve = 100
-	// recordReserve is for emergencies and for registrations in flight, until FeatureLiveLimits is enabled.
-	recordReserve = 1000
-	// emergencyReserve replaces it: four times the records of as many emergencies as the ledger takes in a day.
+	// emergencyReserve is four times the records of as many emergencies as the ledger takes in a day.
 	emergencyReserve = 16_384
 )
 
 // How many legal bases one unit registers in a day. Each can take two records, with its case.
 const (
-	maxUnitDay     = ledger.MaxDaily / 16 // of each kind, until FeatureLiveLimits is enabled
-	maxUnitCounter = 491_520              // after all bulk work, it still leaves room for other units
+	maxUnitCounter = 491_520 // after all bulk work, it still leaves room for other units
 	maxUnitBulk    = 131_072
 )
 
 // share returns the part of the department's records up to which a kind of work is admitted.
 func (w work) share(records ledger.Quota) ledger.Quota {
-	raised := records.Limit > ledger.MaxDaily
 	q := records
 	q.Name = [...]string{"bulk-records", "case-records", "emergency-records"}[w]
-	switch {
-	case w == emergencyWork:
+	switch w {
+	case emergencyWork:
 		q.Limit -= lastReserve
-	case !raised:
-		q.Limit -= recordReserve
-	case w == bulkWork:
+	case bulkWork:
 		q.Limit /= 2
 	default:
 		q.Limit -= emergencyReserve
@@ -72,13 +66,10 @@ func (w work) share(records ledger.Quota) ledger.Quota {
 }
 
 // unitQuota returns the counter of a kind of work by units, and the quota of each.
-func (m *Manager) unitQuota(w work, records ledger.Quota) (*party.DailyQuota, ledger.Quota) {
+func (m *Manager) unitQuota(w work) (*party.DailyQuota, ledger.Quota) {
 	counter, q := &m.UnitQuota, ledger.Quota{Name: "unit-case-bases", Limit: maxUnitCounter}
 	if w == bulkWork {
 		counter, q = &m.unitBulk, ledger.Quota{Name: "unit-bulk-bases", Limit: maxUnitBulk}
-	}
-	if records.Limit <= ledger.MaxDaily {
-		q.Limit = maxUnitDay
 	}
 	return counter, q
 }
@@ -111,7 +102,7 @@ func (m *Manager) take(op string, w work, unit exchange.Unit, records ledger.Quo
 	if unit == "" || w == emergencyWork {
 		return nil
 	}
-	counter, q := m.unitQuota(w, records)
+	counter, q := m.unitQuota(w)
 	if !counter.TakeUpTo(q.Limit, string(unit), m.party.Clock()) {
 		q.Of = string(unit)
 		q.Used = q.Limit
@@ -163,7 +154,7 @@ func (m *Manager) Quotas(ctx context.Context) (list []ledger.Quota, err error) {
 		return nil, party.LedgerError("consent.Quotas", err)
 	}
 	for _, w := range []work{bulkWork, counterWork} {
-		counter, unit := m.unitQuota(w, records)
+		counter, unit := m.unitQuota(w)
 		unit.Of, unit.Used = counter.Most(m.party.Clock())
 		list = append(list, w.share(records), unit)
 	}

@@ -51,14 +51,6 @@ func TestBulkWorkLeavesRoom(t *testing.T) {
 	d.exhaust(exchange.EmergencyForm{}, "hall", 16_284, "emergency-records")
 }
 
-func TestQuotasBeforeLiveLimits(t *testing.T) {
-	t.Parallel()
-	d := newDay(t, ledger.MaxDaily)
-	d.exhaust(exchange.ConsentForm{}, "hall", 16_384, "unit-case-bases")
-	d.exhaust(exchange.DutyForm{}, "", 130_072-16_384, "bulk-records")
-	d.exhaust(exchange.EmergencyForm{}, "hall", 900, "emergency-records")
-}
-
 // A case's duty that an earlier version registered is found again under its key.
 func TestCaseDutyIsEncodedAsItsForm(t *testing.T) {
 	t.Parallel()

@@ -7,7 +7,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/viewlog"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/profile"
@@ -126,11 +125,6 @@ func (m *Manager) checkDeputy(ctx context.Context, r authority.Record) error {
 	if d == nil || d.Relationship != nil { // the register has just answered
 		return nil
 	}
-	if d.Ward {
-		if err := m.party.RequireFeature(ledger.FeatureRepresentatives, "an adult's guardian"); err != nil {
-			return err
-		}
-	}
 	if may, err := m.mayActUnder(ctx, r); err != nil || may {
 		return err
 	}
@@ -164,9 +158,6 @@ func (m *Manager) AdmitGuardianFor(ctx context.Context, clerk exchange.Operator,
 // recordAct puts on both people's lists that one has given a legal basis for the other.
 func (m *Manager) recordAct(ctx context.Context, system string, basis policy.BasisKind,
 	subject, actor exchange.Subject) error {
-	if !m.party.Ledger.Enabled(ledger.FeatureRepresentatives) {
-		return nil
-	}
 	act := viewlog.Act{Kind: string(basis), At: m.party.Self}
 	return viewlog.RecordAct(ctx, m.cfg.Views.RecordBounded, system, act, subject, actor)
 }

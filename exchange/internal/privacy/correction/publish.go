@@ -96,7 +96,7 @@ func (s *Service) awaitRestedOn(ctx context.Context, c correction) ([]rested, er
 // publish records a statement for each response whose recipient has not been notified. It is idempotent.
 func (s *Service) publish(ctx context.Context, responses []rested) error {
 	for _, o := range responses {
-		if o.Heard || !s.party.Ledger.Enabled(ledger.FeatureCases) {
+		if o.Heard {
 			continue
 		}
 		if err := s.publishResponse(ctx, o.Entry); err != nil {

@@ -158,7 +158,7 @@ func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Reques
 	switch d := basis.Collection.Deputy; basis.Collection.Assurance {
 	case policy.C4:
 		n.Guardian, n.MinorsView = &d.Subject, d.MinorsView
-		n.Confirmed = d.Relationship != nil && tr.party.Ledger.Enabled(ledger.FeatureSubjectBlocks)
+		n.Confirmed = d.Relationship != nil
 	case policy.C5:
 		n.Agent = &d.Subject
 	case policy.Relative:

@@ -38,7 +38,7 @@ func (s *Service) isTable(e ledger.Entry) bool {
 
 // recoverTable fetches the index of an access, if that has delivered a table or is part of a match.
 func (r *run) recoverTable(ctx context.Context, index uint64, e ledger.Entry, body ledger.Body) error {
-	if !body.Subject.Kind.IsGroup() || !r.party.Ledger.Enabled(ledger.FeatureTableIndexes) {
+	if !body.Subject.Kind.IsGroup() {
 		return nil
 	}
 	other, _ := otherParty(r.party.Self, e)

@@ -66,9 +66,6 @@ func (s *Service) ConfirmFor(ctx context.Context, clerk exchange.Operator, subje
 // asked, that is the error; otherwise it is consent.NotConfirmed.
 func (s *Service) Confirm(ctx context.Context, c Claim) (*exchange.RelationshipRef, error) {
 	p := s.cfg.Party
-	if err := p.RequireFeature(ledger.FeatureRepresentatives, "a relationship without paper evidence"); err != nil {
-		return nil, err
-	}
 	if err := cmp.Or(p.CheckSubject(c.Subject), p.CheckSubject(c.Actor)); err != nil {
 		return nil, err
 	}

@@ -14,10 +14,10 @@ func (l *Log) Owner() lifecycle.Owner {
 		Restore: lifecycle.Recovered,
 		Name:    lang.Text{EN: "Indexes of the people in tables and matches", ZH: "数据表和数据比对的人员索引"},
 		After: lang.Text{
-			EN: "With the feature table-indexes, the other party returns each index and its flag children. The " +
+			EN: "The other party returns each index and its flag children. The " +
 				"flags watch-listed and own-record are lost: search the ledger for those people. A holder loses " +
 				"the index of a table that the requester has not downloaded.",
-			ZH: "启用 table-indexes 功能后，索引和 children 预警从对方部门取回。" +
+			ZH: "索引和 children 预警从对方部门取回。" +
 				"watch-listed 和 own-record 预警丢失，请在台账中检索相关人员。" +
 				"需求部门尚未下载的数据表，提供部门的索引丢失。"},
 		Expire:         l.Expire,

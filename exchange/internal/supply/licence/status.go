@@ -34,9 +34,6 @@ func (r *Registry) PublishStatus(ctx context.Context, list []StatusChange) error
 
 // writeStatus appends the entries for one batch of changes.
 func (r *Registry) writeStatus(ctx context.Context, list []StatusChange) error {
-	// Without revalidation, an access that commits after the change would use a read and never be released.
-	continues := r.party.Ledger.Enabled(ledger.FeatureStatusChanges) &&
-		r.party.Ledger.Enabled(ledger.FeatureRevalidation)
 	for range publishAttempts {
 		changes, err := r.standingChanges(ctx, list)
 		if err != nil {
@@ -44,7 +41,7 @@ func (r *Registry) writeStatus(ctx context.Context, list []StatusChange) error {
 		}
 		stale := false
 		for _, c := range changes {
-			c.Continues = continues && c.Type == ledger.FactStatus
+			c.Continues = c.Type == ledger.FactStatus
 			entry, err := r.party.FactEntry(c)
 			if err == nil {
 				err = r.party.Append(ctx, "broker.Licence", entry)
@@ -101,8 +98,8 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 	if next.Len() > maxRecent {
 		spilt := earlier.Add(recent)
 		if last == nil || spilt.Len() > material.MaxStandings {
-			if err := r.mayAddPart(parts, room); err != nil {
-				return nil, err
+			if !room {
+				return nil, errNoStatusRoom()
 			}
 			spilt, last = recent, nil
 			parts++
@@ -118,20 +115,11 @@ func (r *Registry) standingChanges(ctx context.Context, list []StatusChange) (ch
 	return say(changes, ledger.FactStatus, string(r.party.Self), next, head)
 }
 
-// mayAddPart refuses the part of the status list with this number if the ledger would. The change stays queued.
-func (r *Registry) mayAddPart(part int, room bool) error {
-	full := &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: "broker.Licence"}
-	switch {
-	case part >= ledger.MaxCatalogueParts && !r.party.Ledger.Enabled(ledger.FeatureStatusParts):
-		full.Msg = "this department's licence status list is full"
-		full.Hint = "have the sharing authority enable the feature status-parts; the node then records the change"
-	case !room:
-		full.Msg = "this department has reached the limit of licence status changes in seven days"
-		full.Hint = "find the system that causes this; the node records the change when there is room"
-	default:
-		return nil
-	}
-	return full
+// errNoStatusRoom refuses another part of the status list, as the ledger would. The change stays queued.
+func errNoStatusRoom() error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRecords, Op: "broker.Licence",
+		Msg:  "this department has reached the limit of licence status changes in seven days",
+		Hint: "find the system that causes this; the node records the change when there is room"}
 }
 
 // say adds what has old say s, unless it does.

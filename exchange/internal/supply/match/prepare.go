@@ -94,9 +94,6 @@ func earlier(a, b time.Time) time.Time {
 
 // checkForm refuses slips before the file is read. Whether the match is permitted is the holder's decision.
 func (s *Service) checkForm(ctx context.Context, r *record) error {
-	if err := s.party.CheckMatches(); err != nil {
-		return err
-	}
 	q := r.question()
 	q.Subject = exchange.RollSubject(1, gm.Digest{}) // the roll is not known yet
 	if err := q.Check(s.party.Population); err != nil {

@@ -14,9 +14,8 @@ func (s *Service) Owner() lifecycle.Owner {
 		Restore: lifecycle.Recovered,
 		Name:    lang.Text{EN: "Watches", ZH: "变更订阅"},
 		After: lang.Text{
-			EN: "With the feature watch-checks, the node asks the other party about each, so a cancelled one ends " +
-				"again. Newer ones are lost.",
-			ZH: "启用 watch-checks 功能后，节点逐一向对方部门核对，已取消的会再次结束。较新的丢失。"},
+			EN: "The node asks the other party about each, so a cancelled one ends again. Newer ones are lost.",
+			ZH: "节点逐一向对方部门核对，已取消的会再次结束。较新的丢失。"},
 		Repeat: lang.Text{
 			EN: "Have the client systems create the newer ones again. If this department is the holder, ask the " +
 				"requesters to do so: their nodes still show those watches as active.",

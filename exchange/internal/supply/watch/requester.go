@@ -84,11 +84,6 @@ func (s *Service) Create(ctx context.Context, system, key string, q exchange.Que
 	if err := q.CheckWatch(); err != nil {
 		return none, err
 	}
-	if !s.party.Ledger.Enabled(ledger.FeatureWatches) {
-		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "watch.Create",
-			Msg:  "the feature watches is not enabled",
-			Hint: "ask the sharing authority; see xinqiao manual operate/upgrade"}
-	}
 	tag, err := s.party.Keys.LocalTag("watch id", []byte(system+"\x00"+key))
 	if err != nil {
 		return none, err

@@ -39,9 +39,6 @@ func (s *Service) cancelAgain(mark lifecycle.Mark) error {
 
 // MarkRestored has Run check every watch with its other party before it reports another change.
 func (s *Service) MarkRestored() error {
-	if !s.party.Ledger.Enabled(ledger.FeatureWatchChecks) {
-		return nil
-	}
 	keys, err := s.own.Keys()
 	for i := 0; i < len(keys) && err == nil; i++ {
 		err = s.setUnchecked(string(keys[i]), true)

@@ -71,7 +71,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 	signatures := signing.NewRequests(h.ID.Engine, h.Ledger.Origin(), h.Clock)
 	approvals := approval.New(approval.Config{Self: h.Config.Department, Engine: h.ID.Engine, Clock: h.Clock,
 		Log: h.Log, Records: db, Publisher: b.Publisher, RulesDir: h.Config.Rules, Drafts: host.Drafts{Host: h},
-		ReviewMatters: b.Publisher.ReviewMatters, ParseMatters: b.Publisher.Matters().Parse,
+		ReviewMatters: b.Publisher.Matters().Review, ParseMatters: b.Publisher.Matters().Parse,
 		Uses: b.Publisher.Matters().Uses, CountOpen: casework.Cases.CountOpen,
 		Matters: b.Publisher.Matters().Definitions, Replicate: h.ReplicateFiles,
 		Catalogue: b.Broker.Catalogue, OperatorName: editor.Name, Restore: editor.Restore})
@@ -150,7 +150,7 @@ func DetectorConfig(b Base, db *records.DB, people *staff.Directory, casework Ca
 		Engine: h.ID.Engine, TagKey: key, DB: db, Index: b.Query.Index(), Ledger: h.Ledger,
 		Viewed: b.Broker.Viewed, CatchUp: b.Cluster.SyncWithLeader, Clock: h.Clock, Log: h.Log,
 		Staff: people, Role: casework.Cases.Role, Send: h.Peers.Batch, Detail: b.Query.Reader(exchange.ByOfficer).Detail,
-		Origin: h.Ledger.Origin(), HoldersVerify: func() bool { return h.Ledger.Enabled(ledger.FeatureSignedReviews) },
+		Origin: h.Ledger.Origin(),
 		Ticket: func(ctx context.Context, o exchange.Operator) (authority.Ticket, error) {
 			return b.Broker.Party().ActiveTicket(ctx, "confirm a batch", "", o, true)
 		},

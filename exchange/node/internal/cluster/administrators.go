@@ -36,7 +36,6 @@ func (c *Cluster) MemberStanding(ctx context.Context) (governance.Standing, erro
 }
 
 func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.StandingMember) error {
-	retires := c.host.Ledger.Enabled(ledger.FeatureLiveLimits)
 	var member *ledger.Fact
 	if err := c.host.Ledger.Read(ctx, func(v *ledger.View) error {
 		member = v.Fact(ledger.FactMember, string(m.Department))
@@ -44,9 +43,7 @@ func (c *Cluster) describeAdministrators(ctx context.Context, m *governance.Stan
 			certs, _ := ledger.DecodeCerts(f.Content) // the ledger has checked the content
 			m.SignCert = certs.Sign
 		}
-		if retires {
-			m.RetireBefore = oldestBundle(v, member.Key).Unix()
-		}
+		m.RetireBefore = oldestBundle(v, member.Key).Unix()
 		return nil
 	}); err != nil || m.RetiredHash == "" {
 		return err

@@ -212,5 +212,5 @@ func (c *Cluster) status() peer.Status {
 	return peer.Status{Dept: c.host.Config.Department, Version: feature.Version, Origin: c.host.ID.Anchors.Origin,
 		Size: s.Size, Verified: s.Verified, Cosigned: s.CosignedSize,
 		Leader: leader, Time: c.host.Clock().UnixMilli(), Halted: s.Halted,
-		NoKey: c.host.Ledger.Enabled(ledger.FeatureCosigners) && c.host.CheckKeys() != nil}
+		NoKey: c.host.CheckKeys() != nil}
 }

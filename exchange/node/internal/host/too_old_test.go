@@ -8,7 +8,7 @@ import (
 )
 
 func TestOnlyAProgramWithoutTheFeatureIsTooOld(t *testing.T) {
-	for feature, want := range map[ledger.Feature]error{"from-the-future": ledger.ErrTooOld, ledger.FeatureLoads: nil} {
+	for feature, want := range map[ledger.Feature]error{"from-the-future": ledger.ErrTooOld, ledger.Feature06: nil} {
 		h := &Host{Config: Config{Data: t.TempDir()}}
 		if err := h.markTooOld(errors.Join(ledger.ErrHalted, &ledger.TooOldError{Feature: feature})); err != nil {
 			t.Fatal(err)

@@ -16,7 +16,6 @@ const (
 	ReasonEndpointGrant     Reason = "endpoint-grant"
 	ReasonEndpointStaff     Reason = "endpoint-staff"
 	ReasonEndpointScope     Reason = "endpoint-scope"
-	ReasonEndpointsOff      Reason = "endpoints-off"
 	ReasonEndpointUnchecked Reason = "endpoint-unchecked"
 )
 
@@ -69,7 +68,7 @@ func (d *doctor) brokenEndpoint(s governance.Standing, u impact.Use) {
 			continue
 		}
 		f := Finding{Check: "endpoint", State: FindingFail, Reason: why, Value: texts[0].EN, ValueZH: texts[0].ZH}
-		if why == ReasonEndpointsOff || why == ReasonRestoreHold { // the configuration may well be right
+		if why == ReasonRestoreHold { // the configuration may well be right
 			f.State = FindingWarn
 		}
 		d.found = append(d.found, f)
@@ -95,8 +94,6 @@ func endpointReason(cause impact.Cause) Reason {
 		return ReasonEndpointStaff
 	case impact.NoScope:
 		return ReasonEndpointScope
-	case impact.FeatureOff:
-		return ReasonEndpointsOff
 	case impact.Unsigned:
 		return ReasonUnsignedSystem
 	case impact.OnHold:

@@ -83,16 +83,3 @@ func TestUpgradeFindings(t *testing.T) {
 		}
 	}
 }
-
-func TestSourceSteps(t *testing.T) {
-	t.Parallel()
-	queries := map[exchange.Item]source.Query{"a/plain": {}, "a/stored": {StoredRows: true}}
-	questions := map[exchange.Item]source.Question{"a/plain": {},
-		"a/coded": {Found: map[string]source.Literal{"c": "0"}}}
-	for name, c := range map[string]source.Config{"database": {Database: &source.Database{Queries: queries}},
-		"service": {Service: &source.Service{Items: questions}}} {
-		if steps := sourceSteps(c); len(steps) != 1 || steps[0].Args[0] != exchange.Item("a/plain") {
-			t.Errorf("%s: %v", name, steps)
-		}
-	}
-}

@@ -80,10 +80,9 @@ func (l *Ledger) Disclose(ctx context.Context, by admin.Principal, since time.Ti
 	return d, err
 }
 
-// putWithTable writes a leaf and, if it has delivered a table, this department's index of the table. An older program
-// cannot read that, so it waits until the authority has enabled a feature of the same release.
+// putWithTable writes a leaf and, if it has delivered a table, this department's index of the table.
 func (l *Ledger) putWithTable(out *audit.Writer, to *envelope.Sealer, e ledger.Entry, x audit.Disclosed) error {
-	if len(x.Detail) == 0 || !l.host.Ledger.Enabled(ledger.FeatureTableIndexes) {
+	if len(x.Detail) == 0 {
 		return out.Put(x)
 	}
 	parts, err := l.broker.Deliveries().Disclose(e.Author, e.ID)

@@ -42,7 +42,7 @@ func (t *Tracer) mask(entry ledger.ID, raw gm.Digest) (gm.Digest, error) {
 	return raw, err
 }
 
-// Mark is party.Party.Mark. Without the feature cases the ledger takes no statement, and Mark does nothing.
+// Mark is party.Party.Mark.
 func (t *Tracer) Mark(ctx context.Context, m lifecycle.Mark) error {
 	ctx, cancel := context.WithTimeout(ctx, markWithin)
 	defer cancel()
@@ -51,20 +51,11 @@ func (t *Tracer) Mark(ctx context.Context, m lifecycle.Mark) error {
 
 // Begin tells the Tracer that the records agree with the ledger. Only from then on can it vouch for their marks.
 func (t *Tracer) Begin() error {
-	t.reconciled.Store(true)
-	return t.noteMarking()
-}
-
-func (t *Tracer) noteMarking() error {
-	if t.marking.Load() || !t.reconciled.Load() || !t.host.Ledger.Enabled(ledger.FeatureCases) {
-		return nil
-	}
 	_, noted, err := t.table.Get([]byte(markingKey))
-	if err == nil && !noted {
-		err = t.db.Commit(t.table.Set([]byte(markingKey), struct{}{}))
+	if err != nil || noted {
+		return err
 	}
-	t.marking.Store(err == nil)
-	return err
+	return t.db.Commit(t.table.Set([]byte(markingKey), struct{}{}))
 }
 
 // ReadMarks fills in the marks that this department has made since restore.Entries.

@@ -27,9 +27,6 @@ type Tracer struct {
 	db    *records.DB
 	table records.Unencrypted[struct{}] // has markingKey once every decision that needs a mark gets one
 
-	reconciled atomic.Bool
-	marking    atomic.Bool // table has markingKey
-
 	due  atomic.Bool // a change awaits its statement
 	busy atomic.Bool // there was a change in this interval, so further ones are left to Run
 }
@@ -57,9 +54,6 @@ func (t *Tracer) Run(ctx context.Context) {
 		case <-jobs.Tick(traceEvery):
 			t.busy.Store(t.due.Load())
 			t.flush(ctx)
-			if err := t.noteMarking(); err != nil {
-				t.host.Log.Warn("failed to note that decisions are marked on the ledger; retrying", "err", err)
-			}
 		}
 	}
 }
@@ -79,9 +73,6 @@ func (t *Tracer) flush(ctx context.Context) {
 
 func (t *Tracer) append(ctx context.Context, m lifecycle.Mark) error {
 	h := t.host
-	if !h.Ledger.Enabled(ledger.FeatureCases) {
-		return nil
-	}
 	id, err := ledger.NewID()
 	if err != nil {
 		return err

@@ -80,11 +80,7 @@ func (s *Set) noteExport(item exchange.Item, x loads.Export) error {
 	}
 	used[item] = usedExport{host.Number(c), x.Hash[:], x.Modified.UnixNano()}
 	raw, _ := json.Marshal(used) // it has only numbers and bytes
-	err := durable.Replace(host.ExportsFile(c), 0o600, durable.Bytes(raw), nil)
-	if err == nil && !s.recordsLoads() {
-		err = s.host.ReplicateFiles() // before the first answer
-	}
-	if err != nil {
+	if err := durable.Replace(host.ExportsFile(c), 0o600, durable.Bytes(raw), nil); err != nil {
 		s.host.Log.Warn("failed to note the export in use", "item", item, "err", err)
 	}
 	return nil

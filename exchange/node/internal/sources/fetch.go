@@ -95,7 +95,7 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 	defer done()
 	defer func() { err = s.Failures.note(item, now.kindOf(item), err) }()
 	mapping, configured := now.mappings[item]
-	if !configured || !s.recordsLoads() {
+	if !configured {
 		return fetch(ctx, now)
 	}
 	if err := s.Loads.Reinstate(ctx, item); err != nil {

@@ -46,8 +46,6 @@ func (s *Set) RecordAs(p *party.Party, db *records.DB, restore *recovery.Service
 		}}
 }
 
-func (s *Set) recordsLoads() bool { return s.host.Ledger.Enabled(ledger.FeatureLoads) }
-
 func (s *Set) appendLoad(ctx context.Context, c ledger.FactChange) error {
 	const op = "sources.Record"
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)

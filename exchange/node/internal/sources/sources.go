@@ -369,19 +369,13 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 }
 
 func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
-	if a.SM3 != "" && s.recordsLoads() {
+	if a.SM3 != "" {
 		// A confirmation ends no hold: the owner has not been shown one yet.
 		if confirmed, err := s.Loads.Confirm(ctx, a.Item, a.Rows, a.SM3, by); confirmed || err != nil {
 			return err
 		}
 	}
-	return current.AcceptAfter(ctx, a.Item, a.Rows, func() error {
-		if s.recordsLoads() {
-			return s.Loads.Accept(ctx, a.Item, a.Rows, by)
-		}
-		now, err := loadSources{s}.Loaded(ctx, a.Item)
-		return cmp.Or(err, now.Check(a.Rows, a.SM3))
-	})
+	return current.AcceptAfter(ctx, a.Item, a.Rows, func() error { return s.Loads.Accept(ctx, a.Item, a.Rows, by) })
 }
 
 // sourceConfigs returns a function that reads the sources from the file again. Sources that a program has set itself

@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
-	"xinqiao/ledger"
 )
 
 // An endpointTag records one endpoint in a snapshot.
@@ -32,12 +31,6 @@ func tagsOf(endpoints []exchange.Endpoint) (tags []endpointTag) {
 	return tags
 }
 
-// EndpointsEnabled reports whether the ledger has the feature endpoints. Like the signed list, it is read from the
-// applied state: a list that arrived before its feature would have all its endpoints recorded as removed.
-func (l *Log) EndpointsEnabled() bool {
-	return l.host.Ledger.AppliedFact(ledger.FactFeature, exchange.Dept(ledger.FeatureEndpoints)) != nil
-}
-
 // keepEndpoints returns a system that withholds the endpoints for which keep is false.
 func keepEndpoints(s api.System, keep func(exchange.Endpoint) bool) api.System {
 	all := s.Endpoints
@@ -51,14 +44,6 @@ func keepEndpoints(s api.System, keep func(exchange.Endpoint) bool) api.System {
 		}
 	}
 	return s
-}
-
-// withoutEndpoints returns the systems with every endpoint withheld.
-func withoutEndpoints(systems []api.System) (out []api.System) {
-	for _, s := range systems {
-		out = append(out, keepEndpoints(s, func(exchange.Endpoint) bool { return false }))
-	}
-	return out
 }
 
 // explainWithheld gives a reason to the withheld endpoints that have none yet.

@@ -91,15 +91,10 @@ func (l *Log) verify(list *ledger.Fact) (map[string]rights, error) {
 	return governance.SystemsByName(systems), err
 }
 
-// Limit keeps the systems within the department's signed list, if it has one, and withholds their endpoints until
-// the ledger has that feature.
+// Limit keeps the systems within the department's signed list, if it has one.
 func (l *Log) Limit(in Filtered) (Filtered, error) {
 	c, err := l.ceiling()
 	in.explainWithheld(admin.WithheldOnHold)
-	if !l.EndpointsEnabled() { // read after the list, which can have endpoints only once the feature is there
-		in.Admitted = withoutEndpoints(in.Admitted)
-		in.explainWithheld(admin.WithheldDisabled)
-	}
 	if err != nil || c.version == 0 && c.invalid == nil {
 		return in, err
 	}
@@ -163,9 +158,6 @@ func (l *Log) Draft(systems []api.System) ([]byte, error) {
 	c, err := l.ceiling()
 	if err != nil {
 		return nil, err
-	}
-	if !l.EndpointsEnabled() {
-		systems = withoutEndpoints(systems)
 	}
 	list := []rights{}
 	for _, s := range systems {

@@ -17,7 +17,7 @@ import (
 type snapshot struct {
 	Time      int64     `cbor:"1,keyasint"`           // when it took effect, Unix ms
 	Systems   []system  `cbor:"2,keyasint,omitempty"` // in order of name
-	Narrowing narrowing `cbor:"3,keyasint,omitzero"`  // needs ledger.FeatureSignedSystems
+	Narrowing narrowing `cbor:"3,keyasint,omitzero"`
 }
 
 type system struct {
@@ -29,7 +29,7 @@ type system struct {
 	Expires int64         `cbor:"5,keyasint"` // Unix seconds
 	Rate    int           `cbor:"6,keyasint"`
 	Unit    exchange.Unit `cbor:"7,keyasint,omitempty"`
-	// Endpoints are those in force, in order of name. They need ledger.FeatureEndpoints.
+	// Endpoints are those in force, in order of name.
 	Endpoints []endpointTag `cbor:"8,keyasint,omitempty"`
 }
 

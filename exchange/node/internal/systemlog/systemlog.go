@@ -151,12 +151,12 @@ func (l *Log) awaitPending(ctx context.Context) {
 
 // flush records the queued snapshots in order. It blocks while there is no quorum.
 func (l *Log) flush(ctx context.Context) error {
-	for l.host.Ledger.Enabled(ledger.FeatureSystems) {
+	for {
 		l.mu.Lock()
 		queued := l.pending
 		l.mu.Unlock()
 		if len(queued) == 0 {
-			break
+			return nil
 		}
 		if err := l.record(ctx, queued[0]); err != nil {
 			return err
@@ -169,7 +169,6 @@ func (l *Log) flush(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
 }
 
 // record appends a snapshot unless the ledger has the same systems.
@@ -230,7 +229,6 @@ func (l *Log) History(ctx context.Context) (admin.SystemChanges, error) {
 	l.mu.Lock()
 	h := admin.SystemChanges{Changes: []admin.SystemChange{}, Pending: len(l.pending)}
 	l.mu.Unlock()
-	h.Enabled = l.host.Ledger.Enabled(ledger.FeatureSystems)
 	version, err := l.version(ctx)
 	if err != nil {
 		return h, err

@@ -25,7 +25,7 @@ func Identify(system string, e exchange.Endpoint) (id, version string) {
 
 // Uses lists the endpoints of the admitted systems, with the faults that only this node knows.
 func (f *Filtered) Uses(self exchange.Dept) (uses []impact.Use, err error) {
-	causes := map[admin.WithheldReason]impact.Cause{admin.WithheldDisabled: impact.FeatureOff,
+	causes := map[admin.WithheldReason]impact.Cause{
 		admin.WithheldUnsigned: impact.Unsigned, admin.WithheldOnHold: impact.OnHold}
 	for _, s := range f.Admitted {
 		for _, config := range slices.Concat(s.Endpoints, s.WithheldEndpoints) {

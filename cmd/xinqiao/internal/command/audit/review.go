@@ -95,7 +95,7 @@ func printReview(cmd *cobra.Command, w io.Writer, r exchange.Review) {
 	switch c := r.Commitment; {
 	case c == nil:
 	case c.State == exchange.CommitmentPending:
-		cli.Printf(cmd, w, "The commitment is pending. It needs a quorum and the feature verdicts.\n")
+		cli.Printf(cmd, w, "The commitment is pending. It needs a quorum.\n")
 	case c.State == exchange.CommitmentVerified:
 		cli.Printf(cmd, w, "Both signatures are valid, and the verdict matches ledger entry %d.\n", c.Entry)
 	case c.State == exchange.CommitmentRecorded:

@@ -75,68 +75,32 @@ func hostVersions(cmd *cobra.Command, s governance.Standing, report admin.Featur
 	return hosts
 }
 
-// A dependant is something that features need upgraded, and whose version no node can see.
-type dependant struct {
-	name     string
-	features []ledger.Feature
-}
-
-func dependants(cmd *cobra.Command) []dependant {
-	return []dependant{
-		{cli.Sprintf(cmd, "xqverify and the offline verify page, wherever they are used"), []ledger.Feature{
-			ledger.FeatureListNames, ledger.FeatureLoads, ledger.FeatureSuccessions, ledger.FeatureMatches,
-			ledger.FeatureOwnRecords, ledger.FeatureRepresentatives, ledger.FeatureCourtOrders,
-			ledger.FeatureSignedSystems, ledger.FeatureParts, ledger.FeatureRuleIsolation,
-			ledger.FeatureCertificateGuide}},
-		{cli.Sprintf(cmd, "every saved copy of the signer page"), []ledger.Feature{ledger.FeatureSignedReviews,
-			ledger.FeatureMatches, ledger.FeatureOwnRecords, ledger.FeatureParts}},
-		{cli.Sprintf(cmd, "the xinqiao program of everyone who signs with it"), []ledger.Feature{ledger.FeatureParts,
-			ledger.FeatureRuleIsolation, ledger.FeatureEndpoints}},
-		{cli.Sprintf(cmd, "the xinqiao program with which the sharing authority audits"),
-			[]ledger.Feature{ledger.FeatureTableIndexes}},
-		{cli.Sprintf(cmd, "calling systems that assume 18 characters in subject.id"),
-			[]ledger.Feature{ledger.FeatureDocuments}},
-		{cli.Sprintf(cmd, "calling systems that read about in the catalogue"),
-			[]ledger.Feature{ledger.FeatureDeliveries}},
-		{cli.Sprintf(cmd, "the nginx configuration in front of each node"), []ledger.Feature{ledger.FeatureMatches}},
-	}
-}
-
 // sayNeeds names what has to be upgraded before the changes are submitted.
 func sayNeeds(cmd *cobra.Command, hosts []hostVersion, changes []ledger.FactChange) {
-	enabling := func(keep func(ledger.Feature) bool) string {
-		var names []string
-		for _, c := range changes {
-			if f := ledger.FeatureOf(c.Key); keep(f) {
-				names = append(names, string(f))
-			}
-		}
-		return strings.Join(names, ", ")
+	var enabling []ledger.Feature
+	for _, c := range changes {
+		enabling = append(enabling, ledger.FeatureOf(c.Key))
 	}
 	var nodes, others string
 	for _, h := range hosts {
-		lacks := enabling(func(f ledger.Feature) bool { return !slices.Contains(h.features, f) })
+		lacks := slices.ContainsFunc(enabling, func(f ledger.Feature) bool { return !slices.Contains(h.features, f) })
 		unknown := cli.Sprintf(cmd, "  %s: version unknown (unreachable, or not in the snapshot)\n", h.name)
 		switch {
 		case h.version == "" && h.standby:
 			others += unknown
 		case h.version == "":
 			nodes += unknown
-		case lacks != "":
-			nodes += cli.Sprintf(cmd, "  %s: version %s, which lacks %s\n", h.name, cli.OneLine(h.version), lacks)
+		case lacks:
+			nodes += cli.Sprintf(cmd, "  %s: version %s, which is too old\n", h.name, cli.OneLine(h.version))
 		}
 	}
-	for _, d := range dependants(cmd) {
-		if needed := enabling(func(f ledger.Feature) bool { return slices.Contains(d.features, f) }); needed != "" {
-			others += cli.Sprintf(cmd, "  %s: for %s\n", d.name, needed)
-		}
-	}
+	others += cli.Sprintf(cmd, "  xqverify and the offline verify page, wherever they are used\n"+
+		"  every saved copy of the signer page, and the xinqiao program of everyone who signs or audits\n"+
+		"  the calling systems and proxies that the steps in the changelog name\n")
 	if nodes != "" {
 		cli.Notef(cmd, "Upgrade and start these nodes first, or submitting the change will be refused:\n%s",
 			strings.Map(cli.SafeRune, nodes))
 	}
-	if others != "" {
-		cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s",
-			strings.Map(cli.SafeRune, others))
-	}
+	cli.Notef(cmd, "No node can check these. Confirm that they are upgraded before you submit the change:\n%s",
+		strings.Map(cli.SafeRune, others))
 }

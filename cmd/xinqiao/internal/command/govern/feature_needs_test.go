@@ -1,8 +1,6 @@
 package govern
 
 import (
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -30,35 +28,22 @@ func needsOf(t *testing.T, snapshot string, feature ledger.Feature) string {
 }
 
 func TestFeatureNeedsNameHosts(t *testing.T) {
-	got := needsOf(t, `, "members": [{"department": "aa", "active": true}, {"department": "bb", "active": true},
-		{"department": "gone"}],
+	got := needsOf(t, `, "members": [{"department": "aa", "active": true, "certActive": true},
+			{"department": "bb", "active": true, "certActive": true}, {"department": "lost", "active": true},
+			{"department": "gone"}],
 		"versions": {"members": [
-			{"department": "aa", "version": "0.5.0", "features": ["bystanders"], "standby": {"version": "0.3.0"}},
-			{"department": "bb", "error": "no route"}]}`, ledger.FeatureBystanders)
+			{"department": "aa", "version": "0.6.0", "features": ["0.6"], "standby": {"version": "0.5.0"}},
+			{"department": "bb", "error": "no route"}]}`, ledger.Feature06)
 	want := `Upgrade and start these nodes first, or submitting the change will be refused:
-  the other host of aa: version 0.3.0, which lacks bystanders
+  the other host of aa: version 0.5.0, which is too old
   bb: version unknown (unreachable, or not in the snapshot)
 No node can check these. Confirm that they are upgraded before you submit the change:
   the other host of bb: version unknown (unreachable, or not in the snapshot)
+  xqverify and the offline verify page, wherever they are used
+  every saved copy of the signer page, and the xinqiao program of everyone who signs or audits
+  the calling systems and proxies that the steps in the changelog name
 `
 	if got != want {
 		t.Error(got)
-	}
-}
-
-func TestFeatureNeedsMatchTheGuide(t *testing.T) {
-	guide, err := os.ReadFile("../../../../../deploy/docs/operate/upgrade.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range ledger.Features() {
-		row := regexp.MustCompile("(?m)^\\| `" + string(f) + "` \\|.*").Find(guide)
-		prerequisite := string(regexp.MustCompile(`(Upgrade|Replace|Check) .* first`).Find(row))
-		needs := needsOf(t, "", f)
-		for _, name := range []string{"xqverify", "signer page", "xinqiao", "nginx", "systems"} {
-			if strings.Contains(prerequisite, name) && !strings.Contains(needs, name) {
-				t.Errorf("%s: the guide says %q, and the command %q", f, prerequisite, needs)
-			}
-		}
 	}
 }

@@ -103,7 +103,7 @@ func (f *genesisFlags) readBaseline(applicants []*applicant) ([]byte, error) {
 	if err != nil {
 		return nil, cli.Hint(err, "start from the example: xinqiao manual config/baseline.yaml > baseline.yaml")
 	}
-	s := governance.Standing{Features: ledger.Features()}
+	var s governance.Standing
 	for _, a := range applicants {
 		s.Members = append(s.Members, governance.StandingMember{Department: a.Dept, Member: a.Member})
 	}

@@ -126,8 +126,6 @@ func (f *memberFlags) run(cmd *cobra.Command, name string) error {
 		return cli.Usagef(cmd, "the ledger has no valid certificates for %s: set --sign-cert and --enc-cert", name)
 	case (next.Standby.Raft == "") != (next.Standby.Peer == ""):
 		return cli.Usagef(cmd, "set both --standby-raft and --standby-peer, or make both empty")
-	case next.Standby != was.Standby && s.CheckStandby() != nil:
-		return s.CheckStandby()
 	case len(changes) == 0:
 		return cli.Hint(cli.Errorf("nothing to change for %s", name), "see xinqiao member list")
 	}
@@ -232,7 +230,7 @@ func readPair(dept exchange.Dept, signFile, encFile string, now time.Time) (pair
 func warnOfQuorum(cmd *cobra.Command, s governance.Standing, pending bool) {
 	if !pending && s.NamedWitnesses() == nil {
 		cli.Notef(cmd, "WARNING: the department counts towards the cosigning quorum before its node runs. "+
-			"To avoid that, enable the feature cosigners first and set its certificates in this change.\n")
+			"To avoid that, set its certificates in this change.\n")
 	}
 }
 

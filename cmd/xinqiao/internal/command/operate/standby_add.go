@@ -64,7 +64,7 @@ func (f *standbyFlags) run(cmd *cobra.Command, cfg node.Config, _ []string) erro
 	}
 	raw, err := snapshot.Fetch(cmd.Context(), cfg, admin.StandingQuery{})
 	s, readErr := governance.ReadStanding(raw)
-	if err := cmp.Or(err, readErr, s.CheckStandby()); err != nil {
+	if err := cmp.Or(err, readErr); err != nil {
 		return err
 	}
 	if err := f.defaultAddresses(cfg.Listen); err != nil {

@@ -49,13 +49,10 @@ func newSystemHistory() *cobra.Command {
 		Example: "  xinqiao system history --config node.yaml",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			h, err := cli.Call(cmd, admin.SystemHistory(), admin.None{})
-			switch {
-			case err != nil:
+			if err != nil {
 				return err
-			case !h.Enabled:
-				cli.Notef(cmd,
-					"changes are recorded once the feature systems is enabled: see xinqiao manual operate/upgrade\n")
-			case h.Pending > 0:
+			}
+			if h.Pending > 0 {
 				cli.Notef(cmd, "%d reloads or starts are not recorded yet; recording needs a quorum\n", h.Pending)
 			}
 			return cli.Show(cmd, h, func(w io.Writer) {
@@ -123,10 +120,7 @@ no other node is needed. An invalid configuration changes nothing.`,
 
 // servedWhen says what has to happen before a withheld endpoint is served.
 func servedWhen(cmd *cobra.Command, reason admin.WithheldReason) string {
-	switch reason {
-	case admin.WithheldDisabled:
-		return cli.Sprintf(cmd, "the sharing authority enables the feature endpoints")
-	case admin.WithheldOnHold:
+	if reason == admin.WithheldOnHold {
 		return cli.Sprintf(cmd, "its system's hold is confirmed: see xinqiao hold list")
 	}
 	return cli.Sprintf(cmd, "two administrators run xinqiao system sign and publish the list")

@@ -136,7 +136,6 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 		r.Prompt = cli.TerminalPrompt(cmd)
 		r.Confirm = r.Prompt
 	}
-	r.Features = standing.Features
 	r.Translate = cli.LocaleOf(cmd).Translate
 	if inTrial {
 		r.Trial.Requester, r.Trial.Placeholder = trial.Requester, t.Placeholder()

@@ -100,10 +100,6 @@ func invalidRecall(msg, hint string) error {
 
 // Publish puts this department's signed recall on the ledger. It is idempotent.
 func (s *Service) Publish(ctx context.Context, content []byte) (none exchange.Recall, err error) {
-	if !s.party.Ledger.Enabled(ledger.FeatureRecalls) {
-		return none, invalidRecall("this exchange has no recalls yet",
-			"the sharing authority enables the feature recalls once all nodes are upgraded")
-	}
 	signed, err := s.verify(ctx, content, s.party.Self, s.party.Clock())
 	if err != nil {
 		return none, err

@@ -11,14 +11,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/table"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 )
 
@@ -45,10 +43,9 @@ func (d *Desk) newRequest(ctx context.Context, w *draft) (r itemdraft.Request, e
 		return r, err
 	}
 	r = itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
-		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard,
-		Features: standing.Features}
+		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard}
 	r.Config.Sources = d.Sources.Configs()
-	err = errors.Join(d.checkFiles(ctx, exchange.CatalogueItem{}), r.Book.LoadBaseline(self, standing))
+	err = errors.Join(d.checkFiles(ctx, ""), r.Book.LoadBaseline(self, standing))
 	return r, err
 }
 
@@ -116,23 +113,18 @@ func translateQuestions(questions []itemdraft.FormQuestion) (out []offer.Questio
 	return out
 }
 
-// checkFiles refuses a new entry that cannot be added.
-func (d *Desk) checkFiles(ctx context.Context, entry exchange.CatalogueItem) error {
-	return cmp.Or(d.checkPublishable(ctx, entry), d.checkCode(ctx, entry.Item))
+// checkFiles refuses a new entry that cannot be added. Its code may be empty.
+func (d *Desk) checkFiles(ctx context.Context, code exchange.Item) error {
+	return cmp.Or(d.checkUnedited(ctx), d.checkCode(ctx, code))
 }
 
-// checkPublishable refuses an entry that cannot be published, or would take somebody's unpublished edits with it.
-func (d *Desk) checkPublishable(ctx context.Context, entry exchange.CatalogueItem) error {
-	switch edited, err := d.Publisher.CheckAddition(ctx, entry); {
-	case len(entry.Keywords) > 0 && !d.Host.Ledger.Enabled(ledger.FeatureKeywords):
-		return webui.Refuse(exchange.Invalid, "keywords", "items.keywords.disabled")
-	case errors.Is(err, ledger.ErrFeatureDisabled):
-		return offer.Refuse("feature", "")
-	case err == nil && edited:
+// checkUnedited refuses a publication that would take somebody's unpublished edits with it.
+func (d *Desk) checkUnedited(ctx context.Context) error {
+	edited, err := d.Publisher.HasEdits(ctx)
+	if err == nil && edited {
 		return offer.Refuse("edited", "")
-	default:
-		return err
 	}
+	return err
 }
 
 // checkCode refuses a code that is malformed or taken. It may be empty.
@@ -176,7 +168,7 @@ func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url
 		c = d.change(w, entry, func(ctx context.Context, s signing.Signed) error {
 			return d.add(ctx, w, &c, files, s.Signer)
 		})
-		return d.checkFiles(ctx, entry)
+		return d.checkFiles(ctx, entry.Item)
 	})
 	return c, err
 }
@@ -184,7 +176,7 @@ func (d *Desk) Prepare(ctx context.Context, officer, id string, declarations url
 // add writes and publishes an item. If only publishing fails, the same change can be signed again.
 func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []fileedit.File, by string) (err error) {
 	if w.final == nil {
-		if err = d.checkFiles(ctx, c.Entry); err == nil {
+		if err = d.checkFiles(ctx, c.Entry.Item); err == nil {
 			err = d.writeItem(ctx, w, c.Entry.Item, files, by)
 		}
 	} else if w.final != c || slices.ContainsFunc(files, fileedit.File.Overtaken) {

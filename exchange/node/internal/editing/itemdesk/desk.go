@@ -24,7 +24,6 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
-	"xinqiao/ledger"
 )
 
 // Config is what a Desk needs. Every field is required.
@@ -94,8 +93,6 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	if w, ok := d.drafts.Load(officer); ok && w.(*draft).begun.Load() {
 		o.Draft = w.(*draft).ID
 	}
-	_, paired := d.Host.OtherHost()
-	o.Standby = paired && !d.Host.Ledger.Enabled(ledger.FeatureLoads)
 	return o, err
 }
 

@@ -146,7 +146,7 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 		default:
 			w.Reports = nil
 			w.Confirmed = false
-			err = d.checkFiles(ctx, exchange.CatalogueItem{}) // first, or an error could quote them
+			err = d.checkFiles(ctx, "") // first, or an error could quote them
 			if err == nil && w.Revises != "" {
 				err = d.revisions.recordCheck(ctx, w)
 			}

@@ -63,9 +63,10 @@ func (d *Desk) replaceEntry(ctx context.Context, entry exchange.CatalogueItem, f
 	return d.Host.ReplicateFiles()
 }
 
-// checkRevisable also refuses an item under the sharing authority's objection, which a higher version would lift.
+// checkRevisable is checkUnedited, and also refuses an item under the sharing authority's objection, which a higher
+// version would lift.
 func (d *Desk) checkRevisable(ctx context.Context, entry exchange.CatalogueItem) error {
-	if err := d.checkPublishable(ctx, entry); err != nil {
+	if err := d.checkUnedited(ctx); err != nil {
 		return err
 	}
 	listed, err := d.Party.Listed(ctx)

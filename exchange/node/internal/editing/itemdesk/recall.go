@@ -9,7 +9,6 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
-	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
@@ -46,8 +45,6 @@ func (d *Desk) Recall(ctx context.Context, item exchange.Item, f *exchange.Recal
 	switch {
 	case err != nil:
 		return q, err
-	case !d.Host.Ledger.Enabled(ledger.FeatureRecalls):
-		return q, offer.Refuse("feature", "")
 	case f != nil:
 		r, err = governance.NewRecall(d.Party.Engine, d.Host.Ledger.Origin(), d.Party.Self, *f, d.Host.Clock())
 		if err != nil {

@@ -112,13 +112,14 @@ func (v revisions) files(ctx context.Context, entry exchange.CatalogueItem, next
 	if err != nil {
 		return nil, err
 	}
-	check := d.checkPublishable
 	putEntry := func(text []byte) ([]byte, error) { return text, nil }
-	if entry.Version != oldEntry.Version {
-		check = d.checkRevisable
+	if entry.Version == oldEntry.Version {
+		err = d.checkUnedited(ctx)
+	} else {
+		err = d.checkRevisable(ctx, entry)
 		putEntry = func(text []byte) ([]byte, error) { return itemdraft.PutEntry(text, entry) }
 	}
-	if err := check(ctx, entry); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	catalogue, catalogueErr := fileedit.Edit(d.Host.Config.Catalogue, putEntry)

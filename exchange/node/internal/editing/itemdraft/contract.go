@@ -11,7 +11,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
-	"xinqiao/ledger"
 )
 
 // contract is the terms of a drafted source.Contract.
@@ -222,17 +221,13 @@ func (d *draft) askOwner(p source.Proposal, question *exchange.Message) (setting
 	return setting
 }
 
-// takeUnits gives the entry the units that the data states. Until all nodes can read a unit, it goes into the titles.
+// takeUnits gives the entry the units that the data states.
 func (d *draft) takeUnits(p *source.Profile) {
 	for i := range d.entry.Fields {
 		f := &d.entry.Fields[i]
 		name := d.origin.nameOf(d, d.fields[i].column)
 		if at := slices.IndexFunc(p.Columns, func(c source.ColumnProfile) bool { return c.Name == name }); at >= 0 {
 			f.Unit = cmp.Or(f.Unit, p.Columns[at].Unit)
-		}
-		if !slices.Contains(d.Features, ledger.FeatureContracts) {
-			f.Title, f.TitleEN = f.Label(), f.LabelEN()
-			f.Unit = ""
 		}
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"xinqiao/ledger"
 )
 
 func paymentsRequest(t *testing.T, status string) Request {
@@ -19,15 +17,12 @@ func paymentsRequest(t *testing.T, status string) Request {
 }
 
 func TestCleanRegisterNeedsNoContractQuestion(t *testing.T) {
-	for want, features := range map[string][]ledger.Feature{"金额|元": ledger.Features(), "金额（元）|": nil} {
-		r := paymentsRequest(t, "正常")
-		r.Features = features
-		r.Prompt = func(question string) (string, error) { return "", errors.New(question) }
-		result, err := r.Add(t.Context())
-		check(t, err)
-		if f := result.Entry.Fields; f[2].Title+"|"+f[2].Unit != want || !f[1].KeyPart || !result.Report.Reliable() {
-			t.Errorf("%+v", result)
-		}
+	r := paymentsRequest(t, "正常")
+	r.Prompt = func(question string) (string, error) { return "", errors.New(question) }
+	result, err := r.Add(t.Context())
+	check(t, err)
+	if f := result.Entry.Fields; f[2].Title != "金额" || f[2].Unit != "元" || !f[1].KeyPart || !result.Report.Reliable() {
+		t.Errorf("%+v", result)
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
-	"xinqiao/ledger"
 )
 
 // Request describes the item to add. Exactly one of File, Query and Response is set.
@@ -24,7 +23,6 @@ type Request struct {
 	Book       governance.RuleBook
 	Provider   string // the department's unified social credit code
 	Now        time.Time
-	Features   []ledger.Feature // that are enabled
 
 	File, Sheet, Encoding string
 	Query, URLFile        string

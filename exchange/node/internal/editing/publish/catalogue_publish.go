@@ -33,9 +33,6 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	if err != nil {
 		return admin.CatalogueChange{}, err
 	}
-	if err := p.checkFeatures(items); err != nil {
-		return admin.CatalogueChange{}, err
-	}
 	reading, stop := context.WithTimeout(ctx, admin.Timeout)
 	defer stop()
 	if err := p.checkMaterialTypes(reading, items); err != nil {
@@ -74,12 +71,12 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	return change, errors.Join(withdrawals{p}.release(), os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config)))
 }
 
-// CheckAddition fails if the exchange cannot take an item yet. It reports whether the catalogue or the sources on file
-// differ from those in force, so that publishing the item would publish more.
-func (p *Publisher) CheckAddition(ctx context.Context, item exchange.CatalogueItem) (edited bool, err error) {
+// HasEdits reports whether the catalogue or the sources on file differ from those in force, so that publishing one
+// item would publish more.
+func (p *Publisher) HasEdits(ctx context.Context) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
-	if err := cmp.Or(p.cluster.SyncWithLeader(ctx), p.checkFeatures([]exchange.CatalogueItem{item})); err != nil {
+	if err := p.cluster.SyncWithLeader(ctx); err != nil {
 		return false, err
 	}
 	parts, err := p.catalogueParts(ctx)
@@ -93,15 +90,6 @@ func (p *Publisher) CheckAddition(ctx context.Context, item exchange.CatalogueIt
 // publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
 // taken out or narrowed since.
 func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
-	if p.checkFeatures(items) != nil {
-		if err := p.cluster.SyncWithLeader(ctx); err != nil { // this node may not have seen the feature yet
-			return err
-		}
-		if err := p.checkFeatures(items); err != nil {
-			p.host.Log.Warn("the catalogue file is not published; the ledger's still applies", "err", err)
-			return nil
-		}
-	}
 	if _, err := os.Stat(host.RestoredCatalogueMarker(p.host.Config)); errors.Is(err, os.ErrNotExist) {
 		return p.publishItems(ctx, items)
 	}

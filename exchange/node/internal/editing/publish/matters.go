@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/casework/definition"
-	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/profile"
@@ -40,37 +39,15 @@ func (p *Publisher) publishMattersAtStart(ctx context.Context) error {
 	_, err := p.PublishMatters(ctx)
 	var refusal *rule.Error
 	if errors.As(err, &refusal) || errors.Is(err, rule.ErrBundle) || errors.Is(err, ErrOlder) ||
-		errors.Is(err, ledger.ErrFeatureDisabled) || errors.Is(err, profile.ErrUnknown) {
+		errors.Is(err, profile.ErrUnknown) {
 		p.host.Log.Warn("failed to publish the signed matters", "err", err)
 		return nil
 	}
 	return err
 }
 
-// ReviewMatters returns the findings about definitions, or an error if they are invalid or need a disabled feature.
-func (p *Publisher) ReviewMatters(ctx context.Context, texts map[string][]byte) ([]matter.Finding, error) {
-	if !p.host.Ledger.Enabled(ledger.FeatureMatters) {
-		return nil, disabled("publishing matters", ledger.FeatureMatters)
-	}
-	files, err := p.matters.Parse(p.host.Config.Department, 0, texts)
-	if err != nil {
-		return nil, err
-	}
-	if !p.host.Ledger.Enabled(ledger.FeatureNameChecks) &&
-		slices.ContainsFunc(files, func(f matter.File) bool { return f.UsesMustExist }) {
-		return nil, disabled("publishing a matter with must_exist", ledger.FeatureNameChecks)
-	}
-	for _, f := range files {
-		if !p.host.Ledger.Enabled(ledger.FeatureRepresentatives) &&
-			slices.ContainsFunc(f.Parties, func(party matter.Party) bool { return f.Deceased(party.Role) }) {
-			return nil, disabled("publishing a matter with the basis deceased", ledger.FeatureRepresentatives)
-		}
-	}
-	return p.matters.Review(ctx, texts)
-}
-
 func (p *Publisher) publishMatters(ctx context.Context, change *publication) error {
-	findings, err := p.ReviewMatters(ctx, change.signed.Files)
+	findings, err := p.matters.Review(ctx, change.signed.Files)
 	if err == nil {
 		err = matter.Refusal(findings)
 	}

@@ -3,7 +3,6 @@ package publish
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"xinqiao/crypto/gm"
@@ -129,10 +128,9 @@ func (p *Publisher) strikeBatch(ctx context.Context, tickets []authority.Ticket)
 				c.Content = append(c.Content, digest[:]...)
 			}
 		}
-		limited := v.Fact(ledger.FactFeature, string(ledger.FeatureLiveLimits)) == nil
-		if limited && len(f.Struck)+len(taken) > ledger.MaxStruck {
-			return disabled(fmt.Sprintf("striking more than %d roster entries in all", ledger.MaxStruck),
-				ledger.FeatureLiveLimits)
+		if !v.HasStrikeRoom(f, len(taken)) { // only in upgrade mode
+			return exchange.Errorf("until the features are enabled, at most %d roster entries can be suspended",
+				ledger.MaxStruck)
 		}
 		return nil
 	})

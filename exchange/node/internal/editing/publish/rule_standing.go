@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -111,12 +110,8 @@ func (p *Publisher) verifiedBundle(f, member *ledger.Fact, now time.Time) []byte
 	return content
 }
 
-// KeptRules returns the rules of those files that are in force as they are, by file name, for rule.ParseChanges. It
-// returns none while one rule that does not compile would stop the others.
+// KeptRules returns the rules of those files that are in force as they are, by file name, for rule.ParseChanges.
 func (p *Publisher) KeptRules(s governance.Standing, files map[string][]byte) map[string]policy.Rule {
-	if !slices.Contains(s.Features, ledger.FeatureRuleIsolation) {
-		return nil
-	}
 	inForce, _, _ := rule.DecodeSigned(s.Rules.Bundles[rule.KindRules].Content) // empty unless it is valid
 	kept := map[string]policy.Rule{}
 	for name, text := range inForce.Files {

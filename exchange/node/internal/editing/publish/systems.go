@@ -7,7 +7,6 @@ import (
 
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
-	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
 
@@ -22,21 +21,11 @@ func (p *Publisher) checkSystems(signed rule.Signed) error {
 	if _, err := governance.DecodeSystems(signed.Files); err != nil { // once published, it would admit no system
 		return err
 	}
-	draft, err := p.draftSystems()
+	draft, err := p.SystemsDraft()
 	if err == nil && !bytes.Equal(draft, signed.Files[rule.SystemsFile]) {
 		return errors.New("the configured systems have changed since they were signed")
 	}
 	return err
-}
-
-func (p *Publisher) draftSystems() ([]byte, error) {
-	// Removals are recorded with the first feature.
-	for _, f := range []ledger.Feature{ledger.FeatureSystems, ledger.FeatureSignedSystems} {
-		if !p.host.Ledger.Enabled(f) {
-			return nil, disabled("signing the list of systems", f)
-		}
-	}
-	return p.SystemsDraft()
 }
 
 // signerStanding is RuleStanding with the systems to be signed. A fault in those keeps nobody from signing rules.
@@ -45,7 +34,7 @@ func (p *Publisher) signerStanding(ctx context.Context) (governance.Standing, er
 	if err != nil {
 		return s, err
 	}
-	if s.Rules.Systems, err = p.draftSystems(); err != nil {
+	if s.Rules.Systems, err = p.SystemsDraft(); err != nil {
 		s.Rules.SystemsError = err.Error()
 	}
 	return s, nil
