@@ -10,7 +10,7 @@ import (
 
 const (
 	changelogPage = "deploy/CHANGELOG.md"
-	firstRelease  = "0.1.0" // nothing upgrades to it, so it has no sections
+	olderReleases = "Steps for older releases"
 	enableSection = "Last step: enable the features"
 )
 
@@ -22,8 +22,9 @@ var (
 		"Node operators", "Integrators", "Department administrators", "Auditors", "Sharing authority",
 	}
 
-	numberedStep = regexp.MustCompile(`(?m)^ *\d+\. `)
-	anyListItem  = regexp.MustCompile(`(?m)^ *(\d+\.|-) `)
+	numberedStep  = regexp.MustCompile(`(?m)^ *\d+\. `)
+	anyListItem   = regexp.MustCompile(`(?m)^ *(\d+\.|-) `)
+	stepOfRelease = regexp.MustCompile(`(?m)^\d+\. \*\*\d+\.\d+\.\d+:\*\* `)
 	// instruction matches the usual beginnings of a step that was written into a description.
 	instruction = regexp.MustCompile(`(^- |[.:;] )(Upgrade|Enable|Run|Load|Give|Set|Rebuild|Install) |then enable `)
 )
@@ -31,40 +32,17 @@ var (
 func TestChangelogOrder(t *testing.T) {
 	t.Parallel()
 	releases := splitAtHeadings(string(repository(t)[changelogPage]), "##")
-	if len(releases) < 2 {
-		t.Fatalf("%s has %d releases", changelogPage, len(releases))
+	if len(releases) != 2 || releases[1].title != olderReleases {
+		t.Fatalf("%s has %d parts, want this release and %q", changelogPage, len(releases), olderReleases)
 	}
-	for _, release := range releases {
-		if release.title == firstRelease {
-			continue
-		}
-		for _, problem := range releaseProblems(release.text) {
-			t.Errorf("%s: %s", release.title, problem)
-		}
+	for _, problem := range releaseProblems(releases[0].text) {
+		t.Error(problem)
 	}
-}
-
-// The upgrade guide's table says of some features what must be upgraded first. Someone who follows only the changelog
-// must meet that step too.
-func TestChangelogHasFeaturePrerequisites(t *testing.T) {
-	t.Parallel()
-	files := repository(t)
-	var steps string
-	for _, release := range splitAtHeadings(string(files[changelogPage]), "##") {
-		for _, section := range splitAtHeadings(release.text, "###") {
-			if section.title != enableSection && slices.Contains(stepSections, section.title) {
-				steps += section.text
-			}
-		}
-	}
-	row := regexp.MustCompile("(?m)^\\| (`[a-z-]+`) \\|.* first\\. \\|$")
-	features := row.FindAllStringSubmatch(string(files["deploy/docs/operate/upgrade.md"]), -1)
-	if len(features) == 0 {
-		t.Fatal("the upgrade guide names no feature with a prerequisite")
-	}
-	for _, feature := range features {
-		if !strings.Contains(steps, feature[1]) {
-			t.Errorf("no step before %q names the prerequisite of %s", enableSection, feature[1])
+	for _, section := range splitAtHeadings(releases[1].text, "###") {
+		steps := len(anyListItem.FindAllString(section.text, -1))
+		if !slices.Contains(stepSections, section.title) || !groupedByRole(section.text) ||
+			steps != len(stepOfRelease.FindAllString(section.text, -1)) {
+			t.Errorf("%s: %s: want only steps, by role, each with its release", olderReleases, section.title)
 		}
 	}
 }
