@@ -321,6 +321,9 @@ func (w *world) publishing(t *testing.T, via *witnesses, f func()) {
 	time.Sleep(2 * publishWithin) // deliveries that are still out
 }
 
+// awaitRound lets the simulated time pass in which a round of cosigning happens although nobody waits for it.
+func awaitRound() { time.Sleep(roundEvery + time.Second/2) }
+
 func (w *world) covered(d exchange.Dept) bool {
 	size, _, err := w.node(d).Checkpoint()
 	return err == nil && size == w.node(d).Size()
@@ -394,7 +397,7 @@ func TestNoHeadIsCosignedAtAnotherTime(t *testing.T) {
 				}
 				return c
 			}
-			w.publishing(t, &witnesses{world: w, lie: lie}, func() { time.Sleep(time.Second) })
+			w.publishing(t, &witnesses{world: w, lie: lie}, awaitRound)
 			_, note, err := w.leader().Checkpoint()
 			if err != nil {
 				t.Fatal(err)
@@ -407,8 +410,8 @@ func TestNoHeadIsCosignedAtAnotherTime(t *testing.T) {
 	}
 }
 
-// TestRoundsLeaveTime: nodes that have time cosign ten heads a second; where a round takes
-// long, most of the time is left to others.
+// TestRoundsLeaveTime: while somebody always waits, nodes that have time cosign ten heads a second; where a round
+// takes long, most of the time is left to others.
 func TestRoundsLeaveTime(t *testing.T) {
 	t.Parallel()
 	const seconds = 3
@@ -428,6 +431,7 @@ func TestRoundsLeaveTime(t *testing.T) {
 			w.publishing(t, via, func() {
 				for i := range seconds * 20 {
 					w.write("gongan", ackEntry("gongan", label(strconv.Itoa(i)), "minzheng"))
+					go w.leader().AwaitCheckpoint(t.Context(), w.leader().Size())
 					time.Sleep(50 * time.Millisecond)
 				}
 			})
@@ -456,7 +460,7 @@ func TestModeARecovers(t *testing.T) {
 			released(t, "without witnesses", n.Release(r, OwnNode, digest), exchange.CodeNoQuorum)
 		})
 		w.publishing(t, &witnesses{world: w}, func() {
-			time.Sleep(time.Second)
+			awaitRound()
 			released(t, "with witnesses", n.Release(r, OwnNode, digest), "")
 		})
 		p, err := n.Proof(t.Context(), r.Index())
@@ -472,7 +476,7 @@ func TestNewestCheckpointComesAgain(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
 		away := map[exchange.Dept]bool{"renshe": true}
-		w.publishing(t, &witnesses{world: w, dead: away}, func() { time.Sleep(time.Second) })
+		w.publishing(t, &witnesses{world: w, dead: away}, awaitRound)
 		if w.covered("renshe") {
 			t.Fatal("renshe was not away")
 		}

@@ -202,7 +202,7 @@ func TestPressureOfUncosignedReleases(t *testing.T) {
 		if _, err := w.node("gongan").Append(t.Context(), accessEntry("gongan", "zhujian", label("e"), Basis{})); errors.Is(err, ErrBusy) {
 			t.Errorf("another holder, which has released nothing: %v", err)
 		}
-		w.publishing(t, &witnesses{world: w}, func() { time.Sleep(time.Second) })
+		w.publishing(t, &witnesses{world: w}, awaitRound)
 		if _, err := n.answer("f"); errors.Is(err, ErrBusy) {
 			t.Errorf("with a checkpoint: %v", err)
 		}

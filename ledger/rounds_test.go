@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/ledger/checkpoint"
 )
@@ -57,6 +58,9 @@ func TestNamedWitnesses(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
 		w.order("witnesses", NameWitnesses([]exchange.Dept{"zhujian", "minzheng", "nobody"}, 0))
+		w.order("vote", FactChange{Type: FactMember, Key: "minzheng", Action: Set,
+			Replaces: w.leader().version(FactMember, "minzheng"),
+			Content:  canon.MustMarshal(Member{Name: "minzheng", Voter: true})})
 		other := w.node("renshe")
 		head := other.headOf(t, other.Size())
 		if err := other.Accept(t.Context(), w.note(t, head, "gongan", "minzheng")); !errors.Is(err, checkpoint.ErrQuorum) {

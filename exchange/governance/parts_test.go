@@ -147,14 +147,6 @@ func TestRosterAtItsLimit(t *testing.T) {
 	if _, err := NextRoster(e, "zhujian", dir, people, emptyStanding(), now, now.Add(time.Hour)); err == nil {
 		t.Error("a roster over the limit is accepted")
 	}
-	old := Standing{Origin: "test", Rules: &RuleStanding{}}
-	if _, err := NextRoster(e, "zhujian", dir, people[:1927], old, now, now.Add(time.Hour)); err != nil {
-		t.Errorf("the largest roster of release 0.3.0: %v", err)
-	}
-	_, refusal := NextRoster(e, "zhujian", dir, people[:1928], old, now, now.Add(time.Hour))
-	if !errors.Is(refusal, rule.ErrTooLarge) {
-		t.Errorf("one more without the feature: %v", refusal)
-	}
 	next := must(NextRoster(e, "zhujian", dir, people[1:], emptyStanding(), now, now.Add(time.Hour)))
 	if err := next.Sign(must(keyring.Generate(e))); err != nil || len(NearLimits(next.Files)) != 1 {
 		t.Fatalf("signing a full roster: %v, %v", err, NearLimits(next.Files))

@@ -59,7 +59,7 @@ func newCasework(t *testing.T) casework {
 		w.keys[filepath.Base(dir)] = keys
 	}
 	giveUnits(t, w.network)
-	w.Start(t, demo.Gongan, demo.Minzheng, demo.Renshe, demo.Zhujian)
+	w.Start(t, w.All()...)
 	w.Ready(t)
 	return w
 }
