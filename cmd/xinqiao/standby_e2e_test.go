@@ -83,8 +83,6 @@ for d in minzheng zhujian gongan; do on $d join --from $d.reply --admin-keys $d-
 	ok("on second member list -o json > standing.json;"+sign+"minzheng --name 民政局", "host 2: raft "+raft)
 	fails(sign+"zhujian --peer "+peer, "already an address of minzheng")
 	fails(sign+"minzheng --standby-peer ''", "both empty")
-	fails(`sed -i 's/"features"/"ignored"/' standing.json;`+sign+"zhujian --standby-raft a:1 --standby-peer a:2",
-		"needs the feature standby")
 
 	ok("on minzheng standby switch", "host 2 is active")
 	await("on minzheng status", "ready to take over")

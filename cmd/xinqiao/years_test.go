@@ -276,8 +276,9 @@ func withoutFeatures(s *agingSite) {
 	keys, err := keyring.Open(s.path("authority/keys.xq"), []byte(s.read("passphrase")), gm.Emmansun())
 	s.check(err)
 	defer keys.Close()
-	for _, dir := range append([]string{"."}, s.depts...) {
-		nodetest.DropFeatures(s.T, s.path(dir+"/genesis.json"), keys, ledger.Features()...)
+	nodetest.DropFeatures(s.T, s.path("genesis.json"), keys, ledger.Features()...)
+	for _, dept := range s.depts {
+		s.write(dept+"/genesis.json", s.read("genesis.json"))
 	}
 }
 
@@ -325,7 +326,7 @@ func (s *agingSite) renewAllExpired() {
 	wait.Until(s, "a leader is elected", func() bool { return s.status("holder").Leader != "" })
 	s.refused("the authority must first run xinqiao authority renew", "renew --config holder/node.yaml")
 	s.run("member list --config holder/node.yaml -o json > standing.json")
-	s.refused("the authority's certificate expired", "feature enable"+orderFiles)
+	s.refused("the authority's certificate expired", "member withdraw witness --certificates"+orderFiles)
 	_, commands := s.manual()
 	for _, line := range commands["authority"] {
 		s.run("%s", strings.ReplaceAll(line, "/etc/xinqiao/node.yaml", "holder/node.yaml"))
@@ -429,7 +430,6 @@ func (s *agingSite) expectQuorum(witnesses, tolerance int) {
 
 // checkAdmission admits a member, and returns evidence from before its node runs.
 func (s *agingSite) checkAdmission() (evidence string) {
-	s.order("feature enable")
 	s.initNode(3, "fourth")
 	s.run("member admit fourth/fourth.request --ca issuing --keyring authority/keys.xq " +
 		"--config holder/node.yaml --dir .")

@@ -56,7 +56,7 @@ func fixedRequest() request {
 func TestFormat(t *testing.T) {
 	t.Parallel()
 	q := fixedRequest()
-	golden.Value(t, "request", q) // as sent without the features lists, documents and watches
+	golden.Value(t, "request", q) // without parameters, a document or a watch
 	newer := q
 	newer.Params, newer.Watch = exchange.Params{"year": "2025"}, true
 	newer.Subject = exchange.Subject{Kind: exchange.Person, ID: "12AB34567", Document: exchange.Passport,

@@ -96,7 +96,7 @@ func (m StandingMember) Appoint(e gm.Engine, origin string, text []byte, now tim
 	if err != nil {
 		return nil, err
 	}
-	if m.RetireBefore != 0 && len(a.List) > usualAdministrators {
+	if len(a.List) > usualAdministrators {
 		return nil, errListFull()
 	}
 	return a.List, m.checkNext(a.List, now)

@@ -69,7 +69,7 @@ func (m StandingMember) checkNext(next []exchange.Administrator, now time.Time) 
 	if err := exchange.KeepAdministrators(m.Administrators, slices.Concat(next, retired)); err != nil {
 		return err
 	}
-	if m.RetireBefore != 0 && len(next) > exchange.MaxAdministrators {
+	if len(next) > exchange.MaxAdministrators {
 		return errListFull()
 	}
 	return exchange.CheckAdministrators(next, now)

@@ -93,7 +93,7 @@ func TestAdministratorsNeverRunOut(t *testing.T) {
 	for range 4 {
 		want("filling the list", o.replace(24), "<nil>")
 	}
-	want("without the feature", o.replace(3), "at most 100")
+	want("over the limit", o.replace(3), "is full")
 	o.RetireBefore = o.now.Add(-24 * time.Hour).Unix()
 	want("while an old bundle is in force", o.replace(1), "is full")
 	for range 20 {

@@ -33,7 +33,7 @@ import (
 	"xinqiao/policy/rule"
 )
 
-// A casework is the housing department's officers at work on a ledger that starts without the feature verdicts.
+// A casework is the housing department's officers at work.
 type casework struct {
 	*network
 	t    *testing.T
