@@ -532,10 +532,6 @@ tests:
         values: 799 800
       - series: xinqiao_quota_limit{instance="renshe:8443", job="xinqiao", quota="bulk-records"}
         values: 1000 1000
-      - series: xinqiao_ledger_records_left{instance="renshe:8443", job="xinqiao"}
-        values: 0 0
-      - series: xinqiao_ledger_records_left{instance="zhujian:8443", job="xinqiao"}
-        values: 30000 16384
     alert_rule_test:
       - {eval_time: 0m, alertname: XinqiaoQuota}
       - eval_time: 1m
@@ -545,11 +541,6 @@ tests:
             exp_annotations:
               summary: "Node renshe:8443: 80% of the quota bulk-records is used"
               summary_zh: "节点 renshe:8443：配额 bulk-records 已用 80%"
-              runbook: deploy/runbooks/XinqiaoQuota.md
-          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, quota: case-records}
-            exp_annotations:
-              summary: "Node zhujian:8443: 87.5% of the quota case-records is used"
-              summary_zh: "节点 zhujian:8443：配额 case-records 已用 87.5%"
               runbook: deploy/runbooks/XinqiaoQuota.md
 
   - interval: 1m
@@ -854,89 +845,6 @@ tests:
               summary_zh: "节点 minzheng:8443：个人证书的吊销列表已经到期，或者将在一小时内到期"
               runbook: deploy/runbooks/XinqiaoPersonListsEnd.md
 
-  - name: rules that end within two weeks have to be signed anew
-    interval: 1m
-    input_series:
-      - series: xinqiao_rules_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao", kind="rules"}
-        values: 1300000x15 1200000x15
-      - series: xinqiao_rules_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao", kind="restrictions"}
-        values: 0x30
-    alert_rule_test:
-      - {eval_time: 15m, alertname: XinqiaoRulesEnd}
-      - eval_time: 28m
-        alertname: XinqiaoRulesEnd
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, kind: rules}
-            exp_annotations:
-              summary: "Node zhujian:8443: the signed rules end within two weeks"
-              summary_zh: "节点 zhujian:8443：已签署的 rules 将在两周内到期"
-              runbook: deploy/runbooks/XinqiaoRulesEnd.md
-
-  - name: a certificate is renewed in time, or not
-    interval: 1m
-    input_series:
-      - series: xinqiao_certificate_not_after_timestamp_seconds{instance="minzheng:8443", job="xinqiao", cert="sign"}
-        values: 2592900x40 99999999x100
-      - series: xinqiao_certificate_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao", cert="web"}
-        values: _x60 7200x80
-    alert_rule_test:
-      - {eval_time: 15m, alertname: XinqiaoCertificateEnds}
-      - eval_time: 30m
-        alertname: XinqiaoCertificateEnds
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, cert: sign}
-            exp_annotations:
-              summary: "Node minzheng:8443: the certificate sign ends in 29d 23h 45m 0s"
-              summary_zh: "节点 minzheng:8443：证书 sign 将在 29d 23h 45m 0s 后到期"
-              runbook: deploy/runbooks/XinqiaoCertificateEnds.md
-      - {eval_time: 50m, alertname: XinqiaoCertificateEnds}
-      - eval_time: 130m
-        alertname: XinqiaoCertificateEnds
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: "zhujian:8443", job: xinqiao, cert: web}
-            exp_annotations:
-              summary: "Node zhujian:8443: the certificate web has ended"
-              summary_zh: "节点 zhujian:8443：证书 web 已经到期"
-              runbook: deploy/runbooks/XinqiaoCertificateEnds.md
-
-  - name: a system's access ends, and a node without systems has nothing to renew
-    interval: 1m
-    input_series:
-      - series: xinqiao_systems_not_after_timestamp_seconds{instance="minzheng:8443", job="xinqiao"}
-        values: 2592900x40 99999999x10
-      - series: xinqiao_systems_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
-        values: 0+0x50
-    alert_rule_test:
-      - {eval_time: 15m, alertname: XinqiaoSystemEnds}
-      - eval_time: 30m
-        alertname: XinqiaoSystemEnds
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
-            exp_annotations:
-              summary: "Node minzheng:8443: a system's access ends within 30 days, or has ended"
-              summary_zh: "节点 minzheng:8443：有业务系统的调用权限将在 30 天内到期，或者已经到期"
-              runbook: deploy/runbooks/XinqiaoSystemEnds.md
-      - {eval_time: 50m, alertname: XinqiaoSystemEnds}
-
-  - name: next year's holidays are missing
-    interval: 1m
-    input_series:
-      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="minzheng:8443", job="xinqiao"}
-        values: 2592900x40 99999999x10
-      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="zhujian:8443", job="xinqiao"}
-        values: 99999999+0x50
-    alert_rule_test:
-      - {eval_time: 15m, alertname: XinqiaoCalendarEnds}
-      - eval_time: 30m
-        alertname: XinqiaoCalendarEnds
-        exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
-            exp_annotations:
-              summary: "Node minzheng:8443: deadlines reach into a year whose holidays it does not know"
-              summary_zh: "节点 minzheng:8443：期限即将或已经进入尚无节假日安排的年份"
-              runbook: deploy/runbooks/XinqiaoCalendarEnds.md
-      - {eval_time: 50m, alertname: XinqiaoCalendarEnds}
-
   - name: one alert announces an expiry 30 days ahead
     interval: 1m
     input_series:
@@ -944,8 +852,6 @@ tests:
         values: 2592900x40 99999999x10
       - series: xinqiao_expiry_timestamp_seconds{instance="a", job="xinqiao", kind="person-crl"}
         values: 86400x50
-      - series: xinqiao_calendar_not_after_timestamp_seconds{instance="a", job="xinqiao"}
-        values: 2592900x50
     alert_rule_test:
       - {eval_time: 14m, alertname: XinqiaoExpiry}
       - eval_time: 15m
@@ -956,7 +862,6 @@ tests:
               summary: "Node a: calendar is valid only until 1970-01-31 00:15:00 +0000 UTC; renew it with r"
               summary_zh: "节点 a：calendar 的有效期至 1970-01-31 00:15:00 +0000 UTC，续期命令：r"
               runbook: deploy/runbooks/XinqiaoExpiry.md
-      - {eval_time: 30m, alertname: XinqiaoCalendarEnds}
       - {eval_time: 50m, alertname: XinqiaoExpiry}
 
   - name: witnesses fail one after the other
@@ -1005,22 +910,24 @@ tests:
   - name: a register that restarts is no alert, one that stays away is
     interval: 1m
     input_series:
-      - series: xinqiao_source_silent{instance="minzheng:8443", job="xinqiao"}
+      - series: xinqiao_item_source_failing{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
         values: 0 1x3 0x5 1x10
     alert_rule_test:
       - {eval_time: 6m, alertname: XinqiaoSourceSilent}
       - eval_time: 16m
         alertname: XinqiaoSourceSilent
         exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, item: civil/marriage}
             exp_annotations:
-              summary: "Node minzheng:8443: a system of the department does not answer it, and others get no records from there"
-              summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录"
+              summary: "Node minzheng:8443: a system of the department does not answer it, and others get no records from there (item civil/marriage)"
+              summary_zh: "节点 minzheng:8443：本部门的一个业务系统没有应答，其他部门查询不到其中的记录（目录项 civil/marriage）"
               runbook: deploy/runbooks/XinqiaoSourceSilent.md
 
   - name: a held source alerts once, unless its reload finishes soon
     interval: 1m
     input_series:
+      - series: xinqiao_item_held{instance="minzheng:8443", job="xinqiao", item="civil/marriage"}
+        values: 0 1x5 0x2 1x15
       - series: xinqiao_source_items_held{instance="minzheng:8443", job="xinqiao"}
         values: 0 1x5 0x2 1x15
       - series: xinqiao_source_items_unreliable{instance="minzheng:8443", job="xinqiao"}
@@ -1031,10 +938,10 @@ tests:
       - eval_time: 22m
         alertname: XinqiaoSourceHeld
         exp_alerts:
-          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao}
+          - exp_labels: {severity: warning, instance: "minzheng:8443", job: xinqiao, item: civil/marriage}
             exp_annotations:
-              summary: "Node minzheng:8443: a source is empty, has shrunk or is being reloaded; absences and totals are withheld"
-              summary_zh: "节点 minzheng:8443：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果"
+              summary: "Node minzheng:8443: a source is empty, has shrunk or is being reloaded; absences and totals are withheld (item civil/marriage)"
+              summary_zh: "节点 minzheng:8443：数据源为空、大幅缩减或正在重新装载，暂不答复“无记录”和汇总结果（目录项 civil/marriage）"
               runbook: deploy/runbooks/XinqiaoSourceHeld.md
 
   - name: a held item is named in one alert, although its requests fail

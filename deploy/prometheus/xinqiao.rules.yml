@@ -483,12 +483,8 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：个人证书的吊销列表已经到期，或者将在一小时内到期"
           runbook: deploy/runbooks/XinqiaoPersonListsEnd.md
 
-      # The second part covers older nodes, which report only what is left of their 131,072 daily records.
       - alert: XinqiaoQuota
-        expr: >-
-          xinqiao_quota_used / xinqiao_quota_limit >= 0.8
-          or label_replace(1 - xinqiao_ledger_records_left / 131072 >= 0.8
-          unless on (job, instance) xinqiao_quota_limit, "quota", "case-records", "", "")
+        expr: xinqiao_quota_used / xinqiao_quota_limit >= 0.8
         labels:
           severity: warning
         annotations:
@@ -496,7 +492,7 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：配额 {{ $labels.quota }} 已用 {{ $value | humanizePercentage }}"
           runbook: deploy/runbooks/XinqiaoQuota.md
 
-      # Everything else in a node's inventory. The next four alerts cover only older nodes, which have no inventory.
+      # Everything else in a node's inventory.
       - alert: XinqiaoExpiry
         expr: xinqiao_expiry_timestamp_seconds{kind!="person-crl"} <= time() + 30 * 86400
         labels:
@@ -509,60 +505,6 @@ groups:
             节点 {{ $labels.instance }}：{{ $labels.kind }} 的有效期至
             {{ $value | humanizeTimestamp }}，续期命令：{{ $labels.renew }}
           runbook: deploy/runbooks/XinqiaoExpiry.md
-
-      # Signed rules end, and then everything that rests on them is denied. Two people have to
-      # sign anew, so there are two weeks for it.
-      - alert: XinqiaoRulesEnd
-        expr: >-
-          xinqiao_rules_not_after_timestamp_seconds > 0 and xinqiao_rules_not_after_timestamp_seconds - time() < 14 * 86400
-          unless on (job, instance) xinqiao_expiry_timestamp_seconds
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Node {{ $labels.instance }}: the signed {{ $labels.kind }} end within two weeks"
-          summary_zh: "节点 {{ $labels.instance }}：已签署的 {{ $labels.kind }} 将在两周内到期"
-          runbook: deploy/runbooks/XinqiaoRulesEnd.md
-
-      # An ended certificate stops the node like a pulled plug, and somebody at the CA has to
-      # renew it: 30 days, as `xinqiao doctor` warns.
-      - alert: XinqiaoCertificateEnds
-        expr: >-
-          xinqiao_certificate_not_after_timestamp_seconds - time() < 30 * 86400
-          unless on (job, instance) xinqiao_expiry_timestamp_seconds
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Node {{ $labels.instance }}: the certificate {{ $labels.cert }} {{ if lt $value 0.0 }}has ended{{ else }}ends in {{ $value | humanizeDuration }}{{ end }}"
-          summary_zh: "节点 {{ $labels.instance }}：证书 {{ $labels.cert }} {{ if lt $value 0.0 }}已经到期{{ else }}将在 {{ $value | humanizeDuration }} 后到期{{ end }}"
-          runbook: deploy/runbooks/XinqiaoCertificateEnds.md
-
-      # Each system's access ends, and its counters would be the first to notice.
-      - alert: XinqiaoSystemEnds
-        expr: >-
-          (xinqiao_systems_not_after_timestamp_seconds > 0) - time() < 30 * 86400
-          unless on (job, instance) xinqiao_expiry_timestamp_seconds
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Node {{ $labels.instance }}: a system's access ends within 30 days, or has ended"
-          summary_zh: "节点 {{ $labels.instance }}：有业务系统的调用权限将在 30 天内到期，或者已经到期"
-          runbook: deploy/runbooks/XinqiaoSystemEnds.md
-
-      # The notice comes in November, and from early December periods of 20 working days reach into its year.
-      - alert: XinqiaoCalendarEnds
-        expr: >-
-          xinqiao_calendar_not_after_timestamp_seconds - time() < 30 * 86400
-          unless on (job, instance) xinqiao_expiry_timestamp_seconds
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Node {{ $labels.instance }}: deadlines reach into a year whose holidays it does not know"
-          summary_zh: "节点 {{ $labels.instance }}：期限即将或已经进入尚无节假日安排的年份"
-          runbook: deploy/runbooks/XinqiaoCalendarEnds.md
 
       # A node that cannot write stops, and never half-writes. 5 GiB are some days of a busy one.
       - alert: XinqiaoDiskFull
@@ -612,12 +554,11 @@ groups:
           runbook: deploy/runbooks/XinqiaoFrequentElections.md
 
       # A restart of the source takes less than five minutes. The second part finds a source that passes its probe but
-      # fails requests. The third covers older nodes, which name no item.
+      # fails requests.
       - alert: XinqiaoSourceSilent
         expr: >-
           xinqiao_item_source_failing > 0
           or increase(xinqiao_item_failures_total[4m]) >= 3 unless xinqiao_item_held > 0
-          or xinqiao_source_silent > 0 unless on (job, instance) xinqiao_item_source_failing > 0
         for: 5m
         labels:
           severity: warning
@@ -637,9 +578,9 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：数据源中的数据有误，部分查询会被拒绝"
           runbook: deploy/runbooks/XinqiaoSourceData.md
 
-      # The delay lets an ordinary reload finish. The second part covers older nodes, which name no item.
+      # The delay lets an ordinary reload finish.
       - alert: XinqiaoSourceHeld
-        expr: xinqiao_item_held > 0 or xinqiao_source_items_held > 0 unless on (job, instance) xinqiao_item_held > 0
+        expr: xinqiao_item_held > 0
         for: 10m
         labels:
           severity: warning

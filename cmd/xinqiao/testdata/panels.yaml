@@ -200,12 +200,6 @@ exchange/Data sources:
       - xinqiao_item_failures_total{item="civil/marriage"} 0/s 0/s
     before: {"minzheng": 3}
     after: {"minzheng": 2}
-  - fault: a load is held on a node without metrics by item
-    input:
-      - xinqiao_source_silent 0 0
-      - xinqiao_source_items_held 0 1
-    before: {"minzheng": 3}
-    after: {"minzheng": 1}
   - fault: a node without sources is too sick to report
     input:
       - xinqiao_source_silent 0 stale
