@@ -93,7 +93,7 @@ func asksATable(t *testing.T, c nodetest.Processes) {
 	writeFile(t, in("people.csv"), "\ufeff身份证号,办件,姓名\n"+demo.Wife().ID+",ZJ-T-1,\n"+demo.Unmarried().ID+",ZJ-T-2,\n"+
 		demo.Widow().ID+",ZJ-T-3,\"别人\"\"\"\n,ZJ-T-4,\n")
 	run := commandsOf(t, c, demo.Zhujian)
-	ask := []string{"ask", "--key", "a-table", in("question.json"), "--table", in("people.csv"), "--duty", in("duty.json")}
+	ask := []string{"ask", "--idempotency-key", "a-table", in("question.json"), "--table", in("people.csv"), "--duty", in("duty.json")}
 	first := run(cli.ExitFailed, ask...)
 	if got := outcomesOf(t, first); got != "[allowed no_record denied failed]" || !strings.Contains(first, string(exchange.DenyIdentity)) {
 		t.Errorf("outcomes %s: %s", got, first)
@@ -114,11 +114,11 @@ func asksAFile(t *testing.T, c nodetest.Processes) {
 	writeFile(t, file, "\ufeff"+questionJSON(t, q)+"\n"+questionJSON(t, denied)+questionJSON(t, subsidy(t, c, 8))+`{"holder":"nobody"}`)
 	run := commandsOf(t, c, demo.Renshe)
 	before := len(access(t, c.Client(demo.Renshe), exchange.Allowed))
-	first := run(cli.ExitFailed, "ask", "--key", "a-file-of-four", file)
+	first := run(cli.ExitFailed, "ask", "--idempotency-key", "a-file-of-four", file)
 	if got := outcomesOf(t, first); got != "[allowed denied allowed failed]" {
 		t.Errorf("outcomes %s: %s", got, first)
 	}
-	if again := run(cli.ExitFailed, "ask", "--key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demo.Renshe), exchange.Allowed)) != before+2 {
+	if again := run(cli.ExitFailed, "ask", "--idempotency-key", "a-file-of-four", file); again == "" || len(access(t, c.Client(demo.Renshe), exchange.Allowed)) != before+2 {
 		t.Errorf("asked again, there are %d accesses, want %d", len(access(t, c.Client(demo.Renshe), exchange.Allowed)), before+2)
 	}
 	answers, evidence := filepath.Join(t.TempDir(), "answers"), filepath.Join(t.TempDir(), "evidence.zip")

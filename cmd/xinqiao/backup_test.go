@@ -272,7 +272,7 @@ func TestRestoreLostExchange(t *testing.T) {
 	if err := errors.Join(os.RemoveAll(machine), os.Remove(genesis)); err != nil {
 		t.Fatal(err)
 	}
-	back := []string{"restore", "--config", config, "--in", "minzheng.xqb", "--key", "offline.key"}
+	back := []string{"restore", "--config", config, "--in", "minzheng.xqb", "--private-key", "offline.key"}
 	if _, code := p.run(back...); code != cli.ExitDenied {
 		t.Errorf("with a genesis that nobody vouches for: exit code %d", code)
 	}

@@ -167,7 +167,7 @@ func TestCaseCommands(t *testing.T) {
 	}
 	root := draft.Parties[0].Sheet.Root
 	xinqiao(root, "sheet", draft.ID, "applicant")
-	signature := write("signature.json", xinqiao("op-0417", "sign", draft.ID, "--operator", "op-0417", "--key", key))
+	signature := write("signature.json", xinqiao("op-0417", "sign", draft.ID, "--operator", "op-0417", "--private-key", key))
 	xinqiao("applicant differs", "submit", "--plan", draft.ID, "--operator", "op-0417",
 		"--signature", signature,
 		"--sheet", "applicant="+root+":1,2，3", "--evidence", parties, "--officer", "op-0417", "--officer", "op-0502")

@@ -184,17 +184,14 @@ func TestEachKeyHasItsOwnFlag(t *testing.T) {
 	for flag, names := range want {
 		for _, name := range names {
 			cmd, _, _ := newRoot().Find(strings.Fields(name))
-			if err := cmd.ParseFlags([]string{"--key", "k"}); err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
-			if cli.Flag(cmd, flag) != "k" || !cmd.Flags().Changed(flag) {
-				t.Errorf("%s: --key does not set --%s", name, flag)
+			if cmd.Flag(flag) == nil {
+				t.Errorf("%s has no --%s", name, flag)
 			}
 		}
 	}
 	for _, cmd := range commandTree(newRoot()) {
-		if f := cmd.Flag("key"); f != nil && !strings.HasPrefix(f.Usage, "same as --") {
-			t.Errorf("%s: --key has no flag of its own", cmd.CommandPath())
+		if cmd.Flag("key") != nil {
+			t.Errorf("%s has --key, which does not say what kind of key it takes", cmd.CommandPath())
 		}
 		if slices.Contains(strings.Fields(cmd.Use+" "+cmd.Example), "--key") {
 			t.Errorf("the help of %s teaches --key", cmd.CommandPath())

@@ -177,7 +177,7 @@ func signsWithOwnKey(t *testing.T, c nodetest.Processes) {
 	run := func(at exchange.Dept, args ...string) map[string]any {
 		t.Helper()
 		own := filepath.Join(c.Dir, "citizens")
-		out := atCounter(t, c, at, append(args, "--key", filepath.Join(own, "wife.key"), "--certificate", filepath.Join(own, "wife.pem"))...)
+		out := atCounter(t, c, at, append(args, "--private-key", filepath.Join(own, "wife.key"), "--certificate", filepath.Join(own, "wife.pem"))...)
 		answer := map[string]any{}
 		if err := json.Unmarshal([]byte(out), &answer); err != nil {
 			t.Fatalf("%v: %v\n%s", args, err, out)

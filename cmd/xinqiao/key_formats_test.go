@@ -22,8 +22,8 @@ func TestOpenSSLKeyFormats(t *testing.T) {
 		mustOpenssl(t, append(convert, "-out", f("key"))...)
 		mustOpenssl(t, append(convert, "-pubout", "-out", f("pub"))...)
 		for _, key := range []string{"key", "original"} {
-			mustSM(t, "sign", "--key", f(key), "--in", f("msg"), "--out", f("sig"))
-			mustSM(t, "verify", "--key", f("pub"), "--in", f("msg"), "--sig", f("sig"))
+			mustSM(t, "sign", "--private-key", f(key), "--in", f("msg"), "--out", f("sig"))
+			mustSM(t, "verify", "--public-key", f("pub"), "--in", f("msg"), "--sig", f("sig"))
 		}
 	}
 	sig, err := gm.ParseSignature([]byte(read(t, f("sig"))))
@@ -36,13 +36,13 @@ func TestOpenSSLKeyFormats(t *testing.T) {
 		strings.Repeat("\xff", 64): cli.ExitUnverified,
 	} {
 		write(t, f("sig"), text)
-		if _, code := runSM(t, "", "verify", "--key", f("pub"), "--in", f("msg"), "--sig", f("sig")); code != want {
+		if _, code := runSM(t, "", "verify", "--public-key", f("pub"), "--in", f("msg"), "--sig", f("sig")); code != want {
 			t.Errorf("signature %q: exit %d, want %d", text, code, want)
 		}
 	}
 	mustOpenssl(t, "ecparam", "-genkey", "-name", "prime256v1", "-out", f("p256"))
 	mustOpenssl(t, "ec", "-in", f("p256"), "-param_enc", "explicit", "-no_public", "-out", f("key"))
-	if _, code := runSM(t, "", "sign", "--key", f("key"), "--in", f("msg"), "--out", f("sig")); code == 0 {
+	if _, code := runSM(t, "", "sign", "--private-key", f("key"), "--in", f("msg"), "--out", f("sig")); code == 0 {
 		t.Error("signed with a P-256 key")
 	}
 }
@@ -55,7 +55,7 @@ func TestPFXHint(t *testing.T) {
 	mustOpenssl(t, "pkcs12", "-export", "-inkey", f("key"), "-in", f("cert"), "-passout", "pass:x", "-out", f("pfx"))
 	for options, command := range map[string][]string{
 		"-nokeys":         {"pki", "show"},
-		"-nocerts -noenc": {"sm", "sign", "--in", f("cert"), "--out", f("sig"), "--key"},
+		"-nocerts -noenc": {"sm", "sign", "--in", f("cert"), "--out", f("sig"), "--private-key"},
 	} {
 		_, _, err := runHere(t, "", append(command, f("pfx"))...)
 		if err == nil || !strings.Contains(err.Error(), "openssl pkcs12 -in FILE "+options) {

@@ -153,7 +153,7 @@ func (s *deviceSite) replaceDevice(n *demo.Network, c nodetest.Processes) {
 		"--standing", s.path("standing.json"), "--keyring", filepath.Join(authority, "keys.xq"),
 		"--passphrase-file", filepath.Join(authority, "passphrase"), "--out", s.path("order.xq"))
 	s.run(0, "member", "submit", "--config", other, s.path("order.xq"))
-	s.run(0, "restore", "--config", config, "--in", backup, "--key", s.path("recovery.key"), "--verify")
+	s.run(0, "restore", "--config", config, "--in", backup, "--private-key", s.path("recovery.key"), "--verify")
 	if err := c.Start(s.dept); err != nil {
 		t.Fatal(err)
 	}

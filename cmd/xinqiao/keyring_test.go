@@ -114,7 +114,7 @@ func TestKeyringLife(t *testing.T) {
 	}
 	refuses := func(row int, why string) {
 		t.Helper()
-		_, _, err := runKeyring(t, with("retire", "--key", rows[row].Key)...)
+		_, _, err := runKeyring(t, with("retire", "--key-id", rows[row].Key)...)
 		if err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("retiring key %d: %v", row, err)
 		}
@@ -129,7 +129,7 @@ func TestKeyringLife(t *testing.T) {
 	}
 	refuses(5, "the key is in use")
 	refuses(6, "the key is in use")
-	mustKeyring(t, with("retire", "--key", rows[0].Key)...)
+	mustKeyring(t, with("retire", "--key-id", rows[0].Key)...)
 	if got := states(listedKeys(t, at...)); got != "enc tag* local name* sign* enc* tag local*" {
 		t.Errorf("after a retirement: %s", got)
 	}
@@ -163,10 +163,10 @@ func TestKeyringRefuses(t *testing.T) {
 		"an epoch that has begun":   {append([]string{"rotate", "--tag", "--from-epoch", month}, at...), cli.ExitUsage, keyring.ErrEpoch},
 		"no epoch":                  {append([]string{"rotate", "--tag", "--from-epoch", "next"}, at...), cli.ExitUsage, nil},
 		"through an agent":          {[]string{"rotate", "--sign", "--keyring", "unix:" + path("none"), "--passphrase-file", path("pass")}, cli.ExitFailed, fs.ErrNotExist},
-		"the last signing key":      {append([]string{"retire", "--key", rows[0].Key}, at...), cli.ExitFailed, keyring.ErrLast},
-		"part of a name":            {append([]string{"retire", "--key", rows[0].Key[:31]}, at...), cli.ExitUsage, keyring.ErrNoKey},
-		"a name in capitals":        {append([]string{"retire", "--key", strings.ToUpper(rows[0].Key)}, at...), cli.ExitUsage, keyring.ErrNoKey},
-		"a master":                  {append([]string{"retire", "--key", rows[2].Key}, at...), cli.ExitUsage, nil},
+		"the last signing key":      {append([]string{"retire", "--key-id", rows[0].Key}, at...), cli.ExitFailed, keyring.ErrLast},
+		"part of a name":            {append([]string{"retire", "--key-id", rows[0].Key[:31]}, at...), cli.ExitUsage, keyring.ErrNoKey},
+		"a name in capitals":        {append([]string{"retire", "--key-id", strings.ToUpper(rows[0].Key)}, at...), cli.ExitUsage, keyring.ErrNoKey},
+		"a master":                  {append([]string{"retire", "--key-id", rows[2].Key}, at...), cli.ExitUsage, nil},
 		"an empty new passphrase":   {append([]string{"passphrase", "--new-passphrase-file", path("empty")}, at...), cli.ExitFailed, keyring.ErrPassphrase},
 		"import over a keyring":     {append([]string{"import", "--sign-key", path("a.pem"), "--enc-key", path("b.pem")}, at...), cli.ExitFailed, fs.ErrExist},
 		"import nothing":            {append([]string{"import"}, at...), cli.ExitUsage, nil},

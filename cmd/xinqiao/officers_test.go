@@ -39,7 +39,7 @@ func twoOfficersCommands(t *testing.T, c nodetest.Processes, keys map[exchange.O
 	}
 	signTwice := func(command []string, flags ...string) (signed string) {
 		for officer, key := range keys {
-			signed = file(call(slices.Concat(command, flags, []string{"--officer", string(officer), "--key", key})...))
+			signed = file(call(slices.Concat(command, flags, []string{"--officer", string(officer), "--private-key", key})...))
 			flags = []string{"--form", signed}
 		}
 		return signed

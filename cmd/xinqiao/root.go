@@ -51,7 +51,6 @@ to the locale. Only the flag itself changes the language of a citizen's notice.`
 	addGroup(root, "tools", "Tools and help:", append(tools.Commands(), newManualCommand(), newVersionCommand()))
 	root.SetHelpCommandGroupID("tools")
 	root.SetCompletionCommandGroupID("tools")
-	cli.AddKeyAliases(root)
 	helpful(root)
 	completable(root)
 	return root

@@ -44,12 +44,12 @@ func TestSMWithOpenssl(t *testing.T) {
 
 	const id = "distid:1234567812345678"
 	for _, key := range []string{"our", "their"} {
-		mustSM(t, "sign", "--key", f(key+".key"), "--in", f("in"), "--out", f("sig"))
+		mustSM(t, "sign", "--private-key", f(key+".key"), "--in", f("in"), "--out", f("sig"))
 		mustOpenssl(t, "dgst", "-sm3", "-verify", f(key+".pub"), "-sigopt", id, "-signature", f("sig"), f("in"))
 		mustOpenssl(t, "dgst", "-sm3", "-sign", f(key+".key"), "-sigopt", id, "-out", f("sig"), f("in"))
-		mustSM(t, "verify", "--key", f(key+".pub"), "--in", f("in"), "--sig", f("sig"))
+		mustSM(t, "verify", "--public-key", f(key+".pub"), "--in", f("in"), "--sig", f("sig"))
 		mustOpenssl(t, "dgst", "-sm3", "-sign", f(key+".key"), "-sigopt", "distid:somebody-else", "-out", f("sig"), f("in"))
-		if _, code := runSM(t, "", "verify", "--key", f(key+".pub"), "--in", f("in"), "--sig", f("sig")); code != cli.ExitUnverified {
+		if _, code := runSM(t, "", "verify", "--public-key", f(key+".pub"), "--in", f("in"), "--sig", f("sig")); code != cli.ExitUnverified {
 			t.Errorf("a signature under another id: exit %d", code)
 		}
 	}
@@ -58,7 +58,7 @@ func TestSMWithOpenssl(t *testing.T) {
 		t.Errorf("hash %s, openssl %s", got, theirs)
 	}
 	mustSM(t, "seal", "--to", f("their.pub"), "--in", f("in"), "--out", f("sealed"))
-	mustSM(t, "open", "--key", f("their.key"), "--in", f("sealed"), "--out", f("opened"))
+	mustSM(t, "open", "--private-key", f("their.key"), "--in", f("sealed"), "--out", f("opened"))
 	if read(t, f("opened")) != read(t, f("in")) {
 		t.Error("sealed to openssl's key, opened to another text")
 	}

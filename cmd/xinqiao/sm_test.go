@@ -77,19 +77,19 @@ func TestSMSignVerify(t *testing.T) {
 	for name, content := range map[string]string{"in": "a document", "changed": "a documenT", "empty": ""} {
 		write(t, f(name), content)
 	}
-	mustSM(t, "sign", "--key", f("key"), "--in", f("in"), "--out", f("sig"))
-	if got := mustSM(t, "verify", "--key", f("pub"), "--in", f("in"), "--sig", f("sig")); got != "valid\n" {
+	mustSM(t, "sign", "--private-key", f("key"), "--in", f("in"), "--out", f("sig"))
+	if got := mustSM(t, "verify", "--public-key", f("pub"), "--in", f("in"), "--sig", f("sig")); got != "valid\n" {
 		t.Errorf("printed %q", got)
 	}
-	mustSM(t, "sign", "--key", f("key"), "--in", f("empty"), "--out", f("emptysig"))
-	mustSM(t, "verify", "--key", f("pub"), "--in", f("empty"), "--sig", f("emptysig"))
+	mustSM(t, "sign", "--private-key", f("key"), "--in", f("empty"), "--out", f("emptysig"))
+	mustSM(t, "verify", "--public-key", f("pub"), "--in", f("empty"), "--sig", f("emptysig"))
 	write(t, f("longsig"), read(t, f("sig"))+"\x00")
 	write(t, f("nosig"), "")
 	for name, args := range map[string][]string{
-		"changed file":  {"--key", f("pub"), "--in", f("changed"), "--sig", f("sig")},
-		"other key":     {"--key", f("otherpub"), "--in", f("in"), "--sig", f("sig")},
-		"trailing byte": {"--key", f("pub"), "--in", f("in"), "--sig", f("longsig")},
-		"no signature":  {"--key", f("pub"), "--in", f("in"), "--sig", f("nosig")},
+		"changed file":  {"--public-key", f("pub"), "--in", f("changed"), "--sig", f("sig")},
+		"other key":     {"--public-key", f("otherpub"), "--in", f("in"), "--sig", f("sig")},
+		"trailing byte": {"--public-key", f("pub"), "--in", f("in"), "--sig", f("longsig")},
+		"no signature":  {"--public-key", f("pub"), "--in", f("in"), "--sig", f("nosig")},
 	} {
 		if out, code := runSM(t, "", append([]string{"verify"}, args...)...); code != cli.ExitUnverified || out != "" {
 			t.Errorf("%s: exit %d, printed %q", name, code, out)
@@ -107,7 +107,7 @@ func TestSMSealOpen(t *testing.T) {
 	write(t, f("in"), content)
 	mustSM(t, "seal", "--to", f("a.pub"), "--to", f("b.pub"), "--context", "case 7", "--in", f("in"), "--out", f("sealed"))
 	for _, who := range []string{"a", "b"} {
-		mustSM(t, "open", "--key", f(who), "--context", "case 7", "--in", f("sealed"), "--out", f(who+".out"))
+		mustSM(t, "open", "--private-key", f(who), "--context", "case 7", "--in", f("sealed"), "--out", f(who+".out"))
 		if read(t, f(who+".out")) != content {
 			t.Errorf("%s reads another text", who)
 		}
@@ -126,7 +126,7 @@ func TestSMSealOpen(t *testing.T) {
 		"changed":         {"a", "changed", "case 7", cli.ExitUnverified},
 		"not sealed":      {"a", "in", "case 7", cli.ExitFailed},
 	} {
-		_, code := runSM(t, "", "open", "--key", f(c.key), "--context", c.context, "--in", f(c.in), "--out", f("leak"))
+		_, code := runSM(t, "", "open", "--private-key", f(c.key), "--context", c.context, "--in", f(c.in), "--out", f("leak"))
 		if code != c.want {
 			t.Errorf("%s: exit %d", name, code)
 		}
@@ -149,13 +149,13 @@ func TestSMExitCodes(t *testing.T) {
 		"no verb":               {nil, 0},
 		"unknown verb":          {[]string{"frobnicate"}, cli.ExitUsage},
 		"unknown flag":          {[]string{"sign", "--frobnicate"}, cli.ExitUsage},
-		"missing flag":          {[]string{"sign", "--key", f("key"), "--in", f("in")}, cli.ExitUsage},
-		"stray argument":        {[]string{"sign", "--key", f("key"), "--in", f("in"), "--out", f("o"), "stray"}, cli.ExitUsage},
+		"missing flag":          {[]string{"sign", "--private-key", f("key"), "--in", f("in")}, cli.ExitUsage},
+		"stray argument":        {[]string{"sign", "--private-key", f("key"), "--in", f("in"), "--out", f("o"), "stray"}, cli.ExitUsage},
 		"nothing to hash":       {[]string{"hash"}, cli.ExitUsage},
 		"nobody to seal to":     {[]string{"seal", "--in", f("in"), "--out", f("o")}, cli.ExitUsage},
 		"missing file":          {[]string{"hash", f("missing")}, cli.ExitFailed},
-		"public key to sign":    {[]string{"sign", "--key", f("pub"), "--in", f("in"), "--out", f("o")}, cli.ExitFailed},
-		"private key to verify": {[]string{"verify", "--key", f("key"), "--in", f("in"), "--sig", f("in")}, cli.ExitFailed},
+		"public key to sign":    {[]string{"sign", "--private-key", f("pub"), "--in", f("in"), "--out", f("o")}, cli.ExitFailed},
+		"private key to verify": {[]string{"verify", "--public-key", f("key"), "--in", f("in"), "--sig", f("in")}, cli.ExitFailed},
 		"sealed twice to one":   {[]string{"seal", "--to", f("pub"), "--to", f("pub"), "--in", f("in"), "--out", f("o")}, cli.ExitFailed},
 		"key file exists":       {[]string{"keygen", "--out", f("key"), "--pub", f("p2")}, cli.ExitFailed},
 	} {
@@ -183,14 +183,14 @@ func TestSMWritesWholeFiles(t *testing.T) {
 	}
 	for name, content := range map[string]string{"cut": sealed[:len(sealed)/2], "changed at the end": sealed[:len(sealed)-1] + "x"} {
 		write(t, f("bad"), content)
-		if _, code := runSM(t, "", "open", "--key", f("key"), "--in", f("bad"), "--out", f("out")); code != cli.ExitUnverified {
+		if _, code := runSM(t, "", "open", "--private-key", f("key"), "--in", f("bad"), "--out", f("out")); code != cli.ExitUnverified {
 			t.Errorf("%s: exit %d", name, code)
 		}
 		if got := read(t, f("out")); got != "older" {
 			t.Errorf("%s: the output holds %d bytes", name, len(got))
 		}
 	}
-	mustSM(t, "open", "--key", f("key"), "--in", f("sealed"), "--out", f("out"))
+	mustSM(t, "open", "--private-key", f("key"), "--in", f("sealed"), "--out", f("out"))
 	info, err := os.Stat(f("out"))
 	if err != nil || info.Mode().Perm() != 0o640 || read(t, f("out")) != read(t, f("in")) {
 		t.Errorf("opened with mode %v, %v", info.Mode(), err)
@@ -212,7 +212,7 @@ func TestSMPipes(t *testing.T) {
 	if code != 0 || strings.Contains(sealed, "a document") {
 		t.Fatalf("seal: exit %d, %d bytes", code, len(sealed))
 	}
-	open := []string{"open", "--key", f("key"), "--in", "-", "--out", "-"}
+	open := []string{"open", "--private-key", f("key"), "--in", "-", "--out", "-"}
 	if got, code := runSM(t, sealed, open...); code != 0 || got != content {
 		t.Errorf("open: exit %d, %d bytes", code, len(got))
 	}
@@ -236,7 +236,7 @@ func TestSMTakesLargeFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustSM(t, "seal", "--to", f("pub"), "--in", f("in"), "--out", f("sealed"))
-	mustSM(t, "open", "--key", f("key"), "--in", f("sealed"), "--out", f("opened"))
+	mustSM(t, "open", "--private-key", f("key"), "--in", f("sealed"), "--out", f("opened"))
 	if want, got := mustSM(t, "hash", f("in")), mustSM(t, "hash", f("opened")); want[:64] != got[:64] {
 		t.Error("opened to another document")
 	}
@@ -249,14 +249,14 @@ func TestSMBoundsSmallFiles(t *testing.T) {
 	f := files(t)
 	mustSM(t, "keygen", "--out", f("key"), "--pub", f("pub"))
 	write(t, f("in"), "x")
-	mustSM(t, "sign", "--key", f("key"), "--in", f("in"), "--out", f("sig"))
+	mustSM(t, "sign", "--private-key", f("key"), "--in", f("in"), "--out", f("sig"))
 	for _, name := range []string{"key", "pub", "sig"} {
 		write(t, f("long."+name), read(t, f(name))+strings.Repeat("\n", 100_000))
 	}
 	for name, args := range map[string][]string{
-		"private key": {"sign", "--key", f("long.key"), "--in", f("in"), "--out", f("o")},
-		"public key":  {"verify", "--key", f("long.pub"), "--in", f("in"), "--sig", f("sig")},
-		"signature":   {"verify", "--key", f("pub"), "--in", f("in"), "--sig", f("long.sig")},
+		"private key": {"sign", "--private-key", f("long.key"), "--in", f("in"), "--out", f("o")},
+		"public key":  {"verify", "--public-key", f("long.pub"), "--in", f("in"), "--sig", f("sig")},
+		"signature":   {"verify", "--public-key", f("pub"), "--in", f("in"), "--sig", f("long.sig")},
 	} {
 		if _, code := runSM(t, "", args...); code != cli.ExitFailed {
 			t.Errorf("%s: exit %d", name, code)

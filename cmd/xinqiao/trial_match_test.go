@@ -68,10 +68,10 @@ func (sh terminal) matchStepByStep() {
 	id := strings.TrimSpace(sh.expect(`sed -n 's/^  "id": "\(.*\)",/\1/p' match.json`))
 	match := func(verb string) string { return fmt.Sprintf("xinqiao match %s %s %s ", verb, id, node) }
 	sh.expect(match("show")+"--roll -", "id,name 990102198808080037,测一 99010219900101001X,'@测三 990102199001010022,测四")
-	sh.expect(match("sign")+"--by match-op --key xinqiao-trial/match-op.key --out op.sig", "of 3 people", "case RS-1")
+	sh.expect(match("sign")+"--by match-op --private-key xinqiao-trial/match-op.key --out op.sig", "of 3 people", "case RS-1")
 	run := match("run") + "--out hits.xlsx "
 	sh.expect("!"+run+"--signature op.sig", "awaiting the signature of match-boss")
-	const offline = "xinqiao match sign match.json --by match-boss --out boss.sig --key xinqiao-trial/"
+	const offline = "xinqiao match sign match.json --by match-boss --out boss.sig --private-key xinqiao-trial/"
 	sh.expect("!"+offline+"match-op.key;"+run+"--signature boss.sig", "the signature of match-boss is invalid")
 	sh.expect(offline+"match-boss.key;"+run+"--signature op.sig --signature boss.sig", "found 1")
 	if got := sh.expect(match("run") + "--out - 2>/dev/null"); got != pensionHits {

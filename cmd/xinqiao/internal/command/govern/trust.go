@@ -26,9 +26,9 @@ func newTrustAdd() *cobra.Command {
 		Long: `Joins and renewals do not require this command: evidence files, archives and disclosures carry
 the membership changes, and the first trust file verifies them.
 
-Use it to verify a fork file, or a file that version 0.1.0 exported, if it is signed under a newer
-certificate. Each certificate must chain to the trust file's root and be valid now. A department
-that joined later does not count towards the trust file's quorum.`,
+Use it to verify a fork file, or another file without the membership changes, if it is signed
+under a newer certificate. Each certificate must chain to the trust file's root and be valid now.
+A department that joined later does not count towards the trust file's quorum.`,
 		Example: "  xinqiao trust add --trust trust.json minzheng/sign.pem",
 		Args:    cli.MinArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

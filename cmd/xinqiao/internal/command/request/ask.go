@@ -75,7 +75,7 @@ The exit code is 4 if some requests were denied, and 1 if some failed.`,
 			}
 			if key == "" {
 				key = client.NewKey()
-				cli.Notef(cmd, "to resume after an interruption: --key %s\n", key)
+				cli.Notef(cmd, "to resume after an interruption: --idempotency-key %s\n", key)
 			}
 			return askbatch.Send(cmd, c, key, questions, atOnce)
 		},
