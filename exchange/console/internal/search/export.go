@@ -34,26 +34,28 @@ func fileName(r *web.Request, kind, extension string) string {
 		kind, r.Self, r.Clock().In(exchange.Zone()).Format("20060102-150405"), extension)
 }
 
-// noReason is recorded for the evidence of a GET request, which released programs send without a reason.
-const noReason = "-"
-
-// evidence exports one entry.
+// evidence exports one entry. The officer has to give a reason if the entry has a subject.
 func (c *pages) evidence(r *web.Request) error {
 	index, err := indexOf(r)
 	if err != nil {
 		return err
 	}
-	reason := noReason
-	if r.Posted() {
-		if reason, err = revealReason(r, "evidence-reason"); err != nil {
-			return err
-		}
-	}
 	row, err := c.Ledger.Row(r.Context(), r.Officer, index)
 	if err != nil {
 		return err
 	}
-	return c.sendEvidence(r, fmt.Sprintf("evidence-%d.zip", index), []exchange.LedgerRow{row}, reason)
+	rows := []exchange.LedgerRow{row}
+	described, err := c.Describe(r, rows)
+	if err != nil {
+		return err
+	}
+	var reason string
+	if r.Posted() || c.Audit != nil && described[0].Subject != "" {
+		if reason, err = revealReason(r, "evidence-reason"); err != nil {
+			return err
+		}
+	}
+	return c.sendEvidence(r, fmt.Sprintf("evidence-%d.zip", index), rows, reason)
 }
 
 // sendEvidence exports ascending rows. The file has their subjects in full, so it counts as revealing them.

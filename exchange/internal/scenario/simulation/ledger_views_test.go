@@ -120,7 +120,11 @@ func (in inspection) inConsole() {
 	reason.Set("reason", fmt.Sprint("evidence ", in.step))
 	in.see("an evidence file", in.result(in.auditor.post(entry+"/evidence", reason)), true)
 	in.requireRecorded(reason.Get("reason"))
-	in.see("an evidence file", in.result(in.auditor.get(entry+"/evidence")), true)
+	if p := in.auditor.get(entry + "/evidence"); in.hidden != nil {
+		in.see("an evidence file", in.result(p), true)
+	} else if p.status != http.StatusBadRequest {
+		in.violate(entitled, "an evidence file needs no reason", p.status)
+	}
 }
 
 // byProgram reads the entry through the API and the admin socket.
