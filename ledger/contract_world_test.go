@@ -251,7 +251,7 @@ func (w *world) replicate(d exchange.Dept, l *ledger.Ledger) (*replica.Replica, 
 	if err != nil {
 		return nil, err
 	}
-	cfg := replica.Config{Self: d, Dir: filepath.Join(w.dir, string(d)), Addr: w.addrs[d], Genesis: w.genesis, CaughtUp: l.CaughtUp, Check: l.CheckFrame,
+	cfg := replica.Config{Self: d, Dir: filepath.Join(w.dir, string(d)), Genesis: w.genesis, CaughtUp: l.CaughtUp, Check: l.CheckFrame,
 		Clock: w.clock, Log: log,
 		Members: func() (list []replica.Peer) {
 			for dept, m := range l.AppliedMembers() {

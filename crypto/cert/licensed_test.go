@@ -78,7 +78,7 @@ func TestIllTypedNameOfPerson(t *testing.T) {
 	}
 	_, err := cert.VerifyPerson(slices.Concat(leaf, root.der), epoch)
 	if !errors.Is(err, cert.ErrLicensed) || !strings.Contains(err.Error(), "its type does not allow") {
-		t.Errorf("a person's chain that earlier releases cannot read: %v", err)
+		t.Errorf("a person's chain that strict parsers cannot read: %v", err)
 	}
 }
 

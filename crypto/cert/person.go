@@ -49,7 +49,7 @@ func personLinks(chain []byte) (list [][]byte, err error) {
 		if len(list) == maxPersonLinks || !in.ReadASN1Element(&one, cbasn1.SEQUENCE) {
 			return nil, fmt.Errorf("%w: not a person's certificate with those of its CAs", ErrLicensed)
 		}
-		// Verifiers of earlier releases cannot read an ill-typed name, and would refuse what this node had accepted.
+		// Strict X.509 parsers cannot read an ill-typed name, and would refuse what this node had accepted.
 		if subject, _ := rawNames(one); string(retypeName([]byte(subject))) != subject {
 			return nil, fmt.Errorf("%w: %w: a name has characters that its type does not allow",
 				ErrLicensed, ErrProfile)

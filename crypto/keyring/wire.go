@@ -146,8 +146,7 @@ func codeOf(err error) code {
 	return codeFailed
 }
 
-// The body of the response to opKeys has one of these, or zero, for each key. Older agents send no body, and older
-// clients ignore it; they would refuse a new field.
+// The body of the response to opKeys has one of these, or zero, for each key.
 const (
 	custodyDevice = 1 + iota
 	custodyWrapped

@@ -41,8 +41,8 @@ func listen(t *testing.T, h http.Handler) *Client {
 	return NewClient(dir)
 }
 
-// postPlain sends a request without an Accept header, as clients of version 0.1.0 do.
-func postPlain(s *Server, by Principal, target, body string) *httptest.ResponseRecorder {
+// post sends a request without the client, which would not send a malformed one.
+func post(s *Server, by Principal, target, body string) *httptest.ResponseRecorder {
 	w, ctx := httptest.NewRecorder(), WithPrincipal(context.Background(), by)
 	s.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodPost, target, strings.NewReader(body)))
 	return w
@@ -104,10 +104,6 @@ func TestErrorKinds(t *testing.T) {
 		if got := exchange.AsError(err); !reflect.DeepEqual(got, want) || err.Error() != failure.Error() {
 			t.Errorf("got %#v, want %#v", got, want)
 		}
-		w := postPlain(s, alice, "/licence", "{}")
-		if w.Code != http.StatusConflict || w.Body.String() != failure.Error()+"\nadd the field\n" {
-			t.Errorf("%s as plain text: %d %q", kind, w.Code, w.Body)
-		}
 	}
 }
 
@@ -158,7 +154,7 @@ func TestAccessAndBadInput(t *testing.T) {
 		{alice, "/erasures?entry=1&reason=unknown", "", http.StatusBadRequest},
 		{alice, "/orders", strings.Repeat("x", governance.MaxOrder+1), http.StatusRequestEntityTooLarge},
 	} {
-		if w := postPlain(s, c.by, c.target, c.body); w.Code != c.want {
+		if w := post(s, c.by, c.target, c.body); w.Code != c.want {
 			t.Errorf("%s by %v: %d %q, want %d", c.target, c.by, w.Code, w.Body, c.want)
 		}
 	}
@@ -213,23 +209,6 @@ func TestDownloadNeverEndsInBareEOF(t *testing.T) {
 				t.Errorf("after %d bytes: got %v, want %q", sent, err, want)
 			}
 		}
-	}
-}
-
-// A client that reads no trailers, such as curl, must not take half a file for the whole.
-func TestFailedDownloadIsAbortedForPlainClients(t *testing.T) {
-	t.Parallel()
-	s := newServer()
-	Backup().Handle(s, func(_ context.Context, _ Principal, _ BackupRequest, w io.Writer) (Saved, error) {
-		_, err := w.Write(make([]byte, 1<<20))
-		return Saved{}, errors.Join(err, errors.New("failure"))
-	})
-	resp, err := listen(t, s).http.Post("http://node/backup", jsonType, strings.NewReader("{}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := readBody(resp); !errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("got %v", err)
 	}
 }
 

@@ -8,8 +8,8 @@ func ListUnansweredBlocks() Operation[None, map[exchange.Dept]string] {
 	return declare[map[exchange.Dept]string]("/blocks/unanswered", SocketUser, noInput())
 }
 
-// ListIncompleteBlocks returns the registers that this department answers for, and that have a block of release 0.4.0
-// whose subject it does not know.
+// ListIncompleteBlocks returns the registers that this department answers for, and that have a block whose
+// subject it does not know.
 func ListIncompleteBlocks() Operation[None, []exchange.Dept] {
 	return declare[[]exchange.Dept]("/blocks/incomplete", SocketUser, noInput())
 }

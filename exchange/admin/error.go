@@ -44,8 +44,6 @@ func newError(err error) Error {
 	return out
 }
 
-func acceptsJSON(r *http.Request) bool { return strings.Contains(r.Header.Get("Accept"), jsonType) }
-
 // trailerValue encodes err for errorTrailer.
 func trailerValue(err error) string {
 	e := newError(err)
@@ -54,16 +52,11 @@ func trailerValue(err error) string {
 	return strings.ReplaceAll(string(b), "\x7f", `\u007f`)   // the one byte that JSON permits and HTTP does not
 }
 
-// writeError responds with JSON if the client asks for it, and otherwise with a line each for message and hint.
-func writeError(w http.ResponseWriter, r *http.Request, status int, err error) {
-	out := newError(err)
-	if !acceptsJSON(r) {
-		http.Error(w, strings.TrimSuffix(out.Message+"\n"+out.Hint, "\n"), status)
-		return
-	}
+// writeError responds with err as JSON.
+func writeError(w http.ResponseWriter, status int, err error) {
 	w.Header().Set("Content-Type", jsonType)
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(out) // fails only if the client has gone
+	_ = json.NewEncoder(w).Encode(newError(err)) // fails only if the client has gone
 }
 
 func readError(resp *http.Response) error {

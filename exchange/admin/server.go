@@ -39,7 +39,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.mux.Serve
 // RefuseOthers makes every operation that is not bound fail with the result of cause.
 func (s *Server) RefuseOthers(cause func() error) {
 	s.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		writeError(w, r, http.StatusConflict, cause())
+		writeError(w, http.StatusConflict, cause())
 	})
 }
 
@@ -69,12 +69,12 @@ func (op *route) handle(s *Server, run func(context.Context, Principal, any) (an
 		}
 		out, err := s.run(by, op, in, func() (any, error) { return run(ctx, by, in) })
 		if err != nil {
-			writeError(w, r, http.StatusConflict, err)
+			writeError(w, http.StatusConflict, err)
 			return
 		}
 		body, err := json.Marshal(out)
 		if err != nil {
-			writeError(w, r, http.StatusInternalServerError, err)
+			writeError(w, http.StatusInternalServerError, err)
 			return
 		}
 		w.Header().Set("Content-Type", jsonType)
@@ -97,7 +97,7 @@ func (op *route) register(s *Server, serve func(http.ResponseWriter, *http.Reque
 	s.mux.HandleFunc("POST "+op.path, func(w http.ResponseWriter, r *http.Request) {
 		by, _ := r.Context().Value(principalKey{}).(Principal)
 		if by.Via&op.allow == 0 {
-			writeError(w, r, http.StatusForbidden,
+			writeError(w, http.StatusForbidden,
 				&exchange.Error{Kind: exchange.Denied, Msg: "this caller may not use " + op.path})
 			return
 		}
@@ -107,7 +107,7 @@ func (op *route) register(s *Server, serve func(http.ResponseWriter, *http.Reque
 			if errors.Is(err, errTooLarge) {
 				status, kind = http.StatusRequestEntityTooLarge, exchange.TooLarge
 			}
-			writeError(w, r, status, &exchange.Error{Kind: kind, Msg: "decode " + op.path + " request", Err: err})
+			writeError(w, status, &exchange.Error{Kind: kind, Msg: "decode " + op.path + " request", Err: err})
 			return
 		}
 		serve(w, r, by, in)
@@ -132,10 +132,10 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(conte
 	switch {
 	case err != nil && !to.begun:
 		w.Header().Del("Trailer")
-		writeError(w, r, http.StatusConflict, err)
+		writeError(w, http.StatusConflict, err)
 	case err != nil:
 		s.log.Warn("admin download aborted", "path", r.URL.Path, "err", err)
-		if !acceptsJSON(r) || r.Context().Err() != nil {
+		if r.Context().Err() != nil {
 			panic(http.ErrAbortHandler)
 		}
 		_ = to.control.SetWriteDeadline(time.Now().Add(stalledAfter)) // fails only if the client has gone

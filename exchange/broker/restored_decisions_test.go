@@ -47,11 +47,14 @@ func (w *world) backUp() *backup {
 	return b
 }
 
+// noNotes is the reply of a holder that has no note of any disposal.
+func noNotes() []byte { return canon.MustMarshal(struct{}{}) }
+
 func (b *backup) connect() {
 	requester := b.sites[asker].reconfigure(func(c *Config) {
 		c.SendDisposals = func(ctx context.Context, to exchange.Dept, message []byte) ([]byte, error) {
 			if to != holder {
-				return nil, &exchange.Error{Kind: exchange.NotFound}
+				return noNotes(), nil
 			}
 			reply, err := DisposalsOf(b.sites[to].broker).Receive(ctx, asker, message)
 			if b.holders != nil {
@@ -201,7 +204,7 @@ func retryBeforeNotes(t *testing.T, w *world) {
 func disposalFromLedger(t *testing.T, w *world) {
 	kept, gone := w.asks(asker, "ZJ-1"), w.asks(asker, "ZJ-2")
 	b := w.backUp()
-	b.holders = func([]byte, error) ([]byte, error) { return nil, &exchange.Error{Kind: exchange.NotFound} } // 0.4.0
+	b.holders = func([]byte, error) ([]byte, error) { return noNotes(), nil }
 	w.dispose(gone)
 	w.certified()
 	requester, _ := b.putBack()

@@ -74,8 +74,7 @@ func checkCertifiable(op string, a answerRecord, signed []byte) error {
 		missing.Hint = "to prove a denial, export the ledger entry as evidence"
 		missing.Err = ErrNoMaterial
 	case len(signed) == 0:
-		missing.Msg = "this node received the response before its upgrade from 0.4.0 or earlier, " +
-			"and did not keep the holder's signature"
+		missing.Msg = "this node stored the response without the holder's signature"
 		missing.Hint = "request the material again, or export the ledger entry as evidence of the request"
 	default:
 		return nil

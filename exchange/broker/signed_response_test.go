@@ -37,7 +37,7 @@ func TestResponseFromBeforeTheUpgradeHasNoSignature(t *testing.T) {
 		b := w.sites[asker].broker
 		delete(w.sites[asker].store.rows, store.KindSigned)
 		_, err := SignedResponsesOf(b).Get(t.Context(), "counter", a.ID)
-		if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), "before its upgrade") {
+		if !exchange.Is(err, exchange.NotFound) || !strings.Contains(err.Error(), "without the holder's signature") {
 			t.Errorf("got %v", err)
 		}
 		must[exchange.Answer](t)(b.Answered(t.Context(), "counter", a.ID))

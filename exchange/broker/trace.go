@@ -30,7 +30,7 @@ func (x *outgoing) noteID(ctx context.Context) {
 	}
 }
 
-// follow continues the requester's trace. It starts one for a requester that sends none, as versions up to 0.4.0 do.
+// follow continues the requester's trace. It starts one if the request has no valid trace header.
 func (x *incoming) follow(ctx context.Context) context.Context {
 	x.trace = tracing.From(ctx)
 	if x.trace == nil {

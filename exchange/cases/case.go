@@ -78,7 +78,7 @@ func (c Case) Batch(call Call, step string) (Batch, bool) {
 type Party struct {
 	Party string `json:"party"`
 	Person
-	// NameCheck is nil only in the responses of releases up to 0.3.0.
+	// NameCheck is set in every response of a node.
 	NameCheck *NameCheck `json:"nameCheck,omitempty"`
 	// Sheet is nil if nothing about the person needs consent, and at the other departments of a joint case.
 	Sheet *Sheet `json:"sheet,omitempty"`

@@ -58,7 +58,7 @@ type Standing struct {
 	Issuers [][]byte `json:"issuers,omitempty"`
 	// Uses is what a change could break. It is nil unless it was asked for.
 	Uses []impact.Use `json:"uses,omitzero"`
-	// Endpoints are the uses of that kind. They are apart from Uses, because older programs have no words for them.
+	// Endpoints are the uses of that kind. Uses has all others.
 	Endpoints []impact.Use `json:"endpoints,omitempty"`
 	// Successions says what has moved between departments.
 	Successions ledger.Successions `json:"successions,omitempty"`
@@ -85,7 +85,7 @@ type StandingMember struct {
 	// Retired are the administrators to whom RetiredHash commits.
 	Retired []exchange.Administrator `json:"retired,omitempty"`
 	// RetireBefore is when the oldest bundle in force was published, in Unix seconds. Nothing in force needs an
-	// administrator who had left by then. It is zero without ledger.FeatureLiveLimits.
+	// administrator who had left by then.
 	RetireBefore int64 `json:"retireBefore,omitempty"`
 	// SignersReplaced is set if the department has got both a new owner and a new security administrator lately.
 	SignersReplaced time.Time `json:"signersReplaced,omitzero"`

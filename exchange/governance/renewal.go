@@ -2,7 +2,6 @@ package governance
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -74,8 +73,7 @@ func (s Standing) RenewAuthority(e gm.Engine, keys []gm.PublicKey, next ledger.C
 	if (newRoot || current.NotAfter.Sub(now) < lastDay) && !slices.Contains(s.Features, ledger.FeatureRenewals) {
 		changes = append(changes, ledger.FeatureRenewals.Enable())
 	}
-	// Older nodes do not report the version. The genesis sets the certificates with the ledger's first entry.
-	own := StandingMember{Department: exchange.Authority, CertVersion: cmp.Or(s.CertVersion, 1)}
+	own := StandingMember{Department: exchange.Authority, CertVersion: s.CertVersion}
 	return append(changes, own.Certify(held.Renew(next))), nil
 }
 

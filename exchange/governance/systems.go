@@ -32,7 +32,7 @@ type System struct {
 	Unit     exchange.Unit `cbor:"9,keyasint,omitempty"`
 	// Reinstated is the last version of the list that gave back something that the operator had removed.
 	Reinstated uint64 `cbor:"10,keyasint,omitempty"`
-	// Endpoints are in order of name. They need ledger.FeatureEndpoints.
+	// Endpoints are in order of name.
 	Endpoints []Endpoint `cbor:"11,keyasint,omitempty"`
 }
 

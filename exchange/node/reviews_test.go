@@ -347,11 +347,11 @@ func (w casework) findsEmergencyJustified() {
 	if _, err := cfg.Ask(ctx, demo.Renshe, request); !exchange.Is(err, exchange.Invalid) {
 		w.t.Errorf("asking a department that is no party: %v", err)
 	}
-	cfg.Ask = func(context.Context, exchange.Dept, []byte) ([]byte, error) { // as a node answers an unknown route
-		return nil, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound}
+	cfg.Ask = func(context.Context, exchange.Dept, []byte) ([]byte, error) {
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodePeerDown}
 	}
-	if v, err = emergency.New(cfg).View(ctx, "audit", info.ID); err != nil || len(v.Gaps) != 2 || !v.Gaps[0].Old {
-		w.t.Errorf("with older parties: %+v, %v", v.Gaps, err)
+	if v, err = emergency.New(cfg).View(ctx, "audit", info.ID); err != nil || len(v.Gaps) != 2 {
+		w.t.Errorf("with unreachable parties: %+v, %v", v.Gaps, err)
 	}
 
 	act := emergency.Act{Emergency: info.ID, Verdict: "justified", Text: "已核对急救档案"}

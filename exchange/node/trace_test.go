@@ -176,7 +176,7 @@ func holderChecksTheTrace(t *testing.T, n *network) {
 	revealing := tracing.Continue([]string{"00-" + idAbout(m.Subject) + "-" + callersSpan + "-01"})
 	msg := signAs(t, other, askDomain, m)
 	send(revealing, msg)
-	send(nil, msg) // as version 0.4.0 does
+	send(nil, msg)
 	lines := n.logLines(handled, m.ID.String())
 	if len(lines) != 2 || lines[0].Trace == idAbout(m.Subject) || lines[1].Trace == "" || lines[1].Outcome != "denied" {
 		t.Errorf("the holder logs %+v", lines)

@@ -179,8 +179,7 @@ func (c *Client) Cosign(ctx context.Context, dept exchange.Dept, size uint64, ro
 	return checkpoint.Cosignature{Name: s.Name, Time: time.Unix(s.Time, 0).UTC(), Sig: s.Sig, KeyHash: s.KeyHash}, nil
 }
 
-// RequestRound asks the leader for a checkpoint of at least size leaves, and returns when the leader has one. The
-// route needs ledger.FeatureRounds.
+// RequestRound asks the leader for a checkpoint of at least size leaves, and returns when the leader has one.
 func (c *Client) RequestRound(ctx context.Context, leader exchange.Dept, size uint64) error {
 	_, err := c.call(ctx, "peer.RequestRound", leader, pathRound, canon.MustMarshal(size))
 	return err
@@ -206,24 +205,24 @@ func (c *Client) Leaves(ctx context.Context, dept exchange.Dept, from, size uint
 	return s, nil
 }
 
-// Details asks dept's node for encrypted access details. Version 0.1.0 responds with NotFound.
+// Details asks dept's node for encrypted access details.
 func (c *Client) Details(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Details", dept, pathDetails, request)
 }
 
-// Verdict tells a holder of a verdict or suspension. A release without the route answers NotFound.
+// Verdict tells a holder of a verdict or suspension.
 func (c *Client) Verdict(ctx context.Context, dept exchange.Dept, notice []byte) error {
 	_, err := c.call(ctx, "peer.Verdict", dept, pathVerdict, notice)
 	return err
 }
 
-// Batch tells a holder of a supervisor's confirmation. A release without the route answers NotFound.
+// Batch tells a holder of a supervisor's confirmation.
 func (c *Client) Batch(ctx context.Context, dept exchange.Dept, notice []byte) error {
 	_, err := c.call(ctx, "peer.Batch", dept, pathBatch, notice)
 	return err
 }
 
-// Emergency asks a party to an emergency access for its summary. Version 0.1.0 lacks the route and answers NotFound.
+// Emergency asks a party to an emergency access for its summary.
 func (c *Client) Emergency(ctx context.Context, dept exchange.Dept, request []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Emergency", dept, pathEmergency, request)
 }
@@ -234,28 +233,28 @@ func (c *Client) Joint(ctx context.Context, dept exchange.Dept, message []byte) 
 	return err
 }
 
-// JointCall asks a department to act at once in a joint case. Versions up to 0.4.0 respond with NotFound.
+// JointCall asks a department to act at once in a joint case.
 func (c *Client) JointCall(ctx context.Context, dept exchange.Dept, call []byte) error {
 	_, err := c.call(ctx, "peer.JointCall", dept, pathJointCall, call)
 	return err
 }
 
-// Citizen sends a request of the citizen portal or the public site. The route needs ledger.FeatureCitizens.
+// Citizen sends a request of the citizen portal or the public site.
 func (c *Client) Citizen(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Citizen", dept, pathCitizen, message)
 }
 
-// Watch sends a message about a standing request. The route needs ledger.FeatureWatches.
+// Watch sends a message about a standing request.
 func (c *Client) Watch(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Watch", dept, pathWatch, message)
 }
 
-// Disposals brings a holder notes of disposals, or asks for them. Versions up to 0.4.0 respond with NotFound.
+// Disposals brings a holder notes of disposals, or asks for them.
 func (c *Client) Disposals(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Disposals", holder, pathDisposals, message)
 }
 
-// Roll sends an encrypted chunk of an admitted roll. The route needs ledger.FeatureMatches.
+// Roll sends an encrypted chunk of an admitted roll.
 func (c *Client) Roll(ctx context.Context, holder exchange.Dept, chunk []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Roll", holder, pathRoll, chunk)
 }
@@ -297,7 +296,7 @@ func (c *Client) Members(ctx context.Context, dept exchange.Dept) ([]ledger.Sign
 }
 
 // MembersSince is like Members, but leaves out the members that have not changed after the ledger's first size
-// entries. Version 0.1.0 ignores the size.
+// entries.
 func (c *Client) MembersSince(ctx context.Context, dept exchange.Dept, size uint64) ([]ledger.Signed, error) {
 	return c.members(ctx, dept, canon.MustMarshal(size))
 }
@@ -336,9 +335,6 @@ func (c *Client) Status(ctx context.Context, dept exchange.Dept) (Status, error)
 func (c *Client) Features(ctx context.Context, dept exchange.Dept) ([]ledger.Feature, error) {
 	const op = "peer.Features"
 	b, err := c.call(ctx, op, dept, pathFeatures, nil)
-	if exchange.Is(err, exchange.NotFound) {
-		return nil, nil // version 0.1.0 has neither the route nor any feature
-	}
 	if err != nil {
 		return nil, err
 	}

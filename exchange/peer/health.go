@@ -6,7 +6,7 @@ import (
 	"xinqiao/exchange"
 )
 
-// Health sends a health check to dept's node. Releases up to 0.3.0 lack the route and answer NotFound.
+// Health sends a health check to dept's node.
 func (c *Client) Health(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error) {
 	return c.call(ctx, "peer.Health", dept, pathHealth, message)
 }

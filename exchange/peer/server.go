@@ -114,16 +114,13 @@ type ServerConfig struct {
 	// Health answers a health check.
 	Health func(ctx context.Context, from exchange.Dept, message []byte) ([]byte, error)
 	// Round blocks until this node has a checkpoint of at least size leaves.
-	Round func(ctx context.Context, size uint64) error
-	// RoundFor is Round for a server that needs to know who asks. It takes precedence.
-	RoundFor func(ctx context.Context, from exchange.Dept, size uint64) error
+	Round func(ctx context.Context, from exchange.Dept, size uint64) error
 	// Notes returns the checkpoints that dept should know of: the newest one, and the
 	// newest that dept itself has cosigned.
 	Notes func(dept exchange.Dept) [][]byte
 	// Members returns the authority's entries about the members in force.
 	Members func(ctx context.Context) ([]ledger.Signed, error)
-	// MembersSince is like Members, for the members that changed after the ledger's first size entries. If it is nil,
-	// Members responds in its place.
+	// MembersSince is like Members, for the members that changed after the ledger's first size entries.
 	MembersSince func(ctx context.Context, size uint64) ([]ledger.Signed, error)
 	Status       func() Status
 	// PeerOf returns whose connection the listener has authenticated.
@@ -307,18 +304,15 @@ func (s *Server) answer(ctx context.Context, from exchange.Dept, path string, bo
 			return nil, malformed(err)
 		}
 		return nil, s.cfg.Witness.Accept(ctx, p.Note)
-	case path == pathRound && (s.cfg.Round != nil || s.cfg.RoundFor != nil):
+	case path == pathRound && s.cfg.Round != nil:
 		var size uint64
 		if err := canon.Unmarshal(body, &size); err != nil {
 			return nil, malformed(err)
 		}
-		if s.cfg.RoundFor != nil {
-			return nil, s.cfg.RoundFor(ctx, from, size)
-		}
-		return nil, s.cfg.Round(ctx, size)
+		return nil, s.cfg.Round(ctx, from, size)
 	case path == pathHeads && s.cfg.Witness != nil:
 		return canon.Marshal(known{Notes: s.cfg.Witness.Heads()})
-	case path == pathMembers && s.cfg.Members != nil:
+	case path == pathMembers && s.cfg.Members != nil && s.cfg.MembersSince != nil:
 		list, err := s.members(ctx, body)
 		if err != nil {
 			return nil, err
@@ -471,7 +465,7 @@ func (s *Server) write(w http.ResponseWriter, status int, body []byte) {
 
 // members returns the member entries. The body is empty, or the size of the caller's ledger.
 func (s *Server) members(ctx context.Context, body []byte) ([]ledger.Signed, error) {
-	if len(body) == 0 || s.cfg.MembersSince == nil {
+	if len(body) == 0 {
 		return s.cfg.Members(ctx)
 	}
 	var size uint64

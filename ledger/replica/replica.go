@@ -80,8 +80,6 @@ type Peer struct {
 type Config struct {
 	Self exchange.Dept // see ServerID
 	Dir  string        // holds the raft log and this node's votes; never copied from another node
-	// Deprecated: Addr is ignored. Raft identifies a node by its department.
-	Addr string
 	// Locate returns the address at which to dial a department now. If it is nil, Members and Voters decide.
 	Locate func(exchange.Dept) (addr string, ok bool)
 

@@ -20,10 +20,11 @@ const (
 	maxFound = 100 // errors that are told one by one
 )
 
-// MaxPurposes bounds the purposes of one item. More than maxList of them need ledger.FeatureParts.
+// MaxPurposes bounds the purposes of one item.
 const MaxPurposes = 1000
 
-// HasManyPurposes reports whether an item has more purposes than a ledger without the feature parts accepts.
+// HasManyPurposes reports whether an item has more purposes than were valid before ledger.FeatureParts.
+// Decisions of that time are re-evaluated by that limit.
 func HasManyPurposes(c exchange.CatalogueItem) bool {
 	return c.Conditions != nil && len(c.Conditions.Purposes) > maxList
 }

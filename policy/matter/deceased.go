@@ -46,7 +46,7 @@ func (r *review) deceased(n Need) {
 
 type plainNeed Need
 
-// needJSON has a field for policy.Deceased, because released clients accept no further value of basis.
+// needJSON has a field for policy.Deceased, because the API documents a closed set of values for basis.
 type needJSON struct {
 	plainNeed
 	Deceased bool `json:"deceased,omitempty"`

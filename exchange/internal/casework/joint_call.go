@@ -10,8 +10,7 @@ import (
 )
 
 // A call asks another node to check or do something at once. Unlike a message it is not stored, has no personal data,
-// and is authenticated by the connection alone. Its response is only an error. Versions up to 0.4.0 lack the route and
-// respond with NotFound, so no handler uses that kind.
+// and is authenticated by the connection alone. Its response is only an error.
 type call struct {
 	Kind      string    `cbor:"1,keyasint"`
 	Referral  ledger.ID `cbor:"2,keyasint"`

@@ -19,12 +19,7 @@ import (
 // the ledger. A delivered message proves nothing: its receiver may have lost the case.
 type withdrawal struct {
 	*basis
-	order message // that asks for it
-}
-
-// partly reports whether only the sensitive fields are withdrawn.
-func (w withdrawal) partly() bool {
-	return w.order.Withdraw != nil && w.order.Withdraw.Kind == cases.SensitiveLine
+	partly bool // only the sensitive fields are withdrawn
 }
 
 // An effect is what the ledger shows of a withdrawal.
@@ -48,17 +43,12 @@ func (r *record) withdrawals(dept exchange.Dept) (list []withdrawal) {
 		withdrawn := func(kind cases.LineKind) bool {
 			return r.hasWithdrawn(func(l line) bool { return l.Basis == b.ID && l.Kind == kind })
 		}
-		ofLine := func(kind cases.LineKind) withdrawal {
-			return withdrawal{b, message{Withdraw: &lineRef{Basis: b.ID, Kind: kind}}}
-		}
 		switch {
 		case b.Grantee != dept || b.Ended || b.Consent == nil && b.Kind != policy.StatutoryDuty:
-		case everything:
-			list = append(list, withdrawal{b, message{Close: true}})
-		case withdrawn(cases.MainLine):
-			list = append(list, ofLine(cases.MainLine))
+		case everything, withdrawn(cases.MainLine):
+			list = append(list, withdrawal{basis: b})
 		case !b.Narrowed && withdrawn(cases.SensitiveLine):
-			list = append(list, ofLine(cases.SensitiveLine))
+			list = append(list, withdrawal{basis: b, partly: true})
 		}
 	}
 	return list
@@ -81,7 +71,7 @@ func (r *record) hasWithdrawn(matches func(line) bool) bool {
 // isPending reports whether a line was withdrawn, and the ledger does not show that yet.
 func (r *record) isPending(l line) bool {
 	return l.State == withdrawn && slices.ContainsFunc(r.withdrawals(l.Recipient), func(w withdrawal) bool {
-		return l.Kind == cases.ReferralLine || w.ID == l.Basis && (!w.partly() || l.Kind == cases.SensitiveLine)
+		return l.Kind == cases.ReferralLine || w.ID == l.Basis && (!w.partly || l.Kind == cases.SensitiveLine)
 	})
 }
 
@@ -150,7 +140,7 @@ func (j *Joint) enforce(ctx context.Context, r *record, w withdrawal) (effect, e
 		refusal = j.call(ctx, to, call{Kind: callWithdraw, Referral: r.peer(w.Grantee).Referral, Authority: w.key()})
 		e, err = j.effectOf(ctx, r, w)
 	}
-	if err == nil && e == stillActive && !exchange.Is(refusal, exchange.NotFound) { // otherwise it has an older version
+	if err == nil && e == stillActive {
 		err = refusal
 	}
 	return e, err
@@ -179,7 +169,7 @@ func (j *Joint) effectOf(ctx context.Context, r *record, w withdrawal) (e effect
 			e = unknownEffect
 		case grounds.Standing(v, f).State != policy.StateActive:
 			e = ended
-		case w.partly() && delivered && len(f.Wider()) > 0:
+		case w.partly && delivered && len(f.Wider()) > 0:
 			e = narrowed
 		default:
 			e = stillActive
@@ -208,11 +198,6 @@ func (j *Joint) noteEffects(id ledger.ID, dept exchange.Dept, pending []withdraw
 	}
 	for i, w := range pending {
 		switch b := r.basis(w.ID); {
-		case effects[i] == stillActive && !b.Repeated && (w.order.Close || !r.hasUnsent(dept)):
-			// Both parties may have version 0.4.0, which took the first message for a duplicate. It keeps refusing
-			// such a closing, which the new one replaces.
-			b.Repeated = true
-			r.send(dept, w.order)
 		case effects[i] == narrowed:
 			b.Narrowed = true
 			r.emit(exchange.EventCaseChanged)

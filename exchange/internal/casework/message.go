@@ -32,7 +32,7 @@ type peer struct {
 	Referral  ledger.ID `cbor:"2,keyasint"`
 	Statement []byte    `cbor:"3,keyasint,omitempty"`
 	Sent      uint32    `cbor:"4,keyasint,omitempty"` // number of the last message
-	Received  uint32    `cbor:"5,keyasint,omitempty"` // only versions up to 0.4.0 use it
+	Received  uint32    `cbor:"5,keyasint,omitempty"` // unused; stored cases may have it
 
 	Seen         []uint64 `cbor:"6,keyasint,omitempty"` // the fingerprints of the messages that were applied
 	Finished     bool     `cbor:"7,keyasint,omitempty"` // the lead needs no more messages
@@ -92,7 +92,7 @@ func (r *record) forgetMessages(to exchange.Dept) {
 }
 
 // numberMessages numbers the new messages. A number is at least the Unix time, so that a restore does not rewind it:
-// versions up to 0.4.0 drop a message unless its number is their highest yet.
+// the receiver tells by the numbers which messages have overtaken another; see isNew.
 func (r *record) numberMessages(now time.Time) {
 	for i := range r.Outbox {
 		if m := &r.Outbox[i]; m.Number == 0 {

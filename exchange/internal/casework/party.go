@@ -23,7 +23,7 @@ type PartyCase struct {
 	MatterTitle lang.Text            `json:"matterTitle"`
 	NeedTitles  map[string]lang.Text `json:"needTitles"`
 	StepTitles  map[string]lang.Text `json:"stepTitles"`
-	Name        cases.NameState      `json:"nameCheck,omitempty"` // 0.4.0 sends none
+	Name        cases.NameState      `json:"nameCheck,omitempty"`
 }
 
 // OfPerson returns a person's newest submitted cases that this department leads, at most limit. The caller has verified

@@ -134,7 +134,7 @@ type basis struct {
 	// that the lead has seen a withdrawal take effect.
 	Ended    bool `cbor:"10,keyasint,omitempty"`
 	Narrowed bool `cbor:"12,keyasint,omitempty"`
-	Repeated bool `cbor:"13,keyasint,omitempty"` // the lead has sent its withdrawal a second time
+	Repeated bool `cbor:"13,keyasint,omitempty"` // unused; stored cases may have it
 	// NotAfter is the end of a basis that an extension has not replaced. Otherwise the case's NotAfter applies.
 	NotAfter int64 `cbor:"11,keyasint,omitempty"`
 }

@@ -19,8 +19,6 @@ type Signatures interface {
 	Add(officer string, r signing.Request) (id string)
 	Status(officer, id string) signing.Status
 	Decline(officer, id string) signing.State
-	// Deprecated: The console keeps unsigned input itself, and does not call Unsent.
-	Unsent(officer, back string) map[string][]string
 }
 
 // Sign asks the officer to sign s, and redirects to the waiting page. run is called after this request has ended; if

@@ -39,7 +39,7 @@ func (s *Service) unreturned(ctx context.Context, g gathered) ([]exchange.Dept, 
 	for _, statement := range g.statements {
 		var list []exchange.Dept
 		raw, err := s.cfg.Network.Send(ctx, statement.Dept, opUnreturned, nil)
-		if err == nil && canon.Unmarshal(raw, &list) == nil { // version 0.4.0 does not know the operation
+		if err == nil && canon.Unmarshal(raw, &list) == nil {
 			named = append(named, list...)
 		}
 	}

@@ -73,7 +73,7 @@ func (d *Desk) merge(next record, a *answer) error {
 		return err
 	case !found:
 		r = next
-		r.Recorded = 2 // so that an earlier release records no statement for it
+		r.Recorded = 2 // a question has no statements on the ledger
 	case r.Kind != next.Kind || r.Department != next.Department:
 		return errNotFound()
 	}

@@ -33,7 +33,7 @@ func (s *Service) keepersOnHold(ctx context.Context, replies []citizen.Reply) (k
 			continue
 		}
 		raw, err := s.cfg.Network.Send(ctx, reply.Department, opOnHold, nil)
-		if err == nil && string(raw) == "true" { // version 0.4.0 does not know the operation
+		if err == nil && string(raw) == "true" {
 			keepers = append(keepers, reply.Department)
 		}
 	}

@@ -352,7 +352,6 @@ func TestCaseSaysWhatToDo(t *testing.T) {
 		{citizen.Case{NameCheck: "matched", Bring: optional}, "办理中 不需要交材料", "等您交材料 lease 投诉"},
 		{citizen.Case{NameCheck: "confirmed", Bring: required, Ready: true}, "等您交材料 photo", "lease 姓名"},
 		{citizen.Case{Steps: []citizen.Step{{State: "supplement_needed"}}}, "需要补材料", "不需要交材料"},
-		{citizen.Case{Bring: required}, "等您交材料 没有提供姓名核对结果", "姓名不符"}, // from a lead of 0.4.0
 		{citizen.Case{NameCheck: "differs"}, "姓名不符 已暂停 不需要交任何材料 /accesses/7", "办理中"},
 		{citizen.Case{NameCheck: "differs", Closed: true}, "姓名不符 已办结 /accesses/7", "已暂停 满意"},
 		{citizen.Case{NameCheck: "incomparable"}, "姓名未能核对 已暂停", "姓名不符 不一致"},

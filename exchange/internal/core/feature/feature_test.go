@@ -1,10 +1,12 @@
 package feature
 
 import (
+	"context"
 	"strings"
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/peer"
 	"xinqiao/ledger"
 )
 
@@ -39,5 +41,24 @@ func TestCheckRefusesOnlyStandbysKnownToBeTooOld(t *testing.T) {
 	}
 	if err := check(Support{Error: "no route"}); err != nil {
 		t.Errorf("with an unreachable standby: %v", err)
+	}
+}
+
+// featureless responds to Status, and has no route for its features.
+type featureless struct{}
+
+func (featureless) Status(_ context.Context, dept exchange.Dept) (peer.Status, error) {
+	return peer.Status{Dept: dept}, nil
+}
+
+func (featureless) Features(context.Context, exchange.Dept) ([]ledger.Feature, error) {
+	return nil, &exchange.Error{Kind: exchange.NotFound, Msg: "no such route"}
+}
+
+func TestNodeThatListsNoFeaturesBlocks(t *testing.T) {
+	t.Parallel()
+	members := Survey(t.Context(), featureless{}, "minzheng", []exchange.Dept{"minzheng", "gongan"})
+	if err := Check(members, ledger.Features()...); err == nil || !strings.Contains(err.Error(), "gongan") {
+		t.Errorf("got %v", err)
 	}
 }

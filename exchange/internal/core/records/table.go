@@ -15,7 +15,7 @@ var ErrStop = errors.New("stop the scan")
 // A Source is a table of any type.
 //
 // The tables are interfaces to keep builds short: the compiler generates the methods of a generic struct again in every
-// package that can reach it, even through unexported fields. The struct Plain is part of the released API.
+// package that can reach it, even through unexported fields.
 type Source interface {
 	Kind() string
 	Unset(key []byte) Change

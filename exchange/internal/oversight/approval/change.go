@@ -62,8 +62,6 @@ type Change struct {
 	Replaces bool // a proposed edit voids the signature of the version that waits
 
 	edit *Edit // nil for what the files say
-	// Deprecated: Optional is always false, because a suspension alone no longer makes a change.
-	Optional bool
 
 	sign func(rule.Signer) error
 	next *governance.Signing // of Unsigned and HalfSigned

@@ -115,9 +115,7 @@ func (d *Detector) deliverConfirmations(ctx context.Context) error {
 				n.Ticket = b.Ticket
 				n.Proof = proof
 			}
-			// An earlier release lacks the route, and has not flagged the batch.
-			err := d.cfg.Send(ctx, holder, canon.MustMarshal(n))
-			if err != nil && !exchange.Is(err, exchange.NotFound) {
+			if err := d.cfg.Send(ctx, holder, canon.MustMarshal(n)); err != nil {
 				down[holder] = exchange.Is(err, exchange.Unavailable)
 				failure = errors.Join(failure, err)
 				delete(due, signed)

@@ -89,13 +89,11 @@ func (c *Cases) NotifyHolders(ctx context.Context, send func(context.Context, ex
 	})
 }
 
-// notices returns a notice for each decision that a holder can verify, and one for all others: an earlier release
-// keeps only a review's last notice. held is the holder's part of the case.
+// notices returns a notice for each decision, with its signatures if it has any. held is the holder's part of the case.
 func (c *Cases) notices(r *record, holder exchange.Dept, held *record) (list []notice) {
 	if holder == c.party.Self {
 		return nil
 	}
-	unsigned := notice{Review: r.ID, Entries: held.Entries}
 	for _, s := range r.Steps {
 		decision := held.decisionsIn([]step{s}, c.party.Self)
 		if len(decision) == 0 {
@@ -105,14 +103,12 @@ func (c *Cases) notices(r *record, holder exchange.Dept, held *record) (list []n
 		if s.Action == exchange.StepConfirmed {
 			signed = []*signing.Signed{r.proposal().Signed, s.Signed}
 		}
+		n := notice{Review: r.ID, Entries: held.Entries, Steps: decision}
 		if entries, proof := signing.Prove(c.party.Engine, holder, signed...); proof != nil {
-			list = append(list, notice{Review: r.ID, Entries: entries, Steps: decision, Proof: proof})
-		} else {
-			unsigned.Steps = append(unsigned.Steps, decision...)
+			n.Entries = entries
+			n.Proof = proof
 		}
-	}
-	if len(unsigned.Steps) > 0 {
-		list = append(list, unsigned)
+		list = append(list, n)
 	}
 	return list
 }

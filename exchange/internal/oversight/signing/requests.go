@@ -27,14 +27,12 @@ const (
 type Request struct {
 	Payload
 	Back string // the console address for an officer who does not sign
-	// Form is what the officer typed on the page at Back.
-	Form map[string][]string
 	// Run is called once the signature is verified, and returns the console address of the result. After an error of
 	// kind exchange.Unavailable the officer can sign again; otherwise Run is called at most once.
 	Run func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (next string, err error)
 	// Signer is the officer who signs, if that is a colleague of the one who made the request.
 	Signer string
-	// Then, if set, takes this request's place once Run has succeeded. It inherits Back and Form.
+	// Then, if set, takes this request's place once Run has succeeded. It inherits Back.
 	Then *Request
 }
 
@@ -108,16 +106,6 @@ func (q *Requests) Status(officer, id string) Status {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return *q.find(officer, id)
-}
-
-// Unsent returns the form of the officer's latest request if it came from the page at back and has not taken effect.
-func (q *Requests) Unsent(officer, back string) map[string][]string {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if s := q.latest[officer]; s != nil && s.Back == back && s.State != Done {
-		return s.Form
-	}
-	return nil
 }
 
 // Asking returns the colleagues whose requests wait for the officer's signature, in order.
@@ -217,7 +205,7 @@ func (q *Requests) sign(ctx context.Context, by exchange.Administrator, id strin
 	defer q.mu.Unlock()
 	switch {
 	case err == nil && s.Then != nil:
-		s.Then.Back, s.Then.Form = s.Back, s.Form
+		s.Then.Back = s.Back
 		s.Request, s.turn = *s.Then, rand.Text()
 		q.set(s, Waiting)
 		return Done, nil

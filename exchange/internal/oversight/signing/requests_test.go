@@ -53,16 +53,6 @@ func TestRequestLife(t *testing.T) {
 			}
 			return err
 		}
-		request.Form = map[string][]string{"text": {"typed"}}
-		kept := func(want bool) {
-			t.Helper()
-			if got := q.Unsent("a", "/back"); (got != nil) != want {
-				t.Errorf("the form is %v, want it kept: %v", got, want)
-			}
-			if q.Unsent("b", "/back") != nil || q.Unsent("a", "/other") != nil {
-				t.Error("another officer or page gets the form")
-			}
-		}
 		replaced, id := q.Add("a", request), q.Add("a", request)
 		_ = sign(alice, alice, replaced, Unknown, 0)
 		_ = sign(bob, bob, id, Unknown, 0)
@@ -77,20 +67,16 @@ func TestRequestLife(t *testing.T) {
 		if q.Decline("a", id) != Done || q.Status("a", id).Next != "/next" {
 			t.Errorf("status %+v", q.Status("a", id))
 		}
-		kept(false)
 
 		result, id = errors.New("failed"), q.Add("a", request)
 		_ = sign(alice, alice, id, Failed, 3)
 		_ = sign(alice, alice, id, Failed, 3)
-		kept(true)
 		id = q.Add("a", request)
 		q.Decline("a", id)
 		_ = sign(alice, alice, id, Declined, 3)
-		kept(true)
 		id = q.Add("a", request)
 		time.Sleep(Lifetime)
 		_ = sign(alice, alice, id, Expired, 3)
-		kept(true)
 	})
 }
 

@@ -82,6 +82,6 @@ type Payload struct {
 	Body   []byte `json:"body"`   // the signed bytes, such as a Statement or a rule.Manifest
 	// Attachment is the Change that a manifest describes, or the Batch or Statement under a root.
 	Attachment []byte `json:"attachment,omitempty"`
-	// Names is outside the attachment, which released signer pages decode strictly.
+	// Names is outside the attachment, which signer pages decode strictly.
 	Names Names `json:"names,omitempty"`
 }

@@ -48,8 +48,7 @@ type Config struct {
 
 const cursorKey = "cursor"
 
-// progress is the cursor under cursorKey, or the delivered rules under a flag's ID. An older standby reads only the
-// former, which therefore gains no field.
+// progress is the cursor under cursorKey, or the delivered rules under a flag's ID.
 type progress struct {
 	cursor
 	Rules []misuse.Rule `cbor:"6,keyasint,omitempty"`

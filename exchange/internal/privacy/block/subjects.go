@@ -23,7 +23,7 @@ func (f facts) subjectLists(id string, identifiers []exchange.Subject) (lists []
 	return append(lists, linkedList(id))
 }
 
-var errNoSubject = errors.New("the register does not know whom a block of release 0.4.0 protects")
+var errNoSubject = errors.New("the register does not know whom one of its blocks protects")
 
 // linkSubject adds a block in force to the lists of its subject, unless they have it.
 func (f facts) linkSubject(ctx context.Context, block *ledger.Fact, identifiers []exchange.Subject) error {

@@ -34,8 +34,8 @@ func Corrected(p *party.Party, holder exchange.Dept, exchangeID ledger.ID) (bool
 	return found, party.LedgerError("correction.Corrected", err)
 }
 
-// Affect reports whether a holder has corrected its response in an exchange with this department. A holder of version
-// 0.4.0 or earlier puts that on no ledger, so its messages about the requested fields count too.
+// Affect reports whether a holder has corrected its response in an exchange with this department. Corrections that
+// release 0.4.0 or earlier has made are on no ledger, so the stored messages about the requested fields count too.
 func (s *Service) Affect(ctx context.Context, access ledger.Entry, exchangeID ledger.ID, views []exchange.View) (
 	bool, error) {
 	if published, err := Corrected(s.party, access.Author, exchangeID); published || err != nil {

@@ -85,7 +85,7 @@ func (s *Service) askForRequest(ctx context.Context, id ledger.ID, stands exchan
 	case exchange.Is(err, exchange.NotFound) && stands.State == exchange.CorrectionAsked:
 		_, err = s.Rule(ctx, "node", stands.ID, exchange.CorrectionRuling{State: exchange.CorrectionVoid})
 		return err
-	case exchange.Is(err, exchange.NotFound), exchange.Is(err, exchange.Invalid): // Invalid: version 0.4.0 or older
+	case exchange.Is(err, exchange.NotFound), exchange.Is(err, exchange.Invalid): // refused for good, as in tell
 		return nil
 	}
 	away[stands.Requester] = err != nil

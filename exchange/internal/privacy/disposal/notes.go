@@ -62,7 +62,7 @@ func (l *Log) tellAll(ctx context.Context, keys [][]byte, failures slog.Level) {
 	var telling sync.WaitGroup
 	for holder, keys := range byHolder {
 		telling.Go(func() {
-			if err := l.tell(ctx, holder, keys); err != nil && !errors.Is(err, errKeepsNoNotes) {
+			if err := l.tell(ctx, holder, keys); err != nil && !errors.Is(err, errNotMember) {
 				l.party.Log.Log(ctx, failures, "failed to tell a holder of disposals; retrying", "holder", holder,
 					"disposals", len(keys), "err", err)
 				l.markUntold(holder)
@@ -99,16 +99,13 @@ func (l *Log) tell(ctx context.Context, holder exchange.Dept, keys [][]byte) err
 	return nil
 }
 
-var errKeepsNoNotes = errors.New("the holder is no member, or runs version 0.4.0 or older")
+var errNotMember = errors.New("the holder is not a member")
 
 func (l *Log) send(ctx context.Context, holder exchange.Dept, m message) (reply message, err error) {
 	if l.cfg.Send == nil || !slices.Contains(l.party.Ledger.Members(), holder) {
-		return reply, errKeepsNoNotes
+		return reply, errNotMember
 	}
 	raw, err := l.cfg.Send(ctx, holder, canon.MustMarshal(m))
-	if exchange.Is(err, exchange.NotFound) {
-		return reply, errKeepsNoNotes
-	}
 	if err == nil {
 		err = canon.Unmarshal(raw, &reply)
 	}

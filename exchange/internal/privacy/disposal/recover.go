@@ -138,7 +138,7 @@ func (l *Log) awaitedHolders() (holders []exchange.Dept) {
 func (l *Log) fetch(ctx context.Context, holder exchange.Dept) (keys [][]byte, err error) {
 	for request := (message{}); ; {
 		reply, err := l.send(ctx, holder, request)
-		if err != nil && !errors.Is(err, errKeepsNoNotes) {
+		if err != nil && !errors.Is(err, errNotMember) {
 			return nil, err
 		}
 		adopted, err := l.adopt(holder, reply.Notes)

@@ -156,8 +156,7 @@ func (r *run) attempt(ctx context.Context) error {
 			}
 			r.mu.Lock()
 			defer r.mu.Unlock()
-			// Version 0.1.0 lacks the route. It is asked again, but callers do not wait for its upgrade.
-			r.unreachable[dept] = errs[i] != nil && !exchange.Is(errs[i], exchange.NotFound)
+			r.unreachable[dept] = errs[i] != nil
 			if errs[i] == nil {
 				delete(r.awaited, dept)
 			}

@@ -111,8 +111,8 @@ func (s *simulation) confirmBatch(step) {
 	}
 }
 
-// sendNotice has the requester's node, without any officer, tell a holder of a confirmation or a verdict. A node of
-// release 0.3.0 sends these messages, and so can whoever operates a later one.
+// sendNotice has the requester's node, without any officer, tell a holder of a confirmation or a verdict. Whoever
+// operates a node can send these messages.
 func (s *simulation) sendNotice(st step) {
 	if s.rand.IntN(2) == 0 {
 		s.claimConfirmation(st.item.holder)

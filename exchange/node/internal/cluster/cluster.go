@@ -90,7 +90,7 @@ func (c *Cluster) unmark() error {
 func (c *Cluster) PeerConfig() peer.ServerConfig {
 	h := c.host
 	return peer.ServerConfig{Appender: c.Replica, Witness: witness{c}, Archive: h.Ledger, Notes: h.Ledger.Notes,
-		RoundFor: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
+		Round: c.round, Status: c.status, Members: h.SignedMembers, MembersSince: h.SignedMembersSince,
 		Health: c.Health.Answer, Self: h.Config.Department, PeerOf: peerOf, Clock: h.Clock, Log: h.Log}
 }
 

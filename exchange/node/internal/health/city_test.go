@@ -43,12 +43,10 @@ type member struct {
 	peerClosed bool
 	raftClosed bool
 	mute       bool   // its calls go nowhere
-	oldRelease bool   // it has no health route
 	lie        string // sent in place of its report
 	busy       bool
 	stuck      bool
 	behind     bool
-	noProof    bool // its release has the health route, but does not test its links
 	isIdle     bool
 	position   uint64
 
@@ -116,19 +114,13 @@ func (m *member) Health(ctx context.Context, dept exchange.Dept, message []byte)
 	m.city.locked(func() { m.city.calls++ })
 	from := m.now()
 	to := m.city.members[dept].now()
-	if to.noProof {
-		message = []byte("{}")
-	}
-	if m.city.isCut(cut{m.dept, dept, false}) || to.peerClosed || from.mute || from.oldRelease {
+	if m.city.isCut(cut{m.dept, dept, false}) || to.peerClosed || from.mute {
 		to.latency = time.Hour
 	}
 	if err := sleep(ctx, to.latency); err != nil {
 		return nil, err
 	}
-	switch {
-	case to.oldRelease:
-		return nil, &exchange.Error{Kind: exchange.NotFound}
-	case to.lie != "":
+	if to.lie != "" {
 		return []byte(to.lie), nil
 	}
 	return to.Answer(ctx, m.dept, message)

@@ -34,7 +34,7 @@ func TestSuccessor(t *testing.T) {
 		{"restarted member", []observation{missed(blind), missed(blind), missed(blind), good}, ""},
 		{"the leader reaches it", []observation{good, good, good, {Reached, []offer{able}}}, ""},
 		{"the leader does not know", []observation{{}, good, good, good}, ""},
-		{"older release", always(but(func(o *offer) { o.reach = ReachUnknown })), ""},
+		{"reach unknown", always(but(func(o *offer) { o.reach = ReachUnknown })), ""},
 		{"a later release's value", always(but(func(o *offer) { o.reach = 9 })), ""},
 		{"stale proof", []observation{good, good, good, good, missed()}, ""},
 		{"voters take turns", []observation{good, good, missed(other), good}, ""},
@@ -85,7 +85,6 @@ func TestBrokenLink(t *testing.T) {
 		{name: "only the member's calls", cuts: []cut{{"bb", "aa", false}, {"bb", "aa", true}}},
 		{name: "between followers", cuts: apart("bb", "cc")},
 		{name: "no voter reaches all voters", cuts: append(apart("aa", "dd"), apart("bb", "cc")...)},
-		{name: "older successor", cuts: apart("aa", "cc"), change: func(m *member) { m.noProof = true }},
 		{name: "successor behind", cuts: apart("aa", "cc"), change: func(m *member) { m.behind = true }},
 		{name: "sick successor", cuts: apart("aa", "cc"), change: func(m *member) { m.noKeys = true }},
 		{name: "slow member", change: func(m *member) { m.latency = callTimeout + time.Millisecond }},
@@ -144,7 +143,7 @@ func TestBrokenLink(t *testing.T) {
 	})
 }
 
-func TestHistoryFitsOlderReleases(t *testing.T) {
+func TestHistoryIsBounded(t *testing.T) {
 	h := history{clock: time.Now}
 	now := time.Now()
 	h.merge(handovers{"future": now.Add(time.Hour).Unix(), "past": now.Add(-2 * time.Hour).Unix(), "<b>": now.Unix()})

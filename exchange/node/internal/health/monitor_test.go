@@ -122,12 +122,6 @@ func TestOtherFaults(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		c.wantFault(t, "bb", LeaderLink)
 	})
-	inCity(t, "sick leader among older releases", func(t *testing.T, c *city) {
-		c.change(func(m *member) { m.oldRelease = true }, "bb", "cc")
-		c.change(func(m *member) { m.writeTime = time.Hour }, "aa")
-		time.Sleep(10 * time.Second)
-		c.wantResignations(t, 1)
-	})
 	inCity(t, "nobody else is elected", func(t *testing.T, c *city) {
 		c.change(func(m *member) { m.noKeys = true }, "cc")
 		c.locked(func() { c.leader = "" })
@@ -158,7 +152,6 @@ func TestNoElection(t *testing.T) {
 			m.mute = true
 			m.lie = `{"fault":"leader-link","leader":"bb","committed":999999,"time":"2031-01-01T00:00:00Z"}`
 		}, []exchange.Dept{"bb"}},
-		{"older releases", func(m *member) { m.oldRelease = true }, []exchange.Dept{"bb", "cc"}},
 	} {
 		inCity(t, test.name, func(t *testing.T, c *city) {
 			c.change(test.inject, test.at...)

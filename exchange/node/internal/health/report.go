@@ -36,7 +36,7 @@ type Report struct {
 	Suspected Fault         `json:"suspected,omitempty"` // is present now, perhaps briefly; set whenever Fault is
 	Leader    exchange.Dept `json:"leader,omitempty"`
 	Committed uint64        `json:"committed,omitempty"` // Raft's commit index
-	Time      time.Time     `json:"time,omitzero"`       // by the node's clock; zero if it has no health check
+	Time      time.Time     `json:"time,omitzero"`       // by the node's clock; zero if it has not responded
 
 	Reach     Reach     `json:"reach,omitempty"`     // of all voters and the members in the request
 	Handovers handovers `json:"handovers,omitempty"` // of the last hour
@@ -55,8 +55,7 @@ type Peers interface {
 	Health(ctx context.Context, dept exchange.Dept, message []byte) ([]byte, error)
 }
 
-// Query returns the report of a member's active host, or of this department's other host. A release without health
-// checks gives the zero Report.
+// Query returns the report of a member's active host, or of this department's other host.
 func Query(ctx context.Context, peers Peers, dept exchange.Dept) (Report, error) {
 	return query(ctx, peers, dept, request{})
 }
@@ -67,9 +66,6 @@ func query(ctx context.Context, peers Peers, dept exchange.Dept, req request) (R
 		return Report{}, err
 	}
 	response, err := peers.Health(ctx, dept, message)
-	if exchange.Is(err, exchange.NotFound) {
-		return Report{}, nil
-	}
 	if err != nil {
 		return Report{}, err
 	}

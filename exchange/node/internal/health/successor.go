@@ -11,7 +11,7 @@ type Reach uint8
 
 // The values are sent to other nodes.
 const (
-	ReachUnknown Reach = iota // not tested, no response, or a release that cannot tell
+	ReachUnknown Reach = iota // not tested, or no response
 	Reached
 	Unreached
 )

@@ -95,7 +95,7 @@ func (h *Host) WatchData(ctx context.Context) {
 // DeletedData says which of its files the running node has lost, or returns nil.
 func (h *Host) DeletedData() *exchange.Message { return h.deleted.Load() }
 
-// AbsentData is DeletedData as another process can see it, also for a running node of an earlier release.
+// AbsentData is DeletedData as another process can see it.
 func AbsentData(c Config) *exchange.Message {
 	watch := newDataWatch(c)
 	watch.files[ledgerName] = nil

@@ -74,7 +74,7 @@ func databaseFiles(c Config) (files []File) {
 		for _, option := range []string{"sslrootcert", "sslcert", "sslkey"} {
 			if path := u.Query().Get(option); filepath.IsAbs(path) {
 				files = append(files, File{Name: "sources." + name + ".database." + option, Path: path,
-					NoStandby: "an active host of 0.4.0 does not send it, so the standby would delete its copy"})
+					NoStandby: "each host has its own copy"})
 			}
 		}
 	}

@@ -29,7 +29,7 @@ func encodeMark(m lifecycle.Mark) (raw gm.Digest) {
 	return raw
 }
 
-// decodeMark gives the trace of an older version a random topic, which no owner knows.
+// decodeMark gives a trace that was stored without a mark a random topic, which no owner knows.
 func decodeMark(raw gm.Digest) lifecycle.Mark {
 	return lifecycle.Mark{ID: ledger.ID(raw[:]), Value: int64(binary.BigEndian.Uint64(raw[valueAt:])),
 		Topic: strings.TrimRight(string(raw[topicAt:]), "\x00")}

@@ -166,7 +166,7 @@ func Report(ctx context.Context, h *host.Host, role Role) admin.PairStatus {
 }
 
 // markDeposed corrects the state of a host whose ledger lacks the takeover. other is zero if the other host is
-// unreachable or runs an older release.
+// unreachable.
 func markDeposed(s *admin.PairStatus, other ledger.Roles) {
 	bothClaim := s.Active == s.This.Host && (other.Active == s.Other.Host || s.Other.State == admin.HostActive)
 	switch {

@@ -81,7 +81,6 @@ func TestSlowStandbyDoesNotFlap(t *testing.T) {
 func TestNeverTwoActiveHosts(t *testing.T) {
 	t.Parallel()
 	for otherEpoch, want := range map[uint64][2]admin.HostState{
-		0: {admin.HostActive, admin.HostDeposed}, // an older release
 		5: {admin.HostActive, admin.HostDeposed},
 		9: {admin.HostDeposed, admin.HostActive},
 	} {

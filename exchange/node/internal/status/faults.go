@@ -13,39 +13,25 @@ import (
 // symptomLasts is how long a symptom must last to count as a fault.
 const symptomLasts = 5 * time.Second
 
-// symptoms finds the faults that members do not report: those of a release without a health check, and missing
-// cosignatures.
+// symptoms finds the fault that a member cannot see itself: its cosignatures do not reach the leader in time.
 type symptoms struct {
-	mu sync.Mutex
-	of map[exchange.Dept]symptom
+	mu    sync.Mutex
+	since map[exchange.Dept]time.Time // when each member stopped cosigning
 }
 
-type symptom struct {
-	fault   health.Fault
-	stuckAt uint64 // the verified entries of a member that is behind
-	since   time.Time
-}
-
-// observe records a member's response, and returns the fault that has lasted, if any.
-func (s *symptoms) observe(m admin.MemberStatus, r response, hasLeader, cosigns bool) health.Fault {
-	now := symptom{since: time.Now()}
-	switch older := r.health.Time.IsZero(); {
-	case !m.Reachable, m.Halted, m.CannotSign, !hasLeader:
-	case older && r.Leader == "":
-		now.fault = health.RaftPort
-	case older && *m.Lag > 0:
-		now.fault = health.Stalled
-		now.stuckAt = r.Verified
-	case !cosigns:
-		now.fault = health.Stalled
-	}
+// observe records whether a member cosigns, and returns a fault if it has not for symptomLasts.
+func (s *symptoms) observe(m admin.MemberStatus, hasLeader, cosigns bool) health.Fault {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	first := s.of[m.Department]
-	if first.fault != now.fault || first.stuckAt != now.stuckAt {
-		s.of[m.Department] = now
-	} else if time.Since(first.since) >= symptomLasts {
-		return first.fault
+	if cosigns || !hasLeader || !m.Reachable || m.Halted || m.CannotSign {
+		delete(s.since, m.Department)
+		return ""
+	}
+	since, seen := s.since[m.Department]
+	if !seen {
+		s.since[m.Department] = time.Now()
+	} else if time.Since(since) >= symptomLasts {
+		return health.Stalled
 	}
 	return ""
 }

@@ -9,7 +9,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/health"
-	"xinqiao/exchange/peer"
 )
 
 func TestVictimsAreNotNamed(t *testing.T) {
@@ -49,26 +48,20 @@ func TestVictimsAreNotNamed(t *testing.T) {
 func TestUnreportedFaults(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		leader             exchange.Dept
-		lag, progress      uint64
-		hasLeader, cosigns bool
-		want               health.Fault
+		reachable, hasLeader, cosigns bool
+		want                          health.Fault
 	}{
-		"idle":                {"aa", 0, 0, true, true, ""},
-		"behind under load":   {"aa", 9, 1, true, true, ""},
-		"stuck":               {"aa", 9, 0, true, true, health.Stalled},
-		"does not cosign":     {"aa", 0, 1, true, false, health.Stalled},
-		"knows no leader":     {"", 0, 0, true, true, health.RaftPort},
-		"nobody has a leader": {"", 9, 0, false, true, ""},
+		"cosigns":             {true, true, true, ""},
+		"does not cosign":     {true, true, false, health.Stalled},
+		"unreachable":         {false, true, false, ""},
+		"nobody has a leader": {true, false, false, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := symptoms{of: map[exchange.Dept]symptom{}}
-			m := admin.MemberStatus{Department: "bb", Reachable: true, Lag: &c.lag}
-			r := response{Status: peer.Status{Leader: c.leader, Verified: 50}}
-			first := s.observe(m, r, c.hasLeader, c.cosigns)
+			s := symptoms{since: map[exchange.Dept]time.Time{}}
+			m := admin.MemberStatus{Department: "bb", Reachable: c.reachable}
+			first := s.observe(m, c.hasLeader, c.cosigns)
 			time.Sleep(symptomLasts)
-			r.Verified += c.progress
-			if got := s.observe(m, r, c.hasLeader, c.cosigns); first != "" || got != c.want {
+			if got := s.observe(m, c.hasLeader, c.cosigns); first != "" || got != c.want {
 				t.Errorf("%s: got %q and then %q, want none and then %q", name, first, got, c.want)
 			}
 		})

@@ -57,7 +57,8 @@ type surveyResult struct {
 // New returns a monitor. problems returns why this node is not ready.
 func New(h *host.Host, c *cluster.Cluster, problems func() []string, expiries *expiry.Inventory) *Monitor {
 	m := &Monitor{host: h, replica: c.Replica, health: c.Health, self: c.PeerConfig().Status, problems: problems,
-		expiries: expiries, symptoms: symptoms{of: map[exchange.Dept]symptom{}}, requests: make(chan chan struct{}, 1)}
+		expiries: expiries, symptoms: symptoms{since: map[exchange.Dept]time.Time{}},
+		requests: make(chan chan struct{}, 1)}
 	members := m.watched()
 	survey(context.Background(), members, func(_ context.Context, dept exchange.Dept) (response, error) {
 		if dept != h.Config.Department {
@@ -178,7 +179,7 @@ func (m *Monitor) survey(ctx context.Context, members []admin.MemberStatus) diag
 	}
 	for i, member := range members {
 		cosigns := !slices.Contains(notCosigning, member.Department)
-		fault := cmp.Or(responses[i].health.Fault, m.symptoms.observe(member, responses[i], d.leader != "", cosigns))
+		fault := cmp.Or(responses[i].health.Fault, m.symptoms.observe(member, d.leader != "", cosigns))
 		if member.Department == m.host.Config.Department {
 			fault = d.refine(fault)
 		}

@@ -75,10 +75,7 @@ func cause(err error, addr string) error {
 // version returns a peer's version in a form that is safe for a terminal and a metric label.
 func version(s peer.Status) string {
 	unprintable := func(r rune) bool { return r <= ' ' || r > '~' }
-	switch {
-	case s.Version == "":
-		return "0.1.0" // the only release that reports none
-	case len(s.Version) > 64 || strings.ContainsFunc(s.Version, unprintable):
+	if s.Version == "" || len(s.Version) > 64 || strings.ContainsFunc(s.Version, unprintable) {
 		return "unknown"
 	}
 	return s.Version

@@ -22,15 +22,15 @@ func TestSurvey(t *testing.T) {
 	key := exchange.Messagef("no response within %d seconds at the peer port, %s", surveyTimeout/time.Second, "h:7444")
 	slowDNS := &net.DNSError{Name: "h", Server: "10.0.0.53:53", Err: "i/o timeout", UnwrapErr: context.DeadlineExceeded}
 	responses := map[exchange.Dept]peer.Status{
-		"ahead":   {Version: "0.2.0", Size: 100, Verified: 100},
-		"behind":  {Version: "0.2.0", Size: 90, Verified: 80, Halted: true},
-		"release": {Size: 100, Verified: 99},
+		"ahead":   {Version: "0.5.0", Size: 100, Verified: 100},
+		"behind":  {Version: "0.5.0", Size: 90, Verified: 80, Halted: true},
+		"unnamed": {Size: 100, Verified: 99},
 		"garbled": {Version: "\x1b[2J\xff", Size: 1, Verified: 500},
 	}
 	want := []admin.MemberStatus{
-		{Department: "ahead", Reachable: true, Version: "0.2.0", Lag: new(uint64(0))},
-		{Department: "behind", Reachable: true, Version: "0.2.0", Lag: new(uint64(20)), Halted: true},
-		{Department: "release", Reachable: true, Version: "0.1.0", Lag: new(uint64(1))},
+		{Department: "ahead", Reachable: true, Version: "0.5.0", Lag: new(uint64(0))},
+		{Department: "behind", Reachable: true, Version: "0.5.0", Lag: new(uint64(20)), Halted: true},
+		{Department: "unnamed", Reachable: true, Version: "unknown", Lag: new(uint64(1))},
 		{Department: "garbled", Reachable: true, Version: "unknown", Lag: new(uint64(0))},
 		{Department: "dead", Error: "connection refused"},
 		{Department: "hangs", Peer: "h:7444", Error: timedOut, ErrorKey: key},

@@ -72,9 +72,6 @@ func fetchStatus(ctx context.Context, cfg node.Config) (admin.ClusterStatus, err
 	case errors.Is(err, context.DeadlineExceeded):
 		err = cli.Hint(cli.Errorf("the node of %s is running but does not respond", cfg.Department),
 			"check its log and the machine's load, then restart it")
-	case errors.Is(err, admin.ErrUnknownOperation):
-		err = cli.Hint(cli.Errorf("the node of %s runs an older version, which has no status", cfg.Department),
-			"restart it with this version, or run xinqiao doctor")
 	}
 	return s, err
 }
@@ -104,7 +101,7 @@ func printNodeStatus(cmd *cobra.Command, w io.Writer, s admin.ClusterStatus) {
 	}
 	cli.Printf(cmd, w, "Voters\t%d of %d reachable, %d needed\n", s.ReachableVoters, s.Voters, s.Quorum)
 	printVotes(cmd, w, s)
-	if s.Witnesses > 0 { // an older node reports none
+	if s.Witnesses > 0 { // none before the ledger has arrived
 		cli.Printf(cmd, w, "Witnesses\t%d of %d can cosign, %d needed\n", s.AvailableWitnesses, s.Witnesses,
 			s.CosignQuorum)
 		cli.Printf(cmd, w, "Spare nodes\t%d more may fail\n", max(s.FailureTolerance, 0))

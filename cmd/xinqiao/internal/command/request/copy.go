@@ -136,7 +136,7 @@ func checkCopy(cmd *cobra.Command, act admin.CopyAct, holder []byte, root string
 		return a, "", err
 	}
 	a, err = cli.Call(cmd, admin.CheckCopy(), act)
-	if err != nil && !exchange.Is(err, exchange.Unavailable) { // older nodes report a forgery without a kind
+	if err != nil && !exchange.Is(err, exchange.Unavailable) { // also if the copy names no member as its holder
 		return a, "", cli.Exit(cli.ExitUnverified, err)
 	}
 	return a, cfg.Department, err
@@ -176,9 +176,7 @@ after the response; after that, send a new request.`,
 				return d.plain(cmd.Context())
 			}
 			refused := d.readable(cmd.Context())
-			// An older node does not have the route.
-			if refused == nil || readable ||
-				exchange.AsError(refused).Code != exchange.CodeDocument && !exchange.Is(refused, exchange.NotFound) {
+			if refused == nil || readable || exchange.AsError(refused).Code != exchange.CodeDocument {
 				return refused
 			}
 			if err := d.plain(cmd.Context()); err != nil {

@@ -16,10 +16,10 @@ import (
 // A View is an emergency with what a reviewer needs to judge it.
 type View struct {
 	Status
-	Declared *Declaration  // nil if no party supplied it
-	Source   exchange.Dept // the party that did
-	Accesses []Access      // newest first
-	Gaps     []Gap
+	Declared *Declaration    // nil if no party supplied it
+	Source   exchange.Dept   // the party that did
+	Accesses []Access        // newest first
+	Gaps     []exchange.Dept // the parties that supplied no summary
 	Findings []Finding
 
 	MatterZH, MatterEN string // the names of the declared matter, if the baseline has it
@@ -30,12 +30,6 @@ type Access struct {
 	Read
 	Time    time.Time
 	Outcome exchange.Outcome
-}
-
-// A Gap is a party that supplied no summary.
-type Gap struct {
-	Department exchange.Dept
-	Old        bool // its version lacks the route; otherwise the call failed
 }
 
 // A Finding is a review that counts.
@@ -74,7 +68,7 @@ func (d *Desk) View(ctx context.Context, officer, id string) (v View, err error)
 			}
 		} else if s, err = d.fetch(ctx, dept, id); err != nil {
 			d.party.Log.Warn("failed to fetch the summary of an emergency", "emergency", id, "from", dept, "err", err)
-			v.Gaps = append(v.Gaps, Gap{dept, exchange.Is(err, exchange.NotFound)})
+			v.Gaps = append(v.Gaps, dept)
 			continue
 		}
 		if len(v.Accesses) == 0 {
