@@ -29,7 +29,8 @@ const sharedCatalogue = "i18n"
 // foreignSources are the packages outside this program whose messages it translates.
 var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "exchange/governance",
 	"exchange/internal/casework", "exchange/internal/citizen/complaint", "exchange/internal/privacy/correction/recall",
-	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/node", "exchange/node/internal/*",
+	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/internal/core/feature",
+	"exchange/node", "exchange/node/internal/*",
 	"exchange/node/internal/editing/*", "exchange/normalize",
 	"exchange/source", "exchange/source/internal/dialect", "exchange/source/internal/profile", "exchange/table",
 	"exchange/internal/supply/loads", "exchange/internal/supply/match", "exchange/internal/supply/roll",

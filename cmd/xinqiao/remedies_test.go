@@ -13,6 +13,8 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/diagnosis"
+	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
 	"xinqiao/ledger"
 )
@@ -109,5 +111,15 @@ func TestUnknownFeatureIsTheWholeError(t *testing.T) {
 	got := errorText(doctorWithConfig(t), err)
 	if got != "this program is too old for feature later; install a newer one" {
 		t.Error(got)
+	}
+}
+
+func TestUpgradeModeHidesTheCommandsOwnHint(t *testing.T) {
+	t.Parallel()
+	const cause = "this node is in upgrade mode, because its ledger lacks features that this version requires"
+	refusal := &admin.Error{Code: exchange.CodeUpgrade, Message: "XQ-NODE-UPGRADE " + cause, Hint: "enable them"}
+	got := cli.ErrorText(newLocale(t, "zh"), cli.Hint(refusal, "sign again"))
+	if want := "XQ-NODE-UPGRADE 本节点处于升级模式：台账缺少本版本必需的功能\nenable them"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

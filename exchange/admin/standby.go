@@ -47,6 +47,8 @@ type HostStatus struct {
 	ProblemKey *exchange.Message `json:"problemKey,omitempty"`
 	// Unfit is set if a host that does not serve could not take over even with every write. Problem says why.
 	Unfit bool `json:"unfit,omitempty"`
+	// UpgradeMode is set for the host that reports, while it is in that mode. The hosts pair only afterwards.
+	UpgradeMode bool `json:"upgradeMode,omitempty"`
 }
 
 // HostState is what a host is doing.

@@ -126,7 +126,8 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 	_, catalogue := admin.PublishCatalogue().Call(ctx, socket, admin.None{})
 	_, notices := admin.ListNotices().Call(ctx, socket, "")
 	_, export := admin.Export().Call(ctx, socket, admin.ExportRequest{Details: true}, io.Discard)
-	for what, err := range map[string]error{"catalogue": catalogue, "notices": notices, "export": export} {
+	_, login := u.Site(demo.Minzheng).LogIn(ctx, u.HTTP, exchange.AuditAdmin)
+	for what, err := range map[string]error{"catalogue": catalogue, "notices": notices, "export": export, "login": login} {
 		if err == nil || exchange.AsError(err).Code != exchange.CodeUpgrade {
 			t.Errorf("%s: got %v, want a refusal", what, err)
 		}

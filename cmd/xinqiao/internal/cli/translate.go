@@ -19,6 +19,10 @@ func Errorf(format string, args ...any) error { return exchange.Errorf(format, a
 // ErrorText returns an error and its hint, translated and safe to print on a terminal.
 func ErrorText(l *Locale, err error) string {
 	text := l.Translate(err)
+	if e, ok := errors.AsType[*exchange.Error](err); ok && e.Code == exchange.CodeUpgrade {
+		prefix := string(e.Code) + " "
+		text = prefix + l.Text(strings.TrimPrefix(e.Msg, prefix)) // without the command's own hints, which would mislead
+	}
 	if hint := HintOf(err); hint != "" {
 		text += "\n" + l.Text(hint)
 	}
@@ -36,10 +40,8 @@ func (l *Locale) Translate(err error) string {
 	case *hintError:
 		return strings.TrimRight(l.Translate(e.err), "\n") + "\n" + l.Translate(e.hint)
 	case *admin.Error:
-		for _, code := range []exchange.Code{exchange.CodeStandby, exchange.CodeUpgrade} {
-			if text, ok := strings.CutPrefix(e.Message, string(code)+" "); ok {
-				return string(code) + " " + l.Chain(text)
-			}
+		if text, ok := strings.CutPrefix(e.Message, string(exchange.CodeStandby)+" "); ok {
+			return string(exchange.CodeStandby) + " " + l.Chain(text)
 		}
 	case *fs.PathError:
 		return l.Translate(pathError(e))

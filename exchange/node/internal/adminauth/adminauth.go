@@ -24,6 +24,7 @@ import (
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/upgrade"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
@@ -75,6 +76,8 @@ func Send(ctx context.Context, c *http.Client, node, path, domain string, about 
 		switch {
 		case err != nil:
 			return err
+		case bytes.HasPrefix(answer, []byte(exchange.CodeUpgrade)):
+			return upgrade.Error()
 		case resp.StatusCode != http.StatusOK:
 			return fmt.Errorf("%w: %s", errRefused, strings.TrimSpace(string(answer)))
 		}
@@ -112,6 +115,11 @@ type finder func(context.Context, func(exchange.Administrator) bool) (exchange.A
 
 func (a *Authenticator) authenticate(w http.ResponseWriter, r *http.Request, domain string, find finder) (
 	who exchange.Administrator, about []byte, ok bool) {
+	if cause := a.host.Upgrade.Refusal(); cause != nil {
+		w.Header().Set(signing.RefusalHeader, string(signing.RefusedLedger))
+		http.Error(w, cause.Error(), http.StatusServiceUnavailable)
+		return who, nil, false
+	}
 	var in signing.Envelope
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxCommand)).Decode(&in); err != nil {
 		http.Error(w, "the body is not a signed admin command", http.StatusBadRequest)

@@ -255,6 +255,7 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 			d.add(check, FindingFail, ReasonPeerForeign, t.Origin)
 		default:
 			d.add(check, FindingOK, "", members[dept].Peer)
+			d.peerVersion(dept, t.Version)
 			if members[dept].Voter {
 				heard++
 			}

@@ -31,6 +31,10 @@ func CheckConfigWritable(c host.Config) error {
 
 // pairing reports on both hosts. An unpaired active host still serves, so there it only warns.
 func (d *doctor) pairing(s admin.PairStatus) {
+	if s.This.UpgradeMode {
+		d.addMessage("standby", FindingWarn, ReasonUpgradeMode, s.This.ProblemKey)
+		return
+	}
 	switch value := fmt.Sprintf("host %d, %s", s.This.Host, s.This.State); {
 	case s.Redundant():
 		d.add("standby", FindingOK, "", value)

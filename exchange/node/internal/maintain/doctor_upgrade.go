@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/mod/semver"
+
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
@@ -21,8 +23,8 @@ const (
 	ReasonUpgradeUnchecked Reason = "upgrade-unchecked"
 )
 
-// lastRelease begins the version of the one earlier program that knows every required feature.
-const lastRelease = "0.5."
+// lastRelease is the one earlier release that knows every required feature.
+const lastRelease = "0.5"
 
 // ownVersion returns the version of the host that sent a status, or "".
 func ownVersion(s admin.ClusterStatus) string {
@@ -35,6 +37,16 @@ func ownVersion(s admin.ClusterStatus) string {
 		}
 	}
 	return ""
+}
+
+// peerVersion fails for a member that runs a release before the last. Such a program does not know that it is too old.
+// Before this node's own upgrade, that is expected.
+func (d *doctor) peerVersion(dept exchange.Dept, version string) {
+	if d.runs && !d.otherProgram && semver.Compare(semver.MajorMinor("v"+version), "v"+lastRelease) < 0 {
+		d.addMessage("member "+string(dept), FindingFail, ReasonUpgradeStep,
+			exchange.Messagef("%s runs a release before %s, which cannot work with this one: upgrade its node",
+				dept, lastRelease))
+	}
 }
 
 // stoppedFeatures notes the features of a stopped node's ledger.
@@ -85,7 +97,7 @@ func (d *doctor) pathWithoutFeatures(missing int) {
 		warn(exchange.Messagef("missing features: %d; the node will start in upgrade mode. Unless the other nodes "+
 			"have these features already, stop all nodes and upgrade them together", missing))
 	case !d.otherProgram:
-	case strings.HasPrefix(ownVersion(d.status), lastRelease):
+	case strings.HasPrefix(ownVersion(d.status), lastRelease+"."):
 		warn(exchange.Messagef("missing features: %d; stop all nodes and upgrade them together. To avoid that pause, "+
 			"first enable the features with the running version, then upgrade one node at a time", missing))
 	default:

@@ -150,6 +150,10 @@ func Report(ctx context.Context, h *host.Host, role Role) admin.PairStatus {
 	member, _ := h.Locate(h.Config.Department)
 	s := admin.PairStatus{Active: roles.Active, Paired: roles.Paired(), Epoch: roles.Version, This: role.Status()}
 	s.This.Host, s.This.Peer = me, member.Addresses(me).Peer
+	if h.Upgrade.Active() {
+		s.This.UpgradeMode = true
+		setProblem(&s.This, exchange.Errorf("this host is in upgrade mode; the hosts pair when that has ended"))
+	}
 	if addr, signed := h.OtherHost(); signed {
 		other := queryOther(ctx, h)
 		s.Other = &other.Status

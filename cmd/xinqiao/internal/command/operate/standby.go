@@ -106,14 +106,15 @@ func runStandbySwitch(cmd *cobra.Command, _ []string) error {
 	return awaitActive(cmd, s.This.Host.Other())
 }
 
-// awaitActive waits until a host serves.
+// awaitActive waits until a host serves, or would if it were not in upgrade mode.
 func awaitActive(cmd *cobra.Command, host ledger.Host) error {
 	ctx, cancel := context.WithTimeout(cmd.Context(), serveTimeout)
 	defer cancel()
 	for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
 		s, _ := cli.Call(cmd, admin.StandbyStatus(), admin.None{}) // fails while the node reopens in its new role
 		for _, h := range s.Hosts() {
-			if h.Host == host && h.State == admin.HostActive {
+			waitsForFeatures := h.UpgradeMode && s.Active == host
+			if h.Host == host && (h.State == admin.HostActive || waitsForFeatures) {
 				cli.Notef(cmd, "host %d is active\n", host)
 				return nil
 			}
