@@ -105,6 +105,11 @@ func (d *doctor) readSource(ctx context.Context, name string, own *source.Depart
 		d.found = append(d.found, upgradeFindings(loaded, next)...)
 		return loaded
 	}
+	if d.otherProgram { // it cannot say what it denies now, so every row that this version denies may be new
+		for _, r := range next {
+			d.found = append(d.found, upgradeWarnings(r, rowEffects(source.Report{}, r))...)
+		}
+	}
 	return append(loaded, next...)
 }
 
