@@ -23,20 +23,19 @@ import (
 // the last release, where zhujian has a standby.
 func TestNodeChaos(t *testing.T) {
 	t.Parallel()
-	releases, current := trees(t)
-	release := releases[len(releases)-1]
+	release, current := lastRelease(t)
 	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("CHAOS_SEED"), "1"), 10, 64)
 	check(t, err)
 	c := &chaos{cluster: bootstrap(t, release), current: current, rand: rand.New(rand.NewPCG(seed, 0)),
 		versions: map[string]tree{"minzheng": release, "zhujian": release, "gongan": release}}
 	c.start(release, "minzheng", "zhujian", "gongan")
-	c.addStandby("zhujian")
+	c.addStandby(release, "zhujian")
 	c.load = newLoad(c.cluster, current)
 	c.load.start()
 
 	c.inRandomOrder(c.upgrade("minzheng"), c.upgradePair("zhujian"), c.upgrade("gongan"),
 		c.killOne("minzheng", "gongan"))
-	enableNewFeatures(c.shell(current))
+	check(t, enableFeatures(c.shell(current)))
 	c.inRandomOrder(c.killOne("minzheng", "zhujian", "gongan"), c.killAll(), c.restore("minzheng"),
 		c.restore("zhujian"), c.move("minzheng"), c.move("gongan"), c.join("renshe"))
 	c.load.stop()
@@ -109,7 +108,7 @@ func (c *chaos) restore(dept string) fault {
 	}}
 }
 
-func (c *chaos) freeAddresses(n int) []string {
+func (c *cluster) freeAddresses(n int) []string {
 	ports, err := loopback.Claim(n)
 	check(c.t, err)
 	c.t.Cleanup(func() { check(c.t, ports.Close()) })

@@ -11,13 +11,22 @@ import (
 
 func TestCommandsAndFlags(t *testing.T) {
 	t.Parallel()
-	compareReleases(t, commandLine, func(t *testing.T, released, current map[string]bool) {
-		if !released["xinqiao ledger export --out VALUE"] || !released["xqverify -trust"] ||
-			!released["xinqiao ledger search --limit VALUE (default 50)"] || !released[`xqverify -o (default "text")`] {
-			t.Fatal("cannot parse the release's help")
-		}
-		requireKept(t, "command, flag or default", released, current)
-	})
+	release, current := lastRelease(t)
+	released := commandLine(t, release)
+	if !released["xinqiao ledger export --out VALUE"] || !released["xqverify -trust"] ||
+		!released["xinqiao ledger search --limit VALUE (default 50)"] || !released[`xqverify -o (default "text")`] {
+		t.Fatal("cannot parse the release's help")
+	}
+	requireKept(t, "command, flag or default", announcedBreaks(t).drop(released, flagName), commandLine(t, current))
+}
+
+// flagName returns the flag in an entry of commandLine, or the command if it has none.
+func flagName(entry string) string {
+	_, flag, found := strings.Cut(entry, " -")
+	if !found {
+		return entry
+	}
+	return "-" + strings.Fields(flag)[0]
 }
 
 // Help leaves out a default that is the zero value.
@@ -35,10 +44,7 @@ func commandLine(t *testing.T, v tree) map[string]bool {
 	sh, names := shell{t: t, version: v}, map[string]bool{}
 	add := func(flag, value string) {
 		names[flag] = true
-		// Since 0.2.0, the help describes the defaults of --lang and --last in prose.
-		if v.version != "0.1.0" || !strings.HasSuffix(flag, " --lang VALUE") && value != " (default )" {
-			names[flag+cmp.Or(value, " (no default)")] = true
-		}
+		names[flag+cmp.Or(value, " (no default)")] = true
 	}
 	var visit func(command string)
 	visit = func(command string) {

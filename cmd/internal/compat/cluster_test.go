@@ -104,28 +104,33 @@ func (c *cluster) kill(dept string) {
 }
 
 // awaitVote waits until a restored or rejoined voter takes part in elections, as the manual requires.
-func (c *cluster) awaitVote(dept string) {
-	wait.For(c.t, dept+" votes again", func() error {
-		if !strings.Contains(readFile(c.t, c.logFile(dept)), "takes part in elections again") {
-			return fmt.Errorf("%s does not say so", c.logFile(dept))
-		}
-		return nil
+func (c *cluster) awaitVote(dept string) { c.awaitLog(dept, "takes part in elections again") }
+
+func (c *cluster) awaitLog(dept, text string) {
+	wait.Until(c.t, fmt.Sprintf("%s logs %q", dept, text), func() bool {
+		return strings.Contains(readFile(c.t, c.logFile(dept)), text)
 	})
 }
 
 // restoreBackup replaces a node's data with the backup DEPT.xqb.
 func (c *cluster) restoreBackup(v tree, dept string) {
 	c.t.Helper()
-	c.stop(dept)
-	c.remove(dept + "/data")
-	c.remove(dept + "/vault")
-	c.shell(v).run("xinqiao restore --config %s/node.yaml --in %[1]s.xqb --verify", dept)
+	c.restoreFiles(v, dept)
 	c.start(v, dept)
 	// A release's backup cannot show that no notice was deferred after it, so the manual has an officer confirm that.
 	sh := c.shell(v)
 	if strings.Contains(sh.run("xinqiao hold list --config %s/node.yaml -o json", dept), `"notices"`) {
 		sh.run("xinqiao hold confirm notices --config %s/node.yaml", dept)
 	}
+}
+
+// restoreFiles is restoreBackup, but leaves the node stopped.
+func (c *cluster) restoreFiles(v tree, dept string) {
+	c.t.Helper()
+	c.stop(dept)
+	c.remove(dept + "/data")
+	c.remove(dept + "/vault")
+	c.shell(v).run("xinqiao restore --config %s/node.yaml --in %[1]s.xqb --verify", dept)
 }
 
 func (c *cluster) roots() *x509.CertPool {
@@ -139,8 +144,7 @@ func (c *cluster) client(dept string) *client.Client { return c.sdk(dept).Once()
 
 // sdk returns an API client that handles temporary errors itself.
 func (c *cluster) sdk(dept string) *client.Client {
-	token := strings.TrimSpace(readFile(c.t, filepath.Join(c.dir, dept, c.tokenFile)))
-	api := client.New(c.url(dept), c.roots(), token).In("en")
+	api := client.New(c.url(dept), c.roots(), c.token(dept)).In("en")
 	if c.processes[secondHost(dept)] != nil {
 		return api.WithStandby(c.url(secondHost(dept)))
 	}
@@ -152,17 +156,33 @@ func (c *cluster) httpClient() *http.Client {
 		Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{RootCAs: c.roots()}}}
 }
 
+func (c *cluster) token(dept string) string {
+	return strings.TrimSpace(readFile(c.t, filepath.Join(c.dir, dept, c.tokenFile)))
+}
+
+// get returns the body of a public page that has status 200.
 func (c *cluster) get(dept, path string) (string, error) {
-	resp, err := c.httpClient().Get(c.url(dept) + path)
+	status, body, err := c.request(dept, path, "")
+	if err == nil && status != http.StatusOK {
+		return "", fmt.Errorf("GET %s: status %d: %s", path, status, body)
+	}
+	return body, err
+}
+
+// request sends a GET request, with a token unless that is empty.
+func (c *cluster) request(dept, path, token string) (status int, body string, err error) {
+	req, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet, c.url(dept)+path, nil)
+	check(c.t, err)
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	resp, err := c.httpClient().Do(req)
 	if err != nil {
-		return "", err
+		return 0, "", err
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if resp.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("GET %s: %s: %s", path, resp.Status, body)
-	}
-	return string(body), err
+	text, err := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(text), err
 }
 
 func (c *cluster) remove(name string) {

@@ -59,3 +59,10 @@ func jsonValues(t *testing.T, text string) map[string]bool {
 	walk("", decode[any](t, text))
 	return values
 }
+
+// jsonField returns the name of the innermost field of one of the values that jsonValues returns.
+func jsonField(value string) string {
+	path, _, _ := strings.Cut(value, " = ")
+	name, _, _ := strings.Cut(path[strings.LastIndex(path, ".")+1:], "[")
+	return name
+}

@@ -3,46 +3,37 @@
 package compat
 
 import (
-	"os/exec"
-	"path/filepath"
-	"strings"
+	"regexp"
 	"testing"
 )
 
-const (
-	contractFile = "exchange/api/openapi.yaml"
-	// draftFile is an earlier contract that 0.1.0 kept in its source and also promised.
-	draftFile = "exchange/api/testdata/promised.yaml"
-	// waiverFile lists the accepted differences from the draft and from 0.1.0. Later releases have none.
-	waiverFile = "exchange/api/testdata/accepted-changes.txt"
-)
+const contractFile = "exchange/api/openapi.yaml"
 
 func TestAPIContract(t *testing.T) {
 	t.Parallel()
-	releases, current := trees(t)
-	compare := func(contract string, flags ...string) {
-		args := append([]string{"breaking", contract, current.path(contractFile), "--fail-on", "ERR"}, flags...)
-		out, err := exec.CommandContext(t.Context(), filepath.Join(current.bin(), "oasdiff"), args...).CombinedOutput()
-		if err != nil {
-			t.Errorf("oasdiff against %s: %v\n%s", contract, err, out)
+	release, current := lastRelease(t)
+	const breaking = 3 // oasdiff's level ERR
+	type change struct {
+		Level                 int
+		Operation, Path, Text string
+	}
+	out := shell{t: t, version: current}.run("oasdiff breaking %s %s --format json",
+		release.path(contractFile), current.path(contractFile))
+	announced := announcedBreaks(t)
+	for _, c := range decode[[]change](t, out) {
+		if route := c.Operation + " " + c.Path; c.Level == breaking && !announced[route] {
+			t.Errorf("%s: %s", route, c.Text)
 		}
-	}
-	for _, contract := range []string{draftFile, contractFile} {
-		compare(releases[0].path(contract), "--err-ignore", current.path(waiverFile))
-	}
-	for _, release := range releases[1:] {
-		compare(release.path(contractFile))
 	}
 }
 
-// TestWaiversNeverGrow also checks comments, because oasdiff finds a waiver anywhere in a line.
-func TestWaiversNeverGrow(t *testing.T) {
+var alertName = regexp.MustCompile(`(?m)^ *- alert: (\w+)$`)
+
+func TestAlerts(t *testing.T) {
 	t.Parallel()
-	releases, current := trees(t)
-	lines := func(v tree) []string { return strings.Split(readFile(t, v.path(waiverFile)), "\n") }
-	for _, release := range releases[1:] {
-		for _, line := range without(lines(current), lines(release)) {
-			t.Errorf("%s may only lose lines, but has gained this one since %s: %s", waiverFile, release.version, line)
-		}
+	release, current := lastRelease(t)
+	alerts := func(v tree) map[string]bool {
+		return submatches(alertName, readFile(t, v.path("deploy/prometheus/xinqiao.rules.yml")))
 	}
+	requireKept(t, "alert", announcedBreaks(t).drop(alerts(release), wholeName), alerts(current))
 }

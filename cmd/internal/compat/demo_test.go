@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,6 +24,13 @@ var demoDepts = []string{"gongan", "minzheng", "zhujian", "renshe", "weijian", "
 type demoCluster struct {
 	*cluster
 	release, current tree
+	installed        tree // its programs are the release's until the upgrade, and then the current ones
+}
+
+// install replaces the installed programs.
+func (c demoCluster) install(v tree) {
+	check(c.t, os.RemoveAll(c.installed.bin))
+	check(c.t, os.Symlink(v.bin, c.installed.bin))
 }
 
 // runDemo runs the tour and starts its nodes again with the release.
@@ -38,23 +46,9 @@ func runDemo(t *testing.T, release, current tree) demoCluster {
 	check(t, err)
 	t.Cleanup(func() { check(t, claim.Close()) })
 	c.start(release, demoDepts...)
-	return demoCluster{c, release, current}
-}
-
-// registerConsent has the release register a consent. The returned function uses it to read from minzheng's vault.
-func (c demoCluster) registerConsent() (requireUsable func()) {
-	before := c.shell(c.release)
-	before.write("subject.txt", "990102199208250017")
-	consent := c.system(c.release, "zhujian").run(`xinqiao consent register --provider minzheng --case STORED-1
-		--view civil/marriage-record:marital_status --subject-file subject.txt --matter 000725001000
-		--purpose housing-eligibility --officer op-0417 --officer op-0502 --evidence subject.txt --get id`)
-	before.write("request.json", fmt.Sprintf(`{"holder": "minzheng", "item": "civil/marriage-record",
-		"subject": {"kind": "person", "id": "990102199208250017"}, "case": "STORED-1", "authority": %q,
-		"fields": [{"field": "marital_status", "mode": "value"}],
-		"purpose": "housing-eligibility", "matter": "000725001000", "operator": "op-0417"}`, consent))
-	return func() {
-		parseAsk(c.t, c.system(c.current, "zhujian").run("xinqiao ask request.json")).requireValue(c.t, "已婚")
-	}
+	d := demoCluster{c, release, current, tree{bin: filepath.Join(t.TempDir(), "bin")}}
+	d.install(release)
+	return d
 }
 
 // recordAccesses has the release list the accesses so far. The returned function compares the list again.
@@ -84,13 +78,15 @@ func (c *cluster) accesses(v tree, dept string, until time.Time) (list string) {
 	return list
 }
 
-// stopAndCompareFiles exports evidence with the release and stops its nodes. Both versions must then give the same
-// results for the evidence, ledgers and keyrings, and for any further offline commands.
-func (c demoCluster) stopAndCompareFiles(offline ...string) {
+// stopAndCompareFiles exports evidence with the release, has it leave work unfinished, and stops its nodes. Both
+// versions must then give the same results for the evidence, ledgers and keyrings, and for further offline commands.
+func (c demoCluster) stopAndCompareFiles(work *exchanges, offline ...string) {
 	t, before, after := c.t, c.shell(c.release), c.shell(c.current)
 	before.run("xinqiao ledger export --config minzheng/node.yaml --details --out range.zip")
 	before.run("xinqiao ledger archive --config minzheng/node.yaml --out archive")
-	c.stop(demoDepts...)
+	c.stop("minzheng")
+	work.leaveUnfinished()
+	c.stop(without(demoDepts, []string{"minzheng"})...)
 
 	offline = append(offline,
 		"xqverify evidence.zip --trust trust.json",

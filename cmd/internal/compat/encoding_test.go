@@ -22,7 +22,13 @@ func TestStructTags(t *testing.T) {
 }
 
 func compareStructs(t *testing.T, released, structs map[string][]string) {
+	announced := announcedBreaks(t)
 	for name, want := range released {
+		// Only a JSON name may be given up. CBOR keys and YAML names are always stored.
+		want = slices.DeleteFunc(want, func(field string) bool {
+			name, isJSON := strings.CutPrefix(field, "json ")
+			return isJSON && announced[name]
+		})
 		if got, ok := structs[name]; ok {
 			if lost := without(want, got); len(lost) > 0 {
 				t.Errorf("%s lost or changed %q", name, lost)

@@ -4,6 +4,8 @@ package compat
 
 import (
 	"go/types"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,45 +14,97 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
+// TestGoAPI compares the Go names that the integrator's guides rely on.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
-	compareReleases(t, flatten, func(t *testing.T, released, current *types.Package) {
-		for _, change := range apidiff.Changes(released, current).Changes {
-			if !change.Compatible && !strings.HasPrefix(change.Message, versionRaised) {
-				t.Error(change.Message)
-			}
+	release, current := lastRelease(t)
+	releasedNames := exportedNames(t, release)
+	stable := stableNames(t, release, releasedNames)
+	before := flatten(t, releasedNames, stable)
+	after := flatten(t, exportedNames(t, current), stable)
+	announced := announcedBreaks(t)
+	for _, change := range apidiff.Changes(before.pkg, after.pkg).Changes {
+		if !change.Compatible && !announced[goName(change.Message)] {
+			t.Error(change.Message)
 		}
-		t.Logf("%d exported names compared", released.Scope().Len())
-	})
+	}
+	byPackage := map[string]int{}
+	for _, name := range stable {
+		byPackage[releasedNames[name].Pkg().Path()]++
+	}
+	t.Logf("%d names compared: %v", len(stable), byPackage)
 }
 
-// versionRaised is how apidiff reports that two versions have different numbers.
-const versionRaised = "Xinqiao/ledger/buildinfo.Version: value changed"
+// goName returns the subject of one of apidiff's messages in the form "client.Client.Ask".
+func goName(message string) string {
+	subject, _, _ := strings.Cut(message, ": ")
+	return path.Base(strings.ReplaceAll(subject, ")", ""))
+}
 
-// flatten copies the exported API of a module into one package, under names such as "Xinqiao/ledger.Entry".
-//
-// apidiff follows an alias only within a package. Given the real packages, it would report a type that moved behind
-// an alias as incompatible, and would not compare its fields and methods.
-func flatten(t *testing.T, v tree) *types.Package {
+// exportedNames returns what other modules can import, by names such as "xinqiao/exchange.Answer".
+func exportedNames(t *testing.T, v tree) map[string]types.Object {
 	t.Helper()
 	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: v.dir}
 	if v.version != "current" {
 		cfg.BuildFlags = []string{*releaseFlag} // to find the packages in the build cache
 	}
-	loaded, err := packages.Load(cfg, "./...")
+	loaded, err := packages.Load(cfg, "./crypto/...", "./exchange/...", "./ledger/...", "./policy/...")
 	check(t, err)
 	if len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("%s does not compile", v.dir)
 	}
-	f := flattener{t: t, pkg: types.NewPackage("api", "api"), copies: map[types.Type]types.Type{}}
+	objects := map[string]types.Object{}
 	for _, p := range loaded {
 		for _, name := range p.Types.Scope().Names() {
 			if obj := p.Types.Scope().Lookup(name); importable(obj) {
-				f.pkg.Scope().Insert(f.object(obj))
+				objects[p.PkgPath+"."+name] = obj
 			}
 		}
 	}
-	return f.pkg
+	return objects
+}
+
+var cryptoName = regexp.MustCompile(`\b((?:gm|cert|httpsig)\.[A-Z]\w*)`)
+
+// stableNames returns the names of exchange and exchange/client, and those of crypto that the examples use. It adds
+// the types in their signatures and fields, with the constants of those types.
+func stableNames(t *testing.T, release tree, objects map[string]types.Object) (stable []string) {
+	examples := submatches(cryptoName, readFile(t, release.path("deploy/examples/ask.go.txt"))+
+		readFile(t, release.path("deploy/docs/integrate/systems.md")))
+	for name, obj := range objects {
+		pkg := obj.Pkg().Path()
+		inExample := examples[strings.TrimPrefix(name, "xinqiao/crypto/")]
+		if pkg == "xinqiao/exchange" || pkg == "xinqiao/exchange/client" || inExample {
+			stable = append(stable, name)
+		}
+	}
+	reached := flatten(t, objects, stable).copies
+	for name, obj := range objects {
+		typ, isNamed := obj.Type().(*types.Named)
+		if !isNamed || reached[typ] == nil || typ.Obj().Pkg() != obj.Pkg() {
+			continue
+		}
+		switch obj.(type) {
+		case *types.TypeName, *types.Const:
+			stable = append(stable, name)
+		}
+	}
+	slices.Sort(stable)
+	return slices.Compact(stable)
+}
+
+// flatten copies the named objects into one package, under names such as "Xinqiao/exchange.Answer".
+//
+// apidiff follows an alias only within a package. Given the real packages, it would report a type that moved behind
+// an alias as incompatible, and would not compare its fields and methods.
+func flatten(t *testing.T, objects map[string]types.Object, names []string) flattener {
+	f := flattener{t: t, pkg: types.NewPackage("api", "api"), copies: map[types.Type]types.Type{}}
+	for _, name := range names {
+		if obj := objects[name]; obj != nil {
+			f.pkg.Scope().Insert(f.object(obj))
+		}
+	}
+	return f
 }
 
 func importable(obj types.Object) bool {
@@ -112,7 +166,9 @@ func (f flattener) copy(typ types.Type) types.Type {
 	case *types.Struct:
 		var fields []*types.Var
 		for v := range typ.Fields() {
-			fields = append(fields, types.NewField(0, f.pkg, v.Name(), f.copy(v.Type()), v.Embedded()))
+			if v.Exported() || v.Embedded() {
+				fields = append(fields, types.NewField(0, f.pkg, v.Name(), f.copy(v.Type()), v.Embedded()))
+			}
 		}
 		return types.NewStruct(fields, nil)
 	case *types.Interface:
@@ -146,7 +202,9 @@ func (f flattener) named(typ *types.Named) types.Type {
 	c.SetTypeParams(f.typeParams(typ.TypeParams()))
 	c.SetUnderlying(f.copy(typ.Underlying()))
 	for m := range typ.Methods() {
-		c.AddMethod(types.NewFunc(0, f.pkg, m.Name(), f.signature(m.Signature(), true)))
+		if m.Exported() {
+			c.AddMethod(types.NewFunc(0, f.pkg, m.Name(), f.signature(m.Signature(), true)))
+		}
 	}
 	return c
 }

@@ -5,6 +5,7 @@ package compat
 import (
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -17,21 +18,31 @@ func TestJavaAPI(t *testing.T) {
 	if _, err := exec.LookPath("javac"); err != nil {
 		t.Skip("java is not installed (Debian: default-jdk-headless, libbcprov-java, libgoogle-gson-java)")
 	}
-	releases, current := trees(t)
+	release, current := lastRelease(t)
+	released := javaDeclarations(t, release)
 	declarations := javaDeclarations(t, current)
-	for _, release := range releases {
-		if !release.since("0.3.0") {
-			continue
-		}
-		released := javaDeclarations(t, release)
-		requireKept(t, "Java declaration of "+release.version, released, declarations)
-		for declaration := range declarations {
-			class, member, _ := strings.Cut(declaration, ": ")
-			if released[class] && !released[declaration] && strings.Contains(member, " abstract ") {
-				t.Errorf("implementations written for %s lack %s", release.version, declaration)
-			}
+	announced := announcedBreaks(t)
+	requireKept(t, "Java declaration", announced.drop(released, javaName), declarations)
+	for declaration := range announced.drop(declarations, javaName) {
+		class, member, _ := strings.Cut(declaration, ": ")
+		if released[class] && !released[declaration] && strings.Contains(member, " abstract ") {
+			t.Errorf("implementations written for %s lack %s", release.version, declaration)
 		}
 	}
+}
+
+var (
+	javaClass  = regexp.MustCompile(`xinqiao\.client\.([\w$]+)`)
+	javaMember = regexp.MustCompile(`: .*?(\w+)(?:\(| =|;)`)
+)
+
+// javaName shortens a declaration to "Class" or "Class.member".
+func javaName(declaration string) string {
+	name := javaClass.FindStringSubmatch(declaration)[1]
+	if m := javaMember.FindStringSubmatch(declaration); m != nil {
+		name += "." + m[1]
+	}
+	return name
 }
 
 // javaDeclarations returns each public class, and each of its members as "CLASS: MEMBER", in javap's notation.

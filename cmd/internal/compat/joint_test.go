@@ -17,8 +17,8 @@ import (
 // and takes part in a birth that such a department leads.
 func TestMixedJointCases(t *testing.T) {
 	t.Parallel()
-	releases, current := trees(t)
-	c := runDemo(t, releases[len(releases)-1], current)
+	release, current := lastRelease(t)
+	c := runDemo(t, release, current)
 	c.stop(centre)
 	c.start(current, centre)
 	r := &records{snapshot: snapshot{demoCluster: c}}

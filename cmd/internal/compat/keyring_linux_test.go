@@ -29,7 +29,7 @@ func TestWrappedKeyring(t *testing.T) {
 func upgradeWrappedKeyring(t *testing.T, release, current tree) {
 	const purpose, secret = "record", "sealed by the release"
 	sh := shell{t: t, version: release, dir: t.TempDir(),
-		env: []string{"XINQIAO_PASSPHRASE=a passphrase for this test"}}
+		env: []string{"XINQIAO_PASSPHRASE=" + passphrase}}
 	sh.run("xinqiao admin key --keyring keys.xq --role owner")
 	sh.run("xinqiao sm keygen --out recovery.key --pub recovery.pub")
 	wrapWithNewDevice(sh, "first.json", "--recovery recovery.pub")

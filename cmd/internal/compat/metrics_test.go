@@ -37,6 +37,10 @@ func (c *cluster) requireMetrics(released map[string]bool) {
 	if len(released) == 0 {
 		c.t.Fatal("found no metric in the release")
 	}
+	released = announcedBreaks(c.t).drop(released, metricName)
 	wait.For(c.t, "the nodes export the release's metrics", func() error { return kept(released, c.metrics()) })
 	c.t.Logf("metrics: %d compared", len(released))
 }
+
+// metricName strips the type or the label from an entry of metrics.
+func metricName(entry string) string { return entry[:strings.IndexAny(entry, " {")] }

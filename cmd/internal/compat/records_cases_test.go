@@ -38,7 +38,7 @@ func (r *records) submit(dept string, draft cases.Case) cases.Case {
 
 // writeCases closes the demo's case, and adds an open case and a draft that reuse the deposit.
 func (r *records) writeCases() {
-	sh, lease := r.system(r.release, "zhujian"), cases.Ref{Party: "applicant", Need: "lease"}
+	sh, lease := r.system(r.installed, "zhujian"), cases.Ref{Party: "applicant", Need: "lease"}
 	plan := func(number exchange.Case) cases.Case {
 		p := demo.HousingPlan(number)
 		p.Parties, p.Materials = p.Parties[:1], p.Materials[:1]
@@ -78,7 +78,8 @@ func (r *records) writeJointCase() {
 		Parties:   []cases.Person{{Role: "applicant", Name: demo.WifeName, Subject: demo.Wife()}},
 		Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "contributions"}}}}))
 	report := func(dept, id, step, state string) {
-		r.system(r.release, dept).run("xinqiao case report %s --step %s --state %s --operator op-0417", id, step, state)
+		sh := r.system(r.installed, dept)
+		sh.run("xinqiao case report %s --step %s --state %s --operator op-0417", id, step, state)
 	}
 	report(centre, c.ID, "eligibility", "decided --result approved")
 	report(centre, c.ID, "pension", "accepted")

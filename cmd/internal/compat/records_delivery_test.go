@@ -15,7 +15,7 @@ import (
 // writeDelivery delivers a table with the applicant's row. The next delivery must name this one as its predecessor.
 func (r *records) writeDelivery() {
 	r.offerTable()
-	sh := r.system(r.release, "zhujian")
+	sh := r.system(r.installed, "zhujian")
 	sh.write("table.json", `{"holder": "minzheng", "item": "assistance/recipients",
 		"subject": {"kind": "area", "id": "990100"}, "purpose": "housing-eligibility", "matter": "000725001000",
 		"fields": [{"field": "division", "mode": "value"}, {"field": "citizen_no", "mode": "value"}],
@@ -38,7 +38,7 @@ func (r *records) writeDelivery() {
 
 // offerTable has minzheng publish the manual's example of a table, and grant it to zhujian.
 func (r *records) offerTable() {
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	example := func(name string) string { return readFile(r.t, r.release.path("deploy/examples/flow-back/"+name)) }
 	own := func(name string) string { return readFile(r.t, filepath.Join(r.dir, "minzheng", name)) }
 	sh.write("recipients.csv", "area,id,name,since\n990102,"+demo.Wife().ID+","+demo.WifeName+",2024-03-01\n")
@@ -66,9 +66,9 @@ sources:
 
 // grant has the release take a share request for a published item through all its steps.
 func (r *records) grant(provider, requester, item, purpose string, views ...string) {
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	wait.For(r.t, requester+" sees the item", func() error {
-		_, err := r.system(r.release, requester).try("xinqiao call GET /api/v1/catalogue/%s", item)
+		_, err := r.system(r.installed, requester).try("xinqiao call GET /api/v1/catalogue/%s", item)
 		return err
 	})
 	sh.write("share.yaml", fmt.Sprintf(`{provider: %s, item: %s, views: ["%s"], purposes: [%s], scenario: 数据回流,

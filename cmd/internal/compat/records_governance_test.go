@@ -19,7 +19,7 @@ import (
 // submitAsAuthority has the release sign a change with the sharing authority's key, and submit it at the centre.
 func (r *records) submitAsAuthority(command string) {
 	r.t.Helper()
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	sh.write("standing.json", sh.run("xinqiao member standing --config %s/node.yaml", centre))
 	sh.run(`xinqiao %s --standing standing.json --keyring authority/keys.xq --passphrase-file authority/passphrase
 		--out order.xq`, command)
@@ -76,7 +76,7 @@ func (r *records) approveDraft(catalogue string) {
 func (r *records) writeSignedSystems() {
 	const config = " --config zhujian/node.yaml"
 	const token = "the-token-of-the-archive"
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	r.signAsBoth(r.release, "zhujian", "system sign")
 	sh.run("xinqiao system publish" + config)
 	r.edit("zhujian/node.yaml", "\nsystems:\n", fmt.Sprintf(

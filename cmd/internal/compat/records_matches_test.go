@@ -20,7 +20,7 @@ func (r *records) writeMatches() {
 		unsure = "990102195001029018,李建国\n" // the register has another name
 		masked = "990102********9011,周桂英\n"
 	)
-	before := r.system(r.release, centre)
+	before := r.system(r.installed, centre)
 	after := r.system(r.current, centre)
 	before.write("roll.csv", "身份证号,姓名\n"+found+unsure+masked+demo.Wife().ID+","+demo.WifeName+"\n")
 	before.write("match-duty.json", fmt.Sprintf(`{"notAfter": %q,

@@ -55,16 +55,16 @@ func (r *records) writeRegisters() {
 	plain.add("")
 	contracted.add("--in-force 保障状态:在保 --not-in-force 保障状态:已退出,停保 --max-age-days 30")
 	r.signAsBoth(r.release, "zhujian", "policy sign")
-	r.shell(r.release).run("xinqiao item publish --config zhujian/node.yaml")
+	r.shell(r.installed).run("xinqiao item publish --config zhujian/node.yaml")
 	for _, g := range []register{plain, contracted} {
 		r.grant("zhujian", "gongan", g.item(), "social-subsidy", "rent:value")
 	}
 
-	// Without a contract, 0.4.0 counts every row. Stricter checks of new items must not stop this one.
+	// Stricter checks of new items must not stop one of 0.4.0.
 	r.probe(func() {
 		plain.requireRent(housed, "300")
-		plain.requireRent(left, "301")
-		plain.requireRent(suspended, "302")
+		plain.requireRent(left, plain.withoutContract("301"))
+		plain.requireRent(suspended, plain.withoutContract("302"))
 		plain.requireRent(unlisted, noRecord)
 	})
 	plain.writeUpload()
@@ -72,8 +72,16 @@ func (r *records) writeRegisters() {
 	contracted.writeLoads()
 }
 
+// withoutContract returns the result for a row whose status no contract explains. An item of 0.4.0 gives its rent.
+func (g register) withoutContract(rent string) string {
+	if g.release.since("0.5.0") {
+		return string(exchange.DenyIncomplete)
+	}
+	return rent
+}
+
 func (g register) add(flags string) {
-	sh := g.shell(g.release)
+	sh := g.shell(g.installed)
 	sh.write(g.name+".csv", g.csv(registerRows))
 	sh.run(`xinqiao item add %s --config zhujian/node.yaml --file %s.csv --field rent=月租金 --allow rent --to gongan
 		--purpose social-subsidy --matter 000714003000 --role case_handler --basis statutory_duty
@@ -98,7 +106,7 @@ func (g register) writeUpload() {
 		g.officer("zhujian", "security").signAndFollow(uploadLink.FindString(approvals.text),
 			url.Values{"step": {"sign"}})
 		g.requireRent(housed, "350")
-		g.requireRent(left, "301")
+		g.requireRent(left, g.withoutContract("301"))
 	})
 }
 
@@ -115,7 +123,7 @@ func (g register) writeLoads() {
 		g.requireRent(left, string(exchange.CodeSource))
 	}
 	const accept = "xinqiao source accept %s --rows %d --config zhujian/node.yaml"
-	sh := g.shell(g.release)
+	sh := g.shell(g.installed)
 	requireContract()
 	g.edit("zhujian/node.yaml", "max_age_days: 30", "max_age_days: 60")
 	sh.run("xinqiao source reload --config zhujian/node.yaml")
@@ -133,7 +141,7 @@ func (g register) writeLoads() {
 }
 
 func (g register) deliver(rows int) {
-	sh := g.shell(g.release)
+	sh := g.shell(g.installed)
 	file := "zhujian/exports/" + g.name + ".csv"
 	sh.write(file, g.csv(rows))
 	sh.write(file+".sm3", sh.run("xinqiao sm hash %s", file))
@@ -146,7 +154,7 @@ func (g register) recordLoads(kinds ...string) {
 	g.recordCommand(command, g.item())
 	g.probe(func() {
 		var got []string
-		list := g.shell(g.release).run("%s -o json", command)
+		list := g.shell(g.installed).run("%s -o json", command)
 		for _, load := range slices.Backward(decode[[]struct{ Kind string }](g.t, field(g.t, list, "loads"))) {
 			got = append(got, load.Kind)
 		}

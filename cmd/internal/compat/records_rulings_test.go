@@ -19,7 +19,7 @@ const ruling = "c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7c7
 
 // amendBaseline makes the centre a court and a register of guardians, because its clerks have keys.
 func (r *records) amendBaseline() {
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	standing := sh.run("xinqiao policy standing --config %s/node.yaml", centre)
 	files, err := rule.DecodeBundle(decode[[]byte](r.t, field(r.t, standing, "rules", "baseline")))
 	check(r.t, err)
@@ -47,7 +47,7 @@ func (r *records) signByClerks(message []byte, err error) (signatures []exchange
 func (r *records) writeCourtOrders() {
 	r.edit("gongan/rules/household-for-retirement.yaml", "basis: [consent", "basis: [consent, legal_claim")
 	r.signAsBoth(r.release, "gongan", "policy sign")
-	r.shell(r.release).run("xinqiao policy publish --config gongan/node.yaml")
+	r.shell(r.installed).run("xinqiao policy publish --config gongan/node.yaml")
 
 	court := r.sdk(centre)
 	sign := func(number exchange.Case) exchange.CourtOrderForm {
@@ -86,7 +86,7 @@ func (r *records) writeCourtOrders() {
 // lifting of their block, and do not submit it.
 func (r *records) writeBlocks() {
 	block := func(register string, actor exchange.Subject) string {
-		sh := r.system(r.release, register)
+		sh := r.system(r.installed, register)
 		sh.write("child.txt", demo.Child().ID)
 		sh.write("actor.txt", actor.ID)
 		id := sh.run(`xinqiao block add --person-file child.txt --actor-file actor.txt --reason custody
@@ -101,13 +101,17 @@ func (r *records) writeBlocks() {
 	r.probe(func() {
 		r.requireBlocked(demo.Husband(), true)
 		r.requireBlocked(demo.Widow(), true)
-		r.requireBlocked(demo.Elder(), false)
 	})
+	// Since 0.5.0, paper evidence is not enough for a person with any block.
+	r.requireBlocked(demo.Elder(), r.release.since("0.5.0"))
 
 	r.unfinished = append(r.unfinished, func() {
-		_, err := r.sdk(centre).LiftBlock(r.t.Context(), id, lifting)
+		r.requireBlocked(demo.Elder(), true)
+		lifted, err := r.sdk(centre).LiftBlock(r.t.Context(), id, lifting)
 		check(r.t, err)
-		r.requireBlocked(demo.Widow(), false)
+		if lifted.Lifted.IsZero() {
+			r.t.Errorf("the release's signatures did not lift the block: %+v", lifted)
+		}
 		r.requireBlocked(demo.Husband(), true)
 	})
 }
@@ -115,7 +119,7 @@ func (r *records) writeBlocks() {
 // requireBlocked has somebody with paper evidence of guardianship consent for the child at zhujian.
 func (r *records) requireBlocked(actor exchange.Subject, want bool) {
 	r.t.Helper()
-	sh := r.system(r.release, "zhujian")
+	sh := r.system(r.installed, "zhujian")
 	sh.write("actor.txt", actor.ID)
 	_, err := sh.try(`xinqiao consent register --provider minzheng --view civil/marriage-record:marital_status
 		--subject-file child.txt --matter 000725001000 --purpose housing-eligibility --case BLOCK-%d

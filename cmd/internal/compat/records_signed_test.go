@@ -34,7 +34,7 @@ func (r *records) edit(name, from, to string) {
 	if !strings.Contains(text, from) {
 		r.t.Fatalf("%s lacks %q:\n%s", name, from, text)
 	}
-	r.shell(r.release).write(name, strings.Replace(text, from, to, 1))
+	r.shell(r.installed).write(name, strings.Replace(text, from, to, 1))
 }
 
 // writeRecalls publishes a recall of the delivered table. Two more get one signature, in the console and in a file.

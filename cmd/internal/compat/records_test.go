@@ -31,7 +31,7 @@ const housing = "--subject-file wife.txt --matter 000725001000 --purpose housing
 
 func writeRecords(c demoCluster) *records {
 	r := &records{snapshot: snapshot{demoCluster: c, citizen: &citizen{cluster: c.cluster}}}
-	c.shell(c.release).write("wife.txt", demo.Wife().ID)
+	c.shell(c.installed).write("wife.txt", demo.Wife().ID)
 	if c.release.since("0.4.0") {
 		r.amendBaseline()
 		r.writeRegisters()
@@ -63,7 +63,7 @@ func writeRecords(c demoCluster) *records {
 	}
 	search(`"case": "OPEN-1"`)
 	search(`"operator": "op-0733"`)
-	search(`"outcome": "denied"`)
+	search(fmt.Sprintf(`"outcome": "denied", "to": %q`, time.Now().Format(time.RFC3339Nano))) // later checks add more
 	tables := search(`"item": "assistance/recipients"`)
 	bySubject := search(fmt.Sprintf(`"subject": %q`, demo.Wife().ID))
 	if !c.release.since("0.4.0") {
@@ -102,7 +102,7 @@ func (r *records) expectTables(bySubject, tables string) {
 }
 
 func (r *records) writeDeposit() {
-	sh := r.system(r.release, centre)
+	sh := r.system(r.installed, centre)
 	sh.write("lease.pdf", readFile(r.t, r.release.path(files(r.t, r.release, ".pdf")[0])))
 	id := sh.run(`xinqiao deposit add --item deposit/lease --subject-file wife.txt --provenance original_seen
 		--until 365d --field address=示例路1号 --field ends_on=%s --file scan=lease.pdf --evidence lease.pdf
@@ -113,13 +113,13 @@ func (r *records) writeDeposit() {
 
 func (r *records) writeWatch() {
 	const watched = "--item social/insurance-record --field status"
-	sh := r.system(r.release, "zhujian")
+	sh := r.system(r.installed, "zhujian")
 	duty := sh.run(`xinqiao duty --provider renshe --periodic yes --reads 5 --view social/insurance-record:status %s
 		--case WATCH-1 --statute 公共租赁住房管理办法:第七条:复核参保状态 --get id`, housing)
 	sh.run("xinqiao watch create --holder renshe %s %s --case WATCH-1 --operator op-0417 --authority %s",
 		watched, housing, duty)
 	report := func(changes int) {
-		r.system(r.release, centre).run("xinqiao watch report %s --subject-file wife.txt", watched)
+		r.system(r.installed, centre).run("xinqiao watch report %s --subject-file wife.txt", watched)
 		wait.Until(r.t, "the watch reports a change", func() bool {
 			page, _ := r.client("zhujian").Events(r.t.Context(), exchange.Page{Limit: 200})
 			other := func(e exchange.Event) bool { return e.Type != "watch.changed" }
@@ -141,7 +141,7 @@ func (r *records) writeDeadLetter(causeEvent func()) {
 	}))
 	r.t.Cleanup(receiver.Close)
 	const config, system = "zhujian/node.yaml", "- name: counter\n"
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	sh.run("xinqiao event secret zhujian/webhook.secret")
 	r.edit(config, system, fmt.Sprintf("%s  webhook: {url: %q, secret_file: webhook.secret}\n", system, receiver.URL))
 	sh.run("xinqiao system reload --config %s", config)
@@ -227,7 +227,7 @@ func (r *records) writeComplaints() {
 	r.recordPortal("/topics", "轮候名单")
 	r.recordAPI(centre, "/feedback/"+open, "", `"open"`)
 
-	sh := r.shell(r.release)
+	sh := r.shell(r.installed)
 	proof, err := r.citizen.send(http.MethodGet, "/my-accesses.zip", "")
 	check(r.t, err)
 	sh.write("my-accesses.zip", proof)

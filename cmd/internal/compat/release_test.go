@@ -20,8 +20,14 @@ var (
 	releaseFlag = flag.String("release-flag", "", "go build flag with which the releases were compiled")
 )
 
-// A tree is the source of one version.
-type tree struct{ version, dir string }
+// A tree is the source of one version, and the directory of its programs.
+type tree struct{ version, dir, bin string }
+
+func builtTree(version, dir string) tree {
+	return tree{version, dir, filepath.Join(*buildDir, version, "bin")}
+}
+
+func releaseTree(version string) tree { return builtTree(version, filepath.Join(*buildDir, version)) }
 
 func (v tree) path(name string) string { return filepath.Join(v.dir, name) }
 
@@ -31,21 +37,25 @@ func (v tree) since(version string) bool {
 	return slices.Index(order, v.version) >= slices.Index(order, version)
 }
 
-// bin returns the directory of the tree's programs.
-func (v tree) bin() string { return filepath.Join(*buildDir, v.version, "bin") }
-
 // trees returns the releases, oldest first, and the tree under test.
 func trees(t *testing.T) (releases []tree, current tree) {
 	t.Helper()
 	for version := range strings.FieldsSeq(*versions) {
-		releases = append(releases, tree{version, filepath.Join(*buildDir, version)})
+		releases = append(releases, releaseTree(version))
 	}
 	if len(releases) < 2 {
 		t.Fatal("-releases is missing or incomplete: run make compat")
 	}
 	root, err := filepath.Abs("../../..")
 	check(t, err)
-	return releases, tree{"current", root}
+	return releases, builtTree("current", root)
+}
+
+// lastRelease returns the only release whose interfaces are kept, and whose nodes work together with this tree's.
+func lastRelease(t *testing.T) (release, current tree) {
+	t.Helper()
+	releases, current := trees(t)
+	return releases[len(releases)-1], current
 }
 
 // compareReleases describes each tree once, and compares every release with the current tree in a subtest.

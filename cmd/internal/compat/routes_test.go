@@ -22,13 +22,11 @@ var (
 	pathParameter = regexp.MustCompile(`\{[^}]*\}`)
 )
 
-// findInSource returns the distinct values of a pattern's first group in the Go files of the trees.
-func (c *cluster) findInSource(pattern *regexp.Regexp, trees ...tree) (found []string) {
-	for _, v := range trees {
-		for _, name := range sources(c.t, v) {
-			for _, m := range pattern.FindAllStringSubmatch(readFile(c.t, v.path(name)), -1) {
-				found = append(found, m[1])
-			}
+// findInSource returns the distinct values of a pattern's first group in a tree's Go files.
+func (c *cluster) findInSource(pattern *regexp.Regexp, v tree) (found []string) {
+	for _, name := range sources(c.t, v) {
+		for _, m := range pattern.FindAllStringSubmatch(readFile(c.t, v.path(name)), -1) {
+			found = append(found, m[1])
 		}
 	}
 	slices.Sort(found)
@@ -52,14 +50,16 @@ func (c *cluster) status(client *http.Client, base, route string) int {
 // recordRoutes finds the routes of dept's node while it runs the release. The returned function checks that the node
 // still serves them.
 func (c *cluster) recordRoutes(release tree, dept string) (requireServed func()) {
-	releases, _ := trees(c.t)
-	paths := c.findInSource(pathLiteral, releases...) // 0.1.0 concatenates some paths that later releases spell out
-	socket, portal := c.socketRoutes(dept, paths), c.portalRoutes(release, dept)
+	paths := c.findInSource(pathLiteral, release)
+	announced := announcedBreaks(c.t)
+	socket := announced.drop(c.socketRoutes(dept, paths), wholeName)
+	portal := announced.drop(c.portalRoutes(release, dept), func(entry string) string {
+		route, _, _ := strings.Cut(entry, ": ")
+		return route
+	})
 	return func() {
 		requireKept(c.t, "socket route", socket, c.socketRoutes(dept, paths))
-		if portal != nil {
-			requireKept(c.t, "portal route", portal, c.portalRoutes(release, dept))
-		}
+		requireKept(c.t, "portal route", portal, c.portalRoutes(release, dept))
 		c.requireOperations(release, dept)
 	}
 }
@@ -83,12 +83,9 @@ func (c *cluster) socketRoutes(dept string, paths []string) map[string]bool {
 	return served
 }
 
-// portalRoutes returns the release's JSON routes that dept's portal serves, with their status, or nil without a portal.
+// portalRoutes returns the release's JSON routes that dept's portal serves, with their status.
 func (c *cluster) portalRoutes(release tree, dept string) map[string]bool {
 	address := c.config(dept).Listen.Portal
-	if address == "" {
-		return nil
-	}
 	served := map[string]bool{}
 	for _, route := range c.findInSource(portalPattern, release) {
 		if status := c.status(c.httpClient(), "https://"+address+"/api/v1", route); status != http.StatusNotFound {
@@ -121,5 +118,5 @@ func (c *cluster) requireOperations(release tree, dept string) {
 	if want := strings.Count(contract, "operationId:"); len(released) != want {
 		c.t.Fatalf("found %d of the %d operations of %s", len(released), want, release.version)
 	}
-	requireKept(c.t, "API route", released, served)
+	requireKept(c.t, "API route", announcedBreaks(c.t).drop(released, wholeName), served)
 }

@@ -30,7 +30,7 @@ func (s shell) command(line string) *exec.Cmd {
 	for i, arg := range args {
 		args[i] = strings.ReplaceAll(arg, literalSpace, " ")
 	}
-	cmd := exec.CommandContext(s.t.Context(), filepath.Join(s.version.bin(), args[0]), args[1:]...)
+	cmd := exec.CommandContext(s.t.Context(), filepath.Join(s.version.bin, args[0]), args[1:]...)
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "XINQIAO_CONFIG=", "XINQIAO_LANG=") // not the developer's
 	cmd.Env = append(cmd.Env, s.env...)

@@ -83,10 +83,11 @@ func (s *snapshot) recordAPI(dept, path, body string, want ...string) string {
 	}, want...)
 }
 
-// recordCommand records the JSON output of a command. The release's program runs it, also after the upgrade.
+// recordCommand records the JSON output of a command.
 func (s *snapshot) recordCommand(command string, want ...string) string {
 	s.t.Helper()
-	return s.record(command, func() (string, error) { return s.shell(s.release).try("%s -o json", command) }, want...)
+	run := func() (string, error) { return s.shell(s.installed).try("%s -o json", command) }
+	return s.record(command, run, want...)
 }
 
 // recordPortal records a query of the portal.
@@ -108,7 +109,9 @@ func (s *snapshot) ignore(paths ...string) {
 func (s *snapshot) requireSame(after string) {
 	s.t.Helper()
 	s.citizen.logIn()
+	announced := announcedBreaks(s.t)
 	for _, q := range s.queries {
-		requireKept(s.t, "after "+after+", value of "+q.name, q.released, jsonValues(s.t, s.await(q)))
+		current := jsonValues(s.t, s.await(q))
+		requireKept(s.t, "after "+after+", value of "+q.name, announced.drop(q.released, jsonField), current)
 	}
 }

@@ -17,25 +17,23 @@ func secondHost(dept string) string { return dept + "-2" }
 // setMember has the sharing authority change a member.
 func setMember(sh shell, dept, flags string) {
 	sh.t.Helper()
-	sh.write("standing.json", sh.run("xinqiao member list --config zhujian/node.yaml -o json"))
-	sh.run("xinqiao member set %s %s --standing standing.json --keyring authority/keys.xq --out order.xq", dept, flags)
-	sh.run("xinqiao member submit --config zhujian/node.yaml order.xq")
+	check(sh.t, submitChange(sh, "member set "+dept+" "+flags))
 }
 
-// addStandby starts a second host with the first one's version. It does not wait for the copy.
-func (c *chaos) addStandby(dept string) {
-	sh := c.shell(c.versions[dept])
+// addStandby starts a second host. It does not wait for the copy.
+func (c *cluster) addStandby(v tree, dept string) {
+	sh := c.shell(v)
 	addrs := c.freeAddresses(3)
 	sh.run("xinqiao standby add --config %s/node.yaml --out %s --address 127.0.0.1 --raft %s --peer %s --web %s",
 		dept, secondHost(dept), addrs[0], addrs[1], addrs[2])
 	exports := filepath.Join(c.dir, dept, "exports") // they are not replicated
 	check(c.t, exec.Command("cp", "-a", exports, filepath.Join(c.dir, secondHost(dept))).Run())
 	setMember(sh, dept, fmt.Sprintf("--standby-raft %s --standby-peer %s", addrs[0], addrs[1]))
-	c.launch(sh.version, secondHost(dept))
+	c.launch(v, secondHost(dept))
 }
 
 // awaitPaired waits until a host serves and the other would take over.
-func (c *chaos) awaitPaired(active string) admin.PairStatus {
+func (c *cluster) awaitPaired(active string) admin.PairStatus {
 	c.t.Helper()
 	var status admin.PairStatus
 	socket := admin.NewClient(c.config(active).Data)

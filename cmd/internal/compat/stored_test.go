@@ -10,103 +10,130 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
 )
 
-// TestStoredData upgrades each release's demo, and restores the release's backups.
+// TestStoredData upgrades each release's demo by its path, and restores the release's backups. Those are from before
+// the features were enabled, so each restored node has to catch up before it does business.
 func TestStoredData(t *testing.T) {
 	t.Parallel()
 	releases, current := trees(t)
-	for i, release := range releases {
+	for i, release := range slices.Backward(releases) { // the longest first
 		t.Run(release.version, func(t *testing.T) {
 			t.Parallel()
-			if c := runDemo(t, release, current); i == 0 {
+			c := runDemo(t, release, current)
+			if i == 0 {
 				upgradeFirstRelease(c)
 			} else {
-				upgradeLaterRelease(c)
+				upgradeLaterRelease(c, i == len(releases)-1)
 			}
+			sh := c.shell(current)
+			sh.run("xinqiao ledger export --config gongan/node.yaml --first 0 --out upgraded.zip")
+			sh.run("xqverify upgraded.zip --trust trust.json")
 		})
 	}
 }
 
-// upgradeFirstRelease also has one upgraded department review a snooper and an emergency among nodes that run 0.1.0.
+// upgradeFirstRelease also has the officers work with the accesses of 0.1.0, which had no console for them.
 func upgradeFirstRelease(c demoCluster) {
-	requireConsent := c.registerConsent()
-	officers := snoopOnRelease(c.cluster, c.release, c.current)
+	work := writeExchanges(c)
+	officers := snoopOnRelease(c.cluster)
 	requireAccesses := c.recordAccesses()
-	c.stopAndCompareFiles()
-
-	others := without(demoDepts, []string{"zhujian"})
-	c.start(c.release, others...)
-	c.start(c.current, "zhujian")
-	officers.inMixedCluster(others)
 	c.shell(c.release).run("xinqiao backup --config minzheng/node.yaml --out minzheng.xqb")
-	c.stop(others...)
-	c.start(c.current, others...)
+	c.stopAndCompareFiles(work)
+
+	c.upgradeTogether(work)
+	work.requireFinished()
+	work.requireKept()
 	requireAccesses()
-	officers.commitVerdict()
+	officers.reviewHistory()
+	officers.reviewEmergency(c.shell(c.current))
 
 	c.restoreBackup(c.current, "minzheng")
 	requireAccesses()
-	officers.requireFirstFlag("minzheng", c.officer("minzheng", "security"))
-	officers.requireRestored()
-	requireConsent()
+	officers.requireNoOldFlag("minzheng")
+	work.requireKept()
+	c.awaitVote("minzheng")
 }
 
-// upgradeLaterRelease has the release write every kind of record. They must read the same when their nodes are upgraded
-// among nodes of the release, and again when all are upgraded and those nodes are restored.
-func upgradeLaterRelease(c demoCluster) {
-	owners := []string{"minzheng", "zhujian", "renshe"}
-	others := without(demoDepts, owners)
-	requireConsent := c.registerConsent()
+// upgradeLaterRelease has the release write every kind of record. They must read the same after the upgrade, and again
+// when their nodes are restored.
+func upgradeLaterRelease(c demoCluster, isLast bool) {
+	work := writeExchanges(c)
 	r := writeRecords(c)
-	requireAccesses, requireRoutes := c.recordAccesses(), c.recordRoutes(c.release, centre)
-	for _, dept := range owners {
+	requireAccesses := c.recordAccesses()
+	for _, dept := range recordOwners {
 		c.shell(c.release).run("xinqiao backup --config %s/node.yaml --out %[1]s.xqb", dept)
 	}
-	metrics := c.metrics()
-	c.stopAndCompareFiles(r.offline...)
+	var requireRoutes func()
+	var metrics map[string]bool
+	if isLast {
+		requireRoutes = c.recordRoutes(c.release, centre)
+		metrics = c.metrics()
+	}
+	c.stopAndCompareFiles(work, r.offline...)
 	index := c.searchIndex("zhujian")
 
-	for _, dept := range others {
-		c.launch(c.release, dept)
+	requireSame := func(after string) {
+		r.requireSame(after)
+		requireAccesses()
+		work.requireKept()
 	}
-	c.start(c.current, owners...)
-	c.awaitReady(others...)
-	requireRoutes()
-	r.requireSame("the upgrade")
-	requireAccesses()
-	c.stop(demoDepts...)
+	if isLast {
+		c.upgradeInTurn(func() { requireSame("the upgrade of some nodes") })
+		requireRoutes()
+	} else {
+		c.upgradeTogether(work)
+		requireSame("the upgrade")
+	}
+	work.requireFinished()
+	c.stop("zhujian")
 	c.requireIndexContinued("zhujian", index)
+	c.start(c.current, "zhujian")
 
-	c.start(c.current, demoDepts...)
 	c.restoreBackup(c.current, "minzheng")
 	c.restoreBackup(c.current, centre) // it has no vote, so it need not wait for minzheng's
 	c.awaitVote("minzheng")
 	c.restoreBackup(c.current, "zhujian")
-	enable := func() { enableNewFeatures(c.shell(c.current), "--passphrase-file authority/passphrase") }
-	hasBlocks := c.release.since("0.4.0") // the feature subject-blocks changes what they do, so it comes last
-	if !hasBlocks {
-		enable()
-	}
-	r.requireSame("the restore")
-	requireAccesses()
-	requireConsent()
+	requireSame("the restore")
 	for _, resume := range r.unfinished {
 		resume()
 	}
-	if hasBlocks {
-		enable()
-		wait.Until(c.t, "zhujian knows the feature", func() bool {
-			report := c.shell(c.current).run("xinqiao feature list --config zhujian/node.yaml -o json")
-			return slices.Contains(decode[struct{ Enabled []string }](c.t, report).Enabled, "subject-blocks")
-		})
-		r.requireBlocked(demo.Elder(), true)
-	}
 	c.awaitVote("zhujian")
-	c.requireMetrics(metrics)
+	if isLast {
+		c.requireMetrics(metrics)
+	}
+}
+
+// recordOwners keep most of the records that writeRecords causes.
+var recordOwners = []string{"zhujian", "minzheng", centre}
+
+const authorityPassphrase = "--passphrase-file authority/passphrase"
+
+// upgradeTogether starts the stopped nodes in upgrade mode, and enables the features.
+func (c demoCluster) upgradeTogether(work *exchanges) {
+	c.install(c.current)
+	c.startInUpgradeMode(c.current, demoDepts...)
+	work.requireRefused()
+	check(c.t, enableFeatures(c.shell(c.current), authorityPassphrase))
+	c.awaitReady(demoDepts...)
+}
+
+// upgradeInTurn upgrades one node at a time, and enables the new feature. It calls halfway when only the owners of the
+// records are upgraded. zhujian is first and does not run the release again, because that would finish its work.
+func (c demoCluster) upgradeInTurn(halfway func()) {
+	c.install(c.current)
+	order := slices.Concat(recordOwners, without(demoDepts, recordOwners))
+	c.start(c.release, order[1:]...)
+	c.start(c.current, order[0])
+	for _, dept := range order[1:] {
+		c.stop(dept)
+		c.start(c.current, dept)
+		c.awaitReady(demoDepts...)
+		if dept == centre {
+			halfway()
+		}
+	}
+	check(c.t, enableFeatures(c.shell(c.current), authorityPassphrase))
 }
 
 // searchIndex returns the contents of a stopped node's index files, by name.

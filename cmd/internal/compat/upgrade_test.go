@@ -17,17 +17,15 @@ import (
 	"xinqiao/ledger"
 )
 
-// TestRollingUpgrade upgrades three voters from 0.1.0 one at a time while two of them exchange data in both directions.
-// Their clients stay on the release throughout. Consents and a licence span the steps, and the release's trust file
-// must still prove every receipt after a change of members.
+// TestRollingUpgrade upgrades three voters from the last release one at a time while two of them exchange data in both
+// directions. Their clients stay on the release throughout. Consents and a licence span the steps, and the release's
+// trust file must still prove every receipt.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	releases, current := trees(t)
-	release := releases[0]
+	release, current := lastRelease(t)
 	c := bootstrap(t, release)
-	depts := []string{"minzheng", "gongan", "zhujian"}
-	c.start(release, depts...)
-	c.requireUpgradeCheck(release, current, "zhujian")
+	c.start(release, voters...)
+	c.requireUpgradeCheck(release, current, "zhujian", "upgrade one node at a time")
 	flows := []*flow{
 		{requester: c.system(release, "zhujian"), holder: c.system(release, "minzheng"), holderName: "minzheng"},
 		{requester: c.system(release, "minzheng"), holder: c.system(release, "zhujian"), holderName: "zhujian"},
@@ -35,16 +33,10 @@ func TestRollingUpgrade(t *testing.T) {
 	work := newLoad(c, current)
 	work.once()
 	underLoad(t, flows, func() {})
-	metrics, requireRoutes := c.metrics(), c.recordRoutes(release, "minzheng")
-	c.shell(current).run("xinqiao member list --config minzheng/node.yaml")
+	c.shell(current).run("xinqiao status --config minzheng/node.yaml")
 	c.shell(current).run("xinqiao backup --config gongan/node.yaml --dir backups")
-	_, err := c.shell(current).try("xinqiao status --config minzheng/node.yaml")
-	if err == nil || !strings.Contains(err.Error(), "runs an older version") {
-		t.Errorf("status of the release's node: %v", err)
-	}
 
-	c.draftNewFormats()
-	for i, dept := range depts {
+	for i, dept := range voters {
 		underLoad(t, flows, func() {
 			if dept == "gongan" {
 				c.kill(dept) // the new version must also recover from the release's crash
@@ -54,54 +46,72 @@ func TestRollingUpgrade(t *testing.T) {
 			c.start(current, dept)
 		})
 		work.once()
-		flows[1].requireCertificate(c.system(current, "minzheng")) // its holder is upgraded last
-		if outdated := depts[i+1:]; len(outdated) > 0 {
-			t.Log(c.shell(current).run("xinqiao feature list --config minzheng/node.yaml"))
-			wait.For(t, "status shows the peers of the release", func() error {
-				out := c.shell(current).run("xinqiao status --config minzheng/node.yaml")
-				if strings.Count(out, " 0.1.0 ") != len(outdated) {
-					return fmt.Errorf("status:\n%s", out)
-				}
-				return nil
-			})
-			err := enableFeatures(c.shell(current))
-			for _, name := range outdated {
-				if want := name + " runs version 0.1.0"; err == nil || !strings.Contains(err.Error(), want) {
-					t.Fatalf("enabling features: got %v, want an error with %q", err, want)
-				}
-			}
+		flows[0].requireCertificates(c.system(current, "zhujian")) // its holder is upgraded last
+		if outdated := voters[i+1:]; len(outdated) > 0 {
+			c.requireFeatureRefused(release, current, outdated)
 		}
 	}
-	c.requireMetrics(metrics)
-	requireRoutes()
 	c.shell(release).run("xinqiao member list --config minzheng/node.yaml")
 
+	underLoad(t, flows, func() { check(t, enableFeatures(c.shell(current))) })
+	c.requireTooOld(release, current, "gongan")
 	for _, f := range flows {
 		f.requireEvidence(c.shell(release))
-		if f.last().hasDataTime() {
-			t.Errorf("%s sent the data time before the feature was enabled", f.holderName)
-		}
-	}
-	c.requireNewFormats(current, false)
-	check(t, enableFeatures(c.shell(current)))
-	underLoad(t, flows, func() { c.requireNewFormats(current, true) })
-	for _, f := range flows {
 		f.requireEvidence(c.shell(current))
-		if !f.last().hasDataTime() {
-			t.Errorf("%s sent no data time after the feature was enabled", f.holderName)
-		}
-		first := f.responses[0]
-		stored := f.requester.run("xinqiao call GET /api/v1/exchanges/%s", parseAsk(t, first).ID)
+		stored := f.requester.run("xinqiao call GET /api/v1/exchanges/%s", parseAsk(t, f.responses[0]).ID)
 		decode[response](t, stored).requireValue(t, f.holderName)
 		t.Logf("%s served %d exchanges", f.holderName, len(f.responses))
 	}
-
-	members := &chaos{cluster: c, current: current}
-	members.move("gongan").run()
-	members.join("renshe").run()
 	work.once()
 	work.audit()
 }
+
+// requireFeatureRefused checks that status shows the members that still run the release, and that they keep the new
+// feature from being enabled.
+func (c *cluster) requireFeatureRefused(release, current tree, outdated []string) {
+	c.t.Helper()
+	sh := c.shell(current)
+	wait.For(c.t, "status shows the peers of the release", func() error {
+		out := sh.run("xinqiao status --config zhujian/node.yaml")
+		if strings.Count(out, " "+release.version) != len(outdated) {
+			return fmt.Errorf("status:\n%s", out)
+		}
+		return nil
+	})
+	err := enableFeatures(sh)
+	for _, name := range outdated {
+		if want := name + " runs version " + release.version; !strings.Contains(fmt.Sprint(err), want) {
+			c.t.Fatalf("enabling the feature: got %v, want an error with %q", err, want)
+		}
+	}
+}
+
+// requireTooOld starts the release on a ledger that has the new feature. It must say that it is too old, and damage
+// nothing.
+func (c *cluster) requireTooOld(release, current tree, dept string) {
+	c.t.Helper()
+	const tooOld = "this program is too old for feature release-0-6"
+	wait.Until(c.t, dept+" has the feature", func() bool {
+		report := c.shell(current).run("xinqiao feature list --config %s/node.yaml -o json", dept)
+		return len(decode[struct{ Enabled []string }](c.t, report).Enabled) == len(ledger.Features())
+	})
+	c.stop(dept)
+	c.launch(release, dept)
+	c.awaitLog(dept, tooOld)
+	if err := c.processes[dept].Wait(); err == nil {
+		c.t.Errorf("%s exited with code 0, although it is too old", dept)
+	}
+	_, err := c.shell(release).try("xinqiao doctor --lang en --config %s/node.yaml", dept)
+	if !strings.Contains(fmt.Sprint(err), tooOld) {
+		c.t.Errorf("the release's doctor does not say %q: %v", tooOld, err)
+	}
+	c.start(current, dept)
+}
+
+const passphrase = "a passphrase for this test"
+
+// voters are the departments that bootstrap creates.
+var voters = []string{"zhujian", "gongan", "minzheng"}
 
 func bootstrap(t *testing.T, release tree) *cluster {
 	t.Helper()
@@ -109,9 +119,9 @@ func bootstrap(t *testing.T, release tree) *cluster {
 	check(t, err)
 	t.Cleanup(func() { check(t, ports.Close()) })
 	c := &cluster{t: t, dir: t.TempDir(), caFile: "ca/web-ca.pem", tokenFile: "trial.token",
-		env: []string{"XINQIAO_PASSPHRASE=a passphrase for this test"}}
+		env: []string{"XINQIAO_PASSPHRASE=" + passphrase}}
 	cmd := exec.CommandContext(t.Context(), "bash", append([]string{"testdata/bootstrap.sh", c.dir}, ports.Addrs...)...)
-	cmd.Env = append(append(os.Environ(), c.env...), "PATH="+release.bin()+":"+os.Getenv("PATH"))
+	cmd.Env = append(append(os.Environ(), c.env...), "PATH="+release.bin+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("bootstrap: %v\n%s", err, out)
 	}
@@ -120,31 +130,23 @@ func bootstrap(t *testing.T, release tree) *cluster {
 
 func enableFeatures(sh shell, flags ...string) error {
 	sh.t.Helper()
-	sh.write("standing.json", sh.run("xinqiao member list --config minzheng/node.yaml -o json"))
-	sh.run("xinqiao feature enable --standing standing.json --keyring authority/keys.xq --out order.xq %s",
-		strings.Join(flags, " "))
-	_, err := sh.try("xinqiao member submit --config minzheng/node.yaml order.xq")
-	return err
+	return submitChange(sh, "feature enable "+strings.Join(flags, " "))
 }
 
-// enableNewFeatures enables the features that were added since the ledger's release, if there are any.
-func enableNewFeatures(sh shell, flags ...string) {
+// submitChange has the sharing authority sign a change, and returns the error of submitting it.
+func submitChange(sh shell, command string) error {
 	sh.t.Helper()
-	report := sh.run("xinqiao feature list --config minzheng/node.yaml -o json")
-	if len(decode[struct{ Enabled []string }](sh.t, report).Enabled) < len(ledger.Features()) {
-		check(sh.t, enableFeatures(sh, flags...))
-	}
+	sh.write("standing.json", sh.run("xinqiao member list --config zhujian/node.yaml -o json"))
+	sh.run("xinqiao %s --standing standing.json --keyring authority/keys.xq --out order.xq", command)
+	_, err := sh.try("xinqiao member submit --config zhujian/node.yaml order.xq")
+	return err
 }
 
 type response struct {
 	ID      string
 	Outcome string
-	AsOf    time.Time
 	Fields  []struct{ Value string }
 }
-
-// hasDataTime reports whether the response is dated by the export, which bootstrap.sh backdates by an hour.
-func (r response) hasDataTime() bool { return time.Since(r.AsOf) > time.Hour }
 
 func (r response) requireValue(t *testing.T, want string) {
 	t.Helper()
@@ -227,16 +229,14 @@ func (f *flow) requireEvidence(verifier shell) {
 	verifier.run("xqverify %s --trust trust.json", file)
 }
 
-// requireCertificate checks that an upgraded requester can certify its last response, and says why not its first.
-func (f *flow) requireCertificate(sh shell) {
+// requireCertificates checks that an upgraded requester can certify its last response, and its first, which the release
+// received.
+func (f *flow) requireCertificates(sh shell) {
 	sh.t.Helper()
-	const download = "xinqiao ledger export --certificate %s --out certificate.html"
-	sh.run(download, f.last().ID)
-	if out := sh.run("xqverify certificate.html --trust trust.json"); !strings.Contains(out, ": "+f.holderName+"\n") {
-		sh.t.Errorf("the certificate lacks the value:\n%s", out)
-	}
-	_, err := sh.try(download, parseAsk(sh.t, f.responses[0]).ID)
-	if err == nil || !strings.Contains(err.Error(), "XQ-REQ-NO-CERTIFICATE") {
-		sh.t.Errorf("a response that the release received: %v", err)
+	for _, r := range []response{parseAsk(sh.t, f.responses[0]), f.last()} {
+		sh.run("xinqiao ledger export --certificate %s --out %[1]s.html", r.ID)
+		if out := sh.run("xqverify %s.html --trust trust.json", r.ID); !strings.Contains(out, ": "+f.holderName+"\n") {
+			sh.t.Errorf("the certificate lacks the value:\n%s", out)
+		}
 	}
 }
