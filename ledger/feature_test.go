@@ -9,8 +9,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// A node halts at an entry kind or fact type that it does not know. Whoever adds one must have its author and the leader
-// refuse it until Feature06 is enabled, and test that in place of these limits.
+// A node halts at an entry kind or fact type that it does not know. Whoever adds one must have its author and the
+// leader refuse it until Feature06 is enabled, and test that in place of these limits.
 func TestLastReleaseKnowsEveryEntry(t *testing.T) {
 	if kind := slices.Max(slices.Collect(maps.Keys(kindNames))); kind != KindStatement {
 		t.Errorf("the kind %s is new", kind)

@@ -30,7 +30,7 @@ func (s selfService) certificates(t *testing.T) {
 	certify := func(who citizen.Login, r citizen.RecordRequest) *verify.CertifiedRecord {
 		t.Helper()
 		r.Certificate = &terms
-		page := got(verify.PrintableCertificate(s.fetch(t, who, r).Certificate, "zh"))(t)
+		page := got(verify.GuidedCertificate(s.fetch(t, who, r).Certificate, "zh"))(t)
 		report := got(verify.Check(bytes.NewReader(page), int64(len(page)), trust, verify.Options{Now: s.Now()}))(t)
 		c := report.Certificate
 		if c.Holder != r.Holder || c.Subject != who.Subject || c.Representative != who.Actor || c.Until != terms.Until {

@@ -98,8 +98,8 @@ func (u upgrading) restore(t *testing.T, dept exchange.Dept, backup []byte) {
 
 func (u upgrading) refusesBusiness(t *testing.T) {
 	request := inJSON(t, question(demo.Wife(), "ZJ-UPGRADING", ""))
-	for _, route := range []string{"POST /api/v1/exchanges", "GET /api/v1/exchanges/0198a000-0000-7000-8000-000000000000",
-		"POST /api/v1/duties", "GET /api/v1/catalogue", "GET /api/v1/events"} {
+	for _, route := range []string{"POST /api/v1/exchanges", "POST /api/v1/duties", "GET /api/v1/catalogue",
+		"GET /api/v1/exchanges/0198a000-0000-7000-8000-000000000000", "GET /api/v1/events"} {
 		method, path, _ := strings.Cut(route, " ")
 		status, body := u.Call(t, demo.Zhujian, method, path, "upgrading-0000000001", request, "Accept-Language", "en")
 		var p api.Problem
@@ -118,7 +118,8 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 		u.Portal + "/":                         "being upgraded",
 		u.Portal + "/api/v1/accesses":          string(exchange.CodeUpgrade),
 	} {
-		if status, body := u.get(t, url); status != http.StatusServiceUnavailable || !bytes.Contains(body, []byte(want)) {
+		status, body := u.get(t, url)
+		if status != http.StatusServiceUnavailable || !bytes.Contains(body, []byte(want)) {
 			t.Errorf("%s: status %d: %s", url, status, body)
 		}
 	}
@@ -127,7 +128,8 @@ func (u upgrading) refusesBusiness(t *testing.T) {
 	_, notices := admin.ListNotices().Call(ctx, socket, "")
 	_, export := admin.Export().Call(ctx, socket, admin.ExportRequest{Details: true}, io.Discard)
 	_, login := u.Site(demo.Minzheng).LogIn(ctx, u.HTTP, exchange.AuditAdmin)
-	for what, err := range map[string]error{"catalogue": catalogue, "notices": notices, "export": export, "login": login} {
+	refused := map[string]error{"catalogue": catalogue, "notices": notices, "export": export, "login": login}
+	for what, err := range refused {
 		if err == nil || exchange.AsError(err).Code != exchange.CodeUpgrade {
 			t.Errorf("%s: got %v, want a refusal", what, err)
 		}
@@ -219,7 +221,8 @@ func (u upgrading) wroteNothingElse(t *testing.T) {
 		t.Fatal("the rules that were published in upgrade mode are not before the last feature")
 	}
 	for _, r := range before {
-		told := r.Author == demo.Minzheng && slices.Contains([]string{"rules", "restrictions", "roster", "part"}, r.Kind)
+		told := r.Author == demo.Minzheng &&
+			slices.Contains([]string{"rules", "restrictions", "roster", "part"}, r.Kind)
 		if r.Author != exchange.Authority && r.Kind != "clock" && !told {
 			t.Errorf("%s appended entry %d (%s) in upgrade mode", r.Author, r.Index, r.Kind)
 		}

@@ -11,8 +11,8 @@ import (
 // guidedStart marks the second form of a certificate's page, which tells its recipient how to check it.
 const guidedStart = "<!-- xinqiao-certificate/2\n"
 
-// GuidedCertificate is PrintableCertificate with a certificate number, and with the steps by which a recipient checks
-// it.
+// GuidedCertificate turns the result of CompleteCertificate into one HTML file, in Chinese ("zh") or English ("en"),
+// with the steps by which a recipient checks it. Check accepts that file. GuidedCertificate itself verifies nothing.
 func GuidedCertificate(signed []byte, lang string) ([]byte, error) {
 	_, c, err := decodeCertificate(signed)
 	if err != nil {

@@ -15,16 +15,6 @@ import (
 
 const certificateStart = "<!-- xinqiao-certificate/1\n"
 
-// PrintableCertificate turns the result of CompleteCertificate into one HTML file, in Chinese ("zh") or English ("en").
-// Check accepts that file. PrintableCertificate itself verifies nothing.
-func PrintableCertificate(signed []byte, lang string) ([]byte, error) {
-	_, c, err := decodeCertificate(signed)
-	if err != nil {
-		return nil, fmt.Errorf("read the certificate: %w", err)
-	}
-	return c.in(lang).page(signed), nil
-}
-
 // certificateIn returns a file's text if it is a person's or a response certificate, or else nil.
 func certificateIn(file io.ReaderAt, size int64) ([]byte, error) {
 	if zip, err := looksLikeZip(file, size); zip || err != nil || size > maxArchive {

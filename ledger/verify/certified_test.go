@@ -43,7 +43,7 @@ func (g *growing) certificate(by dept, r CertifiedRecord) string {
 		g.t.Fatal(err)
 	}
 	proof := certificateProof{body, sig, g.note(g.t, founders()...), history}
-	page, err := PrintableCertificate(canon.MustMarshal(proof), "en")
+	page, err := firstForm(canon.MustMarshal(proof), "en")
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestCertificates(t *testing.T) {
 	}
 	signed := func(change func(*CertifiedRecord)) string { return signedBy("minzheng", change) }
 	proof, _ := proofIn([]byte(page), certificateStart)
-	rewritten, _ := PrintableCertificate(bytes.Replace(proof, []byte("120.00"), []byte("920.00"), 1), "zh")
+	rewritten, _ := firstForm(bytes.Replace(proof, []byte("120.00"), []byte("920.00"), 1), "zh")
 	guided, _ := GuidedCertificate(proof, "zh")
 	withoutProof, _, _ := strings.Cut(page, certificateStart)
 	g.renew("minzheng", "minzheng")
@@ -155,9 +155,18 @@ func FuzzCertificate(f *testing.F) {
 		}
 		proof, _ := proofIn([]byte(page), certificateStart)
 		copy(proof[at%uint(len(proof)):], text)
-		other, err := PrintableCertificate(proof, "en")
+		other, err := firstForm(proof, "en")
 		if err == nil && checkCertificate(string(other), g.first).Proven && !bytes.HasPrefix(other, []byte(shown)) {
 			t.Errorf("another page is proven with %q at %d of the proof", text, at)
 		}
 	})
+}
+
+// firstForm writes a certificate's page in its first form, which people still hold.
+func firstForm(signed []byte, lang string) ([]byte, error) {
+	_, c, err := decodeCertificate(signed)
+	if err != nil {
+		return nil, err
+	}
+	return c.in(lang).page(signed), nil
 }

@@ -20,8 +20,9 @@ func Errorf(format string, args ...any) error { return exchange.Errorf(format, a
 func ErrorText(l *Locale, err error) string {
 	text := l.Translate(err)
 	if e, ok := errors.AsType[*exchange.Error](err); ok && e.Code == exchange.CodeUpgrade {
+		// Leave out the command's own hints, which would mislead.
 		prefix := string(e.Code) + " "
-		text = prefix + l.Text(strings.TrimPrefix(e.Msg, prefix)) // without the command's own hints, which would mislead
+		text = prefix + l.Text(strings.TrimPrefix(e.Msg, prefix))
 	}
 	if hint := HintOf(err); hint != "" {
 		text += "\n" + l.Text(hint)

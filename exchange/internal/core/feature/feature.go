@@ -76,9 +76,9 @@ func Check(members []Support, features ...ledger.Feature) error {
 		return nil
 	}
 	return &exchange.Error{Kind: exchange.Conflict, Msg: "cannot enable features: " + strings.Join(blockers, "; "),
-		Hint: "upgrade and start these members' nodes, then submit the same file again. If a member is gone for good, " +
-			"the sharing authority runs xinqiao member withdraw, with --certificates if too few voters would remain, " +
-			"and signs this change again"}
+		Hint: "upgrade and start these members' nodes, then submit the same file again. " +
+			"If a member is gone for good, the sharing authority runs xinqiao member withdraw, " +
+			"with --certificates if too few voters would remain, and signs this change again"}
 }
 
 // blocks says why a host keeps the features from being enabled, if it does.

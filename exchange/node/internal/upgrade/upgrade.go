@@ -59,7 +59,8 @@ func (m *Mode) AwaitEnd(ctx context.Context) bool {
 	return true
 }
 
-// Error is what callers get in upgrade mode. A node that is only behind cannot tell that it is, so the hint covers that.
+// Error is what callers get in upgrade mode. The hint also covers a node that is only behind, which cannot tell
+// that it is.
 func Error() *exchange.Error {
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeUpgrade,
 		Msg: "this node is in upgrade mode, because its ledger lacks features that this version requires",
