@@ -212,6 +212,31 @@ func TestDownloadNeverEndsInBareEOF(t *testing.T) {
 	}
 }
 
+// A client that reads no trailers, such as curl, must not take half a file for the whole.
+func TestFailedDownloadIsAbortedForPlainClients(t *testing.T) {
+	t.Parallel()
+	s := newServer()
+	Backup().Handle(s, func(_ context.Context, _ Principal, _ BackupRequest, w io.Writer) (Saved, error) {
+		_, err := w.Write(make([]byte, 1<<20))
+		return Saved{}, errors.Join(err, errors.New("failure"))
+	})
+	c := listen(t, s)
+	for _, accept := range []string{"*/*", jsonType} {
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://node/backup", strings.NewReader("{}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		req.Header.Set("Accept", accept)
+		resp, err := c.http.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := readBody(resp); !errors.Is(err, io.ErrUnexpectedEOF) {
+			t.Errorf("with Accept: %s: got %v", accept, err)
+		}
+	}
+}
+
 // FuzzAttachment checks that no file content is mistaken for part of the form in front of it.
 func FuzzAttachment(f *testing.F) {
 	for _, seed := range []string{"", "\n {}", strings.Repeat("%PDF", 1000)} {

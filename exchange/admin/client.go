@@ -124,6 +124,7 @@ func (op *route) post(ctx context.Context, c *Client, in any) (*http.Response, e
 		return nil, err
 	}
 	req.Header.Set("Accept", jsonType)
+	req.Header.Set("TE", "trailers")
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return nil, exchange.Errorf("%w: %w", ErrUnreachable, explainClose(err))

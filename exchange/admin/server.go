@@ -135,7 +135,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(conte
 		writeError(w, http.StatusConflict, err)
 	case err != nil:
 		s.log.Warn("admin download aborted", "path", r.URL.Path, "err", err)
-		if r.Context().Err() != nil {
+		if !readsTrailers(r) || r.Context().Err() != nil {
 			panic(http.ErrAbortHandler)
 		}
 		_ = to.control.SetWriteDeadline(time.Now().Add(stalledAfter)) // fails only if the client has gone
@@ -149,6 +149,10 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, write func(conte
 		w.Header().Set(WholeTrailer, string(b))
 	}
 }
+
+// readsTrailers reports whether the client has declared that it reads trailers. Any other client, such as curl, would
+// take a file that ends with an error trailer for a whole one.
+func readsTrailers(r *http.Request) bool { return r.Header.Get("TE") == "trailers" }
 
 // stalledAfter ends a file that nobody takes: a backup would keep the store from using its
 // pages again.
