@@ -78,9 +78,6 @@ func (j *Joint) checkMaterialsAt(ctx context.Context, p peer, c call) error {
 	switch {
 	case err == nil:
 		return nil
-	case exchange.Is(err, exchange.NotFound):
-		j.party.Log.Info("a department's version cannot confirm its materials", "department", string(p.Dept))
-		return nil
 	case isCaseConflict(err):
 		return conflict("that department has to resolve this in its own case; if it cannot, close the case without "+
 			"approving it", "at %s, %s", p.Dept, exchange.AsError(err).Msg)

@@ -151,7 +151,7 @@ func (j *Joint) resync(ctx context.Context, dept exchange.Dept, t task) error {
 	if err == nil && !left && t == announceRestore {
 		err = j.call(ctx, dept, call{Kind: callRestored})
 	}
-	if err != nil && !exchange.Is(err, exchange.NotFound) {
+	if err != nil {
 		return err
 	}
 	prefix := []byte(partnerPrefix + string(dept) + "\x00")
@@ -171,16 +171,13 @@ func (j *Joint) resyncCase(ctx context.Context, id ledger.ID, dept exchange.Dept
 		return err
 	}
 	err = j.call(ctx, dept, call{Kind: callOpen, Referral: id})
-	switch {
-	case isCaseConflict(err):
-		return j.changeOpen(id, func(r *record) error {
-			r.endPart("", j.party.Clock())
-			return nil
-		})
-	case exchange.Is(err, exchange.NotFound):
-		return nil
+	if !isCaseConflict(err) {
+		return err
 	}
-	return err
+	return j.changeOpen(id, func(r *record) error {
+		r.endPart("", j.party.Clock())
+		return nil
+	})
 }
 
 // resend queues a case's delivered messages again. It waits for a delivery in progress, which would otherwise be noted
