@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/exchange/internal/citizen"
@@ -35,6 +36,28 @@ func AlteredDownloads(n *Node, alter func(*verify.ListSelection)) citizen.Access
 		Index: alteringIndex{n.query.Subjects(), alter}, Sync: n.cluster.SyncWithLeader,
 		Deliveries: n.broker.Deliveries().About, Misused: n.domains.oversight.Misused,
 		Predecessor: host.NewPredecessors(n.host).Keys})
+}
+
+// InterruptedAccesses returns the lists of a service centre that loses a member after it has got its statement.
+func InterruptedAccesses(n *Node, lost exchange.Dept) citizen.Accesses {
+	return accesslist.New(accesslist.Config{Party: n.broker.Party(), Index: n.query.Subjects(),
+		Network: interruptedNetwork{n.domains.citizen.Network, lost}, Sync: n.cluster.SyncWithLeader})
+}
+
+type interruptedNetwork struct {
+	citizen.Network
+	lost exchange.Dept
+}
+
+// The node keeps its own handlers.
+func (interruptedNetwork) Handle(string, citizen.Handler)             {}
+func (interruptedNetwork) HandleMember(string, citizen.MemberHandler) {}
+
+func (i interruptedNetwork) Send(ctx context.Context, to exchange.Dept, op string, request []byte) ([]byte, error) {
+	if to == i.lost {
+		return nil, context.DeadlineExceeded
+	}
+	return i.Network.Send(ctx, to, op, request)
 }
 
 type alteringIndex struct {

@@ -105,6 +105,11 @@ func (r *representing) removedRecipient(t *testing.T) {
 		!strings.Contains(list.UnreturnedNames[0].ZH, weijianName) {
 		t.Errorf("the elder's list names %v as %v", list.Unreturned, list.UnreturnedNames)
 	}
+	interrupted := node.InterruptedAccesses(r.Nodes[demo.Renshe], demo.Gongan)
+	list = got(interrupted.List(t.Context(), r.logIn(t, demo.Elder())))(t)
+	if list.Complete() || !slices.Equal(list.Silent, []exchange.Dept{demo.Gongan}) {
+		t.Errorf("without gongan's word on its restore, the list names %v as silent", list.Silent)
+	}
 }
 
 const weijianName = "卫健"

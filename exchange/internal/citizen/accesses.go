@@ -29,7 +29,7 @@ type AccessList struct {
 	Until     time.Time       `json:"until"`
 	Accesses  []Access        `json:"accesses"`  // newest first
 	Inquiries []Inquiry       `json:"inquiries"` // newest first
-	Silent    []exchange.Dept `json:"silent"`    // members that gave no valid statement
+	Silent    []exchange.Dept `json:"silent"`    // members that did not respond in full
 	Omitting  []exchange.Dept `json:"omitting"`  // members that left out an access
 	// Former are the holders that were withdrawn during the period. They owe no statement.
 	Former []verify.FormerMember `json:"former,omitempty"`

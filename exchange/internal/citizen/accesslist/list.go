@@ -36,10 +36,7 @@ func (s *Service) List(ctx context.Context, who citizen.Login) (citizen.AccessLi
 		return citizen.AccessList{}, err
 	}
 	described := describe(list, g.glossary)
-	described.Unreturned, err = s.unreturned(ctx, g)
-	for _, dept := range described.Unreturned {
-		described.UnreturnedNames = append(described.UnreturnedNames, g.glossary.Departments.Of(string(dept)))
-	}
+	err = s.addUnreturned(ctx, &described, g)
 	return described, err
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/citizen"
 	"xinqiao/ledger"
 )
 
@@ -20,11 +21,34 @@ func (s *Service) stateUnreturned(ctx context.Context, _ exchange.Dept, _ []byte
 	return canon.Marshal(missing.Removed)
 }
 
-// unreturned lists the removed departments whose accesses a restored member lacks. An awaited member needs no such
-// mention: it either states its own accesses, or is named as silent.
-func (s *Service) unreturned(ctx context.Context, g gathered) ([]exchange.Dept, error) {
-	var removed, named []exchange.Dept
-	err := s.party.Ledger.Read(ctx, func(v *ledger.View) error {
+// addUnreturned names the removed departments whose accesses a restored member lacks. A member that fails to say counts
+// as silent. An awaited member needs no such mention: it either states its own accesses, or is silent too.
+func (s *Service) addUnreturned(ctx context.Context, list *citizen.AccessList, g gathered) error {
+	removed, err := s.removedMembers(ctx)
+	if err != nil || len(removed) == 0 {
+		return err
+	}
+	var named []exchange.Dept
+	for _, statement := range g.statements {
+		var own []exchange.Dept
+		raw, err := s.cfg.Network.Send(ctx, statement.Dept, opUnreturned, nil)
+		if err != nil || canon.Unmarshal(raw, &own) != nil {
+			list.Silent = append(list.Silent, statement.Dept)
+			continue
+		}
+		named = append(named, own...)
+	}
+	for _, dept := range removed {
+		if slices.Contains(named, dept) {
+			list.Unreturned = append(list.Unreturned, dept)
+			list.UnreturnedNames = append(list.UnreturnedNames, g.glossary.Departments.Of(string(dept)))
+		}
+	}
+	return nil
+}
+
+func (s *Service) removedMembers(ctx context.Context) (removed []exchange.Dept, err error) {
+	err = s.party.Ledger.Read(ctx, func(v *ledger.View) error {
 		removed = nil
 		for _, m := range v.All(ledger.FactMember) {
 			if !m.Active {
@@ -33,15 +57,5 @@ func (s *Service) unreturned(ctx context.Context, g gathered) ([]exchange.Dept, 
 		}
 		return nil
 	})
-	if err != nil || len(removed) == 0 {
-		return nil, err
-	}
-	for _, statement := range g.statements {
-		var list []exchange.Dept
-		raw, err := s.cfg.Network.Send(ctx, statement.Dept, opUnreturned, nil)
-		if err == nil && canon.Unmarshal(raw, &list) == nil {
-			named = append(named, list...)
-		}
-	}
-	return slices.DeleteFunc(removed, func(d exchange.Dept) bool { return !slices.Contains(named, d) }), nil
+	return removed, err
 }

@@ -2,6 +2,7 @@ package holdings
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"strconv"
 
@@ -23,21 +24,26 @@ func (s *Service) Deposits(ctx context.Context, who citizen.Login) (citizen.Depo
 		list = append(list, d)
 	})
 	slices.SortStableFunc(list, func(a, b citizen.Deposit) int { return b.DepositedAt.Compare(a.DepositedAt) })
-	return citizen.DepositList{Deposits: list, Silent: silent, OnHold: s.keepersOnHold(ctx, replies)}, err
+	all := citizen.DepositList{Deposits: list, Silent: silent}
+	s.addHolds(ctx, &all, replies)
+	return all, err
 }
 
-// keepersOnHold returns those of the members that have responded whose restore may have lost deposits.
-func (s *Service) keepersOnHold(ctx context.Context, replies []citizen.Reply) (keepers []exchange.Dept) {
+// addHolds names the keepers whose restore may have lost deposits. A keeper that fails to say counts as silent.
+func (s *Service) addHolds(ctx context.Context, list *citizen.DepositList, replies []citizen.Reply) {
 	for _, reply := range replies {
-		if reply.Err != nil {
+		keeper := reply.Department
+		if slices.Contains(list.Silent, keeper) {
 			continue
 		}
-		raw, err := s.cfg.Network.Send(ctx, reply.Department, opOnHold, nil)
-		if err == nil && string(raw) == "true" {
-			keepers = append(keepers, reply.Department)
+		var onHold bool
+		raw, err := s.cfg.Network.Send(ctx, keeper, opOnHold, nil)
+		if err != nil || json.Unmarshal(raw, &onHold) != nil {
+			list.Silent = append(list.Silent, keeper)
+		} else if onHold {
+			list.OnHold = append(list.OnHold, keeper)
 		}
 	}
-	return keepers
 }
 
 func (s *Service) ownHolds(ctx context.Context, _ exchange.Dept, _ []byte) ([]byte, error) {
