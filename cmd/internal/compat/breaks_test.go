@@ -14,7 +14,7 @@ import (
 //
 //	a command or flag      `xinqiao ledger export`, `--key`
 //	a route                `GET /api/v1/events`
-//	a JSON field           `enabled`
+//	a JSON field           `enabled`, together with its command, `system history -o json`, or its route
 //	a metric or an alert   `xinqiao_ready`, `XinqiaoNotReady`
 //	a Go or Java name      `client.Client.Ask`, `Client.ask`
 type breaks map[string]bool
@@ -65,6 +65,19 @@ func (b breaks) drop(entries map[string]bool, name func(entry string) string) ma
 	return rest
 }
 
+// jsonSource matches the name of a command or route that returns JSON. It captures the part that names a query.
+var jsonSource = regexp.MustCompile(`^(?:[A-Z]+ (?:/api/v1)?(/\S+)|(.+) -o json)$`)
+
+// in returns the breaks that apply to the JSON of a query: none, unless its command or route is announced too.
+func (b breaks) in(query string) breaks {
+	for name := range b {
+		if m := jsonSource.FindStringSubmatch(name); m != nil && strings.Contains(query, m[1]+m[2]) {
+			return b
+		}
+	}
+	return nil
+}
+
 func wholeName(entry string) string { return entry }
 
 func TestOnlyAnnouncedBreaksPass(t *testing.T) {
@@ -93,6 +106,21 @@ func TestOnlyAnnouncedBreaksPass(t *testing.T) {
 		err := kept(announced.drop(map[string]bool{entry: true}, flagName), nil)
 		if (err == nil) != passes {
 			t.Errorf("removing %q: got the error %v, want passing to be %t", entry, err, passes)
+		}
+	}
+}
+
+func TestJSONBreakNeedsItsSource(t *testing.T) {
+	t.Parallel()
+	announced := breaks{"enabled": true, "--config": true, "system history -o json": true, "GET /api/v1/events": true}
+	for query, passes := range map[string]bool{
+		"xinqiao system history --config node.yaml": true,
+		"xinqiao feature list --config node.yaml":   false,
+		"gongan's /events":                          true,
+		"gongan's /catalogue":                       false,
+	} {
+		if got := announced.in(query)["enabled"]; got != passes {
+			t.Errorf("removing the field from %q: got passing to be %t", query, got)
 		}
 	}
 }

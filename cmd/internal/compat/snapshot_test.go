@@ -112,6 +112,7 @@ func (s *snapshot) requireSame(after string) {
 	announced := announcedBreaks(s.t)
 	for _, q := range s.queries {
 		current := jsonValues(s.t, s.await(q))
-		requireKept(s.t, "after "+after+", value of "+q.name, announced.drop(q.released, jsonField), current)
+		released := announced.in(q.name).drop(q.released, jsonField)
+		requireKept(s.t, "after "+after+", value of "+q.name, released, current)
 	}
 }
