@@ -121,7 +121,7 @@ func (s deviceSite) wantCustody(want admin.Custody) {
 	s.t.Helper()
 	var status admin.ClusterStatus
 	_, out := exits(s.t, "xinqiao", "status", "--config", s.path("node.yaml"), "-o", "json")
-	if err := json.NewDecoder(strings.NewReader(out)).Decode(&status); err != nil || *status.Custody != want {
+	if err := json.NewDecoder(strings.NewReader(out)).Decode(&status); err != nil || status.Custody != want {
 		s.t.Fatalf("custody %+v, want %+v: %v", status.Custody, want, err)
 	}
 	report := assessment(s.t, s.path("node.yaml"))

@@ -56,8 +56,7 @@ type ClusterStatus struct {
 	TimestampTime time.Time `json:"timestampTime,omitzero"`
 	// TimestampExpires is when the first certificate of its newest time-stamp expires.
 	TimestampExpires time.Time `json:"timestampExpires,omitzero"`
-	// Custody is nil if the node's version does not report it.
-	Custody *Custody `json:"custody,omitempty"`
+	Custody          Custody   `json:"custody"`
 	// KeysInForce are the public keys, in hexadecimal, of the department's certificates on the ledger.
 	KeysInForce []string `json:"keysInForce,omitempty"`
 	// LogDropped is the number of log lines that were lost since the start, because the log could not be written.

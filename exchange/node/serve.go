@@ -72,7 +72,7 @@ func NeedsRepair(err error) bool { return maintain.NeedsRepair(err) }
 func FreeSpace(c Config) (uint64, error) { return host.FreeSpace(c) }
 
 // KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for a running or stopped
-// node. The list is empty if the node's version does not report them.
+// node.
 func KeysInForce(ctx context.Context, c Config, o Options) ([]string, error) {
 	return maintain.KeysInForce(ctx, c, o)
 }

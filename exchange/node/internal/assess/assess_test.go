@@ -21,7 +21,7 @@ func wellRun() Facts {
 		Systems: []admin.Caller{{Name: "counter", Signature: true, Ends: now.AddDate(1, 0, 0)}},
 		Status: admin.ClusterStatus{Ready: true, Entries: 9, Cosigned: 9, CosignQuorum: 3, FailureTolerance: 1,
 			LastBackup: &now, Syslog: &admin.SyslogStatus{TLS: true, LastDelivery: now},
-			Custody: &admin.Custody{Agent: true, SignInDevice: true, EncInDevice: true, MastersWrapped: true},
+			Custody: admin.Custody{Agent: true, SignInDevice: true, EncInDevice: true, MastersWrapped: true},
 			Standby: &admin.PairStatus{Paired: true, This: admin.HostStatus{State: admin.HostActive},
 				Other: &admin.HostStatus{State: admin.HostStandby}}}}
 	f.Config.TrustedProxies = []string{"10.0.0.1"}
@@ -75,7 +75,7 @@ func TestEachShortcomingFailsItsClause(t *testing.T) {
 		{"8.4 g)", operator, "未通过核对", func(f *Facts) { f.Vault.Licences.Count = 1 }},
 		{"8.4 e)", operator, "仅由口令", func(f *Facts) { f.Status.Custody.MastersWrapped = false }},
 		{"8.4 e)", operator, "加密私钥保存在软件", func(f *Facts) { f.Status.Custody.EncInDevice = false }},
-		{"8.4 h)", met, "签名私钥保存在软件", func(f *Facts) { f.Status.Custody = nil }},
+		{"8.4 h)", met, "签名私钥保存在软件", func(f *Facts) { f.Status.Custody = admin.Custody{} }},
 		{"8.4 h)", met, "尚无其他部门", func(f *Facts) { f.Status.CosignQuorum = 1 }},
 		{"8.1.4.2 c)", operator, "counter", func(f *Facts) { f.Systems[0].Ends = f.Now }},
 		{"8.1.4.8 a)", met, "homes", func(f *Facts) { f.Sources["homes"] = source.Config{Database: database} }},

@@ -7,7 +7,8 @@ import (
 
 // cryptography returns the clauses of GB/T 39786 (密评). Whether products are certified has its own clause.
 func (f Facts) cryptography() []admin.Clause {
-	signKey, encKey := keyPlace("签名", f.custody().SignInDevice), keyPlace("加密", f.custody().EncInDevice)
+	signKey := keyPlace("签名", f.Status.Custody.SignInDevice)
+	encKey := keyPlace("加密", f.Status.Custody.EncInDevice)
 	channel, gateway, outgoing := f.nodeChannel(), f.gateway(), f.outgoingLinks()
 	return []admin.Clause{
 		clause("5", "通用要求：算法和技术合规", channel, gateway,

@@ -13,8 +13,6 @@ import (
 	"xinqiao/exchange/source"
 )
 
-func (f Facts) custody() admin.Custody { return *cmp.Or(f.Status.Custody, new(admin.Custody)) }
-
 func keyPlace(use string, inDevice bool) admin.Finding {
 	if inDevice {
 		return met("现行证书的 SM2 " + use + "私钥在 SDF 密码设备内")
@@ -23,7 +21,7 @@ func keyPlace(use string, inDevice bool) admin.Finding {
 }
 
 func (f Facts) masterKeys() admin.Finding {
-	if f.custody().MastersWrapped {
+	if f.Status.Custody.MastersWrapped {
 		return operator("主密钥由 SDF 密码设备封装，使用时解封到密钥代理的内存中，SM4 运算仍由软件完成", "请测评机构确认该方式是否可接受")
 	}
 	return notMet("主密钥保存在软件密钥库中，仅由口令保护", "用密码设备封装密钥库"+see("operate/devices"))

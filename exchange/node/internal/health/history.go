@@ -11,8 +11,7 @@ import (
 const (
 	// handoverPause is how long after a handover for a member no leader makes another one for it.
 	handoverPause = time.Hour
-	// maxHandovers bounds the handovers of all members in that time, and so keeps a Report within the size that older
-	// releases accept.
+	// maxHandovers bounds the handovers of all members in that time, and so the size of a Report.
 	maxHandovers = 8
 	// maxAhead is how far in the future another node may date a handover. A later date would prolong the pause.
 	maxAhead = time.Minute

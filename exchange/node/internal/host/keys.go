@@ -173,16 +173,16 @@ func (h *Host) KeysInForce() (keys []string) {
 }
 
 // Custody asks the key agent, if there is one, where the keys are now.
-func (h *Host) Custody(timeout time.Duration) *admin.Custody {
+func (h *Host) Custody(timeout time.Duration) admin.Custody {
 	if _, agent := AgentSocket(h.Config.Keyring); !agent {
-		return &admin.Custody{}
+		return admin.Custody{}
 	}
 	listed := make(chan []keyring.Key, 1)
 	go func() {
 		keys, _ := h.ID.Keys.LiveKeys() // the agent logs its failures
 		listed <- keys
 	}()
-	c, current := &admin.Custody{Agent: true}, h.ID.Credentials.Load()
+	c, current := admin.Custody{Agent: true}, h.ID.Credentials.Load()
 	select {
 	case keys := <-listed:
 		for _, k := range keys {

@@ -9,7 +9,7 @@ import (
 )
 
 // KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for the node of a
-// configuration. The node may run or not. The list is empty if the node's version does not report them.
+// configuration. The node may run or not.
 func KeysInForce(ctx context.Context, c host.Config, o host.Options) (keys []string, err error) {
 	if c.Runs() {
 		s, err := admin.Status().Call(ctx, admin.NewClient(c.Data), admin.None{})

@@ -72,7 +72,7 @@ func New(h *host.Host, c *cluster.Cluster, problems func() []string, expiries *e
 
 // Report surveys the members now. It returns within surveyTimeout.
 func (m *Monitor) Report(ctx context.Context) (admin.ClusterStatus, error) {
-	custody := make(chan *admin.Custody, 1)
+	custody := make(chan admin.Custody, 1)
 	go func() { custody <- m.host.Custody(surveyTimeout) }()
 	members := m.surveyAll(ctx)
 	for i := range members {
