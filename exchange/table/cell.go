@@ -1,6 +1,7 @@
 package table
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/xml"
 	"regexp"
@@ -9,17 +10,22 @@ import (
 	"unicode/utf16"
 )
 
+// colourStart separates a shared string from the colour of its runs.
+const colourStart = "\xfd" // never part of UTF-8
+
 // content is what a cell or a shared string contains.
 type content struct {
 	text    string // for joinRuns
+	colour  string // of the first coloured run
 	stored  bool   // there is a value, possibly empty
 	formula bool
 	array   string // the range that an array formula fills
 }
 
 // readContent consumes the rest of an element. It marks rich-text runs and omits phonetic guides.
-func readContent(d *xmlReader) (c content, err error) {
+func (b *workbook) readContent(d *xmlReader) (c content, err error) {
 	var text strings.Builder
+	runColour := ""
 	for depth, inValue := 1, false; depth > 0 && err == nil; {
 		var token xml.Token
 		token, err = d.token()
@@ -34,12 +40,18 @@ func readContent(d *xmlReader) (c content, err error) {
 				depth, inValue = depth+1, name == "v" || name == "t"
 				c.stored = c.stored || inValue
 				text.WriteString(runMark(t))
+				if name == "r" || name == "color" {
+					runColour = b.palette.colour(t).asText()
+				}
 			}
 		case xml.EndElement:
 			depth, inValue = depth-1, false
 		case xml.CharData:
 			if inValue {
 				text.Write(t)
+			}
+			if inValue && c.colour == "" && runColour != noColour && bytes.ContainsFunc(t, isVisible) {
+				c.colour = runColour
 			}
 		}
 		if text.Len() > maxText {
@@ -72,25 +84,25 @@ func (b *workbook) readString(r *xmlReader, e xml.StartElement) error {
 	if e.Name.Local != "si" {
 		return nil
 	}
-	c, err := readContent(r)
+	c, err := b.readContent(r)
+	if c.colour != "" {
+		c.text += colourStart + c.colour
+	}
 	return cmp.Or(err, b.strings.add(c.text, &b.memory))
 }
 
-// readValue returns a cell's text, and a marker if its fonts make it a bad cell.
-func (b *workbook) readValue(kind string, format numberFormat, struck bool, value string) (
-	text, marker string, err error) {
-	if kind == "s" && value != "" {
-		i, err := strconv.Atoi(strings.TrimSpace(value))
-		if err != nil {
-			return "", "", err
-		}
-		if value, err = b.strings.get(i); err != nil {
-			return "", "", err
-		}
+// richText returns a cell's text for readRuns, and the colour of its runs.
+func (b *workbook) richText(kind string, c content) (rich, colour string, err error) {
+	if kind != "s" || c.text == "" {
+		return c.text, c.colour, nil
 	}
-	value, marker = readRuns(value, struck)
-	text, err = b.cellText(kind, format, value)
-	return text, marker, err
+	i, err := strconv.Atoi(strings.TrimSpace(c.text))
+	if err != nil {
+		return "", "", err
+	}
+	shared, err := b.strings.get(i)
+	rich, colour, _ = strings.Cut(shared, colourStart)
+	return rich, colour, err
 }
 
 // cellText converts a stored value to text. An error value such as #N/A is returned as it would be saved in CSV.

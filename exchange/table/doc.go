@@ -7,6 +7,9 @@
 // always returned, or reading fails. Hidden rows and sheets count like visible ones. Errors name lines, columns and
 // sheets but never the value of a data cell, so they can be logged.
 //
+// People also record facts by marking rows, with a colour or a sign that a note explains. Row.Mark and Layout.Notes
+// report both, and leave their meaning to the caller. Conditional formats are not evaluated.
+//
 // A Tally compares the rows with the counts, totals and serial numbers that the table states. Registers, rolls and
 // rosters all use it to recognise a partial export.
 //

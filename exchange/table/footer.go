@@ -41,7 +41,7 @@ func isFooter(cells []string) bool {
 	switch {
 	case len(keys) == 0:
 		return false
-	case isForm(keys), describesLayout(cells, len(keys) == 1):
+	case isForm(keys), isLegend(keys), describesLayout(cells, len(keys) == 1):
 		return true
 	case totalsLabel.MatchString(keys[0]):
 		// Beside the label there are only figures. A word could be somebody's name.

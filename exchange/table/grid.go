@@ -19,6 +19,7 @@ type grid struct {
 type merge struct {
 	column, top, bottom int
 	value, marker       string // marker as in badCell
+	paint               paint
 }
 
 // span is a merge that the scanner has not reached yet.
@@ -50,6 +51,7 @@ func (g *grid) fillMerged(rec *record) error {
 	for ; len(g.pending) > 0 && int(g.pending[0].top) <= g.line; g.pending = g.pending[1:] {
 		if p := g.pending[0]; int(p.top) == g.line && len(g.active) <= maxColumns {
 			m := merge{column: int(p.column), top: g.line, bottom: int(p.bottom), value: *g.cell(int(p.column))}
+			m.paint = rec.paints[m.column]
 			if i := slices.IndexFunc(rec.bad, func(c badCell) bool { return c.column == m.column }); i >= 0 {
 				m.marker = rec.bad[i].marker
 			}
@@ -72,6 +74,7 @@ func (g *grid) fillMerged(rec *record) error {
 		if cell := g.cell(m.column); *cell == "" {
 			*cell = m.value
 		}
+		rec.setPaint(m.column, m.paint)
 		if m.marker != "" {
 			rec.bad = append(rec.bad, badCell{m.column, m.marker})
 		}

@@ -36,6 +36,7 @@ type htmlScanner struct {
 	current                *htmlCell // nil between cells
 	outside                htmlCell
 	groupStruck, rowStruck bool
+	rowPaint               paint
 }
 
 // openHTML trusts the bytes before a declared charset, which is often copied from a template.
@@ -62,6 +63,7 @@ func openHTML(c chunks, head []byte, o Options) (*Reader, error) {
 func newHTMLScanner(input decoder, h header) *htmlScanner {
 	s := &htmlScanner{tokens: html.NewTokenizer(&input), header: h, covered: map[int]int{}}
 	s.styles.selectors = map[string]effect{}
+	s.styles.paints = map[string]paint{}
 	s.tokens.SetMaxBuf(maxText)
 	s.offset = func() int64 { return input.offset }
 	return s
@@ -108,6 +110,7 @@ func (s *htmlScanner) readToken() error {
 			effects &^= hides
 		}
 		cell.readTag(t, effects)
+		cell.addPaint(s.styles.paintOf(t))
 	}
 	if len(cell.text) > maxText || len(cell.open) > maxDepth {
 		return tooLarge("a cell with too much text or markup")
@@ -139,12 +142,14 @@ func (s *htmlScanner) readStructure(t html.Token) bool {
 		if start {
 			s.startRow()
 			s.current = &htmlCell{tag: t, struck: s.groupStruck || s.rowStruck || s.styles.strikes(t)}
+			s.current.paint = s.styles.paintOf(t).over(s.rowPaint)
 		}
 	case "tr":
 		s.endRow()
 		if start {
 			s.startRow()
 			s.rowStruck = s.styles.strikes(t)
+			s.rowPaint = s.styles.paintOf(t)
 			s.row.Hidden = s.styles.effectsOf(t)&hides != 0
 		}
 	case "table":
@@ -217,6 +222,7 @@ func (s *htmlScanner) endCell() {
 	if marker != "" {
 		s.row.bad = append(s.row.bad, badCell{column, marker})
 	}
+	s.row.setPaint(column, c.paint)
 	s.cells = append(s.cells, text)
 	s.cell(column + spanOf(c.tag, "colspan") - 1)
 	if bottom := s.line + spanOf(c.tag, "rowspan") - 1; bottom > s.line {
@@ -246,6 +252,7 @@ func (s *htmlScanner) endRow() {
 	}
 	s.row = nil
 	s.rowStruck = false
+	s.rowPaint = paint{}
 	width := len(s.cells)
 	s.fail(s.fillMerged(rec))
 	rec.Cells = s.cells

@@ -34,6 +34,7 @@ type htmlCell struct {
 	tag     html.Token
 	text    []byte // for readRuns
 	struck  bool
+	paint   paint
 	open    []styledElement // from the outermost that has an effect
 	picture bool            // an image or a control could stand for the value
 	unknown bool            // markup has taken part of the value

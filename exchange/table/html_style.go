@@ -34,6 +34,7 @@ var (
 // styleSheet has the effects of the classes (.name) and IDs (#name) that a page defines.
 type styleSheet struct {
 	selectors map[string]effect
+	paints    map[string]paint
 	// byExcel is set for a page that Excel has saved. It hides the end of a text that is too long for its column.
 	byExcel bool
 }
@@ -41,10 +42,12 @@ type styleSheet struct {
 func (s styleSheet) add(css string) error {
 	for _, rule := range cssRule.FindAllStringSubmatch(css, -1) {
 		effects := effectsOfCSS(rule[2])
+		colours := paintOfCSS(rule[2])
 		for _, m := range cssSelector.FindAllStringSubmatch(rule[1], -1) {
 			switch {
 			case len(s.selectors) <= maxColumns && len(m[1]) <= 1024:
 				s.selectors[strings.Clone(m[1])] |= effects
+				s.paints[strings.Clone(m[1])] = colours.over(s.paints[m[1]])
 			case effects&^unclear != 0: // an undefined class is unclear anyway
 				return tooLarge("too many styles")
 			}

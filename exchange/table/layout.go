@@ -20,6 +20,9 @@ type Layout struct {
 	Unterminated bool
 	// Truncated is set if a title or footer says that rows are left out, or a line is a program's error.
 	Truncated bool
+	// Notes has the text of the titles, notes and footers, with the cells joined by a space. They are distinct, and at
+	// most 50 of at most 300 characters.
+	Notes []string
 }
 
 // The patterns apply to the result of plainText.
@@ -55,6 +58,7 @@ func (r *Reader) Layout() Layout {
 	n := &r.notes
 	layout := n.Layout
 	layout.Units = slices.Sorted(maps.Keys(n.units))
+	layout.Notes = slices.Clone(n.Notes)
 	layout.Pages = len(n.pages)
 	layout.Truncated = n.Truncated || n.incomplete || n.rows < n.total
 	return layout

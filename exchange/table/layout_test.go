@@ -57,6 +57,7 @@ func TestLayoutOfTitlesAndFooters(t *testing.T) {
 		for line := range strings.SplitSeq(lines, "|") {
 			for _, text := range []string{line + "\n$H\n$A,a\n", "$H\n$A,a\n" + line} {
 				got, rows := readLayout(t, []byte(expand(text)), table.Options{Columns: columns})
+				got.Notes = nil
 				if rows != 1 || !reflect.DeepEqual(got, want) {
 					t.Errorf("%q: %d rows, %+v; want %+v", text, rows, got, want)
 				}
@@ -71,6 +72,7 @@ func TestLayoutOfTitlesAndFooters(t *testing.T) {
 		"$H\n$A,单位：元\n接下页\n$X,第1页/共5页\n": {},
 	} {
 		got, rows := readLayout(t, []byte(expand(text)), table.Options{})
+		got.Notes = nil
 		if rows != 2 || !reflect.DeepEqual(got, want) {
 			t.Errorf("%q: %d rows, %+v; want %+v", text, rows, got, want)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,47 +31,65 @@ type numberFormat struct {
 // yearMonth matches a month or a day that was typed as a number. Without its last zero, 2019.10 would read as January.
 var yearMonth = regexp.MustCompile(`^(?:19|20)\d\d\.(?:10|(?:0[1-9]|1[0-2])[123]0)$`)
 
-// cellStyle has the IDs of a number format and a font.
-type cellStyle struct{ format, font int }
+// cellStyle has the IDs of a number format, a font and a fill.
+type cellStyle struct{ format, font, fill int }
 
-// style returns the number format of the style with an index, and whether its font is struck through.
-func (b *workbook) style(index string) (format numberFormat, struck bool) {
+type font struct {
+	struck bool
+	colour string
+}
+
+// style returns the number format of the style with an index, whether its font is struck through, and its
+// colours.
+func (b *workbook) style(index string) (format numberFormat, struck bool, colours paint) {
 	if index == "" {
-		return format, false
+		return format, false, colours
 	}
 	i, err := strconv.Atoi(index)
 	if err != nil || i < 0 || i >= len(b.styles) {
-		return format, false
+		return format, false, colours
 	}
 	style := b.styles[i]
 	format, custom := b.formats[style.format]
 	if !custom {
 		format = builtinFormat(style.format)
 	}
-	return format, style.font >= 0 && style.font < len(b.struckFonts) && b.struckFonts[style.font]
+	if style.font >= 0 && style.font < len(b.fonts) {
+		struck = b.fonts[style.font].struck
+		colours.text = b.fonts[style.font].colour
+	}
+	if style.fill >= 0 && style.fill < len(b.fills) {
+		colours.fill = b.fills[style.fill]
+	}
+	return format, struck, colours
 }
 
-// readStyles reads the list of number formats, fonts or cell styles, and ignores other elements.
+// readStyles reads the list of number formats, fonts, fills or cell styles, and ignores other elements.
 func (b *workbook) readStyles(r *xmlReader, list xml.StartElement) error {
-	if list.Name.Local != "numFmts" && list.Name.Local != "cellXfs" && list.Name.Local != "fonts" {
+	if !slices.Contains([]string{"numFmts", "cellXfs", "fonts", "fills"}, list.Name.Local) {
 		return nil
 	}
 	return r.each(func(r *xmlReader, e xml.StartElement) error {
 		id, err := strconv.Atoi(cmp.Or(strings.TrimSpace(attribute(e, "numFmtId")), "0"))
 		code := attribute(e, "formatCode")
 		struck := false
+		var colours paint
 		contentErr := r.each(func(_ *xmlReader, property xml.StartElement) error {
 			struck = struck || isStrike(property)
+			colours = b.palette.apply(colours, property)
 			return nil
 		})
 		switch e.Name.Local {
 		case "font":
-			b.struckFonts = append(b.struckFonts, struck)
+			b.fonts = append(b.fonts, font{struck, colours.text})
+		case "fill":
+			b.fills = append(b.fills, colours.fill)
 		case "numFmt":
 			b.formats[id] = parseFormat(code)
 		case "xf":
 			font, _ := strconv.Atoi(attribute(e, "fontId")) // the default is 0
-			b.styles = append(b.styles, cellStyle{id, font})
+			fill, _ := strconv.Atoi(attribute(e, "fillId"))
+			b.styles = append(b.styles, cellStyle{id, font, fill})
 		}
 		return cmp.Or(err, b.memory.spend(192+128*len(code), "styles"), contentErr)
 	})

@@ -65,6 +65,10 @@ type Row struct {
 	Struck bool
 	// Hidden is set if a spreadsheet program or a browser does not show the row, as when a filter leaves it out.
 	Hidden bool
+	// Mark names all that sets the row apart, as in "yellow fill in 姓名 + sign *", or is empty. Its parts are fills,
+	// text colours, "struck through", "hidden", "comment", signs and "text beside the table", in this order. It has
+	// no comma or colon, and no text of a data cell but a sign.
+	Mark string
 }
 
 // record is a row before it is classified.
@@ -72,6 +76,9 @@ type record struct {
 	Row
 	bad          []badCell
 	units        []cellUnit
+	paints       map[int]paint // by column
+	rowFill      string        // shows in the empty cells of a sheet
+	commented    bool
 	unterminated bool // no line ending follows
 	note         bool // it is outside the table
 }
@@ -191,6 +198,9 @@ func stream(c chunks, head []byte, o Options) (*Reader, error) {
 func newReader(records scanner, input *decoder, h header, o Options) *Reader {
 	r := &Reader{records: records, input: input, header: h, used: map[int]bool{}, titles: map[string]bool{}}
 	r.notes = layoutNotes{units: map[string]bool{}, pages: map[int]bool{}}
+	if len(h.names) > 1 { // in a table of one column, a long name would pass for a sentence
+		r.records = &noteScanner{scanner: records}
+	}
 	r.mark = o.MarkBadCells
 	r.tally = o.Tally
 	if r.tally != nil {
@@ -252,6 +262,7 @@ func (r *Reader) Next() (Row, error) {
 			}
 		}
 		if r.err = cmp.Or(r.err, r.retain(rec.Cells, data)); data && r.err == nil {
+			rec.Mark = r.header.markOf(&rec)
 			r.notes.addData(&rec)
 			if r.tally != nil {
 				r.tally.addRow(rec.Row)
@@ -297,6 +308,7 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		}
 	case above, !r.started && isUnitRow(rec.Cells) && !r.header.resembles(rec.Cells):
 		r.titles[rowKey(rec.Cells)] = true
+		r.notes.addNote(rec.Cells)
 		r.skip(rec.Row)
 		return false, nil
 	case r.header.resembles(rec.Cells):
@@ -308,6 +320,7 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 		return false, nil
 	case rec.note, isFooter(rec.Cells), r.inFooter && continuesFooter(rec.Cells):
 		r.inFooter = true
+		r.notes.addNote(rec.Cells)
 		r.skip(rec.Row)
 		return false, nil
 	case len(rec.bad) == 0 && r.titles[rowKey(rec.Cells)]:

@@ -18,12 +18,13 @@ import (
 // the end of the sheet and does not tell a number from text or an uncomputed formula from an empty cell.
 type sheetScanner struct {
 	grid
-	book     *workbook
-	decoder  *xmlReader
-	rowStyle string
-	stale    bool        // as in workbook
-	arrays   map[int]int // by column, the last row that a stale array formula fills
-	err      error
+	book      *workbook
+	decoder   *xmlReader
+	rowStyle  string
+	commented map[int]bool // as in sheet
+	stale     bool         // as in workbook
+	arrays    map[int]int  // by column, the last row that a stale array formula fills
+	err       error
 }
 
 func (b *workbook) scanner(s *sheet) *sheetScanner {
@@ -33,7 +34,7 @@ func (b *workbook) scanner(s *sheet) *sheetScanner {
 	in, err := s.part.Open() // holds only memory, so it need not be closed
 	r := newXMLReader(in)
 	return &sheetScanner{grid: grid{pending: s.merges, offset: r.decoder.InputOffset}, book: b, decoder: r, err: err,
-		stale: b.stale || s.stale, arrays: map[int]int{}}
+		stale: b.stale || s.stale, arrays: map[int]int{}, commented: s.commented}
 }
 
 // readTail reads what follows the rows, once. It thereby verifies the checksum before any row is returned.
@@ -82,6 +83,9 @@ func (s *sheetScanner) scan() (record, error) {
 			if t.Name.Local == "row" && isSpreadsheetML(t.Name) {
 				s.err = s.startRow(t)
 				rec.Hidden = isHiddenRow(t)
+				rec.commented = s.commented[s.line]
+				_, _, colours := s.book.style(s.rowStyle)
+				rec.rowFill = strings.TrimSuffix(colours.fill, noColour)
 			} else if t.Name.Local == "c" {
 				s.err = s.readCell(t, &rec)
 			}
@@ -125,7 +129,7 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 	if err != nil || column < 1 || column > maxColumns || *s.cell(column - 1) != "" {
 		return errDamaged
 	}
-	content, err := readContent(s.decoder)
+	content, err := s.book.readContent(s.decoder)
 	if err != nil {
 		return err
 	}
@@ -137,11 +141,17 @@ func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error)
 		}
 	}
 	style := attribute(start, "s")
-	format, struck := s.book.style(style)
+	format, struck, colours := s.book.style(style)
 	if style == "" {
-		_, struck = s.book.style(s.rowStyle)
+		_, struck, colours = s.book.style(s.rowStyle)
 	}
-	text, marker, err := s.book.readValue(kind, format, struck, content.text)
+	rich, runColour, err := s.book.richText(kind, content)
+	if err != nil {
+		return err
+	}
+	rec.setPaint(column-1, paint{text: runColour}.over(colours))
+	value, marker := readRuns(rich, struck)
+	text, err := s.book.cellText(kind, format, value)
 	if marker != "" {
 		rec.bad = append(rec.bad, badCell{column - 1, marker})
 	}

@@ -141,7 +141,11 @@ func endsInPlus(cell string) bool { return strings.HasSuffix(cell, "+") }
 // export hide its identifier inside a longer cell.
 func (t *textTable) separate(cells []string) []string {
 	if len(cells) == 1 {
-		return anyDelimiter.Split(cells[0], maxColumns)
+		parts := anyDelimiter.Split(cells[0], maxColumns)
+		if len(parts) == 1+strings.Count(cells[0], "，") && !hasIdentifier(parts) {
+			return cells // the commas are those of a sentence
+		}
+		return parts
 	}
 	return strings.SplitN(strings.Join(cells, t.delimiter), t.delimiter, maxColumns)
 }

@@ -15,20 +15,23 @@ import (
 
 // workbook holds what the cells of the sheets refer to. The sheets stay in the file.
 type workbook struct {
-	memory      budget
-	sheets      []*sheet
-	strings     *stringTable
-	unread      []*sheet // those that Options.Sheet leaves out
-	styles      []cellStyle
-	struckFonts []bool
-	formats     map[int]numberFormat // the custom ones, by ID
-	date1904    bool
-	stale       bool // the stored results of formulas cannot be trusted
+	memory   budget
+	sheets   []*sheet
+	strings  *stringTable
+	unread   []*sheet // those that Options.Sheet leaves out
+	styles   []cellStyle
+	fonts    []font
+	fills    []string
+	palette  palette
+	formats  map[int]numberFormat // the custom ones, by ID
+	date1904 bool
+	stale    bool // the stored results of formulas cannot be trusted
 }
 
 type sheet struct {
-	name string
-	part *zip.File
+	name      string
+	part      *zip.File
+	commented map[int]bool // by row
 
 	// Set by readTail:
 	read   bool
@@ -94,12 +97,21 @@ func (b *workbook) load(file io.ReaderAt, size int64) error {
 		}
 		delete(parts, name) // no two sheets share a part
 		b.sheets = append(b.sheets, s)
+		if err := s.readComments(parts, name, &b.memory); err != nil {
+			return err
+		}
 		return b.memory.spend(128+64*len(s.name), "sheets") // errors quote all names
 	})
 	if err != nil || len(b.sheets) == 0 {
 		return cmp.Or(err, errDamaged)
 	}
-	if err := walk(cmp.Or(parts[related["styles"]], parts["/xl/styles.xml"]), 0, b.readStyles); err != nil {
+	styles := cmp.Or(parts[related["styles"]], parts["/xl/styles.xml"])
+	theme := cmp.Or(parts[related["theme"]], parts["/xl/theme/theme1.xml"])
+	if err := walk(theme, 0, b.palette.read); err != nil {
+		return err
+	}
+	_ = walk(styles, 0, b.palette.read) // the next pass meets the same error, or a limit before it
+	if err := walk(styles, 0, b.readStyles); err != nil {
 		return err
 	}
 	err = walk(parts[cmp.Or(related["sharedStrings"], "/xl/sharedstrings.xml")], 0, b.readString)
