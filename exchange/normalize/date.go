@@ -108,12 +108,17 @@ func (f Format) parseTime(s string) (timestamp, error) {
 func (f Format) parseNumeric(s string) (timestamp, error) {
 	for _, pattern := range [...]*regexp.Regexp{yearFirst, compactDate} {
 		if m := pattern.FindStringSubmatch(s); m != nil {
+			if pattern == yearFirst && hasMixedSeparators(s) {
+				return timestamp{}, mixedSeparators()
+			}
 			return newTimestamp(atoi(m[1]), atoi(m[2]), atoi(m[3]), m[4])
 		}
 	}
 	if m := yearLast.FindStringSubmatch(s); m != nil {
 		day, month := atoi(m[1]), atoi(m[2])
 		switch {
+		case hasMixedSeparators(s):
+			return timestamp{}, mixedSeparators()
 		case f.DateOrder == MonthFirst, f.DateOrder == "" && month > 12:
 			day, month = month, day
 		case f.DateOrder == "" && day <= 12 && day != month:
@@ -126,13 +131,37 @@ func (f Format) parseNumeric(s string) (timestamp, error) {
 	case shortYear.MatchString(s):
 		return timestamp{}, badDate("the year has only two digits")
 	case serialDate.MatchString(s):
-		return timestamp{}, &Error{Cause: "the date is a spreadsheet's serial number",
-			Remedy: "format the column as dates and export again"}
+		return timestamp{}, dayNumber()
 	case strings.ContainsFunc(s, unicode.IsLetter):
 		return timestamp{}, &Error{Cause: "the value is not a date",
 			Remedy: "write the date as 2017-05-20; in a source, map a word with codes or the contract's no_end"}
 	}
 	return timestamp{}, badDate("the value is not a date")
+}
+
+// hasMixedSeparators reports whether the three numbers at the start of s may be a year and a range of months, as in
+// 2026.1-12.
+func hasMixedSeparators(s string) bool {
+	separators := strings.FieldsFunc(s, unicode.IsDigit)
+	first := strings.TrimSpace(separators[0])
+	second := strings.TrimSpace(separators[1])
+	return first != second && first+second != "年月"
+}
+
+func mixedSeparators() error {
+	return &Error{Cause: "the date has mixed separators, and may be a range of months",
+		Remedy: "write the date as 2017-05-20, or give the field the type text"}
+}
+
+// IsDayNumber reports whether a cell could be a spreadsheet's count of days, for a date from 1927 to 2099. It is never
+// converted, because a file does not say whether the count starts in 1900 or in 1904.
+func IsDayNumber(cell string) bool {
+	whole, fraction, hasPoint := strings.Cut(strings.TrimSpace(cell), ".")
+	return len(whole) == 5 && digits(whole) && whole >= "10000" && whole <= "73050" && (!hasPoint || digits(fraction))
+}
+
+func dayNumber() error {
+	return &Error{Cause: "the date is a spreadsheet's serial number", Remedy: "format the column as dates and export again"}
 }
 
 func newTimestamp(year, month, day int, timeOfDay string) (timestamp, error) {

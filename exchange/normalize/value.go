@@ -41,6 +41,8 @@ func (f Format) Value(field exchange.CatalogueField, raw string) (string, error)
 	switch {
 	case field.Type == "date":
 		return f.plausibleDate(raw)
+	case IsDayNumber(raw) && IsDateTitle(field.Title):
+		return "", dayNumber()
 	case field.Type == "number":
 		return Number(raw)
 	case slices.Contains(field.Values, raw):

@@ -70,7 +70,8 @@ func (e *exportRows) each(visit func(row) error) error {
 			}
 		}
 		for i, at := range e.fields {
-			if r.values[i] = r.cells[at]; slices.Contains(next.Merged, at) && e.item.isAmount(i) {
+			if r.values[i] = r.cells[at]; slices.Contains(next.Merged, at) && e.item.isAmount(i) &&
+				!normalize.IsSerialTitle(normalize.Trim(e.item.contract.fieldColumns[i])) {
 				r.values[i] = normalize.MergedAmount
 			}
 		}

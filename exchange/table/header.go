@@ -16,8 +16,9 @@ type header struct {
 	names  []string
 	keys   []string // names, folded
 	known  map[string]bool
-	wanted []string // Options.Columns, folded
-	score  int      // compares the headers that different delimiters give
+	wanted []string   // Options.Columns, folded
+	tiers  [][]string // the two rows of a two-row header, folded; line is that of the lower one
+	score  int        // compares the headers that different delimiters give
 }
 
 func newHeader(row Row, score int) header {
@@ -43,7 +44,12 @@ func findHeader(rows []Row, columns []string) (header, error) {
 	}
 	wanted := foldAll(columns)
 	var fewest []string
-	for _, row := range rows {
+	for at, row := range rows {
+		if h, ok := joinTiers(rows, at); ok && !slices.ContainsFunc(wanted, func(key string) bool { return !h.known[key] }) {
+			h.wanted = wanted
+			h.score = len(columns)
+			return h, nil
+		}
 		h := newHeader(row, len(columns))
 		var missing []string
 		for i, key := range wanted {
@@ -78,12 +84,7 @@ func detectHeader(rows []Row) (header, error) {
 			belowData = true
 			continue
 		}
-		score := 0
-		for _, key := range foldAll(row.Cells) {
-			if strings.ContainsFunc(key, unicode.IsLetter) && !strings.Contains(key, ":") {
-				score++
-			}
-		}
+		score := countLabels(row.Cells)
 		// In a table of one column, only its position tells the header from a title.
 		single := score == 1 && best.score == 1 && !belowData && i+1 < len(rows) && hasIdentifier(rows[i+1].Cells)
 		if (score > best.score || single) && row.Err == nil && !(belowData && isFooter(row.Cells)) {
@@ -93,7 +94,23 @@ func detectHeader(rows []Row) (header, error) {
 	if best.score == 0 {
 		return best, exchange.Errorf("no header row found: add a row that names the columns above the data")
 	}
+	at := slices.IndexFunc(rows, func(row Row) bool { return row.Line == best.line })
+	for _, upper := range []int{at, at - 1} {
+		if h, ok := joinTiers(rows, upper); ok {
+			h.score = best.score
+			return h, nil
+		}
+	}
 	return best, nil
+}
+
+func countLabels(cells []string) (labels int) {
+	for _, key := range foldAll(cells) {
+		if strings.ContainsFunc(key, unicode.IsLetter) && !strings.Contains(key, ":") {
+			labels++
+		}
+	}
+	return labels
 }
 
 // resembles reports whether cells contain enough column names to be another header.

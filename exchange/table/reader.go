@@ -229,6 +229,11 @@ func (r *Reader) Index(name string) (int, error) {
 	if !slices.Contains(names, name) {
 		names, key = r.header.keys, fold(name)
 	}
+	for _, tier := range r.header.tiers { // a configuration may name a column by one of its two titles
+		if key != "" && !slices.Contains(names, key) {
+			names = tier[:len(r.header.names)]
+		}
+	}
 	i := slices.Index(names, key)
 	if i < 0 {
 		return 0, r.explain(exchange.Errorf("line %d: column %q is %w", r.header.line, name, ErrNoColumn))
@@ -306,6 +311,9 @@ func (r *Reader) classify(rec *record) (data bool, err error) {
 				rec.Line)
 			return true, nil
 		}
+	case r.header.isTier(rec.Cells):
+		r.skip(rec.Row)
+		return false, nil
 	case above, !r.started && isUnitRow(rec.Cells) && !r.header.resembles(rec.Cells):
 		r.titles[rowKey(rec.Cells)] = true
 		r.notes.addNote(rec.Cells)

@@ -20,10 +20,11 @@ const (
 )
 
 var (
-	shortCode     = regexp.MustCompile(`^([\d０-９]{1,2}|[A-ZＡ-Ｚ])$`)
-	serialDigits  = regexp.MustCompile(`^([0０][\d０-９]+|[\d０-９]{11,})$`)
-	quantityTitle = regexp.MustCompile(`(?i)(数|量|额|价|费|龄|面积|收入|工资|年限|人口|序号|(^|[_ ])(amount|count|size|age))([(（].*)?$`)
-	codeTitle     = regexp.MustCompile(`(?i)(号|码|电话|邮编|(^|[_ ])(id|no|code|phone))$`)
+	shortCode      = regexp.MustCompile(`^([\d０-９]{1,2}|[A-ZＡ-Ｚ])$`)
+	serialDigits   = regexp.MustCompile(`^([0０][\d０-９]+|[\d０-９]{11,})$`)
+	calendarNumber = regexp.MustCompile(`^(19|20)\d\d(\d\d|\d{4}|\.\d{1,4})$`) // 202103, 20210300 or 2021.3
+	quantityTitle  = regexp.MustCompile(`(?i)(数|量|额|价|费|龄|面积|收入|工资|年限|人口|序号|(^|[_ ])(amount|count|size|age))([(（].*)?$`)
+	codeTitle      = regexp.MustCompile(`(?i)(号|码|电话|邮编|(^|[_ ])(id|no|code|phone))$`)
 )
 
 // column is what the data shows about one column.
@@ -36,6 +37,7 @@ type column struct {
 	fingerprints []uint64 // of the first cells, up to its capacity; 0 for an empty one
 
 	filled, persons, creditCodes, orgCodes, dates, noEnds, numbers, shortCodes, serials int
+	dayNumbers, calendarNumbers                                                         int
 
 	mentions              map[exchange.SubjectKind]bool // some cell has an identifier of this kind
 	binary, ambiguousDate bool
@@ -96,6 +98,8 @@ func (c *column) observe(cell string, p exchange.Population) {
 	count(&c.orgCodes, !person && org.State == normalize.Valid)
 	count(&c.creditCodes, !person && org.State == normalize.Valid && len(org.Key) == 18)
 	count(&c.dates, date != "")
+	count(&c.dayNumbers, normalize.IsDayNumber(cell))
+	count(&c.calendarNumbers, calendarNumber.MatchString(cell))
 	count(&c.noEnds, dateErr != nil && normalize.IsNoEnd(cell))
 	count(&c.numbers, numberErr == nil)
 	count(&c.shortCodes, shortCode.MatchString(cell))
@@ -146,18 +150,24 @@ func (c *column) kind() exchange.SubjectKind {
 
 // coded reports whether the values look like codes whose meaning only the owner knows.
 func (c *column) coded() bool {
-	return c.mostly(c.shortCodes) && len(c.values) <= maxCodes && c.room >= 0 && !quantityTitle.MatchString(c.title())
+	return c.mostly(c.shortCodes) && len(c.values) <= maxCodes && c.room >= 0 &&
+		!quantityTitle.MatchString(c.title()) && !normalize.IsSerialTitle(c.title())
 }
 
 func (c *column) fieldType() string {
 	quantity := quantityTitle.MatchString(c.title())
+	dated := normalize.IsDateTitle(c.title())
 	switch {
+	case dated && c.dayNumbers > 0 && c.mostly(c.dayNumbers+c.dates+c.noEnds):
+		return "date" // the source check then names the cause
 	case quantity && (c.mostly(c.numbers) || c.values[normalize.Uncomputed] && c.filled == 0):
 		return "number"
 	case c.coded(), c.mostly(c.persons + c.creditCodes), codeTitle.MatchString(c.title()):
 		return "code"
 	case c.dates > 0 && c.mostly(c.dates+c.noEnds):
 		return "date"
+	case dated && c.calendarNumbers > 0:
+		return "text"
 	case c.mostly(c.numbers) && c.serials > 0: // as a number it would lose its leading zeros
 		return "code"
 	case c.mostly(c.numbers):
