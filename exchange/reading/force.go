@@ -20,9 +20,10 @@ const (
 
 // Words that end a row wherever they stand, and those that do so only in a column about the row's status.
 const (
-	deathWords  = `死亡|[去过逝离]世|[已病亡身]故|已亡|病逝`
-	endingWords = `注销|作废|删除|撤销|吊销|失效|无效|废止|终止|取消|退出|清退|退保|退租|停[发保用缴止]|暂停|禁用|` +
-		`迁出|离职|辞职|辞退|开除|调离|销户|核销|` + deathWords
+	deathWords = `死亡|[去过逝离]世|[已病亡身]故|已亡|病逝`
+	// voidingWords are about the record itself. The other ending words may be what a register is about.
+	voidingWords      = `注销|作废|删除|撤销|吊销|失效|无效|废止|终止|取消|退出|清退|退保|退租|停[发保用缴止]|暂停|禁用|销户|核销`
+	endingWords       = voidingWords + `|迁出|离职|辞职|辞退|开除|调离|` + deathWords
 	statusEndingWords = `中止|中断|断缴|缓发|停|冻结|封存|锁定|过期|到期|期满|届满|结束|解除|解聘|核减|减员|减少|退[休学回役费]|` +
 		`离[休岗校任开]|休学|毕业|肄业|[转调搬移]出|转移|转让|售出|出售|过户|报废|灭失|拆除|腾退|收回|撤回|关闭|歇业|失踪|` +
 		`冲正|红冲|驳回|拒绝|历史|非现势`
@@ -36,8 +37,10 @@ const (
 var (
 	endingWord       = regexp.MustCompile(endingWords + `|` + englishEndingWords)
 	statusEndingWord = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|` + englishEndingWords)
-	currentWord      = regexp.MustCompile(`^(?:已|正在?|[仍还尚]在?|继续|审[核批]|复核)?(?:` + currentWords + `)+(?:中|条件|人员)?$|` +
+	currentWord      = regexp.MustCompile(`^(?:已|正在?|[仍还尚]在?|继续|审[核批]|复核)?(?:` + currentWords + `)+(?:中|条件|人员|对象|名单)?$|` +
 		`^(?:active|valid|current|normal|ok|enabled|inforce|approved|serving|alive)$`)
+	usualEndingWord = regexp.MustCompile(`^(?:[已未不]|审[核批]不?)?(?:` + endingWords + `|` + statusEndingWords + `|` + currentWords +
+		`){1,2}$|` + englishEndingWords + `|^delete$`)
 	negation = regexp.MustCompile(`^(?:审[核批]|复核)?(?:不再?|未|非|无)`)
 	yesWord  = regexp.MustCompile(`^(?:1|y|yes|t|true|是|有)$`)
 	noWord   = regexp.MustCompile(`^(?:0|n|no|f|false|否)$`)
@@ -46,18 +49,44 @@ var (
 	// The abbreviations in the titles of flags.
 	endingFlag  = regexp.MustCompile(`^(?:del|delete|cancel|removed|zx|sc|zf)$`)
 	currentFlag = regexp.MustCompile(`^(?:yx|最新)$`)
+	// The codes in a table of changes.
+	insertion = regexp.MustCompile(`^(?:i|u|insert|update|新增|修改|更新)$`)
+	deletion  = regexp.MustCompile(`^(?:d|delete|删除)$`)
+
+	voidingWord = regexp.MustCompile(`^已?(?:` + voidingWords + `|历史|过期|非现势)$|` +
+		`^(?:d|delete|deleted|cancell?ed|void(?:ed)?|revoked|expired|inactive|invalid|historic(?:al)?|terminated)$`)
+	voidingTitle = regexp.MustCompile(`^(?:是否|is|逻辑)?已?(?:` + voidingWords + `|del|deleted?|cancel(?:l?ed)?|revoked?|` +
+		`zx|sc|zf)(?:日期|时间|年月|月份|原因|标[志识记]位?|at|on|date|time|flag|rq|sj|b[zsj])?$|^有效期[至止]?$|^validuntil$`)
 )
 
 // ForceOf says what a value means in a column about its row's status. The title tells what yes and no stand for.
 func ForceOf(title, value string) Force {
-	word := fold(value)
-	if !yesWord.MatchString(word) && !noWord.MatchString(word) {
+	switch word := fold(value); {
+	case insertion.MatchString(word) && IsOperation(title):
+		return InForce
+	case deletion.MatchString(word) && IsOperation(title):
+		return Ended
+	case noWord.MatchString(word):
+		return opposite(forceOfYes(title))
+	case yesWord.MatchString(word):
+		return forceOfYes(title)
+	default:
 		return forceOfWord(word)
 	}
-	if noWord.MatchString(word) {
-		return opposite(forceOfYes(title))
-	}
-	return forceOfYes(title)
+}
+
+// IsUsualWord reports whether a value is only a usual word for a status, and so says nothing about one person.
+func IsUsualWord(title, value string) bool {
+	return ForceOf(title, value) == InForce || usualEndingWord.MatchString(fold(value))
+}
+
+func isYesOrNo(value string) bool {
+	return yesWord.MatchString(fold(value)) || noWord.MatchString(fold(value))
+}
+
+// isVoidingFlag reports whether a column of yes and no is about the record itself, as 是否有效 and is_deleted are.
+func isVoidingFlag(title string) bool {
+	return forceOfYes(title) == InForce || voidingTitle.MatchString(headword(title))
 }
 
 func forceOfWord(word string) Force {
@@ -104,11 +133,7 @@ func opposite(f Force) Force {
 	return UnknownForce
 }
 
-var placeholder = regexp.MustCompile(`(?i)^(?:[-/—.\s]*|0|无|暂无|n/a|(?:000[01]|1899|19[07]0|[29]999|2099)[-/].*)$`)
+var placeholder = regexp.MustCompile(`(?i)^(?:[-/—.\s]*|0|无|暂无|n/a|null|(?:000[01]|1899|19[07]0|[29]999|2099)[-/].*)$`)
 
 // isEmpty reports whether a cell is blank, or has what people and programs write in place of a blank.
-func isEmpty(cell string) bool { return placeholder.MatchString(normalize.Fold(cell)) }
-
-// MentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to look: such a
-// word is also part of 退役军人事务科.
-func MentionsEnd(text string) bool { return statusEndingWord.MatchString(fold(text)) }
+func isEmpty(cell string) bool { return cell == "" || placeholder.MatchString(normalize.Fold(cell)) }

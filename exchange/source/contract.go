@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"xinqiao/exchange"
@@ -18,10 +19,10 @@ import (
 // A Contract is what an item's owner declares about the meaning of its data. Units and the key are in the catalogue,
 // because readers need them too.
 type Contract struct {
-	// Strict marks an item that item add or the console has drafted. What is only suspected of its data, such as a
-	// value that may end a row, withholds the responses concerned. Without it, a suspicion is only reported.
+	// Strict has no effect on rows. In the contracts that have it, the owner has chosen the subject's column.
 	Strict bool `yaml:"strict,omitempty"`
-	// Columns are named by an export's header, a query's result or a service's paths.
+	// Columns are named by an export's header, a query's result or a service's paths. "(mark)", "(sheet)" and
+	// "(heading)" stand for what a file says about a row outside its cells.
 	Columns map[string]ColumnContract `yaml:"columns,omitempty"`
 	// Sheets are read after the item's sheet, and must be present. IgnoredSheets are no part of the register.
 	Sheets        []Literal `yaml:"sheets,omitempty"`
@@ -44,8 +45,13 @@ type ColumnContract struct {
 	RealValues []Literal `yaml:"real_values,omitempty"`
 	// Unconfirmed values are doubtful until the owner moves them to one of the lists above.
 	Unconfirmed []Literal `yaml:"unconfirmed,omitempty"`
-	// ReaderDecides is for a status that the item shares as a field. A row whose value is not known to count is then
-	// given out, but only in a response that has this field.
+	// HouseholdInForce and HouseholdNotInForce say whether the other rows of a household count if one has this value.
+	HouseholdInForce    []Literal `yaml:"household_in_force,omitempty"`
+	HouseholdNotInForce []Literal `yaml:"household_not_in_force,omitempty"`
+	// Confirmed records that the owner has said which rows count, or has chosen this column as the subject's. Without
+	// it, the lists may be a program's guesses: see Settled.
+	Confirmed bool `yaml:"confirmed,omitempty"`
+	// ReaderDecides only raises an open question.
 	ReaderDecides bool `yaml:"reader_decides,omitempty"`
 	// Groups must each have rows in every load, and so must that many Months up to the latest.
 	Groups []Literal `yaml:"groups,omitempty"`
@@ -61,15 +67,50 @@ func (c ColumnContract) meanings() []string {
 
 func (c ColumnContract) grouped() bool { return len(c.Groups) > 0 || c.Months > 0 }
 
+// Settled returns the terms of a column with this title, with the values that need the owner's confirmation under
+// Unconfirmed. A value needs none if its words are known to mean what the terms say.
+func (c ColumnContract) Settled(title string) ColumnContract {
+	if c.Confirmed {
+		return c
+	}
+	c.Unconfirmed = slices.Clone(c.Unconfirmed)
+	settle := func(values []Literal, force reading.Force) (standing []Literal) {
+		for _, value := range values {
+			if reading.Stands(title, normalize.Text(string(value)), force) {
+				standing = append(standing, value)
+			} else if value != "" || force == reading.Ended { // the column's kind says what a blank means
+				c.Unconfirmed = append(c.Unconfirmed, value)
+			}
+		}
+		return standing
+	}
+	c.InForce = settle(c.InForce, reading.InForce)
+	c.NotInForce = settle(c.NotInForce, reading.Ended)
+	return c
+}
+
+// answers returns what the terms say about rows.
+func (c ColumnContract) answers() reading.Answers {
+	return reading.Answers{Counts: literalTexts(c.InForce), Ends: literalTexts(c.NotInForce),
+		Ordinary: literalTexts(c.RealValues), Open: literalTexts(c.Unconfirmed),
+		HouseholdCounts: literalTexts(c.HouseholdInForce), HouseholdEnds: literalTexts(c.HouseholdNotInForce)}
+}
+
 // contract is a Contract that is bound to an item's mapping.
 type contract struct {
 	Contract
-	declared     bool                      // false for an item without a contract
-	fieldColumns []string                  // in the catalogue's order
-	byColumn     map[string]ColumnContract // by folded name
-	standIns     map[exchange.Field]ColumnContract
-	filters      []rowFilter
-	subjectLabel string // a database's own name for the subject's column
+	declared       bool                      // false for an item without a contract
+	fieldColumns   []string                  // in the catalogue's order
+	byColumn       map[string]ColumnContract // by folded name
+	standIns       map[exchange.Field]ColumnContract
+	filters        []string // the columns that say which rows count
+	required       []string // those, and the others that the data must have
+	hasChanges     bool     // a filter says what has happened to a row
+	rules          sync.Map // of reading.Rule, by column
+	foreignSubject bool     // its title alone raises a question; see doubtsSubject
+	service        bool
+	queried        bool   // the source is a database
+	subjectLabel   string // a database's own name for the subject's column
 }
 
 // bindContract checks an item's contract, which may be nil, against its source and its catalogue entry.
@@ -81,18 +122,23 @@ func (m *mapping) bindContract(declared *Contract, source Config) error {
 		c.fieldColumns = append(c.fieldColumns, source.columnOf(m.Item, f.Name))
 	}
 	if source.Database != nil {
+		c.queried = true
 		c.subjectLabel = subjectLabel(source.Database.Queries[m.Item])
 	}
-	if declared == nil {
-		return nil
-	}
-	c.Contract = *declared
-	c.declared = true
+	c.service = source.Service != nil
+	c.Contract = *cmp.Or(declared, &Contract{})
+	c.declared = declared != nil
 	for _, name := range slices.Sorted(maps.Keys(c.Columns)) {
 		if err := m.bindColumn(name, c.Columns[name], source); err != nil {
 			return fmt.Errorf("contract: column %s: %w", name, err)
 		}
 	}
+	subject, label := subjectColumn, c.subjectLabel
+	if c.service {
+		subject = source.Service.Items[m.Item].Subject
+		label = subject
+	}
+	c.foreignSubject = reading.Whose([]string{label}, 0) == reading.Other && m.doubtsSubject(subject, reading.Other)
 	dated := source.Tables != nil || source.Database != nil && source.Database.Queries[m.Item].State != "" ||
 		source.Service != nil && source.Service.Items[m.Item].AsOf != ""
 	switch {
@@ -111,14 +157,18 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	if _, twice := c.byColumn[profile.Fold(name)]; twice {
 		return errors.New("it appears twice")
 	}
-	c.byColumn[profile.Fold(name)] = terms
 	field, mapped := m.fieldIn(name)
-	kind := profile.StatusOf(name, field.Title)
-	aboutCells := mapped && (field.Type == "date" || field.Type == "number" || kind == profile.NoStatus) &&
-		!m.isKey(field) && !(c.Strict && slices.ContainsFunc(terms.Unconfirmed, mayEndRow))
-	if len(terms.InForce)+len(terms.NotInForce) > 0 || len(terms.Unconfirmed) > 0 && !aboutCells {
-		c.filters = append(c.filters, m.newFilter(name, terms, kind))
-		terms.Unconfirmed = nil
+	forRows := terms
+	forRows.Unconfirmed, terms.Unconfirmed = m.splitUnconfirmed(field, terms.Unconfirmed)
+	forRows = forRows.Settled(m.titleOf(name))
+	c.byColumn[profile.Fold(name)] = forRows
+	saysWhichCount := len(terms.InForce)+len(terms.NotInForce)+len(forRows.Unconfirmed) > 0
+	if saysWhichCount && !forRows.answers().Never() && !IsOutsideCells(name) {
+		c.filters = append(c.filters, name)
+		c.hasChanges = c.hasChanges || reading.IsOperation(m.titleOf(name))
+	}
+	if !IsOutsideCells(name) && (!forRows.answers().Never() || terms.grouped()) {
+		c.required = append(c.required, name)
 	}
 	for i, column := range c.fieldColumns {
 		if sameName(column, name) &&
@@ -136,10 +186,7 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	switch {
 	case len(terms.NoValue) > 0 && !mapped, len(terms.NoEnd) > 0 && field.Type != "date":
 		return errors.New("no_value needs the column of a field, and no_end that of a date")
-	case terms.ReaderDecides && (!mapped || m.Table != nil || m.IsMatch()):
-		return errors.New("reader_decides needs the column of a field, in an item that is looked up by subject")
-	case lists(terms.NotInForce, profile.Any) && kind != profile.DeletedFlag &&
-		slices.ContainsFunc(literalTexts(terms.InForce), profile.Filled):
+	case lists(terms.NotInForce, reading.Any) && slices.ContainsFunc(terms.InForce, m.isFilledIn(name)):
 		return errors.New(`list the values under not_in_force: with "*", a new or misspelt one would drop its rows`)
 	case terms.Months < 0 || terms.Months > maxMonths || len(terms.Groups) > profile.MaxDeclaredGroups:
 		return fmt.Errorf("give at most %d months and %d groups", maxMonths, profile.MaxDeclaredGroups)
@@ -149,9 +196,25 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	return nil
 }
 
-func mayEndRow(value Literal) bool {
-	return value == passed || strings.HasPrefix(string(value), profile.Any) ||
-		reading.ForceOf("", string(value)) == reading.Ended
+// splitUnconfirmed tells the values that may end a row from those that may stand for "no value" in a field.
+func (m *mapping) splitUnconfirmed(f exchange.CatalogueField, values []Literal) (aboutRows, aboutCells []Literal) {
+	for _, value := range values {
+		if f.Name != "" && profile.IsStandIn(m.roleOf(f), normalize.Text(string(value))) {
+			aboutCells = append(aboutCells, value)
+		} else {
+			aboutRows = append(aboutRows, value)
+		}
+	}
+	return aboutRows, aboutCells
+}
+
+// isFilledIn returns a test for the values that say more than a blank or a "no" does in a column such as 是否删除.
+func (m *mapping) isFilledIn(column string) func(Literal) bool {
+	rule := reading.NewRule(m.titleOf(column), reading.Answers{Ends: []string{reading.Any}}, m.format)
+	return func(value Literal) bool {
+		return rule.Judge(string(value), "").Force == reading.Ended || rule.Kind == reading.Status &&
+			reading.ForceOf("", string(value)) == reading.InForce
+	}
 }
 
 // columnOf returns a source's name for a field.
@@ -186,8 +249,7 @@ func lists(values []Literal, cell string) bool {
 func (c *contract) mayHaveStandIn(field exchange.Field, raw string) bool {
 	_, listed := c.standIns[field]
 	cell := normalize.Trim(raw)
-	return listed || c.declared &&
-		(profile.Implausible(profile.Text, cell) || profile.Implausible(profile.Amount, cell))
+	return listed || profile.Implausible(profile.Text, cell) || profile.Implausible(profile.Amount, cell)
 }
 
 // resolveStandIn returns what a cell stands for under the contract. A date or a number matches in any spelling.

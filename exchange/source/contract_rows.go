@@ -1,14 +1,12 @@
 package source
 
 import (
-	"cmp"
 	"fmt"
 	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
@@ -26,119 +24,54 @@ const (
 
 const presentAndDeleted = "a row is both present and deleted: keep only its last change"
 
-// passed stands in a contract for the dates that have passed at the time of the data.
-const passed = "(passed)"
-
-// A rowFilter is a column that tells which rows are in force.
-type rowFilter struct {
-	column   string
-	terms    ColumnContract
-	kind     profile.Status
-	dated    bool // the terms name passed
-	deadline reading.Deadline
-	strict   bool
+// titleOf returns the title that says what a column means: the catalogue's, unless only the source's says anything.
+func (m *mapping) titleOf(column string) string {
+	field, _ := m.fieldIn(column)
+	if field.Title != "" && (reading.KnowsTitle(field.Title) || !reading.KnowsTitle(column)) {
+		return field.Title
+	}
+	return strings.TrimPrefix(column, "_") // a drafted query adds it
 }
 
-func (m *mapping) newFilter(column string, terms ColumnContract, kind profile.Status) rowFilter {
-	field, _ := m.fieldIn(column)
-	return rowFilter{column: column, terms: terms, kind: kind, strict: m.contract.Strict,
-		dated:    lists(slices.Concat(terms.InForce, terms.NotInForce, terms.Unconfirmed), passed),
-		deadline: reading.NewDeadline(cmp.Or(field.Title, column), m.format)}
+// ruleOf returns what a column's cells mean by its title and the contract.
+func (m *mapping) ruleOf(column string) reading.Rule {
+	if rule, known := m.contract.rules.Load(column); known {
+		return rule.(reading.Rule)
+	}
+	terms := m.contract.byColumn[profile.Fold(column)]
+	rule := reading.NewRule(m.titleOf(column), terms.answers(), m.format)
+	field, mapped := m.fieldIn(column)
+	isPlain := field.Type == "image" || mapped && m.roleOf(field) == profile.Amount && rule.Kind != reading.Status
+	switch {
+	case column == markColumn:
+		rule = rule.As(reading.Remark)
+	case IsOutsideCells(column):
+		rule = rule.As(reading.Describes)
+	case rule.Kind == reading.EndDate && !isPlain:
+	case terms.ReaderDecides && !rule.Kind.MayEndRows():
+		rule = rule.As(reading.Status)
+	case isPlain && !slices.Contains(m.contract.filters, column):
+		rule = rule.As(reading.Harmless)
+	}
+	if !strings.ContainsAny(column, "0123456789") || mapped { // a service's objects can be keyed by people's numbers
+		m.contract.rules.Store(strings.Clone(column), rule)
+	}
+	return rule
 }
 
 // dayOf returns the date of a time at the source.
 func (m *mapping) dayOf(t time.Time) string { return t.In(m.format.Zone).Format(time.DateOnly) }
 
-// statusOf takes a trimmed cell, and the day of the data.
-func (f rowFilter) statusOf(cell, day string) rowStatus {
-	if _, listed := f.listed(cell); listed || !f.dated {
-		return f.statusOfTerm(cell)
-	}
-	force := f.deadline.Force(cell, day)
+func statusFor(force reading.Force, title string) rowStatus {
 	switch {
-	case force == reading.InForce, lists(f.terms.InForce, passed):
+	case force == reading.InForce:
 		return inForce
-	case force == reading.Ended:
-		return f.statusOfTerm(passed)
-	}
-	return undeclared
-}
-
-// statusOfTerm takes a cell that is no date, or a pattern of the contract. The most specific declaration wins.
-func (f rowFilter) statusOfTerm(cell string) rowStatus {
-	if status, listed := f.listed(cell); listed {
-		return status
-	}
-	switch {
-	case lists(f.terms.NotInForce, profile.Any) && profile.Filled(cell):
-		return f.excluded()
-	case f.kind == profile.NoStatus && lists(f.terms.Unconfirmed, profile.Any) && profile.Filled(cell):
+	case force == reading.UnknownForce:
 		return undeclared
-	case f.kind == profile.DeletedOn && lists(f.terms.InForce, "") && !profile.Filled(cell):
-		return inForce
-	case lists(f.terms.InForce, profile.Any) && len(f.terms.NotInForce) == 0,
-		(lists(f.terms.InForce, profile.Any) || len(f.terms.InForce) == 0) && f.kind.Cancels(cell) == "" &&
-			!f.needsWholeValue(cell):
-		return inForce
-	}
-	return undeclared
-}
-
-// listed returns the status of a cell that the terms name, whole or by a word in it.
-func (f rowFilter) listed(cell string) (rowStatus, bool) {
-	matchers := []func([]Literal, string) bool{lists, listsWordOf}
-	if f.needsWholeValue(cell) {
-		matchers = matchers[:1]
-	}
-	for _, matches := range matchers {
-		switch {
-		case matches(f.terms.InForce, cell), matches(f.terms.RealValues, cell):
-			return inForce, true
-		case matches(f.terms.NotInForce, cell):
-			return f.excluded(), true
-		case matches(f.terms.Unconfirmed, cell):
-			return undeclared, true
-		}
-	}
-	return undeclared, false
-}
-
-// needsWholeValue reports whether no word can settle a remark, so that the owner must name all of it.
-func (f rowFilter) needsWholeValue(cell string) bool {
-	return f.strict && f.kind == profile.Remark && reading.IsAmbiguous(cell)
-}
-
-func (f rowFilter) excluded() rowStatus {
-	if f.kind == profile.Operation {
+	case reading.IsOperation(title):
 		return deletion
 	}
 	return notInForce
-}
-
-// declares reports whether the owner has said if the rows with a value count.
-func (f rowFilter) declares(value string) bool {
-	status, listed := f.listed(value)
-	if !listed {
-		status = f.statusOfTerm(value)
-	}
-	return status >= notInForce || status == inForce && (listed || len(f.terms.InForce) > 0)
-}
-
-func listsWordOf(values []Literal, cell string) bool {
-	return slices.ContainsFunc(values, func(v Literal) bool {
-		word := strings.Trim(string(v), profile.Any)
-		return word != "" && string(v) == profile.Any+word+profile.Any && strings.Contains(cell, word) &&
-			isAboutRow(word, cell)
-	})
-}
-
-// isAboutRow reports whether a cell says a word of its own row: 配偶去世 says 配偶去世, and does not say 去世.
-func isAboutRow(word, cell string) bool {
-	cell = profile.AboutRow(cell)
-	if reading.WithoutKin(word) == word {
-		cell = reading.WithoutKin(cell)
-	}
-	return strings.Contains(cell, word)
 }
 
 func (c *contract) names(column string) bool {
@@ -146,56 +79,47 @@ func (c *contract) names(column string) bool {
 	return named
 }
 
-func (c *contract) filterColumns() (names []string) {
-	for _, f := range c.filters {
-		names = append(names, f.column)
+// statusOf judges a row that a lookup has returned, with the names of its columns other than the subjects'.
+func (m *mapping) statusOf(names []string, cell func(column string) (string, bool)) (status rowStatus, err error) {
+	if m.contract.foreignSubject {
+		status = undeclared
 	}
-	return names
-}
-
-// statusOf applies the filters to a row that a lookup has returned.
-func (m *mapping) statusOf(cell func(column string) (string, bool)) (status rowStatus, err error) {
-	for _, f := range m.contract.filters {
-		raw, present := cell(f.column)
+	today := m.dayOf(m.clock())
+	for _, name := range slices.Concat(m.contract.filters, names) {
+		raw, present := cell(name)
+		if !present && slices.Contains(m.contract.filters, name) {
+			return undeclared, errNoContractColumn(name)
+		}
 		if !present {
-			return undeclared, errNoContractColumn(f.column)
+			continue
 		}
-		var today string
-		if f.dated {
-			today = m.dayOf(m.clock())
-		}
-		if found := f.statusOf(normalize.Text(raw), today); !f.leavesToReader(found) {
-			status = max(status, found)
+		rule := m.hindsight.Load().apply(name, m.ruleOf(name))
+		if force := rule.Judge(normalize.Text(raw), today).Force; force != reading.InForce {
+			status = max(status, statusFor(force, m.titleOf(name)))
 		}
 	}
 	return status, nil
 }
 
-func (f rowFilter) leavesToReader(status rowStatus) bool {
-	return f.terms.ReaderDecides && status == undeclared
-}
-
-// checkStatusShown refuses a row that may have ended, unless the response shows its reader the status.
-func (m *mapping) checkStatusShown(r record, views []exchange.View, asOf time.Time) error {
-	for _, f := range m.contract.filters {
-		if !f.terms.ReaderDecides {
-			continue
-		}
-		field, _ := m.fieldIn(f.column)
-		shown := slices.ContainsFunc(views, func(v exchange.View) bool {
-			_, isTotal := v.Total()
-			return v.Field == field.Name && v.Mode > exchange.Exists && !isTotal
-		})
-		if !shown && f.statusOf(normalize.Text(r.values[field.Name]), m.dayOf(cmp.Or(asOf, m.clock()))) == undeclared {
-			return fmt.Errorf("%w: the row may have ended, and is only given out together with the field %s",
-				ErrIncomplete, field.Name)
-		}
-	}
-	return nil
+// doubtsSubject reports whether the column of the subjects may have other people's numbers, and nobody has said.
+func (m *mapping) doubtsSubject(column string, party reading.Party) bool {
+	chosen := m.contract.Strict || m.contract.byColumn[profile.Fold(column)].Confirmed
+	// Nobody can list the questions of a service in advance, so only a title that names somebody else raises one.
+	return !chosen && (party == reading.Other || party == reading.UnknownParty && !m.contract.service)
 }
 
 func errNoContractColumn(name string) error {
 	return fmt.Errorf("%w: there is no column %q, which the contract names", ErrMapping, name)
+}
+
+// undeclaredNames returns the names of the row's columns, other than those of identifiers.
+func (r row) undeclaredNames() (names []string) {
+	for _, c := range r.header {
+		if !c.declared {
+			names = append(names, c.name)
+		}
+	}
+	return names
 }
 
 func (r row) cell(name string) (string, bool) {
@@ -241,7 +165,7 @@ type changeLog struct {
 }
 
 func (l *changeLog) add(c *contract, values []string, status rowStatus) {
-	if !slices.ContainsFunc(c.filters, func(f rowFilter) bool { return f.kind == profile.Operation }) {
+	if !c.hasChanges {
 		return
 	}
 	if l.seen == nil {

@@ -1,13 +1,14 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/reading"
 )
 
 // A Setting is a YAML key of a Contract or a ColumnContract.
@@ -15,20 +16,22 @@ type Setting string
 
 // The settings.
 const (
-	SetInForce       Setting = "in_force"
-	SetNotInForce    Setting = "not_in_force"
-	SetNoValue       Setting = "no_value"
-	SetNoEnd         Setting = "no_end"
-	SetRealValues    Setting = "real_values"
-	SetUnconfirmed   Setting = "unconfirmed"
-	SetGroups        Setting = "groups"
-	SetSheets        Setting = "sheets"
-	SetIgnoredSheets Setting = "ignored_sheets"
+	SetInForce             Setting = "in_force"
+	SetNotInForce          Setting = "not_in_force"
+	SetNoValue             Setting = "no_value"
+	SetNoEnd               Setting = "no_end"
+	SetRealValues          Setting = "real_values"
+	SetUnconfirmed         Setting = "unconfirmed"
+	SetHouseholdInForce    Setting = "household_in_force"
+	SetHouseholdNotInForce Setting = "household_not_in_force"
+	SetGroups              Setting = "groups"
+	SetSheets              Setting = "sheets"
+	SetIgnoredSheets       Setting = "ignored_sheets"
 	// These have one value, not a list.
-	SetMonths        Setting = "months"
-	SetVaries        Setting = "varies"
-	SetReaderDecides Setting = "reader_decides"
-	SetMaxAge        Setting = "max_age_days"
+	SetMonths    Setting = "months"
+	SetVaries    Setting = "varies"
+	SetConfirmed Setting = "confirmed"
+	SetMaxAge    Setting = "max_age_days"
 )
 
 // A Term is one setting of a contract.
@@ -64,12 +67,24 @@ func (c *Contract) Terms() (terms []Term) {
 		list(name, SetNoEnd, column.NoEnd)
 		list(name, SetRealValues, column.RealValues)
 		list(name, SetUnconfirmed, column.Unconfirmed)
+		list(name, SetHouseholdInForce, column.HouseholdInForce)
+		list(name, SetHouseholdNotInForce, column.HouseholdNotInForce)
 		list(name, SetGroups, column.Groups)
 		scalar(name, SetMonths, column.Months)
 		scalar(name, SetVaries, column.Varies)
-		scalar(name, SetReaderDecides, column.ReaderDecides)
+		scalar(name, SetConfirmed, column.Confirmed)
 	}
 	return terms
+}
+
+// Settled returns a copy with ColumnContract.Settled applied. title returns that of a column. c may be nil.
+func (c *Contract) Settled(title func(column string) string) *Contract {
+	settled := *cmp.Or(c, &Contract{})
+	settled.Columns = maps.Clone(settled.Columns)
+	for name, terms := range settled.Columns {
+		settled.Columns[name] = terms.Settled(title(name))
+	}
+	return &settled
 }
 
 func literalTexts(values []Literal) (texts []string) {
@@ -90,23 +105,33 @@ func literals(texts []string) (values []Literal) {
 func (p *Profile) Describe(t Term) *exchange.Message {
 	column := p.Label(t.Column)
 	values := "“" + strings.Join(t.Values, "”, “") + "”"
-	if slices.Equal(t.Values, []string{passed}) {
+	var conditions []*exchange.Message
+	for _, value := range t.Values {
+		conditions = append(conditions, condition(column, value, 0))
+	}
+	when := joined(conditions, func(a, b *exchange.Message) *exchange.Message {
+		return exchange.Messagef("%v, or %v", a, b)
+	})
+	if !IsOutsideCells(column) && !slices.ContainsFunc(t.Values, isPattern) {
+		when = exchange.Messagef("column %s says %s", column, values)
+	}
+	switch {
+	case t.Setting == SetInForce && slices.Contains(t.Values, reading.Any):
+		return exchange.Messagef("A row counts with any other value of %v.", columnText(column))
+	case slices.Equal(t.Values, []string{reading.Passed}) && !strings.HasPrefix(string(t.Setting), "household"):
 		return describeDeadline(column, t.Setting)
 	}
-	if t.Setting == SetInForce && slices.Equal(t.Values, []string{""}) {
-		return exchange.Messagef("A row counts if column %s is blank.", column)
-	}
-	if t.Setting == SetNotInForce && slices.Equal(t.Values, []string{profile.Any}) {
-		return exchange.Messagef("A row does not count if column %s is filled in.", column)
-	}
 	switch t.Setting {
-	case SetReaderDecides:
-		return exchange.Messagef("A row with another value in column %s is only given out together with that value.",
-			column)
+	case SetConfirmed:
+		return exchange.Messagef("The owner has said what %v means.", columnText(column))
 	case SetInForce:
-		return exchange.Messagef("A row counts if column %s says %s.", column, values)
+		return exchange.Messagef("A row counts if %v.", when)
 	case SetNotInForce:
-		return exchange.Messagef("A row does not count if column %s says %s.", column, values)
+		return exchange.Messagef("A row does not count if %v.", when)
+	case SetHouseholdInForce:
+		return exchange.Messagef("The other rows of a household still count if for one of its rows %v.", when)
+	case SetHouseholdNotInForce:
+		return exchange.Messagef("No row of a household counts if for one of its rows %v.", when)
 	case SetNoValue:
 		return exchange.Messagef("In column %s, %s stands for no value.", column, values)
 	case SetNoEnd:
@@ -127,6 +152,11 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 		return exchange.Messagef("These sheets are no part of the register: %s.", values)
 	}
 	return exchange.Messagef("The data may be at most %s days old.", t.Values[0])
+}
+
+// isPattern reports whether a term is not simply a value.
+func isPattern(term string) bool {
+	return term == "" || term == reading.Passed || strings.HasPrefix(term, reading.Any) || reading.IsDigest(term)
 }
 
 func describeDeadline(column string, setting Setting) *exchange.Message {

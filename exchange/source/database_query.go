@@ -100,7 +100,7 @@ func (q *query) arguments(spelling string) []any { return slices.Repeat([]any{sp
 // eachOf runs the lookup for one spelling of an identifier, and skips the rows that are not in force.
 func (q *query) eachOf(ctx context.Context, tx transaction, spelling string, visit func(row) error) error {
 	err := q.each(ctx, tx, q.SQL, q.arguments(spelling), func(r row) (err error) {
-		r.status, err = q.item.statusOf(r.cell)
+		r.status, err = q.item.statusOf(r.undeclaredNames(), r.cell)
 		if err != nil || r.status == notInForce {
 			return err
 		}
@@ -152,9 +152,9 @@ func (q *query) columns(names []string, scan bool) (header []column, at []int, e
 	for _, f := range q.item.Fields {
 		wanted = append(wanted, string(f.Name))
 	}
-	for _, f := range q.item.contract.filters {
-		if find(names, f.column) < 0 {
-			return nil, nil, errNoContractColumn(f.column)
+	for _, name := range q.item.contract.filters {
+		if find(names, name) < 0 {
+			return nil, nil, errNoContractColumn(name)
 		}
 	}
 	for i, name := range names {

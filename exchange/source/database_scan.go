@@ -34,8 +34,8 @@ type scan struct {
 }
 
 // scan reads all rows in one snapshot. The caller closes the result's index.
-func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
-	s := &scan{spellings: map[string][]string{}, began: t.office.Clock()}
+func (t *tables) scan(ctx context.Context, q *query) (*scan, error) {
+	began := t.office.Clock()
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
 	tx, err := t.beginSnapshot(ctx, q.checker)
@@ -43,6 +43,11 @@ func (t *tables) scan(ctx context.Context, q *query) (_ *scan, err error) {
 		return nil, err
 	}
 	defer func() { _ = tx.Rollback() }() // there is nothing to commit
+	return withHindsight(func() (*scan, error) { return t.scanOnce(ctx, tx, q, began) })
+}
+
+func (t *tables) scanOnce(ctx context.Context, tx transaction, q *query, began time.Time) (_ *scan, err error) {
+	s := &scan{spellings: map[string][]string{}, began: began}
 	if s.state, err = q.readState(ctx, tx); err != nil {
 		return nil, err
 	}

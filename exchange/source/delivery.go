@@ -215,6 +215,15 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 	if err != nil {
 		return err
 	}
+	report, err := withHindsight(func() (Report, error) { return t.readAll(ctx) })
+	if err != nil {
+		return err
+	}
+	t.report.Store(&report)
+	return t.noteLoad(version, report)
+}
+
+func (t *tableItem) readAll(ctx context.Context) (Report, error) {
 	c := newRowConverter(t.item, t.rows.columns())
 	state, err := t.rows.scan(ctx, func(r row) error {
 		_, err := c.convert(r, "")
@@ -224,11 +233,12 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 		return err
 	})
 	if err == nil {
-		report := c.finish(state)
-		t.report.Store(&report)
-		err = t.noteLoad(version, report)
+		err = c.survey.lookBack(state.layout)
 	}
-	return err
+	if err != nil {
+		return Report{}, err
+	}
+	return c.finish(state), nil
 }
 
 func (t *tableItem) lastReport() Report {

@@ -28,8 +28,12 @@ func (f *tableFile) close() {
 	}
 }
 
-// write reads the source once, and writes the selected rows and columns to a new file.
-func (t *tableItem) write(ctx context.Context, s selection) (_ *tableFile, err error) {
+// write reads the source, and writes the selected rows and columns to a new file.
+func (t *tableItem) write(ctx context.Context, s selection) (*tableFile, error) {
+	return withHindsight(func() (*tableFile, error) { return t.writeOnce(ctx, s) })
+}
+
+func (t *tableItem) writeOnce(ctx context.Context, s selection) (_ *tableFile, err error) {
 	spool, err := diskmap.NewSpool(t.office.Engine, t.office.IndexDir)
 	if err != nil {
 		return nil, err
@@ -79,6 +83,9 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 		return out.Write(values, invalid)
 	})
 	if err != nil {
+		return err
+	}
+	if err := c.survey.lookBack(state.layout); err != nil {
 		return err
 	}
 	report := c.finish(state)

@@ -30,7 +30,7 @@ func newRowConverter(item *mapping, columns []string) *rowConverter {
 	return &rowConverter{item: item, columns: columns, area: item.position(item.Table.Area),
 		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
 		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true},
-		survey: survey{item: item, asOf: item.clock()}}
+		survey: newSurvey(item)}
 }
 
 func (m *mapping) position(name exchange.Field) int {
@@ -39,6 +39,9 @@ func (m *mapping) position(name exchange.Field) int {
 
 // convert sets values and invalid if the row counts and lies in the area, and reports that. "" is every area.
 func (c *rowConverter) convert(r row, area string) (bool, error) {
+	if c.survey.takeHeading(r) {
+		return false, nil
+	}
 	c.report.Rows++
 	status, err := c.statusOf(r)
 	if err != nil || status >= notInForce || !c.assign(r) || area != "" && !exchange.InArea(c.values[c.area], area) {
@@ -72,15 +75,12 @@ func (c *rowConverter) statusOf(r row) (rowStatus, error) {
 	if c.person >= 0 {
 		person = normalize.Text(r.values[c.person])
 	}
-	status, column, err := c.survey.add(r, person)
-	c.changes.add(&c.item.contract, r.values, status)
-	if status == undeclared {
-		c.report.add(unknownStatus.finding(r.line, column))
-	} else if status == inForce && r.struck {
-		c.report.add(struck.finding(r.line, ""))
-		status = undeclared
+	judged, err := c.survey.add(r, person)
+	c.changes.add(&c.item.contract, r.values, judged.status)
+	if judged.status == undeclared {
+		c.report.add(judged.cause.finding(r.line, judged.column))
 	}
-	return status, err
+	return judged.status, err
 }
 
 // assign reads the row's division code, and reports whether the row can be delivered to anybody.

@@ -13,6 +13,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/diskmap"
 	"xinqiao/exchange/source/internal/profile"
 )
@@ -52,7 +53,7 @@ func (d *Department) CompareExport(ctx context.Context, item exchange.Item, path
 	var served gm.Digest
 	err := x.read(func(s *snapshot) error {
 		served = s.hash
-		c.statusColumns = x.item.statusColumnsOf(s.index.report.Profile)
+		c.statusColumns = statusColumnsOf(s.index.report.Profile)
 		return nil
 	})
 	if err != nil {
@@ -106,7 +107,8 @@ func (c *exportComparison) addFile(ctx context.Context, number byte, path string
 		return nil, err
 	}
 	defer index.endBuild()
-	statuses := profile.NewBuilder(slices.Clone(c.statusColumns), index.survey.asOf)
+	statuses := profile.NewBuilder(slices.Clone(c.statusColumns))
+	index.survey.known = index.survey.known.ofColumns() // the rest is about one file
 	reader := exportReader{export: x, file: file, subjects: index.subjects}
 	err = reader.each(func(r row) error {
 		yield(ctx)
@@ -119,16 +121,15 @@ func (c *exportComparison) addFile(ctx context.Context, number byte, path string
 }
 
 // statusColumnsOf returns the columns of a load whose values may say whether a row counts, except those of dates.
-func (m *mapping) statusColumnsOf(p *Profile) (columns []profile.Column) {
+func statusColumnsOf(p *Profile) (columns []profile.Column) {
 	readings := cmp.Or(p.Reading, &Reading{}).Columns
 	for _, c := range p.Columns {
-		filters := slices.ContainsFunc(m.contract.filters, func(f rowFilter) bool { return sameName(f.column, c.Name) })
 		var read ColumnReading
 		if i := slices.IndexFunc(readings, func(r ColumnReading) bool { return r.Name == c.Name }); i >= 0 {
 			read = readings[i]
 		}
-		dated := slices.ContainsFunc(read.Values, func(v ValueReading) bool { return v.Value == passed })
-		if !dated && (filters || read.MayEndRows || profile.StatusOf(c.Name, c.Label) > profile.Remark) {
+		dated := slices.ContainsFunc(read.Values, func(v ValueReading) bool { return v.Value == reading.Passed })
+		if !dated && read.MayEndRows {
 			spec := profile.Spec{Title: c.Label, Role: profile.Text}
 			columns = append(columns, profile.Column{Name: c.Name, Spec: spec})
 		}
@@ -138,6 +139,9 @@ func (m *mapping) statusColumnsOf(p *Profile) (columns []profile.Column) {
 
 // addRow uses index only to find the row's subjects and status, as a load would.
 func (c *exportComparison) addRow(index *index, statuses *profile.Builder, number byte, r row) error {
+	if index.survey.takeHeading(r) {
+		return nil
+	}
 	if err := cmp.Or(index.readOwners(r), index.resolveContinuation(r)); err != nil {
 		return err
 	}
@@ -148,17 +152,13 @@ func (c *exportComparison) addRow(index *index, statuses *profile.Builder, numbe
 		}
 	}
 	if subjects == nil {
-		index.survey.noteHeading(r)
 		return nil
 	}
-	status, _, err := index.survey.add(r, subjects[0])
+	judged, err := index.survey.add(r, subjects[0])
 	if err != nil {
 		return err
 	}
-	if r.struck {
-		status = max(status, undeclared)
-	}
-	content := []byte{byte(status)}
+	content := []byte{byte(judged.status)}
 	for i, f := range index.item.Fields {
 		content = diskmap.Append(content, index.item.comparable(f, r.values[i]))
 	}

@@ -124,40 +124,30 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	return file, info.ModTime(), f.Close, err
 }
 
-// parse indexes the rows with their mapped cells. Its errors quote no cell. A question that only the whole load raises
-// costs a second pass, which sets the rows concerned aside.
+// parse indexes the rows with their mapped cells. Its errors quote no cell.
 func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
-	index, overlooked, err := x.parseWith(ctx, file, nil)
-	if overlooked == nil {
-		return index, err
-	}
-	index.close()
-	index, _, err = x.parseWith(ctx, file, overlooked)
-	return index, err
+	return withHindsight(func() (*index, error) { return x.parseOnce(ctx, file) })
 }
 
-func (x *export) parseWith(
-	ctx context.Context, file *pinnedFile, imposed []rowFilter,
-) (_ *index, overlooked []rowFilter, err error) {
+func (x *export) parseOnce(ctx context.Context, file *pinnedFile) (*index, error) {
 	index, err := newIndex(x.item, x.Subject, x.item.contract.fieldColumns, x.office, true)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer index.endBuild()
 	index.survey.asOf = file.modified
-	index.survey.imposed = imposed
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
 	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := rows.eachUndeclared(index.noteOtherSheet); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	index.report.Skipped = rows.skipped
 	if err := index.finish(ctx, rows.state); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return index, index.survey.overlooked, nil
+	return index, nil
 }
 
 // holdsOn reports whether the same rows are in force if the same content is of another time. x may be nil.

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 
 	"xinqiao/exchange/normalize"
@@ -15,7 +14,8 @@ import (
 type exportRows struct {
 	*table.Reader
 	item             *mapping
-	subjects, fields []int // positions of the columns
+	sheet            string
+	subjects, fields []int // positions of the columns; -1 for SheetColumn
 	header           []column
 	identifier       func(cells []string) string // of the first subject column; nil for a table
 }
@@ -23,23 +23,25 @@ type exportRows struct {
 func (e *exportReader) openRows(sheet string) (*exportRows, error) {
 	subjects := e.subjects
 	names := slices.Concat(subjects, e.item.notSubjects, e.item.contract.fieldColumns)
-	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: names,
+	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: slices.DeleteFunc(slices.Clone(names), IsOutsideCells),
 		MarkBadCells: true, Units: e.units, Tally: &e.tally})
 	if err != nil {
 		return nil, err
 	}
 	at, declared := make([]int, len(names)), len(names)-len(e.item.Fields)
 	for i, name := range names {
-		if at[i], err = reader.Index(name); err != nil {
+		if name == SheetColumn && i >= declared {
+			at[i] = -1
+		} else if at[i], err = reader.Index(name); err != nil {
 			return nil, err
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(e.item.contract.Columns)) {
+	for _, name := range e.item.contract.required {
 		if _, err := reader.Index(name); err != nil {
 			return nil, err
 		}
 	}
-	rows := &exportRows{Reader: reader, item: e.item, subjects: at[:len(subjects)], fields: at[declared:]}
+	rows := &exportRows{Reader: reader, item: e.item, sheet: sheet, subjects: at[:len(subjects)], fields: at[declared:]}
 	for i, name := range reader.Columns() {
 		rows.header = append(rows.header, column{normalize.Trim(name), slices.Contains(at[:declared], i)})
 	}
@@ -60,7 +62,7 @@ func (e *exportRows) each(visit func(row) error) error {
 			return err
 		}
 		r.line, r.cells, r.malformed = next.Line, next.Cells, next.Err != nil
-		r.struck = next.Struck
+		r.mark = next.Mark
 		for i, at := range e.subjects {
 			if bad := normalize.MarkerError(r.cells[at]); bad != nil { // the row could be anybody's
 				return fmt.Errorf("line %d, column %d: %w", r.line, at+1, bad)
@@ -70,6 +72,10 @@ func (e *exportRows) each(visit func(row) error) error {
 			}
 		}
 		for i, at := range e.fields {
+			if at < 0 {
+				r.values[i] = e.sheet
+				continue
+			}
 			if r.values[i] = r.cells[at]; slices.Contains(next.Merged, at) && e.item.isAmount(i) &&
 				!normalize.IsSerialTitle(normalize.Trim(e.item.contract.fieldColumns[i])) {
 				r.values[i] = normalize.MergedAmount

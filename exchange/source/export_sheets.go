@@ -60,6 +60,9 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 		count++
 		lastLine = r.line
 		r.line += e.lines
+		if len(e.item.contract.Sheets) > 0 {
+			r.sheet = name
+		}
 		return visit(r)
 	})
 	if err != nil {
@@ -85,6 +88,7 @@ func (e *exportReader) addLayout(sheet table.Layout, full bool) {
 	all := &e.state.layout
 	all.Units = append(all.Units, sheet.Units...)
 	all.OtherSheets = sheet.OtherSheets
+	all.Notes = append(all.Notes, sheet.Notes...)
 	all.Pages += sheet.Pages
 	all.StatedPages = max(all.StatedPages, sheet.StatedPages)
 	all.Unterminated = sheet.Unterminated
@@ -93,7 +97,6 @@ func (e *exportReader) addLayout(sheet table.Layout, full bool) {
 }
 
 // eachUndeclared calls visit with the rows of the sheets about which a contract is silent. Call it after each.
-// A sheet with another header is only suspected of continuing the table, so it is visited only for a strict item.
 func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) error {
 	if len(e.unread) == 0 {
 		return nil
@@ -103,20 +106,18 @@ func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) err
 		return err
 	}
 	defer book.Close()
-	c := &e.item.contract
 	layout := &e.state.layout
 	for _, sheet := range e.unread {
 		sameHeader := slices.Contains(layout.OtherSheets, sheet)
-		visited := c.Strict || sameHeader && c.declared
 		found := false
 		err := book.ScanUnread(sheet, func(r table.Row) error {
 			found = found || slices.ContainsFunc(r.Cells, e.hasSubject)
-			if visited && (found || sameHeader) {
+			if found || sameHeader {
 				return visit(sheet, row{line: r.Line, cells: r.Cells})
 			}
 			return nil
 		})
-		if err != nil && visited {
+		if err != nil {
 			return err
 		}
 		if found && !sameHeader {

@@ -119,7 +119,7 @@ func (m *mapping) compare(size loadSize, reference *profile.Profile) *difference
 		return found
 	}
 	c := profile.Comparison{Load: size.load.Profile, Reference: cmp.Or(reference, &profile.Profile{}),
-		Tolerance: m.maxShrink / 100, Contract: m.contract.declared, Item: m.Item, Rows: size.rows}
+		Tolerance: m.maxShrink / 100, Item: m.Item, Rows: size.rows}
 	found := &differences{reference, m.breach(c.Load), c.Meaning(), c.Partial(), c.Loss()}
 	size.load.compared.Store(found)
 	return found

@@ -79,7 +79,8 @@ type row struct {
 	cells     []string  // all of them
 	header    []column  // of cells; it may be shorter
 	malformed bool      // the cells cannot be assigned to columns
-	struck    bool      // it is struck through
+	mark      string    // see table.Row
+	sheet     string    // if several are read
 	status    rowStatus // only a database's lookup sets it
 
 	fingerprint string // of values; a scan stores it in their place
@@ -106,7 +107,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
-		progress: o.Progress, report: Report{Scanned: true}, survey: survey{item: item, asOf: item.clock()},
+		progress: o.Progress, report: Report{Scanned: true}, survey: newSurvey(item),
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
 		above: make([]normalize.ID, 1+len(item.otherSubjects))}, err
 }
@@ -137,8 +138,13 @@ func (x *index) add(r row) error {
 	if x.report.Rows++; x.progress != nil && x.report.Rows%progressRows == 0 {
 		x.progress(x.item.Item, x.report.Rows)
 	}
-	if x.lastLine = r.line; r.malformed {
-		x.survey.noteHeading(r)
+	x.lastLine = r.line
+	if x.survey.takeHeading(r) {
+		x.nonRecords++
+		clear(x.owners)
+		return nil
+	}
+	if r.malformed {
 		return x.addMalformed(r)
 	}
 	if err := x.readOwners(r); err != nil {
@@ -203,16 +209,16 @@ func (x *index) addRecord(r row, kind rowKind) error {
 		subject = x.group(x.owners[0].Key)
 	}
 	listKey := x.item.keyOf(r.values)
-	status, column, err := x.survey.add(r, subject)
-	switch {
+	judged, err := x.survey.add(r, subject)
+	switch status := judged.status; {
+	case err == nil && status == notInForce && judged.cause == openHousehold && !x.keepValues:
+		err = x.note(endedHousehold, r.line, judged.column, x.allOwners()...) // a lookup would not see why
 	case err != nil, status == notInForce:
 		return err
 	case status == deletion:
 		return x.store(r, deletedRow, listKey)
-	case r.struck:
-		err = x.note(struck, r.line, x.subjects[0], x.allOwners()...)
 	case status == undeclared:
-		err = x.note(unknownStatus, r.line, column, x.allOwners()...)
+		err = x.note(judged.cause, r.line, judged.column, x.allOwners()...)
 	case kind == recordRow:
 		err = x.store(r, ownRow, listKey)
 	default:
@@ -318,8 +324,11 @@ func (x *index) checkCells(r row, kind rowKind, keyChecked bool) {
 	}
 }
 
-// finish makes the decisions that depend on all rows.
+// finish makes the decisions that depend on all rows. It may return errReadAgain.
 func (x *index) finish(ctx context.Context, state loadState) (err error) {
+	if err := x.survey.lookBack(state.layout); err != nil {
+		return err
+	}
 	d := duplicates{index: x}
 	x.rows, err = x.builder.Build(ctx, func(key, value []byte) bool { yield(ctx); return d.visit(key, value) })
 	if err != nil {
@@ -338,6 +347,8 @@ func (x *index) finish(ctx context.Context, state loadState) (err error) {
 	r.Skipped += x.nonRecords
 	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state.rows)
 	x.size.load = x.survey.finish(state.layout, r)
+	r.Profile.Reading.Subjects = d.counted
+	r.Profile.Reading.UndecidedSubjects = d.undecided
 	if x.survey.dated {
 		x.day = x.survey.day
 	}

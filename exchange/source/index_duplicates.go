@@ -13,9 +13,11 @@ type duplicates struct {
 	index                    *index
 	repeated, twins, tooMany earliest // twins are a long and a short form of one identifier
 	doubtful                 earliest
+	counted, undecided       int // subjects with a row that counts, and with one that may
 
 	// Of the current group:
 	notes     []groupNote
+	hasOwnRow bool
 	group     []byte
 	firstKey  []byte               // the normalize.ID.Key of its first row
 	first     spelling             // of firstKey
@@ -50,6 +52,7 @@ func (d *duplicates) visit(group, stored []byte) bool {
 		}
 		return first
 	}
+	d.hasOwnRow = d.hasOwnRow || e.kind == ownRow
 	if d.first.rows == 0 {
 		d.firstKey = append(d.firstKey[:0], key...)
 	}
@@ -115,6 +118,12 @@ func (d *duplicates) endGroup() {
 			}
 		}
 	}
+	if d.hasOwnRow {
+		d.counted++
+	} else if slices.ContainsFunc(d.notes, func(n groupNote) bool { return n.kind.isUndecided() }) {
+		d.undecided++
+	}
+	d.hasOwnRow = false
 	for _, n := range d.notes {
 		ownRowSuffices := n.kind == mentioned && !x.item.NeedsLists() || n.kind == continued && x.item.IsMatch()
 		if !ownRowSuffices || d.first.rows == 0 {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 )
 
 // An entryKind says what an entry of the index is: a subject's row, or a note that their rows may not be complete.
@@ -17,11 +18,17 @@ const (
 	mentioned              // the subject is in a column that is not declared
 	continued              // a row below the subject's has no identifier
 	subtotal               // one of the subject's rows has a total's label outside its key
-	onOtherSheet           // the subject is on a sheet that is not declared
+	onOtherSheet           // the subject is on an undeclared sheet for another period or place
 	// These block the subject's values too.
-	unknownStatus // see undeclared
-	struck
+	unknownStatus  // see undeclared
+	openHousehold  // another row of the household may have ended all of it
+	foreignSubject // the column of the subjects may have other people's numbers
+	endedHousehold // only in a scan
+	onDoubtfulSheet
 )
+
+// isUndecided reports whether a note stands for a row that may count.
+func (k entryKind) isUndecided() bool { return k >= unknownStatus && k <= foreignSubject }
 
 const undeclaredCause = "the contract does not say whether the row is in force"
 
@@ -31,18 +38,21 @@ func (k entryKind) finding(line int, column string) Finding {
 	case mentioned:
 		return newFinding(Doubtful, line, column, "the column has an identifier and is not declared",
 			"list the column under other_subjects or not_subjects")
-	case onOtherSheet:
+	case onOtherSheet, onDoubtfulSheet:
 		return newFinding(Doubtful, line, column, "the subject is on this sheet, which is not declared",
 			"list the sheet under sheets or ignored_sheets in the contract")
 	case unknownStatus:
-		if column == "" {
-			return newFinding(Doubtful, line, column, "the row is below a heading which says that it has ended",
-				"delete the row, or the heading")
-		}
 		return newFinding(Doubtful, line, column, undeclaredCause,
 			"list the value under in_force or not_in_force in the contract")
-	case struck:
-		return newFinding(Doubtful, line, column, "the row is struck through", "delete the row, or remove the line")
+	case openHousehold:
+		return newFinding(Doubtful, line, column, "another row of the household may have ended all of it",
+			"list that row's value under household_in_force or household_not_in_force in the contract")
+	case endedHousehold:
+		return newFinding(Doubtful, line, column, "the row's household has ended, which a lookup cannot see",
+			"give the row the same status, or leave it out of the queries")
+	case foreignSubject:
+		return newFinding(Doubtful, line, column, "the column may have the numbers of relatives or agents",
+			"choose another subject, or set confirmed for the column in the contract")
 	case continued:
 		return newFinding(Doubtful, line, column, "the row has no identifier and may continue the one above",
 			"fill in the identifier, or set continuation_rows for an export")
@@ -118,9 +128,13 @@ func (x *index) searchOtherCells(r row) (err error) {
 
 // noteOtherSheet notes the subjects in a row of a sheet that is not declared.
 func (x *index) noteOtherSheet(sheet string, r row) error {
+	kind := onDoubtfulSheet // it may list those who have left
+	if reading.IsPeriodOrPlace(sheet) {
+		kind = onOtherSheet
+	}
 	for _, cell := range r.cells {
 		ids := append(normalize.FindIDs(x.item.about, cell, x.item.population), x.item.parseID(cell))
-		if err := x.note(onOtherSheet, r.line, sheet, ids...); err != nil {
+		if err := x.note(kind, r.line, sheet, ids...); err != nil {
 			return err
 		}
 	}

@@ -223,9 +223,6 @@ func (l *live) fetch(
 		if len(found.records) == 0 {
 			return ErrNoRecord
 		}
-		if err := item.checkStatusShown(found.records[0], permit.Views(), asOf); err != nil {
-			return err
-		}
 		draft.Fields, err = l.fields(ctx, item, found.records[0], permit.Views())
 		return err
 	})

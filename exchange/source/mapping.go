@@ -45,7 +45,7 @@ type Options struct {
 	NotSubjects []string `yaml:"not_subjects,omitempty"`
 	// ContinuationRows states that an export's row with a blank identifier or a ditto mark is about the subject above.
 	ContinuationRows bool `yaml:"continuation_rows,omitempty"`
-	// Contract says what the data means. Without one, every row is in force.
+	// Contract says what the data means.
 	Contract *Contract `yaml:"contract,omitempty"`
 	// Concurrency bounds the item's lookups.
 	Concurrency *Concurrency `yaml:"concurrency,omitempty"`
@@ -94,7 +94,8 @@ type mapping struct {
 
 	keyFields []int // positions of the fields that keyOf reads
 	contract  contract
-	latest    atomic.Pointer[loadSize] // the last load, held or not
+	hindsight atomic.Pointer[hindsight] // of the last load
+	latest    atomic.Pointer[loadSize]  // the last load, held or not
 	counts    *RowCounts
 	maxShrink float64     // percent
 	held      atomic.Bool // the last load was held, and that is logged

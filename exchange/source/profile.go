@@ -18,7 +18,9 @@ type Profile struct {
 	Columns []ColumnProfile `json:"columns"`
 	Units   []string        `json:"units,omitempty"`  // stated in titles and notes
 	Sheets  []string        `json:"sheets,omitempty"` // that have the same columns and are not declared
-	Pages   int             `json:"pages,omitempty"`
+	// UnreadSheets have identifiers under another header, and are not declared.
+	UnreadSheets []string `json:"unreadSheets,omitempty"`
+	Pages        int      `json:"pages,omitempty"`
 	// Declared is true if the item has a contract. Contract has its terms, and Proposals would complete them.
 	Declared  bool       `json:"declared"`
 	Contract  []Term     `json:"contract,omitempty"`
@@ -41,8 +43,8 @@ type ColumnProfile struct {
 }
 
 func (s *survey) describe(p *profile.Profile) *Profile {
-	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, Pages: p.Pages,
-		Declared: s.item.contract.declared, Contract: s.item.contract.Terms()}
+	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, UnreadSheets: p.UnreadSheets, Pages: p.Pages,
+		Declared: s.item.contract.declared, Contract: s.item.contract.Settled(s.item.titleOf).Terms()}
 	s.read(p, shown)
 	shown.Proposals = append(shown.Proposals, s.propose(p)...)
 	for _, c := range p.Columns {

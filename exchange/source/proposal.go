@@ -3,10 +3,11 @@ package source
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/table"
 )
 
 // A Proposal is a value or a sheet that the contract does not cover, and where to list it.
@@ -14,7 +15,8 @@ type Proposal struct {
 	Column   string  `json:"column,omitempty"`
 	Value    string  `json:"value"`
 	Rows     int     `json:"rows,omitempty"`
-	Proposed Setting `json:"proposed,omitempty"` // empty if the data gives no hint
+	Line     int     `json:"line,omitempty"`     // see ValueReading
+	Proposed Setting `json:"proposed,omitempty"` // empty for the question whether rows count
 	// Yes and No are the settings for the answers to Question. They are empty if the owner need not be asked.
 	Yes Setting `json:"yes,omitempty"`
 	No  Setting `json:"no,omitempty"`
@@ -36,17 +38,69 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 		return exchange.Messagef("Sheet %s has the same columns. Is it part of this register?", q.Value)
 	case q.Yes == SetNoValue:
 		return exchange.Messagef(`Does %s in column %s stand for "no value"? (rows: %d)`, q.Value, column, q.Rows)
-	case q.Value == "":
-		return exchange.Messagef("Does a row count if column %s is blank? (rows: %d)", column, q.Rows)
-	case q.Value == passed:
-		return exchange.Messagef("Does a row still count after the date in column %s? (rows: %d)", column, q.Rows)
-	case q.Value == profile.Any:
-		return exchange.Messagef("Does a row count if column %s is filled in? (rows: %d)", column, q.Rows)
-	case strings.HasPrefix(q.Value, profile.Any):
-		return exchange.Messagef("Does a row count if the text in column %s contains %s? (rows: %d)",
-			column, strings.Trim(q.Value, profile.Any), q.Rows)
 	}
-	return exchange.Messagef("Does a row count if column %s says %s? (rows: %d)", column, q.Value, q.Rows)
+	c := ColumnReading{Name: q.Column, Label: column}
+	if at := slices.IndexFunc(p.Reading.Columns, func(c ColumnReading) bool { return c.Name == q.Column }); at >= 0 {
+		c = p.Reading.Columns[at]
+	}
+	v := ValueReading{Value: q.Value, Rows: q.Rows, Line: q.Line}
+	if q.Yes == SetHouseholdInForce {
+		return c.HouseholdQuestion(v)
+	}
+	return c.Question(v)
+}
+
+// Question asks whether the rows with a value count.
+func (c ColumnReading) Question(v ValueReading) *exchange.Message {
+	if v.Value == reading.Passed {
+		return exchange.Messagef("Does a row still count after the date in column %s? (rows: %d)", c.Label, v.Rows)
+	}
+	return c.WithNote(exchange.Messagef("Does a row count if %v? (rows: %d)", condition(c.Label, v.Value, v.Line), v.Rows))
+}
+
+// HouseholdQuestion asks about one of c.Households.
+func (c ColumnReading) HouseholdQuestion(v ValueReading) *exchange.Message {
+	return exchange.Messagef("In one row of a household, %v. Do the other rows of that household count? (rows: %d)",
+		condition(c.Label, v.Value, v.Line), v.Rows)
+}
+
+// condition words that a row has a value in the column with this label.
+func condition(column, value string, line int) *exchange.Message {
+	switch {
+	case column == markColumn:
+		return exchange.Messagef("its mark is: %v", markText(value))
+	case column == SheetColumn:
+		return exchange.Messagef("it is on sheet %s", value)
+	case column == headingColumn && value == "":
+		return exchange.Messagef("it is below no heading")
+	case column == headingColumn:
+		return exchange.Messagef("it is below the heading %s", value)
+	case value == "":
+		return exchange.Messagef("column %s is blank", column)
+	case value == reading.Passed:
+		return exchange.Messagef("the date in column %s has passed", column)
+	case value == reading.Any:
+		return exchange.Messagef("column %s is filled in", column)
+	case reading.WordOf(value) != "":
+		return exchange.Messagef("the text in column %s contains %s", column, reading.WordOf(value))
+	case reading.IsDigest(value) && line > 0:
+		return exchange.Messagef("column %s says the same as on line %d", column, line)
+	case reading.IsDigest(value):
+		return exchange.Messagef("column %s has the rare value %s", column, value)
+	}
+	return exchange.Messagef("column %s says %s", column, value)
+}
+
+func markText(mark string) *exchange.Message {
+	switch mark {
+	case "":
+		return exchange.Messagef("no mark")
+	case namedMark:
+		return exchange.Messagef("named in a note of the table")
+	case unseenMark:
+		return exchange.Messagef("unknown, because the file has lost the colours that its note explains")
+	}
+	return table.DescribeMark(mark)
 }
 
 // OpenQuestions words all that the owner has yet to settle: Questions, then Doubts. p may be nil.
@@ -60,14 +114,15 @@ func (p *Profile) OpenQuestions() (texts []*exchange.Message) {
 	return append(texts, p.Doubts...)
 }
 
-// propose returns the proposals about stand-ins and sheets. Those about rows in force are a statusColumn's.
+// propose returns the proposals about stand-ins and sheets. Those about rows in force are a columnReport's.
 func (s *survey) propose(p *profile.Profile) (all []Proposal) {
 	for _, c := range p.Columns {
 		f, _ := s.item.fieldIn(c.Name)
 		for _, value := range slices.Sorted(maps.Keys(c.StandIns)) {
 			same := func(declared string) bool { return s.item.comparable(f, declared) == s.item.comparable(f, value) }
 			if !slices.ContainsFunc(c.Declared, same) {
-				all = append(all, Proposal{c.Name, value, c.StandIns[value], SetNoValue, SetNoValue, SetRealValues})
+				all = append(all, Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value], Proposed: SetNoValue,
+					Yes: SetNoValue, No: SetRealValues})
 			}
 		}
 	}

@@ -13,17 +13,18 @@ import (
 
 // A Reading says how an item reads its table: what the owner confirms, and what the signers of its first rule see.
 type Reading struct {
-	Rows        int                 `json:"rows"`
-	NotInForce  int                 `json:"notInForce,omitempty"` // rows that do not count
-	Undecided   int                 `json:"undecided,omitempty"`  // rows that get no answer until the owner decides
-	Identifiers []IdentifierReading `json:"identifiers,omitempty"`
+	Rows       int `json:"rows"`
+	NotInForce int `json:"notInForce,omitempty"` // rows that do not count
+	Undecided  int `json:"undecided,omitempty"`  // rows that get no answer until the owner decides
+	// Subjects counts the people or organisations with a row that counts, and UndecidedSubjects those with one that may.
+	Subjects          int                 `json:"subjects,omitempty"`
+	UndecidedSubjects int                 `json:"undecidedSubjects,omitempty"`
+	Identifiers       []IdentifierReading `json:"identifiers,omitempty"`
 	// Key has the labels of the columns that tell one subject's rows apart. It is empty if each has one row.
 	Key     []string        `json:"key,omitempty"`
 	Repeats int             `json:"repeats,omitempty"` // rows that have another row's subject and key
 	Match   bool            `json:"match,omitempty"`   // the item is matched against rolls
 	Columns []ColumnReading `json:"columns,omitempty"`
-	// Heading is the open question about a heading such as 本年度减员, if the table has one.
-	Heading *exchange.Message `json:"heading,omitempty"`
 }
 
 // An IdentifierReading says whose identifiers a column holds. With neither Subject nor Other, nobody has said.
@@ -37,28 +38,7 @@ type IdentifierReading struct {
 	NameChecked bool   `json:"nameChecked,omitempty"`
 }
 
-// A ColumnReading is a column with few values, or with dates that may end a row.
-type ColumnReading struct {
-	Name       string         `json:"name"`
-	Label      string         `json:"label"`
-	MayEndRows bool           `json:"mayEndRows,omitempty"` // false if it seems only to describe them
-	Values     []ValueReading `json:"values,omitempty"`
-	// OpenRareRows counts the rows whose values are too rare to be shown, and are not known to count.
-	OpenRareRows int `json:"openRareRows,omitempty"`
-	// ReadersRareRows counts those with such values that are given out, but only together with this column.
-	ReadersRareRows int `json:"readersRareRows,omitempty"`
-	// OtherRemarks counts the rows whose free remark has no word that is known to end a row. They count.
-	OtherRemarks int `json:"otherRemarks,omitempty"`
-}
-
-// A ValueReading is a value, or one of the patterns of a ColumnContract.
-type ValueReading struct {
-	Value  string  `json:"value"`
-	Rows   int     `json:"rows,omitempty"`
-	Effect Setting `json:"effect"` // in_force, not_in_force, unconfirmed or reader_decides
-}
-
-// read fills in the reading and the proposals, and notes the open questions that the contract overlooks.
+// read fills in the reading, the proposals and the doubts.
 func (s *survey) read(p *profile.Profile, shown *Profile) {
 	m := s.item
 	r := &Reading{Rows: p.Rows, NotInForce: p.Rows - p.InForce, Undecided: s.undecided, Repeats: p.Duplicates,
@@ -68,36 +48,24 @@ func (s *survey) read(p *profile.Profile, shown *Profile) {
 		r.Key = append(r.Key, m.Fields[i].Title)
 	}
 	r.Identifiers = s.readIdentifiers(p)
-	shown.Doubts = append(shown.Doubts, m.doubtsAbout(r.Identifiers, p)...)
-	r.Heading = s.headings.doubt()
-	if r.Heading != nil {
-		shown.Doubts = append(shown.Doubts, r.Heading)
+	shown.Doubts = append(shown.Doubts, s.doubtsAbout(r.Identifiers)...)
+	if s.foreign != "" { // whoever drafts an item has chosen its subject
+		shown.Proposals = append(shown.Proposals, Proposal{Column: s.foreign, Value: "true", Proposed: SetConfirmed})
 	}
-	for at := range p.Columns {
-		if p.Columns[at].Role == profile.Subject {
-			continue
-		}
-		c := s.statusColumn(p, at)
+	for at := range s.columns {
+		c := s.readColumn(p, at)
 		shown.Proposals = append(shown.Proposals, c.propose()...)
-		s.dated = s.dated || c.verdict.Dated
-		if filter, found := c.overlooked(); found && m.contract.Strict {
-			s.overlooked = append(s.overlooked, filter)
-		}
-		column, ok := c.describe()
-		if ok {
-			r.Columns = append(r.Columns, column)
-		}
-		if column.OpenRareRows > 0 {
-			shown.Doubts = append(shown.Doubts, exchange.Messagef("Column %s has values that are too rare to be "+
-				"shown here. Do those rows count? Look the values up in the data, and name them. (rows: %d)",
-				column.Label, column.OpenRareRows))
+		shown.Doubts = append(shown.Doubts, c.doubts()...)
+		s.dated = s.dated || c.Kind == reading.EndDate || c.HasDates()
+		if len(c.Values) > 0 {
+			r.Columns = append(r.Columns, c.ColumnReading)
 		}
 	}
 }
 
 func (s *survey) readIdentifiers(p *profile.Profile) (all []IdentifierReading) {
 	m := s.item
-	labels := m.labelsOf(p)
+	labels := m.labelsOf(p.Columns)
 	for at, c := range p.Columns {
 		id := IdentifierReading{Name: c.Name, Label: labels[at], Other: slices.Contains(m.notSubjects, c.Name)}
 		id.Subject = c.Role == profile.Subject && !id.Other
@@ -115,8 +83,8 @@ func (s *survey) readIdentifiers(p *profile.Profile) (all []IdentifierReading) {
 }
 
 // labelsOf returns the names by which the owner knows the columns.
-func (m *mapping) labelsOf(p *profile.Profile) (labels []string) {
-	for _, c := range p.Columns {
+func (m *mapping) labelsOf(columns []profile.Column) (labels []string) {
+	for _, c := range columns {
 		label := c.Label()
 		if c.Name == subjectColumn {
 			label = cmp.Or(m.contract.subjectLabel, label)
@@ -144,23 +112,36 @@ func (m *mapping) nameColumnOf(columns []profile.Column, labels []string, identi
 	return reading.NameColumn(labels, identifier)
 }
 
-// doubtsAbout returns the open questions about whose identifiers the columns hold. The owner of a strict item has
-// chosen its subject.
-func (m *mapping) doubtsAbout(identifiers []IdentifierReading, p *profile.Profile) (doubts []*exchange.Message) {
-	labels := m.labelsOf(p)
+// foreignSubject returns the name of the subjects' column if its title does not show that a row is about them, and the
+// owner has not said so.
+func (m *mapping) foreignSubject(columns []profile.Column, labels []string) string {
+	at := slices.IndexFunc(columns, func(c profile.Column) bool {
+		return c.Role == profile.Subject && !lists(literals(slices.Concat(m.otherSubjects, m.notSubjects)), c.Name)
+	})
+	if at >= 0 && m.doubtsSubject(columns[at].Name, reading.Whose(labels, at)) {
+		return columns[at].Name
+	}
+	return ""
+}
+
+// doubtsAbout returns the open questions about whose identifiers the columns hold.
+func (s *survey) doubtsAbout(identifiers []IdentifierReading) (doubts []*exchange.Message) {
 	for _, id := range identifiers {
-		party := reading.Whose(labels, slices.Index(labels, id.Label))
 		switch {
 		case !id.Subject && !id.Other:
 			doubts = append(doubts, exchange.Messagef(
 				"Column %s has identifiers too. Is a row also about them, as it is about a co-owner?", id.Label))
-		case id.Subject && !m.contract.Strict && (party == reading.Other || party == reading.UnknownParty) &&
-			!slices.Contains(m.otherSubjects, id.Name):
-			doubts = append(doubts, exchange.Messagef("Does column %s identify the one whom a row is about, "+
-				"and not a relative or an agent?", id.Label))
+		case id.Name == s.foreign:
+			doubts = append(doubts, doubtAboutSubject(id.Name, id.Label))
 		}
 	}
 	return doubts
+}
+
+func doubtAboutSubject(name, label string) *exchange.Message {
+	return exchange.Messagef("Does column %s identify the one whom a row is about, and not a relative or an agent? "+
+		"No row gets an answer until you say. If it does, add %s to the columns of the item's contract.",
+		label, name+": {confirmed: true}")
 }
 
 var subjectAlias = regexp.MustCompile("(?i)([\\pL\\d_]+)[\"`\\]]?\\s+AS\\s+" + subjectColumn + `\b`)

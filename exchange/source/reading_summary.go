@@ -1,10 +1,11 @@
 package source
 
 import (
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/reading"
 )
 
 // A Topic says what a SummaryLine is about.
@@ -47,11 +48,7 @@ func (r *Reading) Summary() (lines []SummaryLine) {
 			}
 		}
 	}
-	rows := r.rows()
-	if r.Heading != nil {
-		rows = exchange.Messagef("%v %v", rows, r.Heading)
-	}
-	return append(lines, SummaryLine{Topic: TopicRows, Text: rows})
+	return append(lines, SummaryLine{Topic: TopicRows, Text: r.rows()})
 }
 
 func (id IdentifierReading) whose() *exchange.Message {
@@ -97,74 +94,121 @@ func (r *Reading) rows() *exchange.Message {
 		r.Rows-r.NotInForce-r.Undecided, r.NotInForce, r.Undecided)
 }
 
-func (c ColumnReading) summary() *exchange.Message {
-	if c.OtherRemarks == 0 {
-		return c.effects()
+// Title names the column, or what stands in its place outside the cells.
+func (c ColumnReading) Title() *exchange.Message { return columnText(c.Label) }
+
+func columnText(label string) *exchange.Message {
+	switch label {
+	case markColumn:
+		return exchange.Messagef("the mark on a row")
+	case SheetColumn:
+		return exchange.Messagef("the sheet that a row is on")
+	case headingColumn:
+		return exchange.Messagef("the heading above a row")
+	case "":
+		return exchange.Messagef("the column without a title")
 	}
-	remarks := exchange.Messagef("The node does not understand some remarks in column %s, and those rows count. "+
-		"Read them in the data: one may say that its row has ended. (rows: %d)", c.Label, c.OtherRemarks)
-	if len(c.Values) == 0 && c.OpenRareRows == 0 {
-		return remarks
-	}
-	return exchange.Messagef("%v %v", c.effects(), remarks)
+	return exchange.Messagef("column %s", label)
 }
 
-func (c ColumnReading) effects() *exchange.Message {
-	if len(c.Values) == 1 && c.Values[0].Value == passed && c.OpenRareRows == 0 {
-		switch v := c.Values[0]; {
-		case v.Effect == SetInForce:
-			return describeDeadline(c.Label, SetInForce)
-		case v.Rows == 0 && v.Effect != SetNotInForce:
-			return exchange.Messagef("Column %s has dates that may end a row. None of them has passed.", c.Label)
+// WithNote adds the table's explanation of its marks to a text about them.
+func (c ColumnReading) WithNote(text *exchange.Message) *exchange.Message {
+	if c.Note == "" {
+		return text
+	}
+	return exchange.Messagef("%v The table says: “%s”", text, c.Note)
+}
+
+func (c ColumnReading) summary() *exchange.Message {
+	text := c.effects()
+	for _, v := range c.Households {
+		when := condition(c.Label, v.Value, v.Line)
+		switch v.Effect {
+		case SetNotInForce:
+			text = exchange.Messagef("%v If %v, the other rows of the household do not count either (%d).", text, when, v.Rows)
+		case SetUnconfirmed:
+			text = exchange.Messagef("%v If %v, the other rows of the household are undecided (%d).", text, when, v.Rows)
 		}
 	}
-	values := map[Setting][]*exchange.Message{}
-	for _, v := range c.Values {
-		values[v.Effect] = append(values[v.Effect], v.Text())
-	}
-	for effect, rows := range map[Setting]int{SetUnconfirmed: c.OpenRareRows, SetReaderDecides: c.ReadersRareRows} {
-		if rows > 0 {
-			values[effect] = append(values[effect], exchange.Messagef("rare values (%d)", rows))
-		}
-	}
-	switch counting := values[SetInForce]; {
-	case len(values) > 1 || counting == nil:
-	case c.MayEndRows:
-		return exchange.Messagef("Column %s could be a status. All of its rows count: %v.", c.Label, commaList(counting))
-	default:
-		return exchange.Messagef("Column %s only describes a row: %v.", c.Label, commaList(counting))
-	}
-	text := exchange.Messagef("Column %s decides which rows count.", c.Label)
-	add := func(effect Setting, sentence func(list *exchange.Message) *exchange.Message) {
-		if values[effect] != nil {
-			text = exchange.Messagef("%v %v", text, sentence(commaList(values[effect])))
-		}
-	}
-	add(SetInForce, func(list *exchange.Message) *exchange.Message { return exchange.Messagef("Count: %v.", list) })
-	add(SetNotInForce, func(list *exchange.Message) *exchange.Message {
-		return exchange.Messagef("Do not count: %v.", list)
-	})
-	add(SetReaderDecides, func(list *exchange.Message) *exchange.Message {
-		return exchange.Messagef("Count, but only in a response that shows this column to its reader: %v.", list)
-	})
-	add(SetUnconfirmed, func(list *exchange.Message) *exchange.Message {
-		return exchange.Messagef("Undecided, so they get no answer: %v.", list)
-	})
 	return text
 }
 
-// Text words the value with its number of rows.
-func (v ValueReading) Text() *exchange.Message {
+func (c ColumnReading) effects() *exchange.Message {
+	if v := c.Values[0]; len(c.Values) == 1 && v.Value == reading.Passed {
+		switch {
+		case v.Effect == SetInForce && c.Unasked:
+			return exchange.Messagef("The node assumes that the dates in column %s end no row.", c.Label)
+		case v.Effect == SetInForce:
+			return describeDeadline(c.Label, SetInForce)
+		case v.Rows == 0 && v.IsOpen():
+			return exchange.Messagef("Column %s has dates that may end a row. None of them has passed.", c.Label)
+		}
+	}
+	counting := c.List(SetInForce)
+	ending := c.List(SetNotInForce)
+	open := c.List(SetUnconfirmed)
+	switch {
+	case ending != nil || open != nil:
+	case c.MayEndRows:
+		return exchange.Messagef("All rows count by %v: %v.", c.Title(), counting)
+	case c.Unasked:
+		return exchange.Messagef("The node assumes that %v only describes a row: %v.", c.Title(), counting)
+	default:
+		return exchange.Messagef("No row is ended by %v: %v.", c.Title(), counting)
+	}
+	text := exchange.Messagef("Whether a row counts depends on %v.", c.Title())
+	if counting != nil {
+		text = exchange.Messagef("%v %v", text, exchange.Messagef("Count: %v.", counting))
+	}
+	if ending != nil {
+		text = exchange.Messagef("%v %v", text, exchange.Messagef("Do not count: %v.", ending))
+	}
+	if open != nil {
+		text = exchange.Messagef("%v %v", text, exchange.Messagef("Undecided, so they get no answer: %v.", open))
+	}
+	return text
+}
+
+// List words the commonest values with one of these effects, and sums up the others. It returns nil if there are none.
+func (c ColumnReading) List(effects ...Setting) *exchange.Message {
+	var texts []*exchange.Message
+	var others int
+	if slices.Contains(effects, SetUnconfirmed) {
+		others = c.OpenRareRows
+	}
+	for _, v := range c.Values {
+		switch {
+		case !slices.Contains(effects, v.Effect):
+		case reading.IsDigest(v.Value), len(texts) == reading.FewValues:
+			others += v.Rows
+		default:
+			texts = append(texts, c.Text(v))
+		}
+	}
+	if others > 0 {
+		texts = append(texts, exchange.Messagef("rare values (%d)", others))
+	}
+	return joined(texts, func(a, b *exchange.Message) *exchange.Message { return exchange.Messagef("%v, %v", a, b) })
+}
+
+// Text words one of the column's values with its number of rows.
+func (c ColumnReading) Text(v ValueReading) *exchange.Message {
 	text := exchange.Messagef("%s", v.Value)
 	switch {
+	case c.Name == markColumn:
+		text = markText(v.Value)
+	case v.Value == "" && c.Name == headingColumn:
+		text = exchange.Messagef("no heading")
 	case v.Value == "":
 		text = exchange.Messagef("blank")
-	case v.Value == passed:
+	case v.Value == reading.Passed:
 		text = exchange.Messagef("a date that has passed")
-	case v.Value == profile.Any:
+	case v.Value == reading.Any:
 		text = exchange.Messagef("filled in")
-	case strings.HasPrefix(v.Value, profile.Any):
-		text = exchange.Messagef("a text with %s", strings.Trim(v.Value, profile.Any))
+	case reading.WordOf(v.Value) != "":
+		text = exchange.Messagef("a text with %s", reading.WordOf(v.Value))
+	case reading.IsDigest(v.Value):
+		text = exchange.Messagef("the rare value on line %d", v.Line)
 	}
 	if v.Rows == 0 {
 		return text
@@ -172,10 +216,12 @@ func (v ValueReading) Text() *exchange.Message {
 	return exchange.Messagef("%v (%d)", text, v.Rows)
 }
 
-func commaList(items []*exchange.Message) *exchange.Message {
-	list := items[0]
-	for _, item := range items[1:] {
-		list = exchange.Messagef("%v, %v", list, item)
+func joined(items []*exchange.Message, join func(a, b *exchange.Message) *exchange.Message) (list *exchange.Message) {
+	for i, item := range items {
+		if i > 0 {
+			item = join(list, item)
+		}
+		list = item
 	}
 	return list
 }

@@ -71,9 +71,6 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 			return err
 		}
 		for _, r := range selected {
-			if err := item.checkStatusShown(r, permit.Views(), asOf); err != nil {
-				return err
-			}
 			fields, err := l.fields(ctx, item, r, permit.Views())
 			if err = cmp.Or(err, checkTotals(r, fields, permit.Views())); err != nil {
 				return err

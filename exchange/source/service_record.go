@@ -64,7 +64,31 @@ func (e *endpoint) warning() string {
 	return ""
 }
 
-func (w *web) report(item exchange.Item) Report { return Report{Warning: w.items[item].warning()} }
+func (w *web) report(item exchange.Item) Report {
+	e := w.items[item]
+	r := Report{Warning: e.warning()}
+	if doubts := e.doubts(); doubts != nil {
+		r.Profile = &Profile{Declared: e.item.contract.declared, Doubts: doubts}
+	}
+	return r
+}
+
+// doubts returns the open questions that the paths alone raise. Only a lookup shows the values.
+func (e *endpoint) doubts() (doubts []*exchange.Message) {
+	c := &e.item.contract
+	if c.foreignSubject {
+		doubts = append(doubts, doubtAboutSubject(e.Subject, e.Subject))
+	}
+	paths := slices.Concat(c.fieldColumns, e.Ignore, c.filters)
+	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		rule := e.item.ruleOf(path)
+		if path != "*" && (len(rule.Open) > 0 || rule.Kind.MayEndRows() && len(rule.Counts)+len(rule.Ends) == 0) {
+			doubts = append(doubts, exchange.Messagef("With which values of %s does a record count? A record whose "+
+				"value is not known to be harmless gets no answer until the item's contract says so.", path))
+		}
+	}
+	return doubts
+}
 
 // rowsOf returns the records of a response, which may be none.
 func (e *endpoint) rowsOf(r response) (rows []responseRow, err error) {
@@ -114,11 +138,7 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		other, _, _ := row.get(path)
 		found.others = append(found.others, other.Literal())
 	}
-	found.status, _ = e.item.statusOf(func(path string) (string, bool) { // an unreadable one is undeclared
-		v, _, err := row.get(path)
-		text, single := v.Text()
-		return text, err == nil && single
-	})
+	found.status = e.statusOf(row)
 	if !e.SubjectOmitted {
 		subject, _, err := row.get(e.Subject)
 		if errors.Is(err, document.ErrReference) {
@@ -129,6 +149,33 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		return found, fmt.Errorf("%w: the record has no value, and none does not match", ErrAnswer)
 	}
 	return found, nil
+}
+
+// statusOf says whether a record counts. One whose status cannot be read is undeclared.
+func (e *endpoint) statusOf(row responseRow) rowStatus {
+	status, _ := e.item.statusOf(e.dataPaths(row), func(path string) (string, bool) {
+		v, present, err := row.get(path)
+		text, single := v.Text()
+		return text, err == nil && single && (present || slices.Contains(e.item.contract.filters, path))
+	})
+	return status
+}
+
+// dataPaths returns the paths of a record's fields and other values, without those that say how the call went.
+func (e *endpoint) dataPaths(row responseRow) []string {
+	leaves := map[string]string{}
+	row.value.Leaves("", leaves)
+	mapped := e.item.contract.fieldColumns
+	named := slices.Concat(mapped, slices.Collect(maps.Keys(e.item.contract.Columns)), []string{e.Subject})
+	for _, condition := range []document.Condition{e.none, e.found, e.wrongName} {
+		for path := range condition {
+			named = append(named, strings.TrimPrefix(path, e.Record))
+		}
+	}
+	for _, path := range named {
+		delete(leaves, "/"+strings.TrimPrefix(path, "/"))
+	}
+	return slices.AppendSeq(slices.Clone(mapped), maps.Keys(leaves))
 }
 
 // cell returns a field's value as the service wrote it.
@@ -199,7 +246,7 @@ func (e *endpoint) checkUnmapped(row responseRow) error {
 		return nil
 	}
 	path := row.value.Unmapped(slices.Concat(slices.Collect(maps.Values(e.Fields)), e.Ignore, e.item.otherSubjects,
-		e.item.contract.filterColumns(), []string{e.Subject, strings.TrimPrefix(e.AsOf, e.Record)}))
+		slices.Collect(maps.Keys(e.item.contract.Columns)), []string{e.Subject, strings.TrimPrefix(e.AsOf, e.Record)}))
 	if path == "" {
 		return nil
 	} else if strings.ContainsAny(path, "0123456789") { // objects can be keyed by people's numbers

@@ -176,7 +176,12 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 func (e *endpoint) profileOf(rows []responseRow) *Profile {
 	present := map[string]string{}
 	for _, r := range rows {
-		r.value.Leaves("", present)
+		for _, path := range e.dataPaths(r) {
+			present[path] = ""
+		}
+	}
+	if e.Subject != "" {
+		present[e.Subject] = ""
 	}
 	for path := range e.item.contract.Columns {
 		present[path] = ""
@@ -187,7 +192,7 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 			header = append(header, column{path, path == e.Subject})
 		}
 	}
-	s := survey{item: e.item, asOf: e.item.clock()}
+	s := newSurvey(e.item)
 	for _, r := range rows {
 		var cells []string
 		for _, c := range header {
@@ -195,7 +200,7 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 			text, _ := v.Text()
 			cells = append(cells, text)
 		}
-		_, _, _ = s.add(row{header: header, cells: cells}, "the subject") // the header has the contract's columns
+		_, _ = s.add(row{header: header, cells: cells}, "the subject") // the header has the contract's columns
 	}
 	var report Report
 	s.finish(profile.Layout{}, &report)

@@ -16,73 +16,87 @@ import (
 
 // A survey profiles the rows of one load, and says which of them are in force.
 type survey struct {
-	item    *mapping
-	builder *profile.Builder // nil before the first row
-	watched []watchedColumn
-	cells   []string
-	section bool // a heading has announced cancelled rows
-	counted int  // the rows that are not left out
+	item  *mapping
+	asOf  time.Time  // the time of the data
+	known *hindsight // with which the rows are judged; may be nil
 
-	asOf      time.Time       // the time of the data
-	day       string          // its date
-	imposed   []rowFilter     // doubt further rows; see overlooked
+	// From the first row on:
+	builder  *profile.Builder
+	day      string         // of the data
+	columns  []judgedColumn // those of the header, then those outside the cells
+	cells    []string       // of the current row, by column
+	width    int            // of the header
+	foreign  string         // the column of the subjects, if it may have other people's numbers
+	outside  outsideCells
+	families families
+
+	counted   int             // the rows that are not left out
 	undecided int             // rows
 	mentions  map[string]bool // the undeclared columns that have identifiers
-	remarks   []remarkTally   // by column
-	headings  headings
-
-	// Results of finish:
-	dated bool // the day of the data matters
-	// overlooked would doubt the rows of a strict item about which a question is open, and which were let count because
-	// only the whole load has raised it.
-	overlooked []rowFilter
+	dated     bool            // the day of the data matters; set by finish
 }
 
-// watchedColumn is a filter of the contract, or a column that the contract may have overlooked.
-type watchedColumn struct {
-	rowFilter
-	at        int
-	declared  bool
-	imposed   bool
-	deadlines [reading.Ended + 1]int // of a dated filter: the rows by what their date says
-	verdicts  map[string]verdict     // by cell, because the patterns are too slow for every row
+// A judgedColumn has what the cells of a column have said so far.
+type judgedColumn struct {
+	*reading.Tally
+	name string
+	// members counts, by term, the other rows of the households in which a row has that term.
+	members map[string]int
 }
 
-// These limit what is remembered about a column's cells.
-const maxRemembered, maxRememberedCell = 256, 64
+// A judgement says whether a row counts.
+type judgement struct {
+	status rowStatus
+	cause  entryKind // unless it is in force
+	column string    // that has decided
+}
 
-type verdict struct {
-	status    rowStatus
-	cancelled string // see profile.Status.Cancels
-	deadline  reading.Force
+// worsen takes another judgement if it is less favourable.
+func (j *judgement) worsen(other judgement) {
+	if other.status > j.status {
+		*j = other
+	}
+}
+
+func newSurvey(item *mapping) survey {
+	return survey{item: item, asOf: item.clock(), known: item.hindsight.Load()}
 }
 
 func (s *survey) begin(header []column) error {
-	columns := make([]profile.Column, len(header))
-	for i, c := range header {
-		columns[i] = profile.Column{Name: strings.Clone(c.name), Spec: s.item.specOf(c)}
-		w, watched := s.item.watch(c)
-		if watched {
-			w.at = i
-			s.watched = append(s.watched, w)
-		}
-		s.remarks = append(s.remarks, remarkTally{rowFilter: w.rowFilter, watched: watched})
-		for _, f := range s.imposed {
-			if f.column == c.name {
-				s.watched = append(s.watched,
-					watchedColumn{rowFilter: f, at: i, declared: true, imposed: true, verdicts: map[string]verdict{}})
-			}
-		}
-	}
-	s.day = s.item.dayOf(s.asOf)
-	s.builder = profile.NewBuilder(columns, s.asOf)
-	s.cells = make([]string, len(header))
-	for name := range s.item.contract.Columns {
+	m := s.item
+	for _, name := range m.contract.required {
 		if !slices.ContainsFunc(header, func(c column) bool { return sameName(c.name, name) }) {
 			return errNoContractColumn(name)
 		}
 	}
+	s.day = m.dayOf(s.asOf)
+	s.width = len(header)
+	var columns []profile.Column
+	for _, c := range header {
+		rule := m.ruleOf(c.name)
+		if c.declared {
+			rule = rule.As(reading.Harmless)
+		}
+		spec := m.specOf(c)
+		spec.Status = rule.Kind == reading.Status
+		s.judge(strings.Clone(c.name), rule)
+		columns = append(columns, profile.Column{Name: strings.Clone(c.name), Spec: spec})
+	}
+	for _, name := range outsideColumns() {
+		s.judge(name, m.ruleOf(name))
+	}
+	s.builder = profile.NewBuilder(columns)
+	s.cells = make([]string, len(s.columns))
+	labels := m.labelsOf(columns)
+	s.foreign = m.foreignSubject(columns, labels)
+	s.outside.begin(labels)
+	s.families.Households = reading.NewHouseholds(labels)
 	return nil
+}
+
+func (s *survey) judge(name string, rule reading.Rule) {
+	tally := reading.NewTally(s.known.apply(name, rule), s.day)
+	s.columns = append(s.columns, judgedColumn{Tally: tally, name: name, members: map[string]int{}})
 }
 
 func (m *mapping) specOf(c column) profile.Spec {
@@ -111,72 +125,40 @@ func (m *mapping) roleOf(f exchange.CatalogueField) profile.Role {
 	return profile.Text
 }
 
-func (m *mapping) watch(c column) (w watchedColumn, ok bool) {
-	w.verdicts = map[string]verdict{}
-	for _, f := range m.contract.filters {
-		if sameName(f.column, c.name) {
-			w.rowFilter = f
-			w.declared = true
-			return w, true
-		}
-	}
-	field, shared := m.fieldIn(c.name)
-	w.rowFilter = m.newFilter(c.name, m.contract.byColumn[profile.Fold(c.name)], profile.StatusOf(c.name, field.Title))
-	w.terms.Unconfirmed = nil // those of a column that is no filter are about its cells
-	if m.contract.Strict && w.kind == profile.OtherStatus && reading.IsOtherStatus(cmp.Or(field.Title, c.name)) {
-		return w, false
-	}
-	// The reader of a single record sees a shared status, and judges it. A list's total would hide it.
-	return w, !c.declared && (!shared || m.isKey(field) || m.Rows != nil && w.kind != profile.NoStatus)
-}
-
-// add takes a well-formed row. subject is as for profile.Builder.Add. column is the one that has decided the status.
-func (s *survey) add(r row, subject string) (status rowStatus, column string, err error) {
+// add takes a well-formed row. subject is as for profile.Builder.Add.
+func (s *survey) add(r row, subject string) (judged judgement, err error) {
 	if s.builder == nil {
 		if err := s.begin(r.header); err != nil {
-			return undeclared, "", err
+			return judgement{status: undeclared}, err
 		}
 	}
-	for i := range s.cells {
-		s.cells[i] = normalize.Text(r.cells[i])
-		s.remarks[i].add(s.cells[i])
+	cells := s.cells[:s.width]
+	for i := range cells {
+		cells[i] = normalize.Text(r.cells[i])
 	}
-	s.builder.Add(subject, s.cells)
-	if subject == "" {
-		s.noteHeading(row{line: r.line, cells: s.cells})
+	s.builder.Add(subject, cells)
+	s.outside.read(r, s.known, cells, s.cells[s.width:])
+	if s.foreign != "" {
+		judged = judgement{undeclared, foreignSubject, s.foreign}
 	}
-	belowHeading := s.headings.ended && subject != ""
-	if s.section && s.item.contract.declared && s.item.contract.filters == nil ||
-		belowHeading && s.item.contract.Strict {
-		status = undeclared
-	}
-	for i := range s.watched {
-		w := &s.watched[i]
-		if !w.declared && w.kind == profile.NoStatus && w.kind.Cancels(s.cells[w.at]) == "" {
-			continue
+	s.families.next(cells, subject)
+	for at, c := range s.columns {
+		v := c.Add(s.cells[at], r.line)
+		if v.Force != reading.InForce {
+			judged.worsen(judgement{statusFor(v.Force, c.Title()), unknownStatus, c.name})
 		}
-		v := w.judge(s.cells[w.at], s.day)
-		if v.cancelled != "" {
-			s.builder.Cancelled(w.at, v.cancelled)
-		}
-		if w.dated {
-			w.deadlines[v.deadline]++
-		}
-		if v.status > status && s.item.contract.declared {
-			status = v.status
-			column = w.column
+		if s.families.current != "" && (at < s.width || c.name == markColumn) && c.Spreads(v) {
+			s.families.note(familySign{at, v, s.families.subject})
 		}
 	}
-	if status < notInForce {
+	judged.worsen(s.judgeByFamily(judged.status))
+	if judged.status < notInForce {
 		s.counted++
 	}
-	if status < notInForce && belowHeading {
-		s.headings.rows++
-	}
-	if status == undeclared || status == inForce && r.struck {
+	if judged.status == undeclared {
 		s.undecided++
 	}
-	return status, column, nil
+	return judged, nil
 }
 
 // noteMention takes an undeclared column in which an identifier was found.
@@ -187,46 +169,15 @@ func (s *survey) noteMention(column string) {
 	s.mentions[column] = true
 }
 
-// noteHeading takes a row without a subject.
-func (s *survey) noteHeading(r row) {
-	s.section = s.section || profile.AnnouncesCancelled(r.cells)
-	s.headings.add(r)
-}
-
-func (w *watchedColumn) judge(cell, day string) verdict {
-	v, known := w.verdicts[cell]
-	if known {
-		return v
-	}
-	cell = strings.Clone(cell)
-	v.status = w.statusOf(cell, day)
-	_, listed := w.listed(cell)
-	if w.dated {
-		v.deadline = reading.InForce // a cell that the contract names raises no question
-	}
-	if w.dated && !listed {
-		v.deadline = w.deadline.Force(cell, day)
-	}
-	switch {
-	case w.leavesToReader(v.status), w.imposed && !listed && !w.dated && !lists(w.terms.Unconfirmed, profile.Any):
-		v.status = inForce
-	case v.status == undeclared && !w.dated && !w.imposed:
-		v.cancelled = w.kind.Cancels(cell)
-	}
-	if len(w.verdicts) < maxRemembered && len(cell) <= maxRememberedCell {
-		w.verdicts[cell] = v
-	}
-	return v
-}
-
 // finish returns the load's profile, and adds to the report what can be shown of it.
 func (s *survey) finish(layout profile.Layout, r *Report) *measuredLoad {
-	p := cmp.Or(s.builder, profile.NewBuilder(nil, s.asOf)).Finish(layout)
+	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(layout)
 	p.InForce = s.counted
 	p.Duplicates = r.Duplicates
-	for _, f := range s.item.contract.filters {
-		if len(f.terms.NotInForce) > 0 {
-			p.Filter += fmt.Sprint(f.column, f.terms.NotInForce)
+	for _, name := range slices.Sorted(maps.Keys(s.item.contract.Columns)) {
+		terms := s.item.contract.byColumn[profile.Fold(name)]
+		if ends := slices.Concat(terms.NotInForce, terms.HouseholdNotInForce); len(ends) > 0 {
+			p.Filter += fmt.Sprint(name, ends)
 		}
 	}
 	r.NotInForce = p.Rows - p.InForce

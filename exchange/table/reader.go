@@ -28,6 +28,12 @@ const (
 // ErrSheets reports a workbook with data on several sheets when Options.Sheet is empty.
 var ErrSheets = errors.New("several sheets contain data")
 
+// A SheetsError is ErrSheets with the names of those sheets.
+type SheetsError struct{ Names []string }
+
+func (e *SheetsError) Error() string { return ErrSheets.Error() }
+func (e *SheetsError) Unwrap() error { return ErrSheets }
+
 // ErrNoColumn is wrapped by the error of Index for a missing column.
 var ErrNoColumn = errors.New("missing from the header")
 

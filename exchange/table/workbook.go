@@ -166,7 +166,7 @@ func (b *workbook) choose(o Options) (*sheet, error) {
 	}
 	if len(withData) > 1 {
 		return nil, exchange.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
-			ErrSheets, withData)
+			&SheetsError{withData}, withData)
 	}
 	return chosen, nil
 }

@@ -51,14 +51,10 @@ func SourceReading(l *cli.Locale, w io.Writer, r *source.Reading) {
 // SourceQuestions prints an item's open questions, with the flags that answer them. p may be nil.
 func SourceQuestions(l *cli.Locale, w io.Writer, p *source.Profile) {
 	say := func(m *exchange.Message) string { return cli.Visible(l.Translate(m)) }
-	switch {
-	case len(p.OpenQuestions()) == 0:
+	if len(p.OpenQuestions()) == 0 {
 		return
-	case p.Declared:
-		fmt.Fprintln(w, l.Text("  questions for the data's owner:"))
-	default:
-		fmt.Fprintln(w, l.Text("  the item has no contract, so its data is signed as it is. Questions for its owner:"))
 	}
+	fmt.Fprintln(w, l.Text("  questions for the data's owner:"))
 	for _, q := range p.Questions() {
 		fmt.Fprintf(w, "    %s\n", say(p.Question(q)))
 		fmt.Fprintf(w, l.Text("      yes: %s\n      no:  %s\n"), answerFlag(l, p, q, q.Yes), answerFlag(l, p, q, q.No))

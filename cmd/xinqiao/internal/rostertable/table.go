@@ -109,7 +109,7 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 	if err := checkWhole(cmd, tally.Completeness(), len(rows)); err != nil {
 		return nil, err
 	}
-	return rows, statuses.apply(cmd, rows)
+	return rows, statuses.apply(rows)
 }
 
 // checkOneSheet refuses a workbook in which another sheet has people too. Operators' IDs have no form by which a table

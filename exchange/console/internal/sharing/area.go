@@ -35,7 +35,7 @@ type pages Deps
 func Area(d Deps) *web.Area {
 	c := (*pages)(&d)
 	a := &web.Area{Files: files, Funcs: template.FuncMap{"catalogueAddress": catalogueAddress, "offered": offered,
-		"itemTitle": itemTitle, "fieldTitle": fieldTitle, "fieldTerms": fieldTerms,
+		"itemTitle": itemTitle, "fieldTitle": fieldTitle, "fieldTerms": fieldTerms, "answerOptions": answerOptions,
 		"join": strings.Join}}
 	if c.hasSharing() {
 		a.Page(web.Use, "catalogue.title", "/console/catalogue", web.AnyAdministrator, c.cataloguePage)

@@ -63,6 +63,24 @@ func (itemDraftView) Refused(form *web.Form, prefixes ...string) bool {
 	})
 }
 
+// Required returns the questions that the officer must answer.
+func (v itemDraftView) Required() []offer.Question {
+	return slices.DeleteFunc(slices.Clone(v.Questions), func(q offer.Question) bool { return q.Optional })
+}
+
+// Optional returns the questions that only offer a change.
+func (v itemDraftView) Optional() []offer.Question {
+	return slices.DeleteFunc(slices.Clone(v.Questions), func(q offer.Question) bool { return !q.Optional })
+}
+
+// answerOptions returns all answers to a question.
+func answerOptions(r *web.Request, q offer.Question) (options []web.Option) {
+	for _, c := range slices.Concat(q.Choices, q.Others) {
+		options = append(options, web.Option{Value: c.Key, Label: c.Text.In(r.Lang)})
+	}
+	return options
+}
+
 func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	if d.ID == "" && r.Form.Refuse(err) {
 		return c.ownItemsPage(r)

@@ -118,9 +118,6 @@ func definitionLines(r *web.Request, d offer.Definition) (lines []string) {
 			lines = append(lines, r.T("revisions.setting", r.T("revisions.setting."+pair[0]), pair[1]))
 		}
 	}
-	if d.Strict {
-		lines = append(lines, r.T("revisions.strict"))
-	}
 	for _, term := range d.Contract {
 		lines = append(lines, term.In(r.Lang))
 	}

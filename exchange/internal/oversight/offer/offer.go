@@ -67,20 +67,19 @@ type ColumnProfile struct {
 	Notes []lang.Text
 }
 
-// A Question is answered with yes or no in the field meaning-Number.
+// A Question is answered in the field meaning-Number: with the keys of some Choices, or with one of the Others.
 type Question struct {
-	Number int
-	Text   lang.Text
-	Answer string // to fill in; may be empty
+	Number          int
+	Text            lang.Text
+	Choices, Others []Choice `json:",omitempty"`
+	Count           bool     `json:",omitempty"` // the answer may be a number
+	Optional        bool     `json:",omitempty"` // it only offers a change
 }
 
-// ColumnValues asks whether the rows with each value of a column count. The values of RareRows cannot be shown: they
-// are typed into the fields rare-counted-Number and rare-ended-Number.
-type ColumnValues struct {
-	Title            string
-	Questions        []Question
-	Number, RareRows int
-	Typed            bool // further rows count whose values cannot be shown; only rare-ended-Number is offered
+// A Choice is one answer to a Question.
+type Choice struct {
+	Key  string
+	Text lang.Text
 }
 
 // A Finding is an irregular row or cell.
@@ -157,8 +156,9 @@ type Draft struct {
 	// Of the last check, even if it has left a question open:
 	Profile   Profile
 	Questions []Question
-	Values    []ColumnValues // that raise no question
-	Confirmed bool           // the officer has seen the reading, and has answered its questions
+	Complete  bool      // all are answered, so the reading may be shown
+	Differs   lang.Text // how the node's count was reached, if the officer expects another
+	Confirmed bool      // the officer has seen the reading, and has answered its questions
 }
 
 // A Column is what a draft's data shows about a column.

@@ -19,7 +19,6 @@ type Definition struct {
 	Codes            map[exchange.Field]string // as in 1=男,2=女
 	DateOrder        string
 	Contract         []lang.Text
-	Strict           bool // see source.Contract
 }
 
 // A Difference is a source.Difference for officers.

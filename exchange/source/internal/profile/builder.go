@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"xinqiao/exchange/normalize"
 )
@@ -39,7 +38,6 @@ type Builder struct {
 // counter measures one column.
 type counter struct {
 	*Column
-	asOf      time.Time
 	unread    int // cells whose format hides their value
 	frequent  frequent
 	maxGroups int
@@ -54,11 +52,11 @@ type namedGroup struct {
 	*Group
 }
 
-// NewBuilder takes columns that have only a name and a Spec, and the time of the data.
-func NewBuilder(columns []Column, asOf time.Time) *Builder {
+// NewBuilder takes columns that have only a name and a Spec.
+func NewBuilder(columns []Column) *Builder {
 	b := &Builder{profile: Profile{Columns: columns}, shortest: math.MaxInt}
 	for i := range columns {
-		c := counter{Column: &columns[i], asOf: asOf, maxGroups: min(maxGroups, maxAllGroups/len(columns))}
+		c := counter{Column: &columns[i], maxGroups: min(maxGroups, maxAllGroups/len(columns))}
 		if c.Grouped {
 			c.maxGroups = MaxDeclaredGroups
 		}
@@ -69,10 +67,9 @@ func NewBuilder(columns []Column, asOf time.Time) *Builder {
 		if (c.Role != Unused || i < alignedColumns) && !positionTitle.MatchString(c.Label()) {
 			c.Alignment = &alignment{}
 		}
-		c.minor = c.Role == Unused && c.Alignment == nil && !c.partitions() && StatusOf(c.Name) <= Remark &&
+		c.minor = c.Role == Unused && c.Alignment == nil && !c.partitions() && !c.Status &&
 			!unitTitle.MatchString(Fold(c.Name))
 		c.StandIns = map[string]int{}
-		c.Cancelled = map[string]int{}
 		b.counters = append(b.counters, c)
 	}
 	return b
@@ -98,18 +95,8 @@ func (b *Builder) Add(subject string, cells []string) {
 	b.last = append(b.last[:0], cells...)
 }
 
-// Cancelled counts a result of Status.Cancels.
-func (b *Builder) Cancelled(column int, value string) {
-	if counts := b.counters[column].Cancelled; len(counts) < maxGroups {
-		counts[strings.Clone(value)]++
-	}
-}
-
 func (c *counter) add(cell string, subject uint32) {
 	c.Shape.Rows++
-	if c.Role != Subject {
-		c.dates.Add(cell, c.asOf)
-	}
 	switch {
 	case cell == "":
 		c.Shape.Blank++

@@ -23,7 +23,6 @@ type Comparison struct {
 	Load      *Profile
 	Reference *Profile // the zero Profile for a first load
 	Tolerance float64  // the share of its rows that a source may lose
-	Contract  bool     // the item has one; otherwise its first load keeps the meaning that it had
 	// For the remedy:
 	Item exchange.Item
 	Rows int
@@ -121,7 +120,7 @@ func (c Comparison) newUnit() *exchange.Message {
 		if slices.Contains(c.Reference.Units, unit) || c.Load.amounts() == 0 {
 			continue
 		}
-		if other := rival(unit, c.Load.Units); other != "" && (c.Reference.Rows > 0 || c.Contract) {
+		if other := rival(unit, c.Load.Units); other != "" {
 			return c.differs("the data states both %s and %s as its unit"+remedy, other, unit)
 		}
 		if other := rival(unit, c.Reference.Units); other != "" {

@@ -12,7 +12,6 @@ import (
 	"golang.org/x/text/width"
 
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/reading"
 	"xinqiao/exchange/table"
 )
 
@@ -44,6 +43,7 @@ type Layout struct {
 	Unterminated, Truncated bool
 	AtRowLimit              bool // a sheet ends where a spreadsheet program must
 	Completeness            table.Completeness
+	Notes                   []string `json:"-"`          // the titles and notes, which may name people
 	UnreadSheets            []string `json:",omitempty"` // with identifiers, under another header
 }
 
@@ -71,6 +71,7 @@ type Spec struct {
 	Title    string // the catalogue's, for a field
 	Role     Role
 	Labels   bool     // it is in a list's key, or a parameter selects by it
+	Status   bool     // its values may say whether a row counts
 	Grouped  bool     // the contract names its groups
 	Varies   bool     // it is not compared
 	Declared []string // the values whose meaning the contract gives
@@ -85,12 +86,10 @@ type Column struct {
 	// LastBlank and LastZero are, in a reference, the counts of the last load.
 	LastBlank, LastZero int `json:",omitempty"`
 	// Groups has the rows by value, and those of a date by month. It is nil if there are too many.
-	Groups    map[string]*Group `json:",omitempty"`
-	Periods   int               `json:",omitempty"` // in a reference, the most groups so far if they are periods
-	StandIns  map[string]int    `json:",omitempty"` // values that often mean "no value"
-	Cancelled map[string]int    `json:"-"`          // results of Status.Cancels
-	Dominant  string            `json:"-"`          // the value of most rows, unless it is rare
-	dates     reading.Dates
+	Groups   map[string]*Group `json:",omitempty"`
+	Periods  int               `json:",omitempty"` // in a reference, the most groups so far if they are periods
+	StandIns map[string]int    `json:",omitempty"` // values that often mean "no value"
+	Dominant string            `json:"-"`          // the value of most rows, unless it is rare
 }
 
 // Shape is the distribution of a column's values. A reference keeps that of the accepted load.

@@ -33,6 +33,9 @@ func standIn(role Role, cell string) string {
 	return ""
 }
 
+// IsStandIn reports whether systems often store a trimmed value for "no value".
+func IsStandIn(role Role, value string) bool { return value != "" && standIn(role, value) != "" }
+
 func isProgramsNull(cell string) bool {
 	switch cell {
 	case "nan", "NaN", "NaT", "<NA>", "None", "nil", "<nil>", "undefined", "<NULL>", "Null":

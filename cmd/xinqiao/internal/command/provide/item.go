@@ -41,11 +41,12 @@ func newItemAdd() *cobra.Command {
 workbook, a database query or a service's saved response. The subject column and the field types
 are inferred from the data.
 
-On a terminal the command prompts for what it cannot infer. It then shows how it will read the data,
-and you confirm or correct that. --yes accepts its proposals without a prompt.
+On a terminal the command prompts for what it cannot infer. It asks what can end a row, and how many
+people should have a record. It then shows how it will read the data, and you confirm or correct that.
 
-In a script it lists every missing flag and exits with code 2. Rows that may not be in force get no
-answer until you say whether they count. Separate list values with commas, or repeat the flag.
+In a script, or with --yes, it lists every missing flag and exits with code 2. Rows that may not count
+get no answer until you say whether they do, with --in-force and --not-in-force. Separate list values
+with commas, or repeat the flag.
 
 The drafts are checked before any file changes. No data is shared until two administrators
 have signed the rule (xinqiao policy sign) and it is published (xinqiao item publish).`,
@@ -77,7 +78,8 @@ have signed the rule (xinqiao policy sign) and it is published (xinqiao item pub
 	flags.StringVar(&r.Response, "response", "", "a `file` with a configured service's JSON or XML response")
 	flags.BoolVar(&r.Replace, "replace", false, "redraft an existing item, and show every line that changes")
 	flags.BoolVar(&r.Match, "match", false, "draft an item that says only who on a roll is in the data (数据比对)")
-	flags.BoolVar(&r.AcceptProposals, "yes", false, "accept the proposed reading of the data, and never prompt")
+	flags.BoolVar(&r.AcceptProposals, "yes", false,
+		"accept the proposed subjects, key and names, and never prompt; it does not say which rows count")
 	for _, q := range r.Questions() {
 		answers[q.Flag] = flags.StringArray(q.Flag, nil, q.Help)
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/internal/oversight/signing"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
@@ -89,10 +90,10 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 	}
 	report, err := w.form.Check(ctx, w.Answers)
 	w.Questions = translateQuestions(w.form.Questions)
-	w.Values = nil
-	for _, c := range w.form.Values {
-		w.Values = append(w.Values, offer.ColumnValues{Title: c.Title, Questions: translateQuestions(c.Questions),
-			Number: c.Number, RareRows: c.RareRows, Typed: c.Typed})
+	w.Complete = w.form.Complete
+	w.Differs = lang.Text{}
+	if w.form.Difference != nil {
+		w.Differs = translate("", w.form.Difference)
 	}
 	w.Profile = describeProfile(report.Profile)
 	if err != nil {
@@ -100,7 +101,7 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 	}
 	w.Reports = []offer.Report{describe(report, w.Database == "")}
 	if ofReading && answers.Has("next") {
-		err = w.form.Unanswered(answers)
+		err = w.form.Unanswered()
 		w.Confirmed = err == nil
 	}
 	return err
@@ -108,7 +109,15 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 
 func translateQuestions(questions []itemdraft.FormQuestion) (out []offer.Question) {
 	for _, q := range questions {
-		out = append(out, offer.Question{Number: q.Number, Text: translate("", q.Text), Answer: q.Answer})
+		out = append(out, offer.Question{Number: q.Number, Text: translate("", q.Text), Count: q.Count,
+			Choices: translateChoices(q.Choices), Others: translateChoices(q.Others), Optional: q.Optional})
+	}
+	return out
+}
+
+func translateChoices(choices []itemdraft.Choice) (out []offer.Choice) {
+	for _, c := range choices {
+		out = append(out, offer.Choice{Key: c.Key, Text: translate("", c.Text)})
 	}
 	return out
 }

@@ -14,9 +14,14 @@ import (
 	"xinqiao/exchange/source"
 )
 
-func questionNumber(q source.Proposal) int { return itemdraft.QuestionNumber(q.Column, q.Value) }
+func questionNumber(q source.Proposal) int {
+	if q.Yes == source.SetHouseholdInForce {
+		q.Column = "household " + q.Column
+	}
+	return itemdraft.QuestionNumber(q.Column, q.Value)
+}
 
-// Answer returns the revision that writes the answers to all of an item's open questions into its contract.
+// Answer returns the revision that writes the answers to an item's open questions into its contract.
 func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.Values) (c offer.Change, err error) {
 	d := v.desk
 	base, err := v.baseOf(ctx, item)
@@ -40,21 +45,24 @@ func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.V
 // answer also takes the other proposals for the columns in question. Once a column lists one value that counts, it must
 // list the ordinary ones too.
 func (s itemSettings) answer(profile *source.Profile, answers url.Values) error {
-	questions := profile.Questions()
-	for _, p := range profile.Proposals {
-		setting := p.Proposed
-		if p.Yes != "" {
-			field := fmt.Sprint("meaning-", questionNumber(p))
-			setting = map[string]source.Setting{"yes": p.Yes, "no": p.No}[answers.Get(field)]
-			if setting == "" {
-				return &offer.Refusal{Reason: "meaning", Field: field}
-			}
+	settings := map[source.Proposal]source.Setting{}
+	answered := map[string]bool{} // by column
+	for _, q := range profile.Questions() {
+		field := fmt.Sprint("meaning-", questionNumber(q))
+		settings[q] = map[string]source.Setting{"yes": q.Yes, "no": q.No}[answers.Get(field)]
+		if settings[q] == "" && answers.Get(field) != "later" {
+			return &offer.Refusal{Reason: "meaning", Field: field}
 		}
-		asked := slices.ContainsFunc(questions, func(q source.Proposal) bool { return q.Column == p.Column })
-		if !asked || setting == "" {
+		answered[q.Column] = answered[q.Column] || settings[q] != ""
+	}
+	for _, p := range profile.Proposals {
+		if p.Yes == "" && answered[p.Column] {
+			settings[p] = p.Proposed
+		}
+		if settings[p] == "" {
 			continue
 		}
-		if err := s.declare(profile, p, setting); err != nil {
+		if err := s.declare(profile, p, settings[p]); err != nil {
 			return err
 		}
 	}
@@ -77,15 +85,19 @@ func (s itemSettings) declare(profile *source.Profile, p source.Proposal, settin
 		}
 	}
 	column := c.Columns[name]
-	var err error
-	if setting == source.SetReaderDecides {
-		column.ReaderDecides = true
-	} else {
-		err = moveTo(setting, p.Value, map[source.Setting]*[]source.Literal{source.SetInForce: &column.InForce,
-			source.SetNotInForce: &column.NotInForce, source.SetNoValue: &column.NoValue,
-			source.SetNoEnd: &column.NoEnd, source.SetRealValues: &column.RealValues,
-			source.SetUnconfirmed: &column.Unconfirmed})
+	lists := map[source.Setting]*[]source.Literal{source.SetInForce: &column.InForce,
+		source.SetNotInForce: &column.NotInForce, source.SetNoValue: &column.NoValue,
+		source.SetNoEnd: &column.NoEnd, source.SetRealValues: &column.RealValues,
+		source.SetUnconfirmed: &column.Unconfirmed}
+	if p.Yes == source.SetHouseholdInForce {
+		lists = map[source.Setting]*[]source.Literal{p.Yes: &column.HouseholdInForce, p.No: &column.HouseholdNotInForce}
 	}
+	if p.Yes != source.SetNoValue {
+		column = column.Settled(profile.Label(p.Column)) // the answer confirms no earlier guess
+		column.Confirmed = true
+		column.ReaderDecides = false
+	}
+	err := moveTo(setting, p.Value, lists)
 	if c.Columns == nil {
 		c.Columns = map[string]source.ColumnContract{}
 	}

@@ -69,9 +69,8 @@ func describe(r source.Report, export bool) offer.Report {
 	}
 	out.Findings = describeFindings(r.Findings)
 	for _, q := range r.Profile.Questions() {
-		proposed := map[source.Setting]string{q.Yes: "yes", q.No: "no"}[q.Proposed]
 		out.Questions = append(out.Questions,
-			offer.Question{Number: questionNumber(q), Text: translate("", r.Profile.Question(q)), Answer: proposed})
+			offer.Question{Number: questionNumber(q), Text: translate("", r.Profile.Question(q))})
 	}
 	return out
 }

@@ -74,8 +74,7 @@ func (s itemSettings) define(entry exchange.CatalogueItem) offer.Definition {
 	}
 	o := s.options()
 	d := offer.Definition{Entry: entry, DateOrder: string(o.DateOrder), Others: titles(o.NotSubjects...),
-		Columns: map[exchange.Field]string{}, Codes: map[exchange.Field]string{},
-		Strict: o.Contract != nil && o.Contract.Strict}
+		Columns: map[exchange.Field]string{}, Codes: map[exchange.Field]string{}}
 	subject := "subject_id"
 	for _, f := range entry.Fields {
 		d.Codes[f.Name] = itemdraft.DescribeCodes(o.Codes[f.Name])

@@ -12,6 +12,7 @@ import (
 
 const (
 	sampleRows = 10_000 // values per column from which its type is inferred
+	maxValues  = 512    // that are kept of a column, to show them to the owner
 	maxCodes   = 64     // the longest list of values that a catalogue allows
 
 	// The columns share these limits, so that a wide table takes no more memory than a narrow one.
@@ -30,7 +31,7 @@ var (
 // column is what the data shows about one column.
 type column struct {
 	name   string          // as in the header
-	values map[string]bool // up to maxCodes+1 distinct values
+	values map[string]bool // up to maxValues distinct values
 	room   int             // bytes left for values; negative if one did not fit
 
 	seed         maphash.Seed
@@ -58,7 +59,7 @@ func newColumns(names []string) []*column {
 func (c *column) title() string { return strings.Join(strings.Fields(normalize.Trim(c.name)), " ") }
 
 func (c *column) observe(cell string, p exchange.Population) {
-	if cell = normalize.Text(cell); cell != "" && len(c.values) <= maxCodes && !c.values[cell] {
+	if cell = normalize.Text(cell); cell != "" && len(c.values) < maxValues && !c.values[cell] {
 		if c.room -= len(cell) + 48; c.room >= 0 {
 			c.values[strings.Clone(cell)] = true // a substring would keep the surrounding text alive
 		}
@@ -104,11 +105,6 @@ func (c *column) observe(cell string, p exchange.Population) {
 	count(&c.numbers, numberErr == nil)
 	count(&c.shortCodes, shortCode.MatchString(cell))
 	count(&c.serials, serialDigits.MatchString(cell))
-}
-
-// mayHave reports whether some cell has a value, as far as that is known.
-func (c *column) mayHave(value string) bool {
-	return c.values[value] || len(c.values) > maxCodes || c.room < 0 || c.filled >= sampleRows
 }
 
 // isMostlyIn reports whether nine in ten of the filled cells are also somewhere in another column.

@@ -15,22 +15,68 @@ import (
 // proposing reports whether the owner takes responsibility for the proposals, by a confirmation or in advance.
 func (d *draft) proposing() bool { return d.Confirm != nil || d.AcceptProposals }
 
-// settleReading reads the data until the owner has confirmed how it is read. Where nobody can be asked, it reads the
-// data once, and leaves the questions open.
+// settleReading reads the data until the owner has said which rows count, and has confirmed how it is read. Where
+// nobody can be asked, it leaves the questions open.
 func (d *draft) settleReading(ctx context.Context) (source.Report, error) {
 	report, err := d.completeContract(ctx, d.askOwner)
+	if err == nil && d.Confirm != nil {
+		report, err = d.askUntilTotalFits(ctx, report)
+	}
 	if err == nil && d.proposing() && d.proposeFrom(report) {
 		report, err = d.reread(ctx)
 	}
 	for err == nil && d.aborted == nil && d.Confirm != nil && report.Profile != nil {
 		line, confirmed := d.askConfirmation(report)
 		if confirmed || d.aborted != nil {
-			break
+			return report, nil
 		}
-		d.correct(line, report.Profile.Reading)
-		report, err = d.reread(ctx)
+		d.correct(line, report)
+		if report, err = d.reread(ctx); err == nil && line.Topic == source.TopicValues {
+			c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner}
+			report, err = c.rounds(ctx, report, c.askHouseholds)
+		}
+	}
+	if difference := checkTotal(report, d.expectedTotal); difference != nil && err == nil {
+		return report, &InputError{[]string{"--expect-subjects: " + d.explainTotal(report, difference)}}
 	}
 	return report, err
+}
+
+// askUntilTotalFits goes back to the questions while the node's count differs from the owner's.
+func (d *draft) askUntilTotalFits(ctx context.Context, report source.Report) (_ source.Report, err error) {
+	given := d.contract.clone()
+	for thorough := false; d.aborted == nil; thorough = true {
+		c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner, thorough: thorough}
+		report, err = c.run(ctx, report)
+		if err != nil || !report.Scanned || report.Profile == nil {
+			break
+		}
+		if d.expectedTotal == "" {
+			d.expectedTotal = c.answer(d.totalQuestion())[0]
+		}
+		difference := checkTotal(report, d.expectedTotal)
+		if difference == nil {
+			break
+		}
+		fmt.Fprintf(d.Progress, "\n%s\n%s\n", d.explainTotal(report, difference), d.sayf("Please answer the questions again."))
+		d.expectedTotal = ""
+		d.contract = given.clone()
+		if report, err = d.completeContract(ctx, d.askOwner); err != nil {
+			break
+		}
+	}
+	return report, err
+}
+
+// explainTotal adds to a result of checkTotal what each column has done to the count.
+func (d *draft) explainTotal(report source.Report, difference *exchange.Message) string {
+	text := d.say(difference)
+	for _, line := range report.Profile.Reading.Summary() {
+		if line.Topic == source.TopicValues {
+			text += "\n      " + d.say(line.Text)
+		}
+	}
+	return text
 }
 
 func (d *draft) reread(ctx context.Context) (source.Report, error) {
@@ -53,7 +99,11 @@ func (d *draft) proposeFrom(report source.Report) (changed bool) {
 		}
 	}
 	if report.Duplicates > 0 && d.rows == nil && !d.given("rows") && !d.Match {
-		if proposal := d.proposeRows(d.countRepeats()); d.isDocumentNumber(proposal) {
+		r := d.countRepeats()
+		if r.looksLikeList() {
+			d.offerPeriod()
+		}
+		if proposal := d.proposeRows(r); proposal != "" && (r.looksLikeList() || d.isDocumentNumber(proposal)) {
 			return d.setRows(proposal) == nil || changed
 		}
 	}
@@ -99,13 +149,16 @@ func (d *draft) summaryNotes(report source.Report) (notes []string) {
 	if !d.Match {
 		notes = append(notes, d.sayf("Fields (choose others with --field): %s", strings.Join(fields, ", ")))
 	}
+	if difference := checkTotal(report, d.expectedTotal); difference != nil {
+		notes = append(notes, d.say(difference))
+	}
 	if report.IncompleteKey != nil {
 		notes = append(notes, d.sayf(`The item will not certify "no record" yet: %v`, report.IncompleteKey))
 	}
 	return notes
 }
 
-func (d *draft) correct(line source.SummaryLine, r *source.Reading) {
+func (d *draft) correct(line source.SummaryLine, report source.Report) {
 	switch line.Topic {
 	case source.TopicIdentifier:
 		d.askAgain("subject", d.describe(d.candidates()), d.changeSubjects)
@@ -116,8 +169,12 @@ func (d *draft) correct(line source.SummaryLine, r *source.Reading) {
 	case source.TopicKey:
 		d.askAgain("rows", d.fieldNames(), d.changeRows)
 	case source.TopicValues:
-		at := slices.IndexFunc(r.Columns, func(c source.ColumnReading) bool { return c.Name == line.Column })
-		d.correctValues(r.Columns[at])
+		c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner, thorough: true, report: report}
+		for _, column := range c.shownColumns() {
+			if column.Name == line.Column {
+				c.askValues(column, false)
+			}
+		}
 	}
 }
 
@@ -148,61 +205,4 @@ func (d *draft) changeRows(answer string) error {
 		return exchange.Errorf("a total needs a list: give --rows")
 	}
 	return d.setRows(answer)
-}
-
-// correctValues asks which of a column's values do not count. The others that are shown then count.
-func (d *draft) correctValues(c source.ColumnReading) {
-	var choices []string
-	for i, v := range c.Values {
-		choices = append(choices, fmt.Sprintf("#%d %s", i+1, d.say(v.Text())))
-	}
-	help := d.sayf("With which values does a row not count? Type them or their numbers, as in #2,#3; or none.") +
-		"\n      " + strings.Join(choices, "; ")
-	d.resolve(c.Label, help, "", func(answer string) error {
-		ended, err := d.valuesIn(c, answer)
-		if err != nil {
-			return err
-		}
-		for _, v := range c.Values {
-			d.contract.decide(c, v, !slices.Contains(ended, v.Value))
-		}
-		for _, value := range ended {
-			d.contract.decide(c, source.ValueReading{Value: value}, false)
-		}
-		return nil
-	})
-	if c.OpenRareRows == 0 {
-		return
-	}
-	d.resolve(c.Label, d.sayf("With which of the rare values does a row count? Type them, or none."), "",
-		func(answer string) error {
-			counted, err := d.valuesIn(c, answer)
-			for _, value := range counted {
-				d.contract.declare(c.Name, source.SetInForce, value)
-			}
-			return err
-		})
-}
-
-// valuesIn reads a list of a column's values. It refuses one that the data does not have, which would be a typo.
-func (d *draft) valuesIn(c source.ColumnReading, answer string) (values []string, err error) {
-	if answer == "none" || answer == "无" {
-		return nil, nil
-	}
-	data := d.columnNamed(c.Name)
-	mayBeRemark := c.OtherRemarks > 0 && !strings.HasPrefix(answer, "#")
-	if data != nil && answer != "" && (data.values[answer] || mayBeRemark && data.mayHave(answer)) {
-		return []string{answer}, nil // a remark may have commas
-	}
-	for _, value := range splitList(strings.ReplaceAll(answer, "、", ",")) {
-		n, _ := strconv.Atoi(strings.TrimPrefix(value, "#"))
-		switch shown := slices.ContainsFunc(c.Values, func(v source.ValueReading) bool { return v.Value == value }); {
-		case strings.HasPrefix(value, "#") && n >= 1 && n <= len(c.Values):
-			value = c.Values[n-1].Value
-		case !shown && data != nil && !data.mayHave(value):
-			return nil, exchange.Errorf("no row has the value %q", value)
-		}
-		values = append(values, value)
-	}
-	return values, nil
 }

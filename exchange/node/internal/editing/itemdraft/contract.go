@@ -3,6 +3,7 @@ package itemdraft
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 )
 
@@ -19,8 +21,10 @@ type contract []source.Term
 // declare gives a value its meaning, in place of any other that it had.
 func (c *contract) declare(column string, setting source.Setting, value string) {
 	for i, t := range *c {
-		if t.Column == column && (t.Setting == setting || isMeaning(t.Setting) && isMeaning(setting)) {
-			(*c)[i].Values = slices.DeleteFunc(t.Values, func(v string) bool { return v == value || isScalar(setting) })
+		if t.Column == column && topicOf(t.Setting) == topicOf(setting) {
+			(*c)[i].Values = slices.DeleteFunc(t.Values, func(v string) bool {
+				return v == value || v == reading.Digest(value) || value == reading.Digest(v) || isScalar(setting)
+			})
 		}
 	}
 	i := slices.IndexFunc(*c, func(t source.Term) bool { return t.Column == column && t.Setting == setting })
@@ -31,37 +35,60 @@ func (c *contract) declare(column string, setting source.Setting, value string) 
 	(*c)[i].Values = append((*c)[i].Values, value)
 }
 
-// decide records whether the rows with a value count, if that changes anything.
-func (c *contract) decide(column source.ColumnReading, v source.ValueReading, counts bool) {
-	switch {
-	case !counts:
-		c.declare(column.Name, source.SetNotInForce, v.Value)
-	case v.Effect == source.SetInForce:
-	case c.has(column.Name, source.SetInForce) || v.Value == "(passed)":
-		c.declare(column.Name, source.SetInForce, v.Value)
-	default: // in_force would have to list all other values
-		c.declare(column.Name, source.SetRealValues, v.Value)
+// answer is declare for what the owner says about rows.
+func (c *contract) answer(column string, setting source.Setting, value string) {
+	c.declare(column, setting, value)
+	c.declare(column, source.SetConfirmed, "true")
+}
+
+func (c contract) remove(column string, setting source.Setting, value string) {
+	for i, t := range c {
+		if t.Column == column && t.Setting == setting {
+			c[i].Values = slices.DeleteFunc(t.Values, func(v string) bool { return v == value })
+		}
 	}
 }
 
-func (c contract) has(column string, setting source.Setting) bool {
-	return slices.ContainsFunc(c, func(t source.Term) bool {
-		return t.Column == column && t.Setting == setting && len(t.Values) > 0
+// forgetRows drops what is said about the rows with each value of a column.
+func (c *contract) forgetRows(column string) {
+	*c = slices.DeleteFunc(*c, func(t source.Term) bool {
+		return t.Column == column && (isAboutRows(t.Setting) || t.Setting == source.SetUnconfirmed)
 	})
 }
 
-func isScalar(s source.Setting) bool {
-	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetReaderDecides
+func (c contract) clone() (copied contract) {
+	for _, t := range c {
+		t.Values = slices.Clone(t.Values)
+		copied = append(copied, t)
+	}
+	return copied
 }
 
-func isMeaning(s source.Setting) bool { return !isScalar(s) && s != source.SetGroups }
+func isScalar(s source.Setting) bool {
+	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed
+}
+
+func isAboutRows(s source.Setting) bool {
+	return s == source.SetInForce || s == source.SetNotInForce || topicOf(s) == source.SetHouseholdInForce
+}
+
+// topicOf is the same for the settings of which a value can have only one.
+func topicOf(s source.Setting) source.Setting {
+	switch {
+	case s == source.SetHouseholdInForce, s == source.SetHouseholdNotInForce:
+		return source.SetHouseholdInForce
+	case isScalar(s), s == source.SetGroups:
+		return s
+	}
+	return source.SetInForce
+}
 
 func (c contract) names(column string) bool {
-	return slices.ContainsFunc(c, func(t source.Term) bool { return t.Column == column })
+	return slices.ContainsFunc(c, func(t source.Term) bool { return t.Column == column && len(t.Values) > 0 })
 }
 
-// yaml returns the value of the key contract. Every drafted contract is strict.
-func (c contract) yaml() any {
+// yaml returns the value of the key contract, or nil.
+func (c contract) yaml() mapping {
 	byColumn := map[string]mapping{}
 	for _, t := range c {
 		if isScalar(t.Setting) {
@@ -70,7 +97,7 @@ func (c contract) yaml() any {
 			byColumn[t.Column] = append(byColumn[t.Column], pair(string(t.Setting), t.Values))
 		}
 	}
-	settings := append(mapping{pair("strict", fileedit.Encoded("true"))}, byColumn[""]...)
+	settings := byColumn[""]
 	delete(byColumn, "")
 	var columns mapping
 	for _, name := range slices.Sorted(maps.Keys(byColumn)) {
@@ -84,11 +111,25 @@ func (c contract) yaml() any {
 
 func flagOf(s source.Setting) string { return strings.ReplaceAll(string(s), "_", "-") }
 
-// takeContract reads the terms that are given by flags, after those of a replaced item.
+// takeSheets reads the sheets that are given by flags, after those of a replaced item.
+func (d *draft) takeSheets() error {
+	d.keepOldSheets()
+	for _, setting := range []source.Setting{source.SetSheets, source.SetIgnoredSheets} {
+		if d.given(flagOf(setting)) {
+			for _, sheet := range splitList(d.text(flagOf(setting))) {
+				d.contract.declare("", setting, sheet)
+			}
+		}
+	}
+	return d.readSheets()
+}
+
+// takeContract reads the other terms that are given by flags, after those of a replaced item.
 func (d *draft) takeContract() {
 	d.keepOldContract()
 	for _, setting := range []source.Setting{source.SetInForce, source.SetNotInForce, source.SetNoValue,
-		source.SetNoEnd, source.SetRealValues, source.SetGroups} {
+		source.SetNoEnd, source.SetRealValues, source.SetGroups, source.SetHouseholdInForce,
+		source.SetHouseholdNotInForce} {
 		for _, answer := range d.answers[flagOf(setting)] {
 			d.resolve("--"+flagOf(setting), "COLUMN:VALUE,VALUE,…", answer, func(answer string) error {
 				if !strings.ContainsAny(answer, ":：") {
@@ -99,13 +140,7 @@ func (d *draft) takeContract() {
 			})
 		}
 	}
-	for _, setting := range []source.Setting{source.SetSheets, source.SetIgnoredSheets} {
-		if d.given(flagOf(setting)) {
-			for _, sheet := range splitList(d.text(flagOf(setting))) {
-				d.contract.declare("", setting, sheet)
-			}
-		}
-	}
+	d.takeExpectedTotal()
 	if d.given("max-age-days") {
 		d.ask("max-age-days", "", d.setMaxAge)
 	}
@@ -116,6 +151,10 @@ func (d *draft) takeContract() {
 
 // setTerm takes a column by its title, position or field.
 func (d *draft) setTerm(name string, setting source.Setting, values string) error {
+	if source.IsOutsideCells(name) && isAboutRows(setting) {
+		d.declareAll(name, setting, splitValues(values))
+		return nil
+	}
 	c, err := d.column(strings.TrimPrefix(name, "/"))
 	if f, _ := d.field(name); err != nil && f != nil && f.column != nil {
 		c = f.column
@@ -126,10 +165,29 @@ func (d *draft) setTerm(name string, setting source.Setting, values string) erro
 	if setting == source.SetNoValue && f.column == nil || setting == source.SetNoEnd && f.Type != "date" {
 		return exchange.Errorf("the column must be one of the item's fields, and a date to have no end")
 	}
-	for _, value := range splitList(strings.ReplaceAll(values, "、", ",")) {
-		d.contract.declare(d.origin.nameOf(d, c), setting, value)
+	list := splitValues(values)
+	if c.values[values] { // a remark may have commas
+		list = []string{values}
 	}
+	d.declareAll(d.origin.nameOf(d, c), setting, list)
 	return nil
+}
+
+func splitValues(values string) []string { return splitList(strings.ReplaceAll(values, "、", ",")) }
+
+func (d *draft) declareAll(column string, setting source.Setting, values []string) {
+	if setting == source.SetInForce && slices.Equal(values, []string{reading.Any}) {
+		d.contract = slices.DeleteFunc(d.contract, func(t source.Term) bool {
+			return t.Column == column && t.Setting == source.SetUnconfirmed
+		})
+	}
+	for _, value := range values {
+		if isAboutRows(setting) || setting == source.SetRealValues {
+			d.contract.answer(column, setting, value)
+		} else {
+			d.contract.declare(column, setting, value)
+		}
+	}
 }
 
 // fieldOf returns the field that is read from a column, or an empty one.
@@ -164,61 +222,55 @@ func (d *draft) setUnits(answer string) error {
 	return nil
 }
 
-// completeContract reads all data, and adds what its profile proposes. answer returns the setting that the owner
-// chooses for a question, or "" to leave the rows concerned doubtful.
-func (d *draft) completeContract(
-	ctx context.Context, answer func(source.Proposal, *exchange.Message) source.Setting,
-) (source.Report, error) {
-	asked := map[[2]string]bool{}
+// completeContract reads all data, and adds the harmless terms that its profile proposes. It asks the owner what stands
+// for "no value". The questions about rows and sheets stay open.
+func (d *draft) completeContract(ctx context.Context, ask owner) (source.Report, error) {
+	seen := map[source.Proposal]bool{}
 	for {
 		report, err := d.checkSource(ctx)
 		if err != nil || report.Profile == nil {
 			return report, err
 		}
-		before := len(asked)
+		before := fmt.Sprint(d.contract)
 		for _, p := range report.Profile.Proposals {
-			if asked[[2]string{p.Column, p.Value}] {
-				continue
-			}
-			asked[[2]string{p.Column, p.Value}] = true
-			setting := p.Proposed
-			if p.Yes != "" {
-				setting = answer(p, report.Profile.Question(p))
-			}
-			if setting == source.SetReaderDecides && d.withholds(p.Column) {
-				continue // the next check asks about its values
-			}
-			if setting != "" || p.Column != "" {
-				d.contract.declare(p.Column, cmp.Or(setting, source.SetUnconfirmed), p.Value)
+			if key := (source.Proposal{Column: p.Column, Value: p.Value, Yes: p.Yes}); !seen[key] {
+				seen[key] = true
+				d.takeProposal(report.Profile, p, ask)
 			}
 		}
-		if len(asked) == before { // otherwise the report is outdated, and a further sheet may raise questions
+		if fmt.Sprint(d.contract) == before {
 			d.takeUnits(report.Profile)
 			return report, nil
 		}
 	}
 }
 
-// withholds reports whether the drafted rule keeps every requester from seeing a column.
-func (d *draft) withholds(column string) bool {
-	return d.terms.purposes != nil && d.fieldOf(d.columnNamed(column)).allowed <= exchange.Exists
+func (d *draft) takeProposal(profile *source.Profile, p source.Proposal, ask owner) {
+	setting := p.Proposed
+	switch {
+	case p.Yes == source.SetNoValue:
+		keys := ask(yesNoQuestion(QuestionNumber(p.Column, p.Value), profile.Question(p)))
+		setting = cmp.Or(map[string]source.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")], source.SetUnconfirmed)
+	case p.No == source.SetNotInForce && p.Line == 0 && !source.IsOutsideCells(p.Column):
+		setting = source.SetUnconfirmed // so that a lookup selects the column, and a later export must have it
+	}
+	if setting != "" && (setting != source.SetUnconfirmed || !d.contract.lists(p.Column, setting, p.Value)) {
+		d.contract.declare(p.Column, setting, p.Value)
+	}
 }
 
-// askOwner is the command line's answer for completeContract. It fills in a proposal only where the summary shows it.
-func (d *draft) askOwner(p source.Proposal, question *exchange.Message) (setting source.Setting) {
-	if d.proposing() && p.No == source.SetNotInForce && p.Proposed != "" {
-		return p.Proposed
-	}
-	if d.prompt == nil || d.deferred[[2]string{p.Column, p.Value}] {
-		return ""
-	}
-	d.resolve(d.sayf("contract"), d.say(question)+"\n      yes (是), no (否), later (稍后)", "", func(answer string) error {
-		answer = yesOrNo(answer)
-		setting = map[string]source.Setting{"yes": p.Yes, "no": p.No}[answer]
-		return checkChoices([]string{"yes", "no", "later"}, answer)
+func (c contract) lists(column string, setting source.Setting, value string) bool {
+	return slices.ContainsFunc(c, func(t source.Term) bool {
+		return t.Column == column && t.Setting == setting && slices.Contains(t.Values, value)
 	})
-	d.deferred[[2]string{p.Column, p.Value}] = setting == ""
-	return setting
+}
+
+// askOwner is the command line's owner for completeContract. It asks each question once.
+func (d *draft) askOwner(q DataQuestion) []string {
+	if _, asked := d.asked[q.Number]; !asked && d.prompt != nil {
+		d.asked[q.Number] = d.askOnTerminal(q)
+	}
+	return d.asked[q.Number]
 }
 
 // takeUnits gives the entry the units that the data states.

@@ -2,6 +2,7 @@ package itemdraft
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/table"
 )
 
 // Request describes the item to add. Exactly one of File, Query and Response is set.
@@ -37,10 +39,10 @@ type Request struct {
 	Trial Trial
 	// Prompt asks the user for a missing answer. If it is nil, missing answers are an *InputError.
 	Prompt func(question string) (string, error)
-	// Confirm, if set beside Prompt, shows a person how the data is read, with the proposed answers filled in, and
+	// Confirm, if set beside Prompt, shows a person how the data is read once they have said which rows count, and
 	// returns their reply. Fields then get names in pinyin where they would get numbers.
 	Confirm func(summary string) (string, error)
-	// AcceptProposals takes the proposed answers as confirmed, without showing them.
+	// AcceptProposals takes the proposed subjects, key and names as confirmed. It says nothing about which rows count.
 	AcceptProposals bool
 	// Translate, if set, words the questions, the problems and the progress.
 	Translate func(error) string
@@ -85,7 +87,10 @@ type draft struct {
 	entry       exchange.CatalogueItem
 	terms       ruleTerms
 	contract    contract
-	deferred    map[[2]string]bool // the columns and values about which the owner will answer later
+	asked       map[int][]string // the answers of askOwner, by question
+	// expectedTotal is the owner's answer to totalQuestion, or "".
+	expectedTotal   string
+	hidesRareValues bool // the owner has not brought the data
 }
 
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
@@ -94,7 +99,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 		return Result{}, &InputError{[]string{fmt.Sprintf("item %q: use CLASS/NAME, as in civil/marriage-record",
 			r.Item)}}
 	}
-	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath), deferred: map[[2]string]bool{},
+	d := &draft{Request: r, scratch: filepath.Dir(r.ConfigPath), asked: map[int][]string{},
 		interview: interview{answers: map[string][]string{}, prompt: r.Prompt, translate: r.Translate}}
 	maps.Copy(d.answers, r.Answers)
 	d.spellsNames = (r.Confirm != nil || r.AcceptProposals && d.given("field")) &&
@@ -106,10 +111,13 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 		return Result{}, err
 	}
 	fmt.Fprintln(r.Progress, d.sayf("reading the data"))
-	if err := d.read(ctx); err != nil {
+	if err := d.readAskingSheet(ctx); err != nil {
 		return Result{}, err
 	}
 	if err := d.askSubject(); err != nil {
+		return Result{}, err
+	}
+	if err := d.takeSheets(); err != nil {
 		return Result{}, err
 	}
 	if d.Match {
@@ -136,6 +144,24 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	}
 	fmt.Fprintln(r.Progress, d.sayf("checking the drafts"))
 	return d.save(ctx)
+}
+
+// readAskingSheet asks for the main sheet of a workbook in which several have data.
+func (d *draft) readAskingSheet(ctx context.Context) error {
+	err := d.read(ctx)
+	several, ok := errors.AsType[*table.SheetsError](err)
+	if !ok || d.prompt == nil {
+		return err
+	}
+	help := d.sayf("several sheets have data. Which is the main one, or the newest? The others come later.")
+	d.resolve("--sheet", help+"\n      "+strings.Join(several.Names, ", "), "", func(answer string) error {
+		d.Sheet = answer
+		return checkChoices(several.Names, answer)
+	})
+	if d.aborted != nil {
+		return d.aborted
+	}
+	return d.read(ctx)
 }
 
 func (d *draft) read(ctx context.Context) (err error) {

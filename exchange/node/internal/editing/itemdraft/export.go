@@ -25,6 +25,9 @@ type export struct {
 	at         location
 	options    table.Options
 	data, hash fileedit.File
+	// observed are the further sheets whose rows the columns have seen. sheetNames then has the sheet of each row.
+	observed   []string
+	sheetNames *column
 	missing    []fileedit.File // those of data and hash that the exports directory lacks
 }
 
@@ -34,7 +37,7 @@ func readExport(r Request) (origin, []*column, error) {
 		return nil, nil, err
 	}
 	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding, MarkBadCells: true}}
-	columns, err := surveyTable(r.File, x.options, r.Config.Population)
+	columns, err := surveyTable(r.File, x.options, r.Config.Population, nil)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
 	}
@@ -73,12 +76,41 @@ func readExport(r Request) (origin, []*column, error) {
 
 // CheckTable returns the reason why a file cannot be read as a table with these columns.
 func CheckTable(path string, t source.Table, columns []string) error {
-	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, Columns: columns, MarkBadCells: true}
-	_, err := surveyTable(path, o, exchange.Real)
+	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, MarkBadCells: true}
+	o.Columns = slices.DeleteFunc(slices.Clone(columns), source.IsOutsideCells)
+	_, err := surveyTable(path, o, exchange.Real, nil)
 	return err
 }
 
-func surveyTable(path string, o table.Options, p exchange.Population) ([]*column, error) {
+// observeSheets adds the rows of further sheets to the columns of the first.
+func (x *export) observeSheets(columns []*column, sheets []string, p exchange.Population) error {
+	columns = slices.DeleteFunc(slices.Clone(columns), func(c *column) bool { return c == x.sheetNames })
+	noteRows := func(sheet string) {
+		for len(x.sheetNames.fingerprints) < len(columns[0].fingerprints) {
+			x.sheetNames.observe(sheet, p)
+		}
+	}
+	for _, sheet := range sheets {
+		if sheet == x.options.Sheet || slices.Contains(x.observed, sheet) {
+			continue
+		}
+		if x.observed == nil {
+			x.sheetNames = newColumns([]string{source.SheetColumn})[0]
+			noteRows(x.options.Sheet)
+		}
+		x.observed = append(x.observed, sheet)
+		o := x.options
+		o.Sheet = sheet
+		if _, err := surveyTable(x.data.From, o, p, columns); err != nil {
+			return err
+		}
+		noteRows(sheet)
+	}
+	return nil
+}
+
+// surveyTable adds the rows to the columns, or to new ones if they are nil.
+func surveyTable(path string, o table.Options, p exchange.Population, columns []*column) ([]*column, error) {
 	in, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -93,14 +125,16 @@ func surveyTable(path string, o table.Options, p exchange.Population) ([]*column
 		return nil, err
 	}
 	defer r.Close()
-	columns := newColumns(r.Columns())
+	if columns == nil {
+		columns = newColumns(r.Columns())
+	}
 	for {
 		switch row, err := r.Next(); {
 		case err == io.EOF:
 			return columns, nil
 		case err != nil:
 			return nil, err
-		case row.Err == nil: // the source check reports the others
+		case row.Err == nil && len(row.Cells) >= len(columns): // the source check reports the others
 			for i, c := range columns {
 				c.observe(row.Cells[i], p)
 			}

@@ -132,7 +132,7 @@ func (d *draft) setFields(answer string) error {
 		}
 		name = cmp.Or(strings.TrimSpace(name), string(d.defaultName(c)))
 		f := &field{column: c}
-		f.Name, f.Title, f.Type = exchange.Field(name), c.title(), c.fieldType()
+		f.Name, f.Title, f.Type = exchange.Field(name), c.fieldTitle(), c.fieldType()
 		switch {
 		case !usableName(f.Name):
 			unnamed = append(unnamed, f.Title)

@@ -27,14 +27,17 @@ var contactTitle = regexp.MustCompile(`(?i)电话|手机|联系方式|邮箱|pho
 // A Form drafts an item without a rule from the console's forms. It is not safe for concurrent use.
 type Form struct {
 	d draft
-	// Questions are those about the contract that the last Check has raised, answered or not.
+	// Questions are those that the last Check has reached, answered or not.
 	Questions []FormQuestion
-	Values    []FormValues
+	// Complete is true if all of them are answered, so that the reading may be shown.
+	Complete bool
+	// Difference says how the node's count was reached, if the officer expects another.
+	Difference *exchange.Message
 }
 
 // NewForm reads the request's data. scratch is a directory for personal data.
 func NewForm(ctx context.Context, r Request, scratch string) (*Form, error) {
-	f := &Form{d: draft{Request: r, scratch: scratch, spellsNames: true}}
+	f := &Form{d: draft{Request: r, scratch: scratch, spellsNames: true, hidesRareValues: r.File == ""}}
 	if err := f.d.read(ctx); err != nil {
 		return nil, err
 	}
@@ -90,7 +93,7 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		answers.Set("name-column", strconv.Itoa(slices.Index(d.columns, c)+1))
 	}
 	r := d.countRepeats()
-	if proposal := d.proposeRows(r); 100*r.several > listPercent*r.subjects ||
+	if proposal := d.proposeRows(r); r.looksLikeList() ||
 		r.several > 0 && d.isDocumentNumber(proposal) {
 		key, most := cutColon(proposal)
 		parts := strings.Split(key, "+")

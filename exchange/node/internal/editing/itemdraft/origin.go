@@ -56,7 +56,10 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	if names := d.otherNames(); names != nil {
 		item = append(item, pair("other_names", names))
 	}
-	item = append(item.With("date_order", d.dateOrder), pair("contract", d.contract.yaml()))
+	item = item.With("date_order", d.dateOrder)
+	if terms := d.contract.yaml(); terms != nil {
+		item = append(item, pair("contract", terms))
+	}
 	at := d.origin.location()
 	if old := d.oldLocation(); d.Replace && old.source != "" {
 		path := []string{"sources", old.source, old.kind, old.list, string(d.Item)}

@@ -63,6 +63,11 @@ func NewRevisionForm(ctx context.Context, r Request, entry exchange.CatalogueIte
 		return nil, err
 	}
 	p.options = *cmp.Or(options, &source.Options{})
+	f.d.hidesRareValues = true
+	f.d.keepOldSheets()
+	if err := f.d.readSheets(); err != nil {
+		return nil, err
+	}
 	p.columnOf = func(name string) *column {
 		title := foldTitle(cmp.Or(aliases[name], name))
 		at := slices.IndexFunc(f.d.columns, func(c *column) bool { return title != "" && foldTitle(c.name) == title })

@@ -118,17 +118,18 @@ func (p *published) mergeField(old, drafted *field, answers url.Values, n string
 // keptTerms returns the contract's terms that the form's text fields do not show, as far as they still apply.
 func (p *published) keptTerms(d *draft) (kept contract) {
 	typed := p.typedTerms(d)
-	for _, t := range p.options.Contract.Terms() {
+	title := func(name string) string { return d.titleOf(p.columnOf(name), name) }
+	for _, t := range p.options.Contract.Settled(title).Terms() {
 		if slices.ContainsFunc(typed, func(other source.Term) bool { return reflect.DeepEqual(other, t) }) {
 			continue
 		}
-		if t.Column == "" {
+		if t.Column == "" || source.IsOutsideCells(t.Column) {
 			kept = append(kept, t)
 			continue
 		}
 		c := p.columnOf(t.Column)
 		f := d.fieldOf(c)
-		needsField := t.Setting == source.SetNoValue || t.Setting == source.SetReaderDecides
+		needsField := t.Setting == source.SetNoValue
 		if c != nil && (f.column != nil || !needsField) && (f.Type == "date" || t.Setting != source.SetNoEnd) {
 			t.Column = d.origin.nameOf(d, c) // a database's column changes its name when it becomes a field
 			kept = append(kept, t)
@@ -160,6 +161,7 @@ func (p *published) keepEntry(d *draft) exchange.CatalogueItem {
 func (p *published) keepSettings(d *draft, drafted source.Config) source.Config {
 	item := p.entry.Item
 	merge := func(drafted *source.Options) *source.Options {
+		drafted = cmp.Or(drafted, &source.Options{})
 		o := p.options
 		o.Codes = drafted.Codes
 		o.DateOrder = drafted.DateOrder

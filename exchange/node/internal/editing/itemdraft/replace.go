@@ -55,13 +55,34 @@ func (r Request) oldLocation() location {
 	return location{}
 }
 
-// keepOldContract carries over a replaced item's units, and the confirmed terms that still have their column.
+// keepOldContract carries over a replaced item's units, and the terms that still have their column.
 func (d *draft) keepOldContract() {
 	for _, f := range d.fields {
 		if old, _ := d.old.Field(f.Name); f.Type == "number" && f.Title == old.Title {
 			f.Unit = old.Unit
 		}
 	}
+	title := func(name string) string { return d.titleOf(d.columnNamed(name), name) }
+	for _, t := range d.oldContract().Settled(title).Terms() {
+		isSheets := t.Setting == source.SetSheets || t.Setting == source.SetIgnoredSheets
+		applies := t.Column == "" && d.File != "" && !isSheets || d.columnNamed(t.Column) != nil ||
+			source.IsOutsideCells(t.Column) && d.File != ""
+		if applies {
+			d.contract = append(d.contract, t)
+		}
+	}
+}
+
+func (d *draft) keepOldSheets() {
+	for _, t := range d.oldContract().Terms() {
+		if t.Setting == source.SetSheets && d.Sheet != "" || t.Setting == source.SetIgnoredSheets && d.File != "" {
+			d.contract = append(d.contract, t)
+		}
+	}
+}
+
+// oldContract may return nil.
+func (d *draft) oldContract() *source.Contract {
 	var options *source.Options
 	switch c := d.Config.Sources[d.oldLocation().source]; {
 	case c.Tables != nil:
@@ -71,16 +92,15 @@ func (d *draft) keepOldContract() {
 	case c.Service != nil:
 		options = c.Service.Items[d.Item].Options
 	}
-	old := contract(cmp.Or(options, &source.Options{}).Contract.Terms())
-	d.contract = slices.DeleteFunc(slices.Clone(old), func(t source.Term) bool {
-		if t.Column == "" {
-			return d.File == "" || t.Setting == source.SetSheets && d.Sheet == ""
-		}
-		// What was left to the reader is proposed again, because the column may no longer be shared.
-		leftToReader := old.has(t.Column, source.SetReaderDecides) &&
-			(t.Setting == source.SetReaderDecides || !old.has(t.Column, source.SetNotInForce))
-		return t.Setting == source.SetUnconfirmed || leftToReader || d.columnNamed(t.Column) == nil
-	})
+	return cmp.Or(options, &source.Options{}).Contract
+}
+
+// titleOf returns the title of a column, or the name by which a contract knows it if it is nil.
+func (d *draft) titleOf(c *column, name string) string {
+	if c == nil {
+		return name
+	}
+	return cmp.Or(d.fieldOf(c).Title, c.title())
 }
 
 // replaceRule puts the drafted rule in the place of the item's only rule, or of the one that was drafted first. The

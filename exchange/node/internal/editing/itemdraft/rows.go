@@ -20,6 +20,8 @@ const (
 // repeats is what the data shows about subjects with several rows.
 type repeats struct{ subjects, several, most int }
 
+func (r repeats) looksLikeList() bool { return 100*r.several > listPercent*r.subjects }
+
 func (d *draft) countRepeats() (r repeats) {
 	rows := map[uint64]int{}
 	for _, subject := range d.subject.fingerprints {
@@ -101,9 +103,12 @@ func (d *draft) askRows() {
 		d.ask("param", d.fieldNames(), d.setParams)
 	}
 	r := d.countRepeats()
+	if r.looksLikeList() && d.proposing() && !d.given("rows") {
+		d.offerPeriod()
+	}
 	proposal := d.proposeRows(r)
 	byMonths := slices.ContainsFunc(d.params, func(p exchange.Param) bool { return p.Type == exchange.ParamMonths })
-	looksLikeList := 100*r.several > listPercent*r.subjects && proposal != "" && len(d.params) == 0
+	looksLikeList := r.looksLikeList() && proposal != "" && len(d.params) == 0
 	hasTotals := strings.Contains(strings.Join(d.answers["allow"], ""), "(") && r.several > 0
 	if !d.given("rows") && !looksLikeList && !byMonths && !hasTotals {
 		return

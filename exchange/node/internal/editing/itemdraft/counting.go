@@ -1,0 +1,294 @@
+package itemdraft
+
+import (
+	"context"
+	"slices"
+	"unicode/utf8"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
+	"xinqiao/exchange/source"
+)
+
+// A counting asks the owner which rows count, in rounds. It reads the data again after a round that has changed the
+// contract, and stops at one that is not answered yet.
+type counting struct {
+	*draft
+	ask      owner
+	standIns owner // for the questions that are not about rows
+	// thorough is set once the count has differed from the owner's. Then nothing is left out as harmless or settled.
+	thorough bool
+
+	report  source.Report
+	listed  []string // the columns in the opening question
+	waiting bool     // a question has no answer yet
+	changed bool
+}
+
+// run returns the last report.
+func (c *counting) run(ctx context.Context, report source.Report) (source.Report, error) {
+	return c.rounds(ctx, report, c.askSheets, c.askColumns, c.askHouseholds)
+}
+
+func (c *counting) rounds(ctx context.Context, report source.Report, rounds ...func() error) (_ source.Report, err error) {
+	c.report = report
+	for _, round := range rounds {
+		if c.waiting || c.report.Profile == nil {
+			break
+		}
+		c.changed = false
+		if err = round(); err == nil && c.changed {
+			c.report, err = c.completeContract(ctx, c.standIns)
+		}
+		if err != nil {
+			break
+		}
+	}
+	return c.report, err
+}
+
+// answer returns the owner's keys, or later.
+func (c *counting) answer(q DataQuestion) []string {
+	keys := c.ask(q)
+	if keys == nil {
+		c.waiting = c.waiting || !q.Optional
+		return []string{later}
+	}
+	return keys
+}
+
+// askSheets asks which of a workbook's other sheets with the same header belong to the register.
+func (c *counting) askSheets() error {
+	sheets := c.report.Profile.Sheets
+	var q DataQuestion
+	switch len(sheets) {
+	case 0:
+		return nil
+	case 1:
+		q = yesNoQuestion(QuestionNumber("", sheets[0]),
+			c.report.Profile.Question(source.Proposal{Value: sheets[0], Yes: source.SetSheets}))
+	default:
+		var choices []Choice
+		for _, sheet := range sheets {
+			choices = append(choices, Choice{Text: exchange.Messagef("%s", sheet), value: sheet})
+		}
+		q = choiceQuestion("sheets", exchange.Messagef("Other sheets have the same columns as sheet %s. "+
+			"Which of them are part of this register?", c.Sheet), choices,
+			Choice{Key: all, Text: exchange.Messagef("all of them")}, Choice{Key: none, Text: exchange.Messagef("none of them")})
+	}
+	keys := c.answer(q)
+	for i, sheet := range sheets {
+		switch {
+		case keys[0] == later || q.leavesOpen(keys, i):
+			continue
+		case keys[0] == yes || q.picks(keys, i):
+			c.contract.declare("", source.SetSheets, sheet)
+		default:
+			c.contract.declare("", source.SetIgnoredSheets, sheet)
+		}
+		c.changed = true
+	}
+	return c.readSheets()
+}
+
+func (q DataQuestion) picks(keys []string, choice int) bool {
+	return keys[0] == all || choice < len(q.Choices) && slices.Contains(keys, q.Choices[choice].Key)
+}
+
+func (q DataQuestion) leavesOpen(keys []string, choice int) bool {
+	return choice < len(q.Choices) && slices.Contains(keys, q.Choices[choice].Key+unsure)
+}
+
+// askColumns asks the opening question, and then one about each thing that the owner chooses.
+func (c *counting) askColumns() error {
+	columns := slices.DeleteFunc(c.shownColumns(), func(r source.ColumnReading) bool { return !r.Unasked && !c.thorough })
+	sheets := c.report.Profile.UnreadSheets
+	if len(columns)+len(sheets) == 0 {
+		return nil
+	}
+	for _, column := range columns {
+		c.listed = append(c.listed, column.Name)
+	}
+	q := openingQuestion(columns, sheets)
+	keys := c.answer(q)
+	if keys[0] == later {
+		return nil
+	}
+	for i, column := range columns {
+		switch {
+		case q.leavesOpen(keys, i):
+		case q.picks(keys, i), isPartlyShown(column):
+			c.askValues(column, false)
+		case column.Unasked && isOpenEnded(column):
+			c.settle(column, func(int) source.Setting { return column.Counts })
+		case column.Unasked:
+			c.settleNever(column)
+		}
+	}
+	for i, sheet := range sheets {
+		if at := len(columns) + i; !q.picks(keys, at) && !q.leavesOpen(keys, at) {
+			c.contract.declare("", source.SetIgnoredSheets, sheet)
+			c.changed = true
+		}
+	}
+	return nil
+}
+
+func openingQuestion(columns []source.ColumnReading, sheets []string) DataQuestion {
+	var choices []Choice
+	for _, column := range columns {
+		values := column.List(source.SetInForce, source.SetNotInForce, source.SetUnconfirmed)
+		choices = append(choices, Choice{value: column.Label,
+			Text: column.WithNote(exchange.Messagef("%v: %v.", column.Title(), values))})
+	}
+	for _, sheet := range sheets {
+		choices = append(choices, Choice{value: sheet, Text: exchange.Messagef("being listed on sheet %s, which has "+
+			"other columns. If you choose this, those people get no answer.", sheet)})
+	}
+	return choiceQuestion("opening", exchange.Messagef("A row that does not count, such as that of somebody who has "+
+		"left or was refused, is never given out. Which of these can mean that a row does not count, "+
+		"now or in a later export?"), choices, Choice{Key: none, Text: exchange.Messagef("none of them")},
+		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
+}
+
+// isOpenEnded reports whether a later export may say anything in a column, so that not choosing it covers only what it
+// says now.
+func isOpenEnded(column source.ColumnReading) bool { return column.Remarks || !column.IsColumn() }
+
+// isPartlyShown reports whether the opening question has left out some of such a column's values.
+func isPartlyShown(column source.ColumnReading) bool {
+	hidden := slices.ContainsFunc(column.Values, func(v source.ValueReading) bool { return reading.IsDigest(v.Value) })
+	return column.Unasked && isOpenEnded(column) && (hidden || len(column.Values) > reading.FewValues)
+}
+
+// askValues asks with which of a column's values a row does not count.
+func (c *counting) askValues(column source.ColumnReading, optional bool) {
+	q, only := c.valuesQuestion(column, optional)
+	q.Optional = optional
+	keys := c.answer(q)
+	switch keys[0] {
+	case later:
+		return
+	case never:
+		c.settleNever(column)
+		return
+	}
+	c.settle(column, func(i int) source.Setting {
+		switch {
+		case q.leavesOpen(keys, i):
+			return source.SetUnconfirmed
+		case q.picks(keys, i), keys[0] == no && i == only:
+			return source.SetNotInForce
+		}
+		return column.Counts
+	})
+}
+
+// valuesQuestion asks for a yes or a no if the column has only one value beside the blank. only is its position.
+func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q DataQuestion, only int) {
+	only = slices.IndexFunc(column.Values, func(v source.ValueReading) bool { return v.Value != "" })
+	single := len(column.Values) == 1 ||
+		len(column.Values) == 2 && column.Values[1-only].Value == "" && column.Remarks && !c.thorough && !optional
+	if single {
+		v := column.Values[max(only, 0)]
+		q = yesNoQuestion(QuestionNumber(column.Name, v.Value), column.Question(v))
+		return q, max(only, 0)
+	}
+	text := exchange.Messagef("Look at %v. With which of these does a row NOT count? The others count.", column.Title())
+	return choiceQuestion(column.Name, column.WithNote(text), valueChoices(column, column.Values),
+		Choice{Key: none, Text: exchange.Messagef("all of these count; ask again about any new value")},
+		Choice{Key: never, Text: exchange.Messagef("every value counts, also in later exports")}), only
+}
+
+func valueChoices(column source.ColumnReading, values []source.ValueReading) (choices []Choice) {
+	for _, v := range values {
+		choices = append(choices, Choice{Text: column.Text(v), value: v.Value})
+	}
+	return choices
+}
+
+// settle records the owner's answer about each of a column's values.
+func (c *counting) settle(column source.ColumnReading, answer func(value int) source.Setting) {
+	c.contract.remove(column.Name, source.SetInForce, reading.Any)
+	for i, v := range column.Values {
+		setting := answer(i)
+		if v.Value != "" || column.IsColumn() || !column.Remarks || setting != column.Counts {
+			c.contract.answer(column.Name, setting, storedForm(column, v, setting))
+		}
+	}
+	c.changed = true
+}
+
+func (c *counting) settleNever(column source.ColumnReading) {
+	c.contract.forgetRows(column.Name)
+	c.contract.answer(column.Name, source.SetInForce, reading.Any)
+	c.changed = true
+}
+
+// storedForm keeps a rare text that may be about one person out of the contract, which many can read.
+func storedForm(column source.ColumnReading, v source.ValueReading, setting source.Setting) string {
+	const longestWord = 8
+	personal := utf8.RuneCountInString(v.Value) > longestWord || column.Remarks && setting == column.Counts
+	if v.Line > 0 && personal && !reading.IsDigest(v.Value) {
+		return reading.Digest(v.Value)
+	}
+	return v.Value
+}
+
+// askHouseholds asks what a row's value means for the other rows of its household.
+func (c *counting) askHouseholds() error {
+	for _, column := range c.shownColumns() {
+		values := slices.DeleteFunc(column.Households, func(v source.ValueReading) bool { return !v.IsOpen() && !c.thorough })
+		if len(values) == 0 {
+			continue
+		}
+		q := yesNoQuestion(QuestionNumber("household "+column.Name, values[0].Value), column.HouseholdQuestion(values[0]))
+		if len(values) > 1 {
+			q = choiceQuestion("household "+column.Name, exchange.Messagef("Look at %v again. Each of these is on one row "+
+				"of a household; the number of its other rows is in brackets. With which do those other rows NOT count?",
+				column.Title()), valueChoices(column, values),
+				Choice{Key: none, Text: exchange.Messagef("none; each is only about its own row")},
+				Choice{Key: all, Text: exchange.Messagef("each is about the whole household")})
+		}
+		keys := c.answer(q)
+		for i, v := range values {
+			setting := source.SetHouseholdInForce
+			if keys[0] == no || q.picks(keys, i) {
+				setting = source.SetHouseholdNotInForce
+			}
+			if keys[0] != later && !q.leavesOpen(keys, i) {
+				c.contract.answer(column.Name, setting, storedForm(column, v, setting))
+				c.changed = true
+			}
+		}
+	}
+	return nil
+}
+
+// shownColumns returns the columns of the last reading. An owner who has brought the data sees its rare values too.
+func (c *counting) shownColumns() (columns []source.ColumnReading) {
+	for _, column := range c.report.Profile.Reading.Columns {
+		column.Values = c.reveal(column.Name, column.Values)
+		column.Households = c.reveal(column.Name, column.Households)
+		columns = append(columns, column)
+	}
+	return columns
+}
+
+func (d *draft) reveal(name string, values []source.ValueReading) []source.ValueReading {
+	values = slices.Clone(values)
+	data := d.columnNamed(name)
+	if data == nil || d.hidesRareValues {
+		return values
+	}
+	texts := map[string]string{}
+	for text := range data.values {
+		texts[reading.Digest(text)] = text
+	}
+	for i, v := range values {
+		if text, known := texts[v.Value]; known {
+			values[i].Value = text
+		}
+	}
+	return values
+}

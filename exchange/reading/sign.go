@@ -1,0 +1,140 @@
+package reading
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+const (
+	kinWords = `配偶|丈夫|妻|老伴|父|母|儿子|儿媳|女儿|女婿|子女|其[子女夫]|孙[子女]|兄|弟|姐|妹|家属|监护人|代[领办理]人|照料人|联系人`
+	// longestWord is the most characters of a value that is a word, and not a sentence or a name of something.
+	longestWord = 10
+)
+
+// These match folded text.
+var (
+	// statusForm matches what sounds like the state of a process, or like somebody's former role.
+	statusForm = regexp.MustCompile(`^(?:已|未|不|非|待|暂|曾[经任])\p{Han}|^[原前曾].*[户员工象人主者]$|异常|重复|错误|有误|` +
+		`超标|超龄|剔除|搬[走离迁]|迁[往至走]|外迁|失联|服刑|火化|完结|轮候|^(?:former|previous|past|old|ex|not|pending)`)
+	// harmlessForm matches what only sounds so.
+	harmlessForm = regexp.MustCompile(`非农|非全日制|非营运|非住宅|非独生|未成年|[已未]婚|不动产|不详|未知|退役[军士]|停车|` +
+		`(?:` + deathWords + `)(?:军人|职工|民警|人员)?的?(?:遗属|家属|配偶|子女|父母)`)
+	// anchorWord matches the values that are only ever written in a status.
+	anchorWord = regexp.MustCompile(`^(?:在[保册用岗租住营享发]|正常|有效|现势|现租户|保障中|履行中|(?:active|valid|current|normal)$)`)
+
+	latinWord = regexp.MustCompile(`^[A-Za-z][A-Za-z -]*$`)
+	kinWord   = regexp.MustCompile(kinWords)
+	// elsewhere matches a remark in which a word such as 注销 may be negated, or be about somebody or something else.
+	elsewhere      = regexp.MustCompile(kinWords + `|[未不拟卡]|恢复|抵押|质押|查封|预告|异议|[原旧]证`)
+	wholeHousehold = regexp.MustCompile(`[整全][户家]|该户|家庭`)
+	bracketNote    = regexp.MustCompile(`.[(（][\d\s./\-年月日份初底于]*([^()（）]{1,10})[)）]$`)
+
+	numbering = regexp.MustCompile(`^\s*[一二三四五六七八九十]+\s*[、.．]`)
+	// heading captures what a folded heading such as 二、本年度减员（8人） says about the rows below it.
+	heading = regexp.MustCompile(`^(?:以下|下列)?(?:人员|对象)?[为是]?(?:[本当上][年月季期]度?|[\d年月份度])*(.+?)` +
+		`(?:的|人员|对象|名单|名册|记录|数据|情况|部分|户|共?\d+[人户名])*$`)
+	place = regexp.MustCompile(`.(?:[省市县区镇乡村组局所院校行厅处委会站场园苑]|街道|公司|中心|网格|[中小大]学)$`)
+)
+
+// soundsLikeStatus reports whether a value of a describing column shows a sign of ending its row.
+func soundsLikeStatus(cell string) bool {
+	if utf8.RuneCountInString(cell) > longestWord {
+		return hasEndingWord(cell)
+	}
+	if !statusCharacters.someIn(cell) && !latinWord.MatchString(cell) {
+		return false
+	}
+	word := harmlessForm.ReplaceAllString(fold(cell), "")
+	return statusEndingWord.MatchString(word) || statusForm.MatchString(word) && forceOfWord(word) != InForce
+}
+
+// hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
+func hasEndingWord(cell string) bool {
+	const longestNote = 120 // bytes
+	if len(cell) > longestNote || !endCharacters.someIn(cell) {
+		return false
+	}
+	return endingWord.MatchString(harmlessForm.ReplaceAllString(fold(cell), ""))
+}
+
+// A characterSet spares most cells a slow pattern.
+type characterSet [1 << 16]bool
+
+// These have a character of each of endingWords, and of all that soundsLikeStatus finds in Chinese.
+var (
+	endCharacters    = hanIn("销废删效止消退停禁迁离辞除亡世故逝")
+	statusCharacters = hanIn(statusEndingWord.String() + statusForm.String())
+)
+
+func hanIn(text string) *characterSet {
+	set := new(characterSet)
+	for _, r := range text {
+		set[r] = r > unicode.MaxASCII
+	}
+	return set
+}
+
+func (s *characterSet) someIn(cell string) bool {
+	for _, r := range cell {
+		if int(r) < len(s) && s[r] {
+			return true
+		}
+	}
+	return false
+}
+
+// endingNote returns the words in brackets behind a name or a number if they sound like a status, as in 张三（已故）.
+func endingNote(cell string) string {
+	if !strings.HasSuffix(cell, "）") && !strings.HasSuffix(cell, ")") {
+		return ""
+	}
+	if m := bracketNote.FindStringSubmatch(cell); m != nil && soundsLikeStatus(m[1]) {
+		return m[1]
+	}
+	return ""
+}
+
+// MentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to ask.
+func MentionsEnd(text string) bool {
+	return statusEndingWord.MatchString(harmlessForm.ReplaceAllString(fold(text), ""))
+}
+
+// Heading reads a text that stands alone between the rows of a table. ok is false if it may be somebody's row. section
+// is what it says about the rows below it, as 减员 for 二、本年度减员（8人）. It is "" for a mere place, which may divide
+// a section.
+func Heading(text string) (section string, ok bool) {
+	m := heading.FindStringSubmatch(fold(numbering.ReplaceAllString(text, "")))
+	switch {
+	case m == nil, endingNote(text) != "" && !numbering.MatchString(text):
+		return "", false
+	case numbering.MatchString(text), soundsLikeStatus(m[1]), forceOfWord(m[1]) == InForce:
+		return m[1], true
+	}
+	return "", place.MatchString(m[1]) && utf8.RuneCountInString(m[1]) > 2
+}
+
+var periodName = regexp.MustCompile(`^[\d一二三四五六七八九十第年月份季度批]+$`)
+
+// IsPeriodOrPlace reports whether the name of a sheet is only that of a month, a year or a place.
+func IsPeriodOrPlace(name string) bool {
+	return periodName.MatchString(fold(name)) || place.MatchString(name) && !soundsLikeStatus(name)
+}
+
+var (
+	colourWord = regexp.MustCompile(`标[红黄蓝绿灰色]|[红黄蓝绿灰橙紫粉]色?(?:字|底|背景|填充|标[注记示出识]|部分|行|的|为|表示)|` +
+		`底[色纹]|颜色|删除线|加粗|斜体`)
+	signWord   = regexp.MustCompile(`[带标加打注]有?\PL{0,2}[*＊※★☆△▲●○◆◇■□#×]|[*＊※★☆△▲●○◆◇■□#×]\PL?(?:号|为|表示|者)|星号`)
+	notePrefix = regexp.MustCompile(`^\s*(?:注|备注|说明|附注)`)
+)
+
+// ExplainsMarks reports whether a note of a table explains a colour or a sign on its rows. byFormat is true for a
+// colour or a font, which a text file loses.
+func ExplainsMarks(note string) (explains, byFormat bool) {
+	byFormat = colourWord.MatchString(note)
+	return byFormat || signWord.MatchString(note), byFormat
+}
+
+// MayEndNamedRows reports whether a note of a table may end the rows of the people whom it names.
+func MayEndNamedRows(note string) bool { return notePrefix.MatchString(note) && MentionsEnd(note) }

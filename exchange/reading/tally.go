@@ -1,0 +1,177 @@
+package reading
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const (
+	// FewValues is the most different values of a column that the owner is asked about without a sign of ending rows.
+	FewValues = 12
+	// These bound what a Tally remembers.
+	maxTerms, maxRememberedCell = 256, 240
+)
+
+var (
+	number      = regexp.MustCompile(`^-?[\d,]+(?:\.\d+)?$`)
+	plainValue  = regexp.MustCompile(`^[1-9]\d|^\d+\.\d|^第?[\d一二三四五六七八九十A-Ea-e]+[级档类组等层室年期批]|^\d+[元人户亩]|[片区]$`)
+	affirmative = regexp.MustCompile(`(?i)^(?:[√✓✔○1y是有]|yes)$`)
+)
+
+// A Tally judges the cells of one column of a table, and counts what they say.
+type Tally struct {
+	Rule
+	Rows, Blank int
+	// Unlisted counts the open cells whose terms did not fit among the Terms.
+	Unlisted int
+
+	day          string
+	cells        map[string]*Term // by cell, because the patterns are too slow for every row
+	terms        map[string]*Term
+	many         bool // there are more different cells than that
+	placeholders int  // cells in place of a blank
+	dates, ahead int  // in a column whose title does not say what its dates mean
+}
+
+// A Term is a Verdict with the rows that it covers.
+type Term struct {
+	Verdict
+	Rows int
+	Line int // of the first
+}
+
+// NewTally takes the day of the data as 2006-01-02.
+func NewTally(r Rule, day string) *Tally {
+	return &Tally{Rule: r, day: day, cells: map[string]*Term{}, terms: map[string]*Term{}}
+}
+
+// Add judges and counts a trimmed cell.
+func (t *Tally) Add(cell string, line int) Verdict {
+	t.Rows++
+	switch cell {
+	case "":
+		t.Blank++
+	case "-", "--", "/", "—", "无":
+		t.placeholders++
+	}
+	if (t.class >= datesTitle || t.Kind == Fact) && startsLikeDate(cell) {
+		t.addDate(cell)
+	}
+	term := t.cells[cell]
+	if term != nil {
+		term.Rows++
+		return term.Verdict
+	}
+	v := t.Judge(cell, t.day)
+	remembered := len(t.cells) < maxTerms && len(cell) <= maxRememberedCell
+	t.many = t.many || !remembered
+	if term = t.termOf(v, line, remembered); term == nil {
+		return v
+	}
+	if remembered {
+		t.cells[strings.Clone(cell)] = term
+	}
+	term.Rows++
+	return term.Verdict
+}
+
+// termOf returns nil for a term that is not kept. Those that do not count have room of their own.
+func (t *Tally) termOf(v Verdict, line int, remembered bool) *Term {
+	if !remembered && v.Force == InForce && !t.Kind.MayEndRows() {
+		return nil
+	}
+	if term := t.terms[v.Term]; term != nil {
+		return term
+	}
+	if !remembered && (v.Force == InForce || len(t.terms) >= 2*maxTerms) {
+		if v.Force == UnknownForce {
+			t.Unlisted++
+		}
+		return nil
+	}
+	v.Term = strings.Clone(v.Term)
+	t.terms[v.Term] = &Term{Verdict: v, Line: line}
+	return t.terms[v.Term]
+}
+
+func (t *Tally) addDate(cell string) {
+	switch t.deadline.Force(cell, t.day) {
+	case InForce:
+		t.ahead++
+		t.dates++
+	case Ended:
+		t.dates++
+	}
+}
+
+// Terms returns what the cells have said, the commonest first.
+func (t *Tally) Terms() (terms []Term) {
+	for _, term := range t.terms {
+		terms = append(terms, *term)
+	}
+	slices.SortFunc(terms, func(a, b Term) int { return cmp.Or(b.Rows-a.Rows, a.Line-b.Line) })
+	return terms
+}
+
+// HasFewValues reports whether a person can take in all values of the column, and some of them repeat.
+func (t *Tally) HasFewValues() bool {
+	return !t.many && len(t.cells) <= FewValues && 2*len(t.cells) <= t.Rows
+}
+
+// HasDates reports whether the column has dates, although its title does not say what they mean.
+func (t *Tally) HasDates() bool { return 2*t.dates > t.filled() }
+
+// PassedDates counts those of these dates that have passed.
+func (t *Tally) PassedDates() int { return t.dates - t.ahead }
+
+func (t *Tally) filled() int {
+	return t.Rows - t.Blank - t.placeholders
+}
+
+// KindByValues returns the kind that the cells show, and whether it is another than the title's. If so, they must be
+// judged with Rule.Proven. Values can only raise a question, never settle one.
+func (t *Tally) KindByValues() (kind Kind, changed bool) {
+	if t.class == settledTitle {
+		return t.Kind, false
+	}
+	kind = t.kindByValues()
+	return kind, kind != Describes
+}
+
+func (t *Tally) kindByValues() Kind {
+	values := slices.DeleteFunc(slices.Collect(maps.Keys(t.cells)), func(cell string) bool {
+		return cell != "0" && isEmpty(cell)
+	})
+	gaps := len(values) < len(t.cells)
+	some := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(values, pattern.MatchString) }
+	switch {
+	case len(values) == 0:
+	case t.HasDates() || t.class == datesTitle:
+		if gaps || t.Blank > 0 || t.ahead > 0 { // dates that have passed in every row end none
+			return EndDate
+		}
+	case !t.many && len(values) <= FewValues &&
+		slices.ContainsFunc(values, func(value string) bool { return anchorWord.MatchString(fold(value)) }):
+		return Status
+	case t.class == describesTitle || !isUnusual(values):
+	case t.HasFewValues() && len(t.cells) > 1 && (!gaps || some(affirmative)):
+		return Status
+	case t.HasFewValues() && gaps, 2*t.Blank > t.Rows:
+		return Remark
+	}
+	return Describes
+}
+
+// isUnusual reports whether some values are neither amounts, nor grades, nor the names of places or organisations.
+func isUnusual(values []string) bool {
+	const maxCodes = 4
+	if !slices.ContainsFunc(values, func(value string) bool { return !number.MatchString(value) }) {
+		return len(values) <= maxCodes && !slices.ContainsFunc(values, plainValue.MatchString)
+	}
+	return slices.ContainsFunc(values, func(value string) bool {
+		return !plainValue.MatchString(value) && !place.MatchString(value)
+	})
+}

@@ -1,0 +1,205 @@
+package source
+
+import (
+	"slices"
+	"strings"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
+	"xinqiao/exchange/source/internal/profile"
+)
+
+// A ColumnReading is a column that has few values, or that could end a row.
+type ColumnReading struct {
+	Name       string `json:"name"`
+	Label      string `json:"label"`
+	MayEndRows bool   `json:"mayEndRows,omitempty"` // false if it seems only to describe them
+	// Unasked is true if it belongs in the opening question: it is not known to be harmless, and the owner has not said.
+	Unasked bool `json:"unasked,omitempty"`
+	Remarks bool `json:"remarks,omitempty"` // any text may turn up in it
+	// Counts is the setting for the owner's answer that a value counts: real_values if Values are only some of them.
+	Counts Setting `json:"counts,omitempty"`
+	// Note is the table's own explanation of its marks.
+	Note   string         `json:"note,omitempty"`
+	Values []ValueReading `json:"values,omitempty"`
+	// OpenRareRows counts the rows whose values are open, and too many to be listed.
+	OpenRareRows int `json:"openRareRows,omitempty"`
+	// Households has the values that raise a question about the other rows of a household, and counts those rows.
+	Households []ValueReading `json:"households,omitempty"`
+}
+
+// A ValueReading is a value, or one of the patterns of a ColumnContract. A rare value is replaced by its
+// reading.Digest, and has the first line with it.
+type ValueReading struct {
+	Value  string  `json:"value"`
+	Rows   int     `json:"rows,omitempty"`
+	Effect Setting `json:"effect"` // in_force, not_in_force or unconfirmed
+	Line   int     `json:"line,omitempty"`
+}
+
+// IsOpen reports whether the owner has yet to say if the rows count.
+func (v ValueReading) IsOpen() bool { return v.Effect == SetUnconfirmed }
+
+// IsColumn is false for what stands in a column's place outside the cells.
+func (c ColumnReading) IsColumn() bool { return !IsOutsideCells(c.Name) }
+
+// A columnReport compares what one load shows of a column with what the contract says about it.
+type columnReport struct {
+	ColumnReading
+	judgedColumn
+	terms    ColumnContract
+	measured *profile.Column // nil outside the cells
+	inLookup bool            // a lookup sees the column only if the contract names it
+}
+
+func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
+	c := columnReport{judgedColumn: s.columns[at], inLookup: s.item.contract.queried}
+	c.terms = s.item.contract.byColumn[profile.Fold(c.name)]
+	c.Name = c.name
+	c.Label = c.name
+	if at < s.width {
+		c.measured = &p.Columns[at]
+		c.Label = c.measured.Label()
+	}
+	if c.name == markColumn {
+		c.Note = legendIn(p.Notes)
+	}
+	c.Remarks = c.Kind == reading.Remark || !c.listsAll() && !c.isDated() && c.Kind != reading.Status
+	c.ColumnReading.Counts = SetRealValues
+	if c.listsAll() || c.isDated() || c.Closed() {
+		c.ColumnReading.Counts = SetInForce
+	}
+	c.OpenRareRows = c.Unlisted
+	c.Values = c.values()
+	open := c.Unlisted > 0 || slices.ContainsFunc(c.Values, ValueReading.IsOpen)
+	ends := slices.ContainsFunc(c.Values, func(v ValueReading) bool { return v.Effect == SetNotInForce })
+	c.MayEndRows = open || ends || c.Kind.MayEndRows() && !c.Never()
+	answered := c.terms.Confirmed || c.Never() || len(c.Ends) > 0
+	choice := len(c.Values) > 1 || len(c.Values) == 1 && c.Values[0].Value == reading.Passed
+	c.Unasked = open || !answered && choice && c.Kind != reading.Harmless
+	for _, term := range c.Terms() {
+		if members := c.members[term.Term]; members > 0 {
+			term.Rows = members
+			term.Force = c.HouseholdForce(term.Term)
+			c.Households = append(c.Households, c.show(term))
+		}
+	}
+	return c
+}
+
+func legendIn(notes []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(notes), func(note string) bool {
+		explains, _ := reading.ExplainsMarks(note)
+		return !explains
+	}), " ")
+}
+
+// values returns the terms that are worth showing: all of a status or of a few, and otherwise those that do not count.
+func (c columnReport) values() (values []ValueReading) {
+	if c.Blank == c.Tally.Rows && !slices.ContainsFunc(c.Terms(), isNotInForce) {
+		return nil
+	}
+	dated := c.isDated()
+	for _, term := range c.Terms() {
+		if isNotInForce(term) || c.listsAll() && !dated || term.Term == reading.Passed {
+			values = append(values, c.show(term))
+		}
+	}
+	if dated && !slices.ContainsFunc(values, func(v ValueReading) bool {
+		return v.Value == reading.Passed || v.Value == reading.Any
+	}) {
+		passed := reading.Term{Verdict: reading.Verdict{Term: reading.Passed}, Rows: c.PassedDates()}
+		passed.Force = c.ForceOfPassed()
+		values = append(values, c.show(passed))
+	}
+	return values
+}
+
+func (c columnReport) isDated() bool { return c.Kind == reading.EndDate || c.HasDates() }
+
+func (c columnReport) listsAll() bool {
+	if c.Kind == reading.Harmless {
+		return c.HasFewValues() && c.measured != nil && c.measured.Coded() && c.measured.Role != profile.Date
+	}
+	return c.Kind.MayEndRows() && !c.Never() || c.HasFewValues() || c.measured == nil
+}
+
+func isNotInForce(term reading.Term) bool { return term.Force != reading.InForce }
+
+func (c columnReport) show(term reading.Term) ValueReading {
+	v := ValueReading{Value: term.Term, Rows: term.Rows, Effect: SetUnconfirmed}
+	switch term.Force {
+	case reading.InForce:
+		v.Effect = SetInForce
+	case reading.Ended:
+		v.Effect = SetNotInForce
+	}
+	named := lists(slices.Concat(c.terms.InForce, c.terms.NotInForce, c.terms.RealValues, c.terms.Unconfirmed), v.Value)
+	general := v.Value == reading.Passed || v.Value == reading.Any || reading.WordOf(v.Value) != ""
+	if c.measured != nil && !named && !general && !c.measured.Shows(v.Value, c.Kind.MayEndRows() || isNotInForce(term)) {
+		v.Value = reading.Digest(v.Value)
+		v.Line = term.Line
+	}
+	return v
+}
+
+// propose returns the questions for the owner, and the harmless terms that the contract lacks. With those it names the
+// column, so a later load must have it too.
+func (c columnReport) propose() (all []Proposal) {
+	counts := SetInForce
+	if !c.Kind.MayEndRows() && !c.Closed() {
+		counts = SetRealValues // in_force would have to list all other values
+	}
+	needsTerms := c.Kind == reading.Status || c.Kind == reading.Remark && (c.Unasked || c.inLookup)
+	needsTerms = needsTerms && !c.Closed() && !slices.Contains(c.Answers.Counts, reading.Any) && c.name != markColumn
+	for _, v := range c.Values {
+		p := Proposal{Column: c.name, Value: v.Value, Rows: v.Rows, Line: v.Line}
+		switch {
+		case v.IsOpen() && v.Rows > 0:
+			p.Yes = counts
+			p.No = SetNotInForce
+		case v.IsOpen() && !slices.Contains(c.Open, v.Value): // no date has passed yet
+			p.Proposed = SetUnconfirmed
+		case v.Effect == SetInForce && needsTerms:
+			p.Proposed = SetInForce
+		default:
+			continue
+		}
+		all = append(all, p)
+	}
+	if needsTerms && reading.IsOperation(c.Tally.Title()) && slices.ContainsFunc(all, func(p Proposal) bool { return p.Value == "I" }) {
+		all = append(all, Proposal{Column: c.name, Value: "U", Proposed: SetInForce}) // updates come sooner or later
+	}
+	if c.Values == nil && c.inLookup && c.measured != nil && c.Kind.MayEndRows() && len(c.Answers.Counts)+len(c.Open) == 0 {
+		all = append(all, c.blankProposal())
+	}
+	for _, v := range c.Households {
+		if v.IsOpen() {
+			all = append(all, Proposal{Column: c.name, Value: v.Value, Rows: v.Rows, Line: v.Line,
+				Yes: SetHouseholdInForce, No: SetHouseholdNotInForce})
+		}
+	}
+	return all
+}
+
+// blankProposal names a column that is still empty.
+func (c columnReport) blankProposal() Proposal {
+	if c.Kind == reading.EndDate {
+		return Proposal{Column: c.name, Value: reading.Passed, Proposed: SetUnconfirmed}
+	}
+	return Proposal{Column: c.name, Proposed: SetInForce}
+}
+
+// doubts returns the open questions that a yes or a no does not settle.
+func (c columnReport) doubts() (doubts []*exchange.Message) {
+	if c.Unlisted > 0 {
+		doubts = append(doubts, exchange.Messagef("Column %s has too many different values to ask about each. "+
+			`Name those that end a row by a word, as in "*死亡*", and say with "*" that the others count. (rows: %d)`,
+			c.Label, c.Unlisted))
+	}
+	if c.terms.ReaderDecides && !c.terms.Confirmed {
+		doubts = append(doubts, exchange.Messagef("The contract leaves it to the reader whether a row counts "+
+			"(reader_decides). With which values of column %s does a row count?", c.Label))
+	}
+	return doubts
+}
