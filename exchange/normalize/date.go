@@ -161,7 +161,8 @@ func IsDayNumber(cell string) bool {
 }
 
 func dayNumber() error {
-	return &Error{Cause: "the date is a spreadsheet's serial number", Remedy: "format the column as dates and export again"}
+	return &Error{Cause: "the date is a spreadsheet's serial number",
+		Remedy: "format the column as dates and export again"}
 }
 
 func newTimestamp(year, month, day int, timeOfDay string) (timestamp, error) {

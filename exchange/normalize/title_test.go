@@ -28,7 +28,8 @@ func TestDayNumberUnderDateTitle(t *testing.T) {
 		"金额|本期|1月|租金（元/月）|服务时间（分钟）|累计时间|编号":         false,
 	} {
 		for title := range strings.SplitSeq(titles, "|") {
-			for _, field := range []exchange.CatalogueField{{Title: title, Type: "number"}, {Title: title, Type: "text"}} {
+			fields := []exchange.CatalogueField{{Title: title, Type: "number"}, {Title: title, Type: "text"}}
+			for _, field := range fields {
 				if _, err := (normalize.Format{}).Value(field, "44259"); (err != nil) != bad {
 					t.Errorf("%s of type %s: got %v", title, field.Type, err)
 				}

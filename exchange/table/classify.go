@@ -28,6 +28,9 @@ func isVisible(r rune) bool {
 	if r < unicode.MaxASCII {
 		return r > ' '
 	}
+	if r >= 0x4e00 && r <= 0x9fff { // most of the rest are Chinese characters, and the tables are slow
+		return true
+	}
 	return !unicode.In(r, unicode.Z, unicode.Cc, unicode.Cf, unicode.Variation_Selector)
 }
 

@@ -45,12 +45,13 @@ func findHeader(rows []Row, columns []string) (header, error) {
 	wanted := foldAll(columns)
 	var fewest []string
 	for at, row := range rows {
-		if h, ok := joinTiers(rows, at); ok && !slices.ContainsFunc(wanted, func(key string) bool { return !h.known[key] }) {
+		h, ok := joinTiers(rows, at)
+		if ok && !slices.ContainsFunc(wanted, func(key string) bool { return !h.known[key] }) {
 			h.wanted = wanted
 			h.score = len(columns)
 			return h, nil
 		}
-		h := newHeader(row, len(columns))
+		h = newHeader(row, len(columns))
 		var missing []string
 		for i, key := range wanted {
 			if !h.known[key] {

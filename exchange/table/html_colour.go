@@ -22,7 +22,8 @@ func parseCSSColour(value string) rgb {
 	value = strings.ToLower(strings.ReplaceAll(value, " ", ""))
 	var c rgb
 	if _, err := fmt.Sscanf(strings.Replace(value, "rgba", "rgb", 1), "rgb(%g,%g,%g", &c.r, &c.g, &c.b); err == nil {
-		return rgb{c.r / 255, c.g / 255, c.b / 255, !strings.HasPrefix(value, "rgba") || !strings.HasSuffix(value, ",0)")}
+		transparent := strings.HasPrefix(value, "rgba") && strings.HasSuffix(value, ",0)")
+		return rgb{c.r / 255, c.g / 255, c.b / 255, !transparent}
 	}
 	hex := cmp.Or(cssNames[value], strings.TrimPrefix(value, "#"))
 	if len(hex) == 3 {

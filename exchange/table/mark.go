@@ -27,7 +27,8 @@ const (
 
 var (
 	// notSigned matches error values, masked values, and a citizen number whose X was typed as ×.
-	notSigned = regexp.MustCompile(`^#(?:N/A|[A-Z_/0]+[!?]|#+)$|^[*×]\p{Han}$|^\p{Han}[×○]$|^\*\*|^××|××$|○○$|^\d{17}×$`)
+	notSigned = regexp.MustCompile(`^#(?:N/A|[A-Z_/0]+[!?]|#+)$|^[*×]\p{Han}$|^\p{Han}[×○]$|` +
+		`^\*\*|^××|××$|○○$|^\d{17}×$`)
 	// separators would split a mark in a flag.
 	separators = regexp.MustCompile(`[\s\pZ,，、:：;；=+]+`)
 )

@@ -121,7 +121,7 @@ func TestNotes(t *testing.T) {
 	}
 	const sentence = "以上人员，自次月起停止发放补贴"
 	wantNotes("名册\n$H\n$A,a\n名册\n$H\n$X,b\n"+sentence+"\n\n制表人：,甲", 2, "名册", sentence, "制表人： 甲")
-	wantNotes("$H\n$A,a\n"+sentence+"\n本年度减员\n$X,b\n王标红,\n黄标,红色", 6)
+	wantNotes("$H\n$A,a\n"+sentence+"\n本年度减员\n$X,b\n王标红,\n黄标,红色\n红色,1", 7)
 	wantNotes("企业名称\n测试县第一建筑工程有限公司", 1)
 
 	long := "$H\n$A,a\n"

@@ -11,19 +11,18 @@ import (
 const colourWord = `[红橙黄绿蓝紫灰粉]`
 
 var (
-	// legend and legendKey apply to folded text.
+	// legend applies to folded text.
 	legend = regexp.MustCompile(`^图例|(?:^|[^\p{Han}]|[表其]中|以[上下]|名单中?)[标涂]注?` + colourWord + `..|` +
 		colourWord + `(?:色?(?:底[色纹]|字体|背景|填充|标[记注识示出])|[色底字](?:的|行|字|部分|人员)*(?:[为是系:=]|表示|代表|均?已))|` +
 		`[带标打加有注]["“'‘]?[` + signs + `]|[` + signs + `]["”'’]?号?(?:[为:=]|表示|代表)|(?:星号|删除线|批注)(?:[的为者]|表示)|` +
 		`^(?:rows?)?(?:marked|highlighted|shaded|in(?:red|yellow))`)
-	legendKey = regexp.MustCompile(`^(?:[` + signs + `]|` + colourWord + `色)$`)
-	prose     = regexp.MustCompile(`\p{Han}{4}|\pL \pL+ \pL`)
+	prose = regexp.MustCompile(`\p{Han}{4}|\pL \pL+ \pL`)
 )
 
 // isLegend reports whether a row without an identifier explains a mark, as 标红人员已去世 does.
 func isLegend(keys []string) bool {
-	if len(keys) <= 2 { // a comma in a text file may divide the sentence, or a sign may have a cell of its own
-		return legend.MatchString(keys[0]) || len(keys) == 2 && legendKey.MatchString(keys[0])
+	if len(keys) <= 2 { // a comma in a text file may divide the sentence
+		return legend.MatchString(keys[0])
 	}
 	return !slices.ContainsFunc(keys, func(key string) bool { return !legend.MatchString(key) })
 }

@@ -166,8 +166,8 @@ func (c *column) fieldType() string {
 		return "code"
 	case c.dates > 0 && c.mostly(c.dates+c.noEnds):
 		return "date"
-	case dated && c.calendarNumbers > 0:
-		return "text"
+	case dated && c.calendarNumbers > 0 && c.mostly(c.numbers): // a parameter can select rows by such a code
+		return "code"
 	case c.mostly(c.numbers) && c.serials > 0: // as a number it would lose its leading zeros
 		return "code"
 	case c.mostly(c.numbers):
