@@ -88,23 +88,16 @@ func (c Check) headline(cause *exchange.Message) *exchange.Message {
 }
 
 func (c Check) consequence() *exchange.Message {
-	switch {
-	case c.Withholds == WithholdsAll:
+	switch c.Withholds {
+	case WithholdsAll:
 		return exchange.Messagef("Until this is settled, the item gives no response")
-	case c.Withholds == WithholdsAbsences:
+	case WithholdsAbsences:
 		return exchange.Messagef(`Until this is settled, the item gives no "no record", list, total, table or match`)
-	case c.Result == CheckNotFine:
-		return exchange.Messagef("Requests about the rows concerned fail")
 	}
-	return exchange.Messagef(`The item keeps responding, because its contract does not have "strict: true"`)
+	return exchange.Messagef("Requests about the rows concerned fail")
 }
 
 // OpenChecks returns the checks whose result is not fine.
 func (r Report) OpenChecks() []Check {
 	return slices.DeleteFunc(slices.Clone(r.Checks), func(c Check) bool { return c.Result == CheckFine })
-}
-
-// failsRequests reports whether some requests are known to fail because of the checks.
-func failsRequests(checks []Check) bool {
-	return slices.ContainsFunc(checks, func(c Check) bool { return c.Withholds != "" || c.Result == CheckNotFine })
 }

@@ -26,14 +26,11 @@ func (s loadSize) hasSerialGaps() bool {
 	return s.load != nil && (s.load.Completeness.FirstSerial > 1 || s.load.Completeness.MissingSerials > 0)
 }
 
-// partialExport returns why an export is held as a part of its register, or nil. A mere doubt holds only a strict item.
+// partialExport returns why an export is held as a part of its register, or nil.
 func (m *mapping) partialExport(size loadSize, last acceptedRows) *exchange.Message {
 	c := unsettled(size, last)
 	if missing := c.Missing(); missing != nil {
 		return m.withRemedy(missing, size)
-	}
-	if !m.contract.Strict {
-		return nil
 	}
 	if doubts := c.Doubts(); len(doubts) > 0 {
 		return m.withRemedy(doubts[0], size)
@@ -56,18 +53,15 @@ func (m *mapping) withDoubts(r Report, size loadSize) Report {
 	shown.Doubts = slices.Clip(shown.Doubts)
 	last, _ := m.counts.get(m.Item)
 	doubts := unsettled(size, last).Doubts()
-	if m.contract.Strict && len(doubts) > 0 {
+	if len(doubts) > 0 {
 		doubts = doubts[1:] // the hold reports the first
 	}
 	for _, doubt := range doubts {
 		shown.Doubts = append(shown.Doubts, m.withRemedy(doubt, size))
 	}
-	if m.contract.Strict || !last.ByOwner || last.Rows != size.rows {
-		for _, sheet := range size.load.UnreadSheets {
-			shown.Doubts = append(shown.Doubts, exchange.Messagef("sheet %s has identifiers and is not read: "+
-				"give it the same header and list it under sheets in the contract, or list it under ignored_sheets",
-				sheet))
-		}
+	for _, sheet := range size.load.UnreadSheets {
+		shown.Doubts = append(shown.Doubts, exchange.Messagef("sheet %s has identifiers and is not read: "+
+			"give it the same header and list it under sheets in the contract, or list it under ignored_sheets", sheet))
 	}
 	r.Profile = &shown
 	return r

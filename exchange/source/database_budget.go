@@ -47,9 +47,9 @@ func (p pace) allows(limit time.Duration) bool {
 }
 
 // unfinished returns the result of a comparison that has not made the lookups that it needs. The hold starts a new
-// scan. If a scan has found the database too slow, only a strict item without a state query is held: see checkTotals.
+// scan. If a scan has found the database too slow, a state query stands in for the comparison: see checkTotals.
 func (q *query) unfinished(s *scan) error {
-	if s.slow && (!q.item.contract.Strict || q.State != "") {
+	if s.slow && q.State != "" {
 		return nil
 	}
 	return heldf("the database is too slow to check in time whether other subjects have changed since the last scan")

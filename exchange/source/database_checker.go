@@ -118,7 +118,7 @@ func (c *checker) findings(age dialect.Finding, dated bool) dialect.Findings {
 	found := c.found
 	c.mu.Unlock()
 	lag := &found[dialect.Lag]
-	if lag.Result == dialect.Fine || age.Unfounded > lag.Unfounded || age.Certain {
+	if lag.Result == dialect.Fine || age.Certain {
 		*lag = age
 	}
 	if dated && lag.Result != dialect.Fine {
@@ -140,8 +140,8 @@ func (c *checker) latestFindings() dialect.Findings {
 // withheld returns ErrHeld if the findings do not allow the responses in a scope.
 func (c *checker) withheld(found dialect.Findings, scope dialect.Scope) error {
 	for topic, f := range found {
-		if r := c.rules[topic]; r.withholds(f, c.item.contract.Strict) >= scope {
-			return heldError{r.describe(dialect.Topic(topic), f, c.item.contract.Strict).Message()}
+		if r := c.rules[topic]; r.withholds(f) >= scope {
+			return heldError{r.describe(dialect.Topic(topic), f).Message()}
 		}
 	}
 	return nil
@@ -158,7 +158,7 @@ func (c *checker) report(probed error) (checks []Check) {
 	}
 	for topic, f := range found {
 		if dialect.Topic(topic) != dialect.Totals || f.Result != dialect.Fine { // it is no check of the server
-			checks = append(checks, c.rules[topic].describe(dialect.Topic(topic), f, c.item.contract.Strict))
+			checks = append(checks, c.rules[topic].describe(dialect.Topic(topic), f))
 		}
 	}
 	return checks
@@ -174,20 +174,18 @@ type refusedQuery struct {
 func (r refusedQuery) Unwrap() error { return r.error }
 
 // checkTotals notes whether anything would show that the table behind a lookup has been emptied. s is the scan in
-// force, if there is one. Without a scan, an item that is not strict has a warning in its report instead.
+// force, if there is one.
 func (q *query) checkTotals(s *scan) {
 	f := dialect.Finding{Result: dialect.Fine}
 	switch {
 	case q.State != "":
-	case s == nil && q.item.contract.Strict && q.unscannable():
+	case s == nil && q.unscannable():
 		f = dialect.Finding{Cause: exchange.Messagef("the item has neither a scan that works nor a state query, " +
 			`so an emptied table would give "no record" or a total of zero`)}
 	case s != nil && s.slow && (!q.StoredRows || q.filtered || q.limited):
-		f = dialect.Finding{PerLookup: true, Cause: exchange.Messagef("lookups are so slow that a response cannot " +
-			"compare enough other subjects with the last scan, which would show an unfinished reload")}
-		if q.item.contract.Strict {
-			f.Result = dialect.NotFine
-		}
+		cause := exchange.Messagef("lookups are so slow that a response cannot " +
+			"compare enough other subjects with the last scan, which would show an unfinished reload")
+		f = dialect.Finding{Result: dialect.NotFine, Cause: cause, PerLookup: true}
 	}
 	q.checker.note(dialect.Totals, f)
 }

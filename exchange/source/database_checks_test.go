@@ -14,10 +14,7 @@ import (
 	"xinqiao/exchange/source"
 )
 
-const (
-	strict   = "contract: {strict: true}"
-	homeByID = allHomes + " WHERE id = ?"
-)
+const homeByID = allHomes + " WHERE id = ?"
 
 // declare opens the source with declarations beside url_file.
 func (s staged) declare(declarations, lookup, options string) {
@@ -51,7 +48,7 @@ func (s staged) wantAnswers(value, absence string) {
 // checkOrdinaryPrimary needs nothing but SELECT.
 func (s staged) checkOrdinaryPrimary() {
 	s.item.Rows = nil
-	s.query(homeByID, allHomes, strict)
+	s.query(homeByID, allHomes, "")
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)
 	if !s.Reports()[0].Reliable() {
@@ -66,12 +63,9 @@ func (s staged) checkUnscannedTotal() {
 	s.db.exec("CREATE TABLE register.owners AS SELECT * FROM register.staged; GRANT SELECT ON register.owners TO exchange")
 	s.item.Rows = nil
 	s.query(total, "", "")
-	s.wantCheck("")
-	s.want(idA, "area", "1")
-	s.query(total, "", strict)
 	s.wantCheck("totals unknown all")
 	s.want(idA, "area", held)
-	s.query(total, "", strict+", state: SELECT count(*) AS row_count FROM register.staged")
+	s.query(total, "", "state: SELECT count(*) AS row_count FROM register.staged")
 	s.wantCheck("")
 	s.want(idA, "area", "1")
 	s.load()
@@ -85,21 +79,18 @@ func (r liveRegister) checkConditionWarnings(t *testing.T) {
 	s.item.Rows = nil
 	s.db.exec("CREATE TABLE register.dated (id char(18) PRIMARY KEY, cert text, area int, valid_to varchar(20)); " +
 		"INSERT INTO register.dated VALUES ('" + idA + "', 'A1', 1, '2999/05/20'), ('" + idX + "', 'X1', 2, '2999-01-01')")
-	s.query(valid+" AND id = ?", valid, strict)
+	s.query(valid+" AND id = ?", valid, "")
 	s.wantCheck("") // MySQL warns of the slashes
 	s.wantAnswers("A1", noRecord)
 	for _, stored := range []string{"长期", "9999-99-99"} {
 		s.db.exec("UPDATE register.dated SET valid_to = '" + stored + "' WHERE cert = 'X1'")
-		for _, c := range []struct{ options, check, absence string }{
-			{"", "warnings not_fine", noRecord},
-			{strict, "warnings not_fine absences", held},
-			{strict + ", warnings: harmless", "warnings not_fine absences", held},
-		} {
-			s.query(valid+" AND id = ?", valid, c.options)
-			if check := s.wantCheck(c.check); s.Reports()[0].Reliable() || strings.Contains(check.Detail, stored) {
+		for _, options := range []string{"", "warnings: harmless"} {
+			s.query(valid+" AND id = ?", valid, options)
+			check := s.wantCheck("warnings not_fine absences")
+			if s.Reports()[0].Reliable() || strings.Contains(check.Detail, stored) {
 				t.Errorf("%+v", s.Reports())
 			}
-			s.wantAnswers("A1", c.absence)
+			s.wantAnswers("A1", held)
 			if got := s.get(idX, "cert"); got == noRecord || got == "X1" {
 				t.Errorf("%s: the dropped row gives %s", stored, got)
 			}
@@ -108,25 +99,23 @@ func (r liveRegister) checkConditionWarnings(t *testing.T) {
 
 	// A blank date may mean that there is no end. Only the owner knows.
 	s.db.exec("UPDATE register.dated SET valid_to = '2999-01-01' WHERE cert = 'X1'")
-	s.query(valid+" AND id = ?", valid, strict)
+	s.query(valid+" AND id = ?", valid, "")
 	s.db.exec("INSERT INTO register.dated VALUES ('" + idOther + "', 'B1', 3, '')")
 	s.want(idOther, "cert", held) // the scan has not seen it
-	s.query(valid+" AND id = ?", valid, strict)
+	s.query(valid+" AND id = ?", valid, "")
 	s.wantCheck("warnings unknown absences")
-	for _, options := range []string{"", strict + ", warnings: harmless"} {
-		s.query(valid+" AND id = ?", valid, options)
-		s.want(idOther, "cert", noRecord)
-	}
+	s.query(valid+" AND id = ?", valid, "warnings: harmless")
+	s.want(idOther, "cert", noRecord)
 
 	// A warning about a selected value concerns only its own row.
 	const converted = "SELECT id AS subject_id, cert, CAST(valid_to AS decimal) AS area FROM register.dated"
-	s.query(converted+" WHERE id = ?", converted, strict)
+	s.query(converted+" WHERE id = ?", converted, "")
 	s.wantCheck("warnings not_fine")
 	s.want(idNone, "cert", noRecord)
 
 	s.db.exec("UPDATE register.dated SET valid_to = '长期' WHERE cert = 'B1'; SET GLOBAL max_error_count = 0")
 	defer s.db.exec("SET GLOBAL max_error_count = DEFAULT")
-	s.query(valid+" AND id = ?", valid, strict)
+	s.query(valid+" AND id = ?", valid, "")
 	if open := s.Reports()[0].OpenChecks(); len(open) != 1 || open[0].Withholds != source.WithholdsAbsences {
 		t.Errorf("%+v", open) // MariaDB lets the scan raise the limit, and MySQL does not
 	}
@@ -167,7 +156,7 @@ func (r liveRegister) checkRowLimit(t *testing.T) {
 	s.load(hundredHomes()...)
 	s.db.exec("SET GLOBAL sql_select_limit = 3")
 	defer s.db.exec("SET GLOBAL sql_select_limit = DEFAULT")
-	s.query(homeByID, allHomes, strict)
+	s.query(homeByID, allHomes, "")
 	if s.wantCheck(""); s.Reports()[0].Rows != 100 {
 		t.Errorf("%+v", s.Reports())
 	}
@@ -182,11 +171,11 @@ func (r liveRegister) checkReadOnlyServer(t *testing.T) {
 	s.wantAnswers("A1", noRecord)
 	s.db.exec("SET GLOBAL read_only = 1")
 	defer s.db.exec("SET GLOBAL read_only = 0")
-	s.wantAnswers("A1", held) // without a probe
-	s.wantCheck("lag unknown absences")
-	s.query(homeByID, "", strict)
+	s.wantAnswers(held, held) // without a probe
+	s.wantCheck("lag unknown all")
+	s.query(homeByID, "", "")
 	s.wantAnswers(held, held)
-	s.declare("replica: no", homeByID, strict)
+	s.declare("replica: no", homeByID, "")
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)
 }
@@ -208,28 +197,21 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 
 	// While it replicates, any account can tell. Once it has stopped, one that accepts writes is only suspected.
 	s.declare("replica: no", homeByID, "")
-	s.wantCheck("lag unknown absences")
+	s.wantCheck("lag unknown all")
 	copied.exec("STOP REPLICA")
 	s.query(homeByID, "", "")
-	s.wantCheck("lag unknown")
-	s.wantAnswers("A1", noRecord)
-	if !s.Reports()[0].Reliable() {
-		t.Error("source check fails for an item that keeps responding")
-	}
-	s.query(homeByID, "", strict)
+	s.wantCheck("lag unknown all")
 	s.wantAnswers(held, held)
 
 	copied.exec("SET GLOBAL read_only = 1")
 	s.db.exec("INSERT INTO register.staged VALUES ('" + idNone + "', 'N1', '5', '')")
 	s.query(homeByID, "", "")
-	s.wantAnswers("A1", held)
-	s.query(homeByID, "", strict)
 	s.wantAnswers(held, held)
 	check := s.wantCheck("lag unknown all")
 	if want := "GRANT REPLICATION CLIENT ON *.* TO 'exchange'@'%';"; check.Grant != want {
 		t.Fatalf("the grant is %q", check.Grant)
 	}
-	s.query(homeByID, "", strict+", state: SELECT '2020-01-01' AS as_of")
+	s.query(homeByID, "", "state: SELECT '2020-01-01' AS as_of")
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)
 
@@ -238,7 +220,7 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 	s.item.Rows = newHomes(t).item.Rows
 	wantLag := func(least time.Duration) {
 		t.Helper()
-		s.query(homeByID, "", strict)
+		s.query(homeByID, "", "")
 		s.wantCheck("")
 		if s.wantTotal(idA, noHome, "false"); s.asOf.IsZero() || s.clock.read().Sub(s.asOf) < least {
 			t.Errorf("as of %v at %v", s.asOf, s.clock.read())
@@ -254,7 +236,7 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 	awaitRow("SELECT 1 FROM register.staged WHERE co = 'late'")
 	wantLag(time.Hour)
 
-	s.declare("replica: no", homeByID, strict)
+	s.declare("replica: no", homeByID, "")
 	copied.exec("STOP REPLICA")
 	s.wantFailure("not replicating")
 	s.wantCheck("lag not_fine all")
@@ -271,16 +253,16 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 		CREATE VIEW outer_homes AS SELECT * FROM homes(); GRANT SELECT ON "Inner homes", outer_homes TO exchange;
 		CREATE SUBSCRIPTION copied CONNECTION 'dbname=none' PUBLICATION homes WITH (connect = false, slot_name = NONE)`)
 	const deep = "SELECT * FROM Outer_Homes WHERE subject_id = ?"
-	s.query(deep, "", strict)
+	s.query(deep, "", "")
 	s.wantCheck("") // the subscription fills no table of the item
 
 	s.db.exec("INSERT INTO pg_subscription_rel SELECT oid, 'register.staged'::regclass, 'r' FROM pg_subscription")
 	s.query(deep, "", "")
-	s.wantCheck("lag unknown absences")
-	s.wantAnswers("A1", held)
-	s.declare("replica: no", deep, strict)
+	s.wantCheck("lag unknown all")
 	s.wantAnswers(held, held)
-	s.query(deep, "", strict+", state: SELECT '2020-01-01' AS as_of")
+	s.declare("replica: no", deep, "")
+	s.wantAnswers(held, held)
+	s.query(deep, "", "state: SELECT '2020-01-01' AS as_of")
 	s.wantAnswers("A1", noRecord)
 	s.db.exec("DROP SUBSCRIPTION copied")
 
@@ -288,16 +270,14 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 	s.db.exec("INSERT INTO pg_shseclabel VALUES ('exchange'::regrole, 'pg_authid'::regclass, 'anon', 'MASKED')")
 	defer s.db.exec("DELETE FROM pg_shseclabel")
 	s.query(deep, "", "")
-	s.wantCheck("masking unknown")
-	s.wantAnswers("A1", noRecord)
-	s.query(deep, "", strict)
+	s.wantCheck("masking unknown all")
 	s.wantAnswers(held, held)
-	s.query(deep, "", strict+", masking: intended")
+	s.query(deep, "", "masking: intended")
 	s.wantAnswers("A1", noRecord)
 
 	item := areaTable()
-	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q, %s}}}", s.url, marriage,
-		"SELECT 990102 AS division, id, cert AS name, area AS amount FROM register.staged", strict), item)
+	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q}}}", s.url, marriage,
+		"SELECT 990102 AS division, id, cert AS name, area AS amount FROM register.staged"), item)
 	r.wantTable(item, "990100", string(exchange.CodeSource))
 	s.db.exec("DELETE FROM pg_shseclabel")
 	if r.must(r.Poll(t.Context())); len(r.Reports()[0].OpenChecks()) > 0 { // which reads no row
@@ -306,11 +286,11 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 
 	s.db.exec("REVOKE SELECT ON pg_shseclabel FROM public")
 	defer s.db.exec("GRANT SELECT ON pg_shseclabel TO public")
-	s.query(deep, "", strict)
+	s.query(deep, "", "")
 	if check := s.wantCheck("masking unknown all"); !strings.Contains(check.Detail, "permission denied") {
 		t.Error(check.Detail)
 	}
-	s.declare("masking: absent", deep, strict)
+	s.declare("masking: absent", deep, "")
 	s.wantAnswers("A1", noRecord)
 }
 

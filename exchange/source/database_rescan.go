@@ -198,9 +198,6 @@ func (t *tables) report(item exchange.Item) Report {
 		r = s.index.report
 	} else if q.Scan == "" || q.derived {
 		r.Warning = "without a scan query, damaged or unusually spelled identifiers are not found"
-		if q.State == "" {
-			r.Warning = `without a scan or state query, an emptied table or an unusual identifier gives "no record"`
-		}
 	}
 	if q.derived && status.err != nil {
 		r.Warning = fmt.Sprintf("the scan that is derived from sql fails; set scan or state: %v", status.err)

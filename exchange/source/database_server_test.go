@@ -133,7 +133,7 @@ func (r liveRegister) checkStoppedReplica(t *testing.T) {
 	}
 	s.wantFailure("SLAVE MONITOR")
 	s.db.exec("START SLAVE; STOP SLAVE; RESET SLAVE ALL") // a promotion, which this account cannot see
-	s.declare("replica: false", homeByID, strict)
+	s.declare("replica: false", homeByID, "")
 	s.wantTotal(idA, noHome, "false")
 	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port)
 	s.db.exec("GRANT SLAVE MONITOR ON *.* TO exchange")

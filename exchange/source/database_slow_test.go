@@ -22,7 +22,7 @@ func (r liveRegister) checkSlowLookups(t *testing.T) {
 	var parts sync.WaitGroup
 	for name, check := range map[string]func(slowRegister){
 		"slow_total": slowRegister.checkSlowTotal, "slow_change": slowRegister.checkSlowChange,
-		"slow_strict": slowRegister.checkSlowStrictItem, "slow_earlier": slowRegister.checkSlowEarlierItem,
+		"slow_scan": slowRegister.checkSlowScan, "slow_state": slowRegister.checkSlowScanWithState,
 		"slow_sample": slowRegister.checkSlowSample, "slow_return": slowRegister.checkSlowReturn,
 	} {
 		parts.Go(func() { t.Run(name, func(t *testing.T) { check(r.slowRegister(t, name)) }) })
@@ -78,9 +78,10 @@ func (s slowRegister) checkSlowChange() {
 	s.want(idA, "cert", held)
 }
 
-func (s slowRegister) checkSlowStrictItem() {
+// checkSlowScan has a database that is already too slow when it is scanned.
+func (s slowRegister) checkSlowScan() {
 	s.delay("0.4")
-	s.start("", strict)
+	s.start("", "")
 	if c := s.wantCheck("totals not_fine"); !strings.Contains(c.Detail, "Add an index") {
 		s.t.Error(c.Detail)
 	}
@@ -88,16 +89,17 @@ func (s slowRegister) checkSlowStrictItem() {
 	s.exec("DELETE FROM @.homes WHERE id = '" + idA + "'")
 	s.want(idA, "cert", held)
 	s.delay("0")
-	s.start("", strict)
+	s.start("", "")
 	s.wantCheck("")
 	s.want(idA, "cert", "tenant")
 }
 
-func (s slowRegister) checkSlowEarlierItem() {
+// checkSlowScanWithState compares as many subjects as there is time for.
+func (s slowRegister) checkSlowScanWithState() {
 	s.exec("INSERT INTO @.homes VALUES ('" + numbered(0) + "')") // so the first two controls are owners
 	s.delay("0.4")
-	s.start("", "")
-	s.wantCheck("totals unknown")
+	s.start("", "state: SELECT true AS ready")
+	s.wantCheck("")
 	s.exec("DELETE FROM @.homes WHERE id = '" + idA + "'")
 	s.want(idA, "cert", "tenant")
 	s.exec("DELETE FROM @.homes")

@@ -109,7 +109,7 @@ func (tx *transaction) readAge(ctx context.Context, server dialect.Session) (err
 // undated returns why no row may be read unless the state query dates it, or nil.
 func (tx transaction) undated() error {
 	switch {
-	case tx.checker.rules[dialect.Lag].settle(tx.age).Unfounded < dialect.AllResponses:
+	case !tx.checker.rules[dialect.Lag].settle(tx.age).AffectsAll:
 		return nil
 	case tx.age.Grant != "":
 		return databaseErrorf("%v: add as_of to a state query, or have its administrator run %s", tx.age.Cause, tx.age.Grant)
@@ -141,7 +141,7 @@ func rowSecurityError(detail string) error {
 	err := databaseErrorf("row-level security may hide rows (%s): exempt the node's account, or set "+
 		"row_security: intended (item add --row-security intended)", detail)
 	return refusedQuery{err, dialect.RowSecurity, dialect.Finding{Result: dialect.NotFine,
-		Cause: exchange.Messagef("a policy applies to the query"), Unfounded: dialect.AllResponses}}
+		Cause: exchange.Messagef("a policy applies to the query"), AffectsAll: true}}
 }
 
 // databaseErrorf returns a fault of the database, which does not keep the node from starting.

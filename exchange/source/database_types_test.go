@@ -49,9 +49,14 @@ func (r liveRegister) useURL(url string) {
 
 func (r liveRegister) query(sql, scan string) {
 	r.t.Helper()
+	r.queryWithState(sql, scan, "")
+}
+
+func (r liveRegister) queryWithState(sql, scan, state string) {
+	r.t.Helper()
 	r.must(r.attach(fmt.Sprintf(
-		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
-		filepath.Join(r.dir, "url"), marriage, sql, scan), exchange.Synthetic,
+		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, state: %q}}}}",
+		filepath.Join(r.dir, "url"), marriage, sql, scan, state), exchange.Synthetic,
 		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"}, {Name: "day", Type: "date"},
 			{Name: "at", Type: "text"}, {Name: "amount", Type: "number"}, {Name: "photo", Type: "image"}}...))
 	r.must(r.Probe(r.t.Context()))
@@ -79,11 +84,12 @@ func (r liveRegister) checkSpellings() {
 	}
 }
 
-// checkAggregate uses a query that returns a row for every identifier.
+// checkAggregate uses a query that returns a row for every identifier, so that no scan can be derived from it.
 func (r liveRegister) checkAggregate() {
-	r.query("SELECT q.id AS subject_id, q.id AS name, '' AS sex, '' AS day, '' AS at, '' AS photo, "+
+	r.queryWithState("SELECT q.id AS subject_id, q.id AS name, '' AS sex, '' AS day, '' AS at, '' AS photo, "+
 		"(SELECT count(*) FROM register.reg WHERE reg.id = q.id) AS amount "+
-		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "")
+		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "",
+		"SELECT count(*) AS row_count FROM register.reg")
 	for id, count := range map[string]string{idA: "1", idX: "1", "990102196503030040": "1", idNone: "0"} {
 		r.want(id, "amount", count)
 	}

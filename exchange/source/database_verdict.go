@@ -49,7 +49,7 @@ func (declarationError) Unwrap() error   { return ErrMapping }
 // A rule says what one topic means for an item.
 type rule struct {
 	name     string        // of the Check
-	affects  dialect.Scope // what could be wrong, and is therefore withheld by a strict item
+	affects  dialect.Scope // what could be wrong, and is therefore withheld
 	declared bool          // the owner has stated what the check could not find out
 	intended bool          // the owner accepts whatever it finds
 }
@@ -80,23 +80,22 @@ func (r rule) settle(f dialect.Finding) dialect.Finding {
 	return f
 }
 
-// withholds returns the responses that an item does not give under a settled finding. An item from before these checks
-// is not strict, and stops only for what is known to be unfounded.
-func (r rule) withholds(f dialect.Finding, strict bool) dialect.Scope {
+// withholds returns the responses that an item does not give under a settled finding.
+func (r rule) withholds(f dialect.Finding) dialect.Scope {
 	switch {
-	case f.Result == dialect.Fine:
+	case f.Result == dialect.Fine || f.PerLookup:
 		return dialect.NoResponses
-	case strict && !f.PerLookup:
-		return max(r.affects, f.Unfounded)
+	case f.AffectsAll:
+		return dialect.AllResponses
 	}
-	return f.Unfounded
+	return r.affects
 }
 
 // describe turns a settled finding into what the operator reads.
-func (r rule) describe(topic dialect.Topic, f dialect.Finding, strict bool) Check {
+func (r rule) describe(topic dialect.Topic, f dialect.Finding) Check {
 	c := Check{Name: r.name, Grant: f.Grant,
 		Result:    [...]CheckResult{CheckUnknown, CheckFine, CheckNotFine}[f.Result],
-		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[r.withholds(f, strict)]}
+		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[r.withholds(f)]}
 	c.DetailKeys = append(c.DetailKeys, c.headline(cmp.Or(f.Cause, exchange.Messagef("the check has not run yet"))))
 	if c.Result != CheckFine {
 		c.DetailKeys = append(c.DetailKeys, c.consequence(), ownRemedy(topic, f))

@@ -173,7 +173,7 @@ func TestTableIsPreparedInTheBackgroundAndExpires(t *testing.T) {
 	t.Parallel()
 	h, item := newHolder(t), areaTable()
 	h.indexDir = t.TempDir()
-	h.export(tableHeader + strings.Repeat("990102,"+idA+",测一,1\n", 40_000))
+	h.export(tableHeader + strings.Repeat("990102,"+idA+",测一,1\n", 40_000) + "共40000条\n")
 	h.attachList(h.tableExport(""), item)
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()

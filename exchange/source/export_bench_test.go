@@ -36,6 +36,7 @@ func (h *holder) generate(rows int, status string) (size int64) {
 		fmt.Fprintf(w, "%s,测试%c,%s,2017-05-%02d,示例省示例市示例区示例街道示例路%d号%d室,J990601-2017-%09d\n",
 			id, '一'+rune(n%5000), status, 1+n%28, n%997, n%2003, n)
 	}
+	fmt.Fprintf(w, "共%d条\n", rows) // a round number of rows would otherwise be held
 	h.must(w.Flush())
 	size, err = f.Seek(0, io.SeekCurrent)
 	h.must(errors.Join(err, f.Close(), os.WriteFile(f.Name()+".sm3", fmt.Appendf(nil, "%x\n", hash.Sum(nil)), 0o600)))

@@ -42,7 +42,7 @@ func TestRestartReadsNoRow(t *testing.T) {
 func TestRestartKeepsTheIndexOfAWorkbook(t *testing.T) {
 	t.Parallel()
 	h, lines := newHolder(t), []string{"号码,值,备注"}
-	for n := range 500 {
+	for n := range 501 {
 		note := ""
 		for range 40 { // does not compress
 			note += rand.Text()
@@ -57,7 +57,7 @@ func TestRestartKeepsTheIndexOfAWorkbook(t *testing.T) {
 		h.must(err)
 		stored[i] = string(b)
 	}
-	if h.want(numbered(499), "v", "value"); stored[0] != stored[1] {
+	if h.want(numbered(500), "v", "value"); stored[0] != stored[1] {
 		t.Error("the index was rebuilt")
 	}
 }

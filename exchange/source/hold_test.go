@@ -125,26 +125,23 @@ func serialHomes(first, rows int) string {
 func TestFirstLoadThatIsAPart(t *testing.T) {
 	t.Parallel()
 	whole := serialHomes(1, 15)
-	for _, c := range []struct{ name, content, strict, earlier string }{
-		{"whole", whole + "合计,15人,,1200", "true", "true"},
-		{"count", whole + "共120人", held, held},
-		{"total", whole + "合计,,,2000", held, "true"},
-		{"serial numbers", serialHomes(201, 15), held, "true"},
-		{"round", serialHomes(1, 500), held, "true"},
+	for _, c := range []struct{ name, content, want string }{
+		{"whole", whole + "合计,15人,,1200", "true"},
+		{"count", whole + "共120人", held},
+		{"total", whole + "合计,,,2000", held},
+		{"serial numbers", serialHomes(201, 15), held},
+		{"round", serialHomes(1, 500), held},
 	} {
-		for options, want := range map[string]string{"contract: {strict: true}": c.strict, "": c.earlier} {
-			h := newHomes(t)
-			h.openExport(c.content, options)
-			r := h.Reports()[0]
-			asked := want == "true" && c.strict == held
-			if got := h.ask(idNone, noHome); got != want || (len(r.Profile.Doubts) > 0) != asked {
-				t.Errorf("%s, %q: got %s and %v, want %s", c.name, options, got, r.Profile.Doubts, want)
-			}
-			h.must(h.Accept(t.Context(), marriage, r.Rows))
-			h.wantTotal(idNone, noHome, "true")
-			if doubts := h.Reports()[0].Profile.Doubts; len(doubts) > 0 {
-				t.Errorf("%s, %q: after the acceptance: %v", c.name, options, doubts)
-			}
+		h := newHomes(t)
+		h.openExport(c.content, "")
+		r := h.Reports()[0]
+		if got := h.ask(idNone, noHome); got != c.want || len(r.Profile.Doubts) > 0 {
+			t.Errorf("%s: got %s and %v, want %s", c.name, got, r.Profile.Doubts, c.want)
+		}
+		h.must(h.Accept(t.Context(), marriage, r.Rows))
+		h.wantTotal(idNone, noHome, "true")
+		if doubts := h.Reports()[0].Profile.Doubts; len(doubts) > 0 {
+			t.Errorf("%s: after the acceptance: %v", c.name, doubts)
 		}
 	}
 }
@@ -153,12 +150,12 @@ func TestSerialGapsAreAcceptedOnce(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	h.counts = source.OpenRowCounts(h.dir, nil)
-	h.openExport(serialHomes(201, 15), "contract: {strict: true}")
+	h.openExport(serialHomes(201, 15), "")
 	h.must(h.Accept(t.Context(), marriage, 15))
 	h.export(serialHomes(202, 16))
 	h.wantTotal(idNone, noHome, "true")
 	h.counts = source.OpenRowCounts(h.dir, nil)
-	h.openExport(serialHomes(203, 17), "contract: {strict: true}")
+	h.openExport(serialHomes(203, 17), "")
 	h.wantTotal(idNone, noHome, "true")
 	h.export(serialHomes(203, 18) + "合计,,,2000")
 	h.wantTotal(idNone, noHome, held)

@@ -79,7 +79,7 @@ func (x *exporter) testMariaDB() {
 
 	run("CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = 1") // never started
 	// A promoted primary looks the same to this account.
-	x.deliverWith("SELECT 1", "", "GRANT SLAVE MONITOR ON *.* TO 'reader'@'%'")
+	x.failChecks("SELECT 1", "", "GRANT SLAVE MONITOR ON *.* TO 'reader'@'%'")
 	run("SET GLOBAL read_only = 1")
 	x.deliverWith("SELECT 1", "replica = no")
 }
@@ -92,11 +92,14 @@ func (x *exporter) testMySQL() {
 	}
 	s, db, run := x.startMySQLFamily(p)
 	x.wantStoredValues("plain", "")
-	x.fail("SELECT n FROM days WHERE n > 3 AND DATE(day) > '2020-01-01'", "allow_empty = true", "warning 1292")
+	x.fail("SELECT n FROM days WHERE n > 3 AND DATE(day) > '2020-01-01'", "allow_empty = true\nwarnings = harmless",
+		"warning 1292")
 	// The list has room only for the four harmless warnings about the delimiter.
-	x.deliverWith("SELECT DATE(day) AS d FROM days", "", "cannot check 1 warnings")
+	const dates = "SELECT DATE(day) AS d FROM days"
+	x.failChecks(dates, "", "cannot check 1 warnings")
+	x.failChecks(dates, "strict = false", "strict is ignored", "cannot check 1 warnings")
+	x.deliverWith(dates, "warnings = harmless")
 	x.wantText(`"2017-05-20"`)
-	x.fail("SELECT DATE(day) AS d FROM days", "strict = true", "strict is set")
 
 	run("SET GLOBAL read_only = 1")
 	const grant = "GRANT REPLICATION CLIENT ON *.* TO 'reader'@'%'"
@@ -148,9 +151,9 @@ func (x *exporter) testOtherProducts() {
 			"url = " + product + "|jdbc:h2:mem:\n"
 	}
 	x.settings = as("Oracle")
-	x.deliverWith(query, "", "replica = no", "GRANT SELECT ON SYS.DBA_POLICIES TO reader", "SYS.REDACTION_POLICIES")
+	x.failChecks(query, "", "replica = no", "GRANT SELECT ON SYS.DBA_POLICIES TO reader", "SYS.REDACTION_POLICIES")
 	x.settings = as("Informix Dynamic Server")
-	x.deliverWith(query, "replica = no", "row_security = absent", "masking = absent")
+	x.failChecks(query, "replica = no", "row_security = absent", "masking = absent")
 	x.settings = as("Microsoft SQL Server")
 	x.fail(query, "", "column salary is masked: leave it out, or run GRANT UNMASK TO reader")
 	x.deliverWith(query, "strict = true\nreplica = no\nrow_security = absent\nmasking = absent")

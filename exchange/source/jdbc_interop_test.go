@@ -109,20 +109,37 @@ func (x *exporter) deliver(query string) {
 	x.deliverWith(query, "")
 }
 
-// deliverWith expects one warning for each of the texts, in their order, and no other.
 func (x *exporter) deliverWith(query, settings string, warnings ...string) {
 	x.t.Helper()
 	out, err := x.command(query, settings).CombinedOutput()
 	if err != nil {
 		x.t.Fatalf("%v\n%s", err, out)
 	}
-	if !slices.EqualFunc(strings.Split(string(out), "warning: ")[1:], warnings, strings.Contains) {
-		x.t.Errorf("%s: got %s, want the warnings %q", query, out, warnings)
-	}
+	x.wantWarnings(query, string(out), warnings)
 	x.wantNoLeftovers()
 }
 
-func (x *exporter) fail(query, settings, want string) {
+// failChecks expects a run that delivers nothing, with a warning for each check that it cannot make.
+func (x *exporter) failChecks(query, settings string, warnings ...string) {
+	x.t.Helper()
+	file := filepath.Join(x.dir, "r.csv")
+	before, _ := filepath.EvalSymlinks(file) // there may be none
+	x.wantWarnings(query, x.fail(query, settings, "nothing is delivered"), warnings)
+	if after, _ := filepath.EvalSymlinks(file); after != before {
+		x.t.Errorf("%s: the export has been replaced", query)
+	}
+}
+
+// wantWarnings expects one warning for each of the texts, in their order, and no other.
+func (x *exporter) wantWarnings(query, output string, warnings []string) {
+	x.t.Helper()
+	if !slices.EqualFunc(strings.Split(output, "warning: ")[1:], warnings, strings.Contains) {
+		x.t.Errorf("%s: got %s, want the warnings %q", query, output, warnings)
+	}
+}
+
+// fail returns the output of a run that must fail.
+func (x *exporter) fail(query, settings, want string) string {
 	x.t.Helper()
 	out, err := x.command(query, settings).CombinedOutput()
 	text := string(out)
@@ -130,6 +147,7 @@ func (x *exporter) fail(query, settings, want string) {
 		strings.Contains(text, idA) {
 		x.t.Errorf("%s: got %v: %s, want %s", query, err, text, want)
 	}
+	return text
 }
 
 func (x *exporter) wantNoLeftovers() {
@@ -183,11 +201,12 @@ func (x *exporter) testValues() {
 		fields = append(fields, exchange.CatalogueField{Name: exchange.Field(name), Type: c.fieldType})
 		mapping = append(mapping, name+": "+name)
 	}
-	var warnings []string
+	settings := ""
 	if strings.Contains(x.settings, "OldDriver") {
-		warnings = []string{"cannot check all of the server's warnings"}
+		x.failChecks(query, "", "cannot check all of the server's warnings", "cannot check for a limit")
+		settings = "warnings = harmless\nrow_limit = absent"
 	}
-	x.deliverWith(query, "", warnings...)
+	x.deliverWith(query, settings)
 	x.must(x.attach(fmt.Sprintf(
 		"tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 号码, fields: {%s}}}}",
 		x.dir, marriage, strings.Join(mapping, ", ")), exchange.Synthetic, fields...))

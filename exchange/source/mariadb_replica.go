@@ -124,9 +124,7 @@ func (tx transaction) detectReplica(ctx context.Context, server serverRole, priv
 
 	age := dialect.HiddenLag("GRANT " + privilege + " ON *.* TO " + quoteAccount(said[currentAccount]) + ";")
 	age.Certain = said[applying] != ""
-	if said[configured] == "1" {
-		age.Unfounded = dialect.AllResponses
-	}
+	age.AffectsAll = said[configured] == "1"
 	switch {
 	case age.Certain:
 	case said[configured] == "1":
@@ -136,7 +134,6 @@ func (tx transaction) detectReplica(ctx context.Context, server serverRole, priv
 		age.Cause = exchange.Messagef("the database is read-only, so the node assumes that it is a replica, " +
 			"and the node's account cannot read its lag")
 	case suspected:
-		age.Unfounded = dialect.NoResponses
 		age.Cause = exchange.Messagef("the database shows signs that it is a replica or has been one, " +
 			"and the node's account cannot read the status of replication")
 	default:

@@ -63,7 +63,7 @@ func (m *mariadbMemory) inspect(ask dialect.Ask) (found dialect.Findings) {
 		found[dialect.RowLimit] = dialect.Failed(err, "")
 	case limit < unlimited-1:
 		cause := exchange.Messagef("sql_select_limit is %s, although the node has lifted it", doubleText(limit))
-		found[dialect.RowLimit] = dialect.Finding{Result: dialect.NotFine, Cause: cause, Unfounded: dialect.Absences}
+		found[dialect.RowLimit] = dialect.Finding{Result: dialect.NotFine, Cause: cause}
 	default:
 		found[dialect.RowLimit] = dialect.Lifted()
 	}
@@ -101,7 +101,7 @@ func (tx *transaction) startMariaDB(ctx context.Context) (dialect.Age, error) {
 	}
 	server.age, err = tx.readReplicaLag(ctx, server)
 	settled := tx.checker.rules[dialect.Lag].settle(server.age.Finding)
-	if err == nil && !server.age.Replica && settled.Unfounded < dialect.AllResponses {
+	if err == nil && !server.age.Replica && !settled.AffectsAll {
 		memory.role.Store(&server)
 	}
 	return server.age, err

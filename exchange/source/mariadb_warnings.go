@@ -77,7 +77,7 @@ func (w warnings) err() error {
 	err := databaseErrorf("the database has truncated or changed a value (warning %s): "+
 		"run the query and SHOW WARNINGS, and correct the query or the data", w.changed)
 	f := w.finding()
-	f.Unfounded = dialect.AllResponses
+	f.AffectsAll = true
 	return refusedQuery{err, dialect.Warnings, f}
 }
 
@@ -139,14 +139,14 @@ func (q *query) checkLookupWarnings(
 	if err != nil || w.changed != "" {
 		return nil, cmp.Or(err, w.err())
 	}
-	if !q.item.contract.Strict || w == (warnings{}) || found && !q.item.NeedsLists() && !q.aggregates {
+	if w == (warnings{}) || found && !q.item.NeedsLists() && !q.aggregates {
 		return nil, nil
 	}
 	if w, err = tx.conditionWarnings(ctx, w, q.SQL, q.arguments(spelling), ignore); err != nil {
 		return nil, err
 	}
 	if rule := q.checker.rules[dialect.Warnings]; rule.settle(w.finding()).Result != dialect.Fine {
-		return heldError{rule.describe(dialect.Warnings, w.finding(), true).Message()}, nil
+		return heldError{rule.describe(dialect.Warnings, w.finding()).Message()}, nil
 	}
 	return nil, nil
 }
@@ -179,8 +179,5 @@ func scanFinding(all, conditions warnings, hasLookups bool) dialect.Finding {
 	f := warnings{cmp.Or(conditions.changed, all.changed), conditions.blanked,
 		conditions.unlisted || all.unlisted && !hasLookups}.finding()
 	f.PerLookup = hasLookups && conditions == warnings{}
-	if !hasLookups && conditions.changed != "" {
-		f.Unfounded = dialect.Absences
-	}
 	return f
 }

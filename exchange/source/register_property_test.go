@@ -134,7 +134,7 @@ func BenchmarkLoadRegister(b *testing.B) {
 		digits := fmt.Sprintf("990102%s%03d", born.Format("20060102"), 11+i%10)
 		content = fmt.Appendf(content, "%s%c,已婚\n", digits, exchange.CitizenCheck(digits))
 	}
-	h.export(string(content))
+	h.export(string(content) + "共100000条\n")
 	for b.Loop() {
 		h.must(h.attachExport(exchange.Real, "text", ""))
 		h.must(h.Probe(b.Context()))

@@ -215,10 +215,10 @@ func TestNoRecordNeedsIdentifiedRows(t *testing.T) {
 		{"declared empty", "allow_empty: true", "", noRecord},
 		{"at the limit", "", rows(99) + ",已婚\n", noRecord},
 		{"above the limit", "", rows(98) + ",已婚\n", incomplete},
-		{"no tolerance", "max_unidentified_percent: 0", rows(999) + "无,已婚\n", incomplete},
+		{"no tolerance", "max_unidentified_percent: 0", rows(998) + "无,已婚\n", incomplete},
 		{"more tolerance", "max_unidentified_percent: 50", rows(1) + ",已婚\n", noRecord},
 		{"swapped columns", "", "已婚," + idOther + "\n", incomplete},
-		{"one swapped row", "", rows(999) + "已婚," + idA + "\n", quarantined},
+		{"one swapped row", "", rows(998) + "已婚," + idA + "\n", quarantined},
 	} {
 		h := newHolder(t)
 		h.must(h.attachExport(exchange.Synthetic, "text", c.options))

@@ -156,7 +156,7 @@ func (r *Report) counter(kind FindingKind) *int {
 
 // Reliable reports whether no request is known to fail because of the source.
 func (r Report) Reliable() bool {
-	return r.Error == "" && r.Incomplete == "" && !failsRequests(r.Checks) &&
+	return r.Error == "" && r.Incomplete == "" && len(r.OpenChecks()) == 0 &&
 		r.Quarantined+r.Duplicates+r.BadCells+r.TooManyRows+r.Doubtful == 0
 }
 

@@ -62,7 +62,7 @@ func (x *exports) set(id string, rows ...[]string) {
 }
 
 func (x *exports) side() side {
-	of := func(s exchange.Subject, status string) []string { return []string{s.ID, "7", status, "2017-05-20", ""} }
+	of := func(s exchange.Subject, status string) []string { return []string{s.ID, "1", status, "2017-05-20", ""} }
 	away := x.dir + " is away"
 	return side{
 		put: func(s exchange.Subject, m material.Material) {
@@ -99,7 +99,7 @@ func TestTablesContract(t *testing.T) {
 // "no record". Until the hash of a new export is there, the old one stands.
 func TestTablesAreWhole(t *testing.T) {
 	t.Parallel()
-	row := wife().ID + ",7,canary,2017-05-20,\r\n"
+	row := wife().ID + ",1,canary,2017-05-20,\r\n"
 	for name, c := range map[string]struct {
 		file, hashed string
 		is           error
@@ -111,7 +111,7 @@ func TestTablesAreWhole(t *testing.T) {
 		"a column less":       {strings.Replace(columns+row, "备注", "其他", 1), strings.Replace(columns+row, "备注", "其他", 1), source.ErrAnswer},
 		"a column twice":      {strings.Replace(columns+row, "序号", "备注", 1), strings.Replace(columns+row, "序号", "备注", 1), source.ErrAnswer},
 		"a cell less":         {columns + wife().ID + ",canary\r\n", columns + wife().ID + ",canary\r\n", source.ErrQuarantined},
-		"a quote in the open": {columns + wife().ID + `,7,"can"ary",,` + "\r\n", columns + wife().ID + `,7,"can"ary",,` + "\r\n", source.ErrQuarantined},
+		"a quote in the open": {columns + wife().ID + `,1,"can"ary",,` + "\r\n", columns + wife().ID + `,1,"can"ary",,` + "\r\n", source.ErrQuarantined},
 		"GB 18030":            {"\xc9\xed\xb7\xdd", "\xc9\xed\xb7\xdd", source.ErrAnswer},
 		"a date with slashes": {strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), strings.Replace(columns+row, "2017-05-20", "2017/5/20", 1), nil},
 	} {
@@ -144,7 +144,7 @@ func TestTablesAreWhole(t *testing.T) {
 // is named is no record with other characters in it, and no "no record".
 func TestTablesInGB18030(t *testing.T) {
 	t.Parallel()
-	text := columns + wife().ID + ",7,已婚,2017-05-20,𠮷\r\n" // in GB 18030 alone, of four bytes
+	text := columns + wife().ID + ",1,已婚,2017-05-20,𠮷\r\n" // in GB 18030 alone, of four bytes
 	gb, err := simplifiedchinese.GB18030.NewEncoder().String(text)
 	if err != nil {
 		t.Fatal(err)

@@ -41,11 +41,11 @@ final class Database {
             policies.check();
             begin(policies);
             List<Column> columns = copyRows(driver, file);
-            Warnings.check(session, family, running);
+            new Warnings(session, settings).check(family, running);
             checkRowLimits();
             policies.refuseMasked(columns);
-            if (settings.strict && session.doubted) {
-                throw new Failure("nothing is delivered, because strict is set: settle the warnings above");
+            if (session.doubted) {
+                throw new Failure("nothing is delivered, because a check cannot be made: settle the warnings above");
             }
             return asOf;
         } finally {
@@ -162,7 +162,7 @@ final class Database {
         if (binary.isEmpty()) {
             return null;
         }
-        Warnings.check(session, family, binary.get(0)); // the execution need not repeat them
+        new Warnings(session, settings).check(family, binary.get(0)); // the execution need not repeat them
         return binary.get(0);
     }
 
@@ -197,8 +197,9 @@ final class Database {
         String remedy = "remove maxRows from url, and any sql_select_limit or ROWCOUNT from the server";
         if (received > 0 && limits.contains(String.valueOf(received))) {
             throw new Failure("the result ends at a limit of " + received + " rows: " + remedy);
-        } else if (limits.contains("")) {
-            session.doubt("cannot check for a limit on the number of rows: " + remedy);
+        } else if (limits.contains("") && !settings.noRowLimit) {
+            session.doubt("cannot check for a limit on the number of rows: " + remedy
+                    + ", and then set row_limit = absent");
         }
     }
 }

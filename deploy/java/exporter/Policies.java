@@ -36,7 +36,7 @@ final class Policies {
         this.family = family;
     }
 
-    /** Only warns, because a policy need not apply to this query or account. */
+    /** Raises only doubts, which the owner can settle: a policy need not apply to this query or account. */
     void check() {
         if (family == Family.ORACLE) {
             rows(unlessExempt(String.format(ORACLE_EXEMPT, "ACCESS"), ORACLE_ROWS), "SELECT ON SYS.DBA_POLICIES");

@@ -18,7 +18,7 @@ final class Replica {
         this.settings = settings;
     }
 
-    /** Fails for a replica whose data cannot be dated, and warns if the database may be one. */
+    /** Fails for a replica whose data cannot be dated, and raises a doubt if the database may be one. */
     Duration lag(Family family) throws Failure {
         switch (family) {
             case H2:

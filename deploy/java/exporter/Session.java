@@ -16,7 +16,7 @@ final class Session {
     }
 
     final Connection connection;
-    /** Whether a check has left a question open. */
+    /** Whether a check could not be made. The run then fails at its end, so that it reports all such checks. */
     boolean doubted;
 
     Session(Connection connection) { this.connection = connection; }

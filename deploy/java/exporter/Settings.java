@@ -21,7 +21,9 @@ import java.util.Map;
 final class Settings {
     private static final List<String> KEYS = Arrays.asList("driver_jar", "driver_class", "url", "user", "password_file",
             "query_file", "output", "timeout_seconds", "fetch_rows", "allow_empty", "row_security", "masking",
-            "replica", "strict");
+            "replica", "row_limit", "warnings");
+    /** A key that settings files may have, and that changes nothing. */
+    private static final String IGNORED_KEY = "strict";
 
     final List<Path> jars = new ArrayList<>();
     final String driverClass;
@@ -33,12 +35,12 @@ final class Settings {
     final int timeoutSeconds;
     final int fetchRows;
     final boolean allowEmpty;
-    /** Whether a check that cannot be made fails the run. */
-    final boolean strict;
     // What the owner declares where the exporter cannot check it.
     final String rowSecurity;
     final boolean noMasking;
     final boolean noReplica;
+    final boolean noRowLimit;
+    final boolean harmlessWarnings;
 
     private final Map<String, String> values = new HashMap<>();
 
@@ -64,10 +66,14 @@ final class Settings {
         timeoutSeconds = number("timeout_seconds", "3600");
         fetchRows = number("fetch_rows", "500");
         allowEmpty = optional("allow_empty", "false", "true|false", "true or false").equals("true");
-        strict = optional("strict", "false", "true|false", "true or false").equals("true");
         rowSecurity = optional("row_security", "", "|intended|absent", "intended, absent, or left out");
         noMasking = !optional("masking", "", "|absent", "absent, or left out").isEmpty();
         noReplica = !optional("replica", "", "|no", "no, or left out").isEmpty();
+        noRowLimit = !optional("row_limit", "", "|absent", "absent, or left out").isEmpty();
+        harmlessWarnings = !optional("warnings", "", "|harmless", "harmless, or left out").isEmpty();
+        if (!values.getOrDefault(IGNORED_KEY, "true").equals("true")) {
+            Main.warn(IGNORED_KEY + " is ignored, and a check that cannot be made fails the run: remove that line");
+        }
     }
 
     /** Returns the advice to give the account a privilege. */
@@ -86,7 +92,7 @@ final class Settings {
             if (pair[0].startsWith("#") || pair.length == 1 && pair[0].isEmpty()) {
                 continue;
             }
-            if (pair.length < 2 || !KEYS.contains(pair[0])) {
+            if (pair.length < 2 || !KEYS.contains(pair[0]) && !pair[0].equals(IGNORED_KEY)) {
                 throw new Failure("settings line " + (i + 1) + " is not KEY = VALUE with one of the keys " + KEYS);
             }
             if (values.put(pair[0], pair[1].replaceFirst("\\h+#.*", "").replaceFirst("^\"(.*)\"$", "$1")) != null) {

@@ -20,20 +20,26 @@ final class Warnings {
     /** An empty text or a zero date becomes NULL, which is right in a result but drops the row in a condition. */
     private static final String BLANK_INPUT = "(?s)[^']*: '[-0: ]*'.*";
 
-    private Warnings() {}
+    private final Session session;
+    private final Settings settings;
+
+    Warnings(Session session, Settings settings) {
+        this.session = session;
+        this.settings = settings;
+    }
 
     /** MariaDB keeps the errors of refused checks until a statement uses a table. */
     static void clearMySQL(Session session) { session.rows("SELECT 1 FROM (SELECT 1) t"); }
 
     /** Must be the next use of the connection after the statement. */
-    static void check(Session session, Family family, Statement statement) throws Failure {
+    void check(Family family, Statement statement) throws Failure {
         if (family == Family.MYSQL) {
-            checkMySQL(session);
+            checkMySQL();
             return;
         }
         List<SQLWarning> chains = new ArrayList<>();
         if (!Session.attempt(() -> chains.add(statement.getWarnings()))) {
-            unreadable(session);
+            unreadable();
         }
         Session.attempt(() -> chains.add(session.connection.getWarnings()));
         for (SQLWarning first : chains) {
@@ -46,10 +52,10 @@ final class Warnings {
     }
 
     /** A driver's own list has neither the levels nor the number of warnings that the server has dropped. */
-    private static void checkMySQL(Session session) throws Failure {
+    private void checkMySQL() throws Failure {
         List<Map<String, String>> listed = session.rows("SHOW WARNINGS");
         if (listed == null) {
-            unreadable(session);
+            unreadable();
             return;
         }
         String total = session.value("SHOW COUNT(*) WARNINGS");
@@ -67,20 +73,27 @@ final class Warnings {
             unknown.add(code);
         }
         if (!unknown.isEmpty()) {
-            session.doubt("cannot check whether the server's warnings " + unknown + " have changed the result: "
+            doubt("cannot check whether the server's warnings " + unknown + " have changed the result: "
                     + "run the query and SHOW WARNINGS in a database client");
         }
         if (total.isEmpty()) {
-            unreadable(session);
+            unreadable();
         } else if (Long.parseLong(total) > listed.size()) {
-            session.doubt("cannot check " + (Long.parseLong(total) - listed.size()) + " warnings that the server does "
+            doubt("cannot check " + (Long.parseLong(total) - listed.size()) + " warnings that the server does "
                     + "not list, and one may have removed a row: change the query so that it causes none, or raise "
                     + "the server's max_error_count");
         }
     }
 
-    private static void unreadable(Session session) {
-        session.doubt("cannot check all of the server's warnings: run the query in a database client, and read them");
+    private void unreadable() {
+        doubt("cannot check all of the server's warnings: run the query in a database client, and read them");
+    }
+
+    private void doubt(String message) {
+        if (!settings.harmlessWarnings) {
+            session.doubt(message + ". If you have checked that no stored value is changed or makes the query drop "
+                    + "its row, set warnings = harmless");
+        }
     }
 
     private static Failure changed(String code) {

@@ -17,7 +17,7 @@ public final class OldDriver implements Driver {
 
     private static Object limit(Class<?> type, Object real) {
         return Proxy.newProxyInstance(OldDriver.class.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
-            if (method.getName().matches("setReadOnly|setTransactionIsolation|setFetchSize|getWarnings")) {
+            if (method.getName().matches("setReadOnly|setTransactionIsolation|setFetchSize|getWarnings|getMaxRows")) {
                 throw new SQLFeatureNotSupportedException();
             } else if (method.getName().equals("getObject") && args.length == 2) {
                 throw new AbstractMethodError();

@@ -25,31 +25,31 @@ func TestAgeOfOracleAndSQLServer(t *testing.T) {
 	type answers = map[string]string
 	const role, stats, mode, member, states = "DATABASE_ROLE", "dataguard", "Updateability", "replica_id", "dm_hadr"
 	for name, c := range map[string]struct {
-		age       func(Ask) (Age, error)
-		answers   answers
-		result    Result
-		unfounded Scope
-		seconds   float64
-		grant     string
+		age        func(Ask) (Age, error)
+		answers    answers
+		result     Result
+		affectsAll bool
+		seconds    float64
+		grant      string
 	}{
-		"primary":         {oracleAge, answers{role: "PRIMARY"}, Fine, NoResponses, 0, ""},
-		"no role":         {oracleAge, answers{}, Unknown, NoResponses, 0, ""},
-		"refused role":    {oracleAge, answers{role: "error"}, Unknown, NoResponses, 0, ""},
-		"standby":         {oracleAge, answers{role: "PHYSICAL STANDBY", stats: "75"}, Fine, NoResponses, 75, ""},
-		"stopped standby": {oracleAge, answers{role: "PHYSICAL STANDBY", stats: ""}, NotFine, Absences, 0, ""},
+		"primary":         {oracleAge, answers{role: "PRIMARY"}, Fine, false, 0, ""},
+		"no role":         {oracleAge, answers{}, Unknown, false, 0, ""},
+		"refused role":    {oracleAge, answers{role: "error"}, Unknown, false, 0, ""},
+		"standby":         {oracleAge, answers{role: "PHYSICAL STANDBY", stats: "75"}, Fine, false, 75, ""},
+		"stopped standby": {oracleAge, answers{role: "PHYSICAL STANDBY", stats: ""}, NotFine, true, 0, ""},
 		"hidden standby": {oracleAge, answers{role: "PHYSICAL STANDBY", stats: "error", "|| USER": `"N"`},
-			Unknown, Absences, 0, `GRANT SELECT ON SYS.V_$DATAGUARD_STATS TO "N";`},
+			Unknown, false, 0, `GRANT SELECT ON SYS.V_$DATAGUARD_STATS TO "N";`},
 
-		"writable":     {sqlServerAge, answers{mode: "READ_WRITE"}, Fine, NoResponses, 0, ""},
-		"no mode":      {sqlServerAge, answers{mode: ""}, Unknown, NoResponses, 0, ""},
-		"read-only":    {sqlServerAge, answers{mode: "READ_ONLY", member: "error"}, Unknown, NoResponses, 0, ""},
-		"log shipping": {sqlServerAge, answers{mode: "READ_ONLY", "is_in_standby": "1"}, Unknown, Absences, 0, ""},
-		"secondary":    {sqlServerAge, answers{mode: "READ_ONLY", member: "1", states: "9"}, Fine, NoResponses, 9, ""},
+		"writable":     {sqlServerAge, answers{mode: "READ_WRITE"}, Fine, false, 0, ""},
+		"no mode":      {sqlServerAge, answers{mode: ""}, Unknown, false, 0, ""},
+		"read-only":    {sqlServerAge, answers{mode: "READ_ONLY", member: "error"}, Unknown, false, 0, ""},
+		"log shipping": {sqlServerAge, answers{mode: "READ_ONLY", "is_in_standby": "1"}, Unknown, false, 0, ""},
+		"secondary":    {sqlServerAge, answers{mode: "READ_ONLY", member: "1", states: "9"}, Fine, false, 9, ""},
 		"hidden secondary": {sqlServerAge, answers{mode: "READ_ONLY", member: "1", "SUSER": "[n]"},
-			Unknown, Absences, 0, "USE master; GRANT VIEW SERVER STATE TO [n];"},
+			Unknown, false, 0, "USE master; GRANT VIEW SERVER STATE TO [n];"},
 	} {
 		age, err := c.age(scripted(c.answers))
-		if err != nil || age.Result != c.result || age.Unfounded != c.unfounded || age.Seconds != c.seconds ||
+		if err != nil || age.Result != c.result || age.AffectsAll != c.affectsAll || age.Seconds != c.seconds ||
 			age.Grant != c.grant {
 			t.Errorf("%s: %+v, %v", name, age, err)
 		}

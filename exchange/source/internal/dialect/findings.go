@@ -42,11 +42,11 @@ type Finding struct {
 	Cause  *exchange.Message
 	// Grant is the SQL with which the database's administrator can settle it, if there is any.
 	Grant string
-	// Unfounded are the responses that no item may give, not even one from before this check existed.
-	Unfounded Scope
+	// AffectsAll is true if not even a row that is found can be relied on, whatever the topic usually affects.
+	AffectsAll bool
 	// Certain is true if the server has contradicted whatever the item's owner may declare.
 	Certain bool
-	// PerLookup is true if each lookup notices by itself whether it is affected.
+	// PerLookup is true if the result is NotFine, and each lookup notices by itself whether it is affected.
 	PerLookup bool
 }
 
@@ -74,13 +74,13 @@ func Behind(seconds float64) Age {
 // NotReplicating is the Age of a replica that has stopped.
 func NotReplicating() Age {
 	cause := exchange.Messagef("the database is a replica that is not replicating, so the age of its data is unknown")
-	return Age{Finding: Finding{Result: NotFine, Cause: cause, Unfounded: AllResponses, Certain: true}}
+	return Age{Finding: Finding{Result: NotFine, Cause: cause, AffectsAll: true, Certain: true}}
 }
 
 // HiddenLag is the Age of a replica whose lag the account may not read.
 func HiddenLag(grant string) Age {
 	cause := exchange.Messagef("the database is a replica, and the node's account cannot read its lag")
-	return Age{Finding: Finding{Cause: cause, Grant: grant, Unfounded: Absences, Certain: true}}
+	return Age{Finding: Finding{Cause: cause, Grant: grant, Certain: true}}
 }
 
 // ReadOnly is the Age of a read-only server that names no primary.
@@ -117,7 +117,7 @@ func noPolicy(string) Finding {
 }
 
 func rowPolicy(table string) Finding {
-	return Finding{Result: NotFine, Cause: exchange.Messagef("a policy hides rows of %s", table), Unfounded: Absences}
+	return Finding{Result: NotFine, Cause: exchange.Messagef("a policy hides rows of %s", table)}
 }
 
 func possiblePolicy(name string) Finding {

@@ -24,7 +24,6 @@ func oracleAge(ask Ask) (Age, error) {
 	if err != nil {
 		return HiddenLag(oracleGrant(firstValue(ask, oracleAccount), "V_$DATAGUARD_STATS")), nil
 	}
-	age.Unfounded = min(age.Unfounded, Absences) // its rows were served before this check existed
 	return age, nil
 }
 

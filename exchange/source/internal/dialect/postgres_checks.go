@@ -69,7 +69,7 @@ func inspectPostgreSQL(c *catalogue) (found Findings) {
 func subscribed(table string) Finding {
 	cause := exchange.Messagef("%s is a replica that a subscription fills, and the database does not report its lag",
 		table)
-	return Finding{Cause: cause, Unfounded: Absences, Certain: true}
+	return Finding{Cause: cause, Certain: true}
 }
 
 func refusesPolicies(string) Finding {

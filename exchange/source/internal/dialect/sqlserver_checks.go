@@ -78,5 +78,5 @@ func (sqlServer) inspect(c *catalogue) (found Findings) {
 
 func maskedColumn(name string) Finding {
 	cause := exchange.Messagef("column %s is masked, so the node would not read its real values", name)
-	return Finding{Result: NotFine, Cause: cause, Unfounded: AllResponses}
+	return Finding{Result: NotFine, Cause: cause}
 }
