@@ -252,6 +252,7 @@ func BenchmarkMatch(b *testing.B) {
 		}
 		register.WriteString(id + ",测试\n")
 	}
+	fmt.Fprintf(&register, "共%d条\n", rows) // a round number of rows would otherwise be held
 	h.export(register.String())
 	register.Reset()
 	h.wantPresence(idNone, "测试", exchange.PresenceAbsent)

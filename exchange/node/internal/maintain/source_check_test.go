@@ -38,13 +38,13 @@ func TestSearchByNameIsAWarning(t *testing.T) {
 func TestEachOpenCheckIsAFinding(t *testing.T) {
 	t.Parallel()
 	r := source.Report{Source: "s", Item: "a/b", Scanned: true, Checks: []source.Check{
-		{Result: source.CheckFine, Detail: "fine"}, {Result: source.CheckUnknown, Detail: "suspected"},
+		{Result: source.CheckFine, Detail: "fine"}, {Result: source.CheckNotFine, Detail: "some rows"},
 		{Result: source.CheckUnknown, Withholds: source.WithholdsAbsences, Detail: "withheld"}}}
 	var got string
 	for _, f := range sourceFindings(r) {
 		got += fmt.Sprintln(f.State, f.Reason, f.Value)
 	}
-	if got != "warn source-unchecked a/b: suspected\nfail source-unchecked a/b: withheld\n" {
+	if got != "warn source-unchecked a/b: some rows\nfail source-unchecked a/b: withheld\n" {
 		t.Error(got)
 	}
 }
@@ -60,6 +60,9 @@ func TestUpgradeFindings(t *testing.T) {
 	}{
 		{next: source.Report{Incomplete: "short"}, want: `a/b: after the upgrade it gives no "no record": short`},
 		{now: source.Report{Incomplete: "short"}, next: source.Report{Incomplete: "short"}},
+		{now: source.Report{Incomplete: "unidentified"}, next: source.Report{Held: true, Incomplete: "round"},
+			want: `a/b: after the upgrade it is held, and gives no "no record", list, total, table or match: round`},
+		{now: source.Report{Held: true, Incomplete: "round"}, next: source.Report{Held: true, Incomplete: "round"}},
 		{next: source.Report{Error: "too large"}, want: "a/b: after the upgrade it cannot be read: too large"},
 		{next: source.Report{BadCells: 2, Findings: []source.Finding{masked, masked}},
 			want: denials + "2, first at line 2, column phone: masked; unmask"},
@@ -81,5 +84,22 @@ func TestUpgradeFindings(t *testing.T) {
 		if got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
+	}
+}
+
+func TestUpgradeSeparatesPresentAndComingChecks(t *testing.T) {
+	t.Parallel()
+	noted := source.Check{Name: "lag", Result: source.CheckUnknown, Detail: "keeps responding"}
+	lag := source.Check{Name: "lag", Result: source.CheckUnknown, Withholds: source.WithholdsAll, Detail: "lag"}
+	limit := source.Check{Name: "row_limit", Result: source.CheckNotFine, Withholds: source.WithholdsAbsences,
+		Detail: "limit"}
+	loaded := []source.Report{{Item: "a/b", Scanned: true, Checks: []source.Check{noted, limit}}}
+	found := upgradeFindings(loaded, []source.Report{{Item: "a/b", Scanned: true, Checks: []source.Check{lag, limit}}})
+	var got string
+	for _, f := range append(found, sourceFindings(loaded[0])...) {
+		got += fmt.Sprintln(f.State, f.Reason, f.Value)
+	}
+	if got != "warn upgrade-data a/b: after the upgrade: lag\nfail source-unchecked a/b: limit\n" {
+		t.Error(got)
 	}
 }

@@ -16,12 +16,15 @@ func upgradeFindings(loaded, next []source.Report) (found []Finding) {
 		if at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item }); at >= 0 {
 			now = loaded[at]
 			loaded[at].Profile = r.Profile // which has the open questions
-			loaded[at].Checks = nil        // this release's follow
+			loaded[at].Checks = slices.DeleteFunc(slices.Clone(now.Checks), isOnlyNoted)
 		}
 		found = append(found, upgradeWarnings(r, slices.Concat(itemEffects(now, r), rowEffects(now, r)))...)
 	}
 	return found
 }
+
+// isOnlyNoted reports whether a node of an earlier release keeps responding although it cannot make a check.
+func isOnlyNoted(c source.Check) bool { return c.Result == source.CheckUnknown && c.Withholds == "" }
 
 func upgradeWarnings(r source.Report, effects []*exchange.Message) (found []Finding) {
 	for _, effect := range effects {
@@ -37,12 +40,21 @@ func itemEffects(now, next source.Report) (effects []*exchange.Message) {
 	if next.Error != "" && now.Error == "" {
 		effects = append(effects, exchange.Messagef("after the upgrade it cannot be read: %s", next.Error))
 	}
-	if next.Incomplete != "" && now.Incomplete == "" {
+	if next.Held && !now.Held {
+		effects = append(effects, exchange.Messagef(
+			`after the upgrade it is held, and gives no "no record", list, total, table or match: %v`,
+			translatable(next.Incomplete, next.IncompleteKey)))
+	} else if next.Incomplete != "" && now.Incomplete == "" {
 		effects = append(effects, exchange.Messagef(`after the upgrade it gives no "no record": %v`,
 			translatable(next.Incomplete, next.IncompleteKey)))
 	}
 	for _, c := range next.OpenChecks() {
-		effects = append(effects, exchange.Messagef("after the upgrade: %v", c.Message()))
+		unchanged := slices.ContainsFunc(now.OpenChecks(), func(before source.Check) bool {
+			return before.Name == c.Name && before.Result == c.Result && before.Withholds == c.Withholds
+		})
+		if !unchanged {
+			effects = append(effects, exchange.Messagef("after the upgrade: %v", c.Message()))
+		}
 	}
 	if next.Warning != "" && now.Warning == "" && next.Error == "" {
 		effects = append(effects, exchange.Messagef("after the upgrade: %v",
