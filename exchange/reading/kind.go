@@ -28,6 +28,7 @@ var (
 		`(?:数据)?(?:操作|增量|同步)(?:类型|标[志识记]))$`)
 	statusTitle = regexp.MustCompile(`^是否|(?:状态|状况|情况|现状|标[志识记]位?|结[果论]|意见|有效性|去向|` +
 		`status|state|flag|zt|zk)(?:代?码|名称|code)?$`)
+	bareStatus  = regexp.MustCompile(`^(?:状态|status|state|zt)$`)
 	remarkTitle = regexp.MustCompile(`(?:备注|说明|附[记注]|注释|批注|remarks?|notes?|memo|comments?)\d?$|^(?:bz|注|其[他它]|)$|` +
 		`(?:变动|变更|异动|调整|增减)(?:情况|原因|内容|记录)?$`)
 	// lienTitle matches a mortgage and the like, whose cancellation ends no row.
@@ -111,10 +112,24 @@ func classifyDates(word string) (Kind, titleClass) {
 	return Describes, datesTitle
 }
 
-// KnowsTitle reports whether a title says anything about its column.
-func KnowsTitle(title string) bool {
-	_, class := classify(title)
-	return title != "" && class != unknownTitle
+// ClearerTitle returns the one of two titles of a column that says more about it, or else the first.
+func ClearerTitle(first, second string) string {
+	clarity := func(title string) int {
+		switch _, class := classify(title); {
+		case title == "":
+			return 0
+		case class == unknownTitle:
+			return 1
+		case bareStatus.MatchString(headword(title)): // of the row, or of a marriage?
+			return 2
+		}
+		return 3
+	}
+	kind, _ := classify(second)
+	if a, b := clarity(first), clarity(second); b > a && (a != 2 || kind == Fact || kind.MayEndRows()) {
+		return second
+	}
+	return first
 }
 
 // IsOperation reports whether a title is that of the column which says, in a table of changes, what happened to a row.

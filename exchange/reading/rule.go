@@ -63,6 +63,7 @@ type Rule struct {
 	title    string
 	class    titleClass
 	lien     bool
+	names    bool
 	yes      Force // see forceOfYes
 	deadline Deadline
 	forces   map[string]Force // of the terms, in lower case
@@ -77,6 +78,7 @@ func NewRule(title string, a Answers, format normalize.Format) Rule {
 	r := Rule{Answers: a, title: title, deadline: NewDeadline(title, format), forces: map[string]Force{},
 		lien: lienTitle.MatchString(headword(title)), yes: forceOfYes(title), never: a.Never(), closed: a.Closed()}
 	r.Kind, r.class = classify(title)
+	r.names = HasNames(title)
 	r.learn(a.Open, UnknownForce)
 	r.learn(a.Ends, Ended)
 	r.learn(slices.Concat(a.Counts, a.Ordinary), InForce)
@@ -175,7 +177,7 @@ func (r *Rule) answerFor(cell string) (v Verdict, answered bool) {
 			continue
 		}
 		force := r.forces[strings.ToLower(pattern)]
-		unsure := force == Ended && endingNote(cell) != word && elsewhere.MatchString(strings.ReplaceAll(cell, word, ""))
+		unsure := force == Ended && noteBehind(cell) != word && elsewhere.MatchString(strings.ReplaceAll(cell, word, ""))
 		if unsure || answered && force != v.Force { // no word settles it, so the owner must name all of it
 			return Verdict{UnknownForce, cell}, true
 		}
@@ -203,8 +205,8 @@ func (r *Rule) judgeUnanswered(kind Kind, cell string) Verdict {
 	case kind.MayEndRows():
 		open = ForceOf(r.title, cell) != InForce && (r.yes != Ended || !isEmpty(cell))
 	case r.lien:
-	case endingNote(cell) != "":
-		return Verdict{UnknownForce, Any + endingNote(cell) + Any}
+	case isOpenNote(noteBehind(cell), r.names):
+		return Verdict{UnknownForce, Any + noteBehind(cell) + Any}
 	case kind == Describes:
 		open = soundsLikeStatus(cell) || r.yes != UnknownForce && ForceOf(r.title, cell) == Ended
 	default:

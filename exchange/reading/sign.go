@@ -29,7 +29,8 @@ var (
 	// elsewhere matches a remark in which a word such as 注销 may be negated, or be about somebody or something else.
 	elsewhere      = regexp.MustCompile(kinWords + `|[未不拟卡]|恢复|抵押|质押|查封|预告|异议|[原旧]证`)
 	wholeHousehold = regexp.MustCompile(`[整全][户家]|该户|家庭`)
-	bracketNote    = regexp.MustCompile(`.[(（][\d\s./\-年月日份初底于]*([^()（）]{1,10})[)）]$`)
+	bracketNote    = regexp.MustCompile(`.[(（][\d\s./\-年月日份初底于]*([^()（）]{1,20})[)）]$`)
+	harmlessNote   = regexp.MustCompile(`^(?:` + kinWords + `|户主|本人|[男女子大小亲]|[\da-z])*$|^(?:曾用名|又名|原名)`)
 
 	numbering = regexp.MustCompile(`^\s*[一二三四五六七八九十]+\s*[、.．]`)
 	// heading captures what a folded heading such as 二、本年度减员（8人） says about the rows below it.
@@ -85,15 +86,23 @@ func (s *characterSet) someIn(cell string) bool {
 	return false
 }
 
-// endingNote returns the words in brackets behind a name or a number if they sound like a status, as in 张三（已故）.
-func endingNote(cell string) string {
+// noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".
+func noteBehind(cell string) string {
 	if !strings.HasSuffix(cell, "）") && !strings.HasSuffix(cell, ")") {
 		return ""
 	}
-	if m := bracketNote.FindStringSubmatch(cell); m != nil && soundsLikeStatus(m[1]) {
+	if m := bracketNote.FindStringSubmatch(cell); m != nil {
 		return m[1]
 	}
 	return ""
+}
+
+// isOpenNote reports whether a result of noteBehind raises a question. Behind a person's name it is a remark.
+func isOpenNote(note string, behindName bool) bool {
+	if behindName && note != "" {
+		return !harmlessNote.MatchString(fold(note)) && forceOfWord(fold(note)) != InForce
+	}
+	return note != "" && soundsLikeStatus(note)
 }
 
 // MentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to ask.
@@ -107,7 +116,7 @@ func MentionsEnd(text string) bool {
 func Heading(text string) (section string, ok bool) {
 	m := heading.FindStringSubmatch(fold(numbering.ReplaceAllString(text, "")))
 	switch {
-	case m == nil, endingNote(text) != "" && !numbering.MatchString(text):
+	case m == nil, isOpenNote(noteBehind(text), false) && !numbering.MatchString(text):
 		return "", false
 	case numbering.MatchString(text), soundsLikeStatus(m[1]), forceOfWord(m[1]) == InForce:
 		return m[1], true

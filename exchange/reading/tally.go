@@ -17,7 +17,7 @@ const (
 
 var (
 	number      = regexp.MustCompile(`^-?[\d,]+(?:\.\d+)?$`)
-	plainValue  = regexp.MustCompile(`^[1-9]\d|^\d+\.\d|^第?[\d一二三四五六七八九十A-Ea-e]+[级档类组等层室年期批]|^\d+[元人户亩]|[片区]$`)
+	plainValue  = regexp.MustCompile(`^[1-9]\d|^\d+\.\d|^第?[\d一二三四五六七八九十A-Ea-e]+[级档类组等层室年期批]|^\d+[元人户亩]|[片区班]$`)
 	affirmative = regexp.MustCompile(`(?i)^(?:[√✓✔○1y是有]|yes)$`)
 )
 
@@ -121,6 +121,16 @@ func (t *Tally) HasFewValues() bool {
 	return !t.many && len(t.cells) <= FewValues && 2*len(t.cells) <= t.Rows
 }
 
+// IsPlain reports whether all values are amounts, grades or places.
+func (t *Tally) IsPlain() bool { return t.HasFewValues() && !isUnusual(t.values()) }
+
+// values returns the different cells that are filled, as far as they are remembered.
+func (t *Tally) values() []string {
+	return slices.DeleteFunc(slices.Collect(maps.Keys(t.cells)), func(cell string) bool {
+		return cell != "0" && isEmpty(cell)
+	})
+}
+
 // HasDates reports whether the column has dates, although its title does not say what they mean.
 func (t *Tally) HasDates() bool { return 2*t.dates > t.filled() }
 
@@ -142,9 +152,7 @@ func (t *Tally) KindByValues() (kind Kind, changed bool) {
 }
 
 func (t *Tally) kindByValues() Kind {
-	values := slices.DeleteFunc(slices.Collect(maps.Keys(t.cells)), func(cell string) bool {
-		return cell != "0" && isEmpty(cell)
-	})
+	values := t.values()
 	gaps := len(values) < len(t.cells)
 	some := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(values, pattern.MatchString) }
 	switch {
@@ -172,6 +180,6 @@ func isUnusual(values []string) bool {
 		return len(values) <= maxCodes && !slices.ContainsFunc(values, plainValue.MatchString)
 	}
 	return slices.ContainsFunc(values, func(value string) bool {
-		return !plainValue.MatchString(value) && !place.MatchString(value)
+		return !plainValue.MatchString(value) && !place.MatchString(value) || soundsLikeStatus(value)
 	})
 }

@@ -24,13 +24,10 @@ const (
 
 const presentAndDeleted = "a row is both present and deleted: keep only its last change"
 
-// titleOf returns the title that says what a column means: the catalogue's, unless only the source's says anything.
+// titleOf returns the title that says what a column means: the catalogue's, unless the source's is clearer.
 func (m *mapping) titleOf(column string) string {
 	field, _ := m.fieldIn(column)
-	if field.Title != "" && (reading.KnowsTitle(field.Title) || !reading.KnowsTitle(column)) {
-		return field.Title
-	}
-	return strings.TrimPrefix(column, "_") // a drafted query adds it
+	return reading.ClearerTitle(field.Title, strings.TrimPrefix(column, "_")) // a drafted query adds the prefix
 }
 
 // ruleOf returns what a column's cells mean by its title and the contract.

@@ -66,7 +66,7 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 	}
 	c.Remarks = c.Kind == reading.Remark || !c.listsAll() && !c.isDated() && c.Kind != reading.Status
 	c.ColumnReading.Counts = SetRealValues
-	if c.listsAll() || c.isDated() || c.Closed() {
+	if c.listsAll() || c.isDated() {
 		c.ColumnReading.Counts = SetInForce
 	}
 	c.OpenRareRows = c.Unlisted
@@ -76,7 +76,8 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 	c.MayEndRows = open || ends || c.Kind.MayEndRows() && !c.Never()
 	answered := c.terms.Confirmed || c.Never() || len(c.Ends) > 0
 	choice := len(c.Values) > 1 || len(c.Values) == 1 && c.Values[0].Value == reading.Passed
-	c.Unasked = open || !answered && choice && c.Kind != reading.Harmless
+	harmless := c.Kind == reading.Harmless || !c.MayEndRows && !c.isDated() && c.IsPlain()
+	c.Unasked = open || !answered && choice && !harmless
 	for _, term := range c.Terms() {
 		if members := c.members[term.Term]; members > 0 {
 			term.Rows = members
@@ -118,10 +119,11 @@ func (c columnReport) values() (values []ValueReading) {
 func (c columnReport) isDated() bool { return c.Kind == reading.EndDate || c.HasDates() }
 
 func (c columnReport) listsAll() bool {
-	if c.Kind == reading.Harmless {
-		return c.HasFewValues() && c.measured != nil && c.measured.Coded() && c.measured.Role != profile.Date
+	if c.Kind == reading.Harmless && !c.Closed() {
+		return c.HasFewValues() && c.measured != nil && c.measured.Coded() && c.measured.Role != profile.Date &&
+			c.measured.Shape.Numbers == 0
 	}
-	return c.Kind.MayEndRows() && !c.Never() || c.HasFewValues() || c.measured == nil
+	return c.Kind.MayEndRows() && !c.Never() || c.Closed() || c.HasFewValues() || c.measured == nil
 }
 
 func isNotInForce(term reading.Term) bool { return term.Force != reading.InForce }

@@ -120,17 +120,15 @@ func (c ColumnReading) WithNote(text *exchange.Message) *exchange.Message {
 }
 
 func (c ColumnReading) summary() *exchange.Message {
-	text := c.effects()
+	rows := map[Setting]int{}
 	for _, v := range c.Households {
-		when := condition(c.Label, v.Value, v.Line)
-		switch v.Effect {
-		case SetNotInForce:
-			text = exchange.Messagef("%v If %v, the other rows of the household do not count either (%d).", text, when, v.Rows)
-		case SetUnconfirmed:
-			text = exchange.Messagef("%v If %v, the other rows of the household are undecided (%d).", text, when, v.Rows)
-		}
+		rows[v.Effect] += v.Rows
 	}
-	return text
+	if rows[SetNotInForce]+rows[SetUnconfirmed] == 0 {
+		return c.effects()
+	}
+	return exchange.Messagef("%v Of the other rows of those households, %d do not count and %d are undecided.",
+		c.effects(), rows[SetNotInForce], rows[SetUnconfirmed])
 }
 
 func (c ColumnReading) effects() *exchange.Message {
@@ -150,11 +148,11 @@ func (c ColumnReading) effects() *exchange.Message {
 	switch {
 	case ending != nil || open != nil:
 	case c.MayEndRows:
-		return exchange.Messagef("All rows count by %v: %v.", c.Title(), counting)
+		return exchange.Messagef("Every present value of %v counts: %v.", c.Title(), counting)
 	case c.Unasked:
 		return exchange.Messagef("The node assumes that %v only describes a row: %v.", c.Title(), counting)
 	default:
-		return exchange.Messagef("No row is ended by %v: %v.", c.Title(), counting)
+		return exchange.Messagef("Whether a row counts does not depend on %v: %v.", c.Title(), counting)
 	}
 	text := exchange.Messagef("Whether a row counts depends on %v.", c.Title())
 	if counting != nil {
