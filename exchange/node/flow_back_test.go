@@ -73,6 +73,7 @@ func (f *flowBack) export(t testing.TB, rows int, division func(row int) string)
 	for n := range rows {
 		fmt.Fprintf(w, "%s,%s,回流样例%d,2024/3/%d\n", division(n), recipient(n).ID, n, 1+n%28)
 	}
+	fmt.Fprintf(w, "共%d条\n", rows) // a round number of rows would otherwise be held
 	check(t, errors.Join(w.Flush(), file.Close()))
 	check(t, os.WriteFile(file.Name()+".sm3", fmt.Appendf(nil, "%x\n", hash.Sum(nil)), 0o600))
 }
