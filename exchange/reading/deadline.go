@@ -31,6 +31,9 @@ func NewDeadline(title string, format normalize.Format) Deadline {
 // Force says whether a row still counts on a day, given as 2006-01-02. The cell may be empty, a date, a month or a
 // period such as 2020-01-01至2025-12-31. Anything else is unknown.
 func (d Deadline) Force(cell, day string) Force {
+	if len(cell) > longestCell {
+		return UnknownForce
+	}
 	cell = endOfPeriod(cell)
 	end, err := d.format.Date(cell)
 	if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); err != nil && m != nil {

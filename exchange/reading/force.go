@@ -3,6 +3,7 @@ package reading
 import (
 	"regexp"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"xinqiao/exchange/normalize"
@@ -29,7 +30,7 @@ const (
 		`冲正|红冲|驳回|拒绝|历史|非现势`
 	englishEndingWords = `^(?:cancell?ed|deleted|void(?:ed)?|revoked|expired|inactive|invalid|historic(?:al)?|` +
 		`terminated|suspended|stopped|closed|ended|disabled|left|resigned|retired|deceased|dead|withdrawn|rejected)$`
-	currentWords = `在[保册用职岗编校读籍租住营业世享发役库]|健在|生存|现[势状行役]|当前|有效|正常|存续|开业|启用|生效|享受|保障|` +
+	currentWords = `在[保册用职岗编校读籍租住营业世享发役库]|健在|生存|现[势状行役]|现[租住]户|履行|当前|有效|正常|存续|开业|启用|生效|享受|保障|` +
 		`供养|发放|领取|参保|缴[费存纳]|承租|入住|登[记簿]|通过|合格|符合|批准|同意|新增|延续|续[保租]|恢复|复学|转入|试用期?|(?:违法|事故)未处理|逾期未检验`
 )
 
@@ -61,6 +62,9 @@ var (
 
 // ForceOf says what a value means in a column about its row's status. The title tells what yes and no stand for.
 func ForceOf(title, value string) Force {
+	if len(value) > longestCell {
+		return UnknownForce
+	}
 	switch word := fold(value); {
 	case insertion.MatchString(word) && IsOperation(title):
 		return InForce
@@ -136,4 +140,6 @@ func opposite(f Force) Force {
 var placeholder = regexp.MustCompile(`(?i)^(?:[-/—.\s]*|0|无|暂无|n/a|null|(?:000[01]|1899|19[07]0|[29]999|2099)[-/].*)$`)
 
 // isEmpty reports whether a cell is blank, or has what people and programs write in place of a blank.
-func isEmpty(cell string) bool { return cell == "" || placeholder.MatchString(normalize.Fold(cell)) }
+func isEmpty(cell string) bool {
+	return cell == "" || len(cell) <= len(time.RFC3339Nano) && placeholder.MatchString(normalize.Fold(cell))
+}

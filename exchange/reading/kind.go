@@ -36,17 +36,18 @@ var (
 	factTitle = regexp.MustCompile(`婚|marital|marriage|health|^(?:hy|jk)z[tk]$|` +
 		`(?:健康|身体|残疾|自理|失能|共有|劳动能力|家庭|住房|经济|政治|教育|接种)(?:状况|情况)$|` +
 		`^是否.*(?:党员|少数民族|独生|寄宿|住宿|户主|首[套次]|本[地市县]|农[村业]|重度|独居|留守|全日制|新能源|电梯)`)
-	harmlessTitle = regexp.MustCompile(`(?:性别|民族|籍贯|国籍|学[历位]|文化程度|面貌|关系|名称?|单位|部门|科室|机[关构]|行|` +
+	harmlessTitle = regexp.MustCompile(`(?:民族|籍贯|国籍|学[历位]|文化程度|面貌|关系|名称?|单位|部门|科室|机[关构]|行|` +
 		`学校|院|[省市县区镇乡村组地点所处站]|街道|社区|区[域划]|[地住]址|坐落|位置|[人员者主]|[号码]|签[字章]|账户|` +
-		`年[度份月限]?|月份?|季度|标准|[额数量率价费金龄]|人口|面积|收入|工资|补[贴助]|比例|[应实]发|[合小]计|电话|手机|币种|` +
-		`(?:联系|发放|支付|取得)方式|sex|gender|ethnicity|nationality|name|district|city|county|town|region|area|office|` +
+		`年[度份月限]|月份|季度|标准|[额数量率价费金龄]|人口|面积|收入|工资|补[贴助]|比例|[应实]发|[合小]计|电话|手机|币种|` +
+		`sex|gender|ethnicity|nationality|name|district|city|county|town|region|area|office|` +
 		`unit|dept|department|bank|year|month|amount|count|size|no|id|number|address|phone|currency|^xb|^mz|mc|xzqh)$`)
+	harmlessMeans   = regexp.MustCompile(`(?:联系|发放|支付|取得)方式$|[性村乡]别$`)
 	describingTitle = regexp.MustCompile(`(?:[类级户]别|学[段制科]|程度|职[务称业位级]|岗位|[工险病品]种|专业|[年班等星]级|` +
 		`[类户车房]型|[种分门]类|性质|档次?|用途|结构|材料|朝向|楼[层栋]|单元|品?牌|型号|颜色|项目|科目|行业|作物|来源|[方形]式|` +
 		`渠道|途径|范围|[批胎]次|角色|身份|原因|诊断|[代编]码|` +
 		`type|category|kind|class|level|grade|role|period|code|colou?r|brand|model|lx|lb|dm)$`)
 
-	dateTitle = regexp.MustCompile(`日期|日$|时间|年月|月份|年[份度]|期[限间]?$|[至止]$|` +
+	dateTitle = regexp.MustCompile(`日期|日$|时间|年月|月份|年[份度]|期[限间]?$|[至止起]$|` +
 		`date|time|until|through|expiry|validto|ed(?:at|on)$|rq$|sj$|yxq`)
 	endingTitle = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|有效期|截[止至]|起止|[至止]$|期限|` +
 		`cancel|delet|revok|expir|terminat|suspend|stop|leav|left|death|exit|until|validto|^end|` +
@@ -65,6 +66,7 @@ type titleClass int
 
 const (
 	settledTitle titleClass = iota
+	namesTitle              // it names something harmless
 	describesTitle
 	datesTitle
 	unknownTitle
@@ -90,10 +92,10 @@ func classify(title string) (Kind, titleClass) {
 		return Remark, settledTitle
 	case flag == InForce:
 		return Describes, unknownTitle
-	case describingTitle.MatchString(word) && !identifierWord.MatchString(word):
+	case describingTitle.MatchString(word) && !identifierWord.MatchString(word) && !harmlessMeans.MatchString(word):
 		return Describes, describesTitle
-	case harmlessTitle.MatchString(word), HasNames(title), identifierWord.MatchString(word):
-		return Harmless, settledTitle
+	case harmlessTitle.MatchString(word), harmlessMeans.MatchString(word), HasNames(title), identifierWord.MatchString(word):
+		return Harmless, namesTitle
 	}
 	return Describes, unknownTitle
 }

@@ -1,12 +1,10 @@
 package reading_test
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
@@ -55,81 +53,69 @@ func TestWhoseNumberAndName(t *testing.T) {
 	}
 }
 
-// column takes a title and values such as 在保*20.
-func column(text string) (c reading.Column) {
+// tally takes a title and values such as 在保*20, and reads them as a load does.
+func tally(text string) *reading.Tally {
 	fields := strings.Split(text, " ")
-	c.Title = fields[0]
-	for _, field := range fields[1:] {
-		value, times, _ := strings.Cut(field, "*")
-		n, _ := strconv.Atoi(times)
-		for range max(n, 1) {
-			c.Add(value, time.Date(2020, 6, 15, 0, 0, 0, 0, time.UTC))
+	read := func(rule reading.Rule) *reading.Tally {
+		t := reading.NewTally(rule, "2020-06-15")
+		for _, field := range fields[1:] {
+			value, times, _ := strings.Cut(field, "*")
+			n, _ := strconv.Atoi(times)
+			for range max(n, 1) {
+				t.Add(value, 1)
+			}
 		}
+		return t
 	}
-	return c
+	first := read(reading.NewRule(fields[0], reading.Answers{}, normalize.Format{}))
+	kind, _ := first.KindByValues()
+	return read(first.Proven(kind))
 }
 
-func TestJudge(t *testing.T) {
+func TestOpenValuesOfAnUnansweredColumn(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		column         string
-		kind           reading.Kind
-		ended, unknown string
-	}{
-		{"保障状态 在保*20 已退出 已清退 暂停 停发 已注销 轮候", reading.Status, "停发 已注销 已清退 已退出 暂停", "轮候"},
-		{"发放情况 按月*20 正常 挂起 未发放", reading.Status, "未发放", "挂起"},
-		{"状态（1正常，2停发） 1*11 2*9", reading.Status, "", "2"},
-		{"人员状态 死亡*20", reading.Status, "", "死亡"},
-		{"账号状态 已禁用*12 正常*8", reading.Status, "已禁用", ""},
-		{"是否在职 是*3 否*9", reading.Status, "否", ""},
-		{"是否仍在供养 是*9 否", reading.Status, "否", ""},
-		{"是否停发 *9 否 是", reading.Status, "是", ""},
-		{"is_deleted 0*9 1", reading.Status, "1", ""},
-		{"有效 Y*9 N", reading.Status, "N", ""},
-		{"C7 正常*5 甲*6 乙", reading.Status, "", "乙"},
-		{"停发原因 *20 - 收入超标", reading.Status, "*", ""},
-		{"动态管理 甲*20 乙 *2", reading.UnknownKind, "", "乙"},
-		{"是否挂起 否*20 是", reading.UnknownKind, "", "是"},
-		{"变动类型 新增*9 调标*9 退出", reading.Describes, "退出", ""},
-		{"对象类别 残疾军人*20 病故军人遗属 父母死亡 死亡抚恤", reading.Describes, "", "死亡抚恤"},
-		{"注销类别 死亡*20 迁出", reading.Describes, "", ""},
-		{"婚姻状况 已婚*20 离婚 丧偶", reading.Describes, "", ""},
-		{"抵押状态 未抵押*20 已抵押 已注销", reading.Describes, "", ""},
-		{"性别 男*20 女", reading.Describes, "", ""},
-		{"取得方式 购买*20 转让", reading.Describes, "", ""},
-		{"是否党员 否*20 是", reading.Describes, "", ""},
-		{"归属 城关镇*20 河东乡", reading.Describes, "", ""},
-		{"基本情况 甲 乙 丙 丁 戊", reading.Describes, "", ""},
-		{"C8 甲*7 乙*7 丙*7", reading.Describes, "", ""},
-		{"备注 *20 已核实 抵押已注销", reading.Describes, "", ""},
+	for column, want := range map[string]string{
+		"保障状态 在保*20 已退出 轮候": "已退出 轮候", "审核结论 不予保障*20 予以保障": "不予保障 予以保障", "人员状态 死亡*20": "死亡",
+		"状态（1正常，2停发） 1*11 2*9": "1 2", "是否在职 是*3 否*9": "否", "是否停发 *9 否 是": "是", "is_deleted 0*9 1": "1",
+		"有效 Y*9 N": "N", "C7 正常*5 甲*6": "甲", "C8 甲*7 乙*7": "乙 甲", "是否挂起 否*20 是": "否 是", "cd_operation I U D": "D",
+		"停发原因 *20 - 收入超标": "收入超标", "备注 *20 正常 已核实": "已核实", "反馈 *20 走了": "走了", "本月 √*9 *3": " √",
+		"变动类型 新增*9 调标*9 退出": "退出", "类别 current*5 former*7": "former", "合同类型 履行中*5 已完结*7": "已完结",
+		"姓名 张三（已故） 李四（户主） 王五（自愿放弃） 曾国强": "*已故* *自愿放弃*", "健康状况 良好*9 死亡": "死亡",
+		"停发日期 *20 2020-03-01": "(passed)", "死亡日期 2020-03-01*20": "(passed)", "退役时间 1962年11月*20": "(passed)",
+		"C9 *20 20200301": "(passed)", "协议日 2024-01-01*20 2019-01-01": "(passed)", "有效期至 44259 长期": "44259",
+
+		"对象类别 残疾军人*20 病故军人遗属": "", "婚姻状况 已婚*20 离婚 丧偶": "", "抵押状态 未抵押*20 已注销": "", "性别 男*20 女": "",
+		"取得方式 购买*20 转让": "", "是否党员 否*20 是": "", "归属 城关镇*20 河东乡": "", "户口性质 农业*9 非农业": "",
+		"1月 0*9 60*9 80": "", "登记日期 *20 2020-03-01": "", "办结日期 2020-03-01*20": "", "有效期起 *20 2020-03-01": "",
+		"检验有效期止 2024-01-01*20 2019-01-01": "", "抵押注销日期 *20 2020-03-01": "",
 	} {
-		v := reading.Judge(column(c.column))
-		by := map[reading.Force][]string{}
-		for _, value := range slices.Sorted(maps.Keys(v.Values)) {
-			by[v.Values[value]] = append(by[v.Values[value]], value)
+		var open []string
+		for _, term := range tally(column).Terms() {
+			if term.Force == reading.Ended {
+				t.Errorf("%s: %q ends a row although nobody has said so", column, term.Term)
+			}
+			if term.Force == reading.UnknownForce {
+				open = append(open, term.Term)
+			}
 		}
-		ended := strings.Join(by[reading.Ended], " ")
-		unknown := strings.Join(by[reading.UnknownForce], " ")
-		if v.Kind != c.kind || v.Dated || ended != c.ended || unknown != c.unknown {
-			t.Errorf("%s: kind %d, ended %q, unknown %q", c.column, v.Kind, ended, unknown)
+		slices.Sort(open)
+		if got := strings.Join(open, " "); got != want {
+			t.Errorf("%s: %q are open, want %q", column, got, want)
 		}
 	}
 }
 
-func TestJudgeDates(t *testing.T) {
+func TestManyOpenValuesAreCounted(t *testing.T) {
 	t.Parallel()
-	for text, want := range map[string]reading.Kind{
-		"停发日期 *20 2020-03-01": reading.EndDate, "离职时间 *20": reading.EndDate, "死亡日期 /*20 202003": reading.EndDate,
-		"有效期至 2024-01-01*20 2019-01-01": reading.EndDate, "挂起日期 *20 2020/3/1": reading.UnknownKind,
-		"C9 *20 20200301": reading.UnknownKind, "死亡日期 2020-03-01*20 *1": reading.Describes,
-		"缴费截止年月 201912*20": reading.Describes, "登记日期 *20 2020-03-01": reading.Describes,
-		"注册有效期 2019.7.1-2024.6.30*20 2014.7.1-2019.6.30": reading.EndDate,
-		"检验有效期止 2024-01-01*20 2019-01-01":                reading.Describes,
-		"抵押注销日期 *20 2020-03-01":                          reading.Describes, "有效期起 *20 2020-03-01": reading.Describes,
-	} {
-		if v := reading.Judge(column(text)); v.Kind != want || v.Dated == (want == reading.Describes) {
-			t.Errorf("%s: %+v", text, v)
+	column := reading.NewTally(reading.NewRule("备注", reading.Answers{}, normalize.Format{}), "2020-06-15")
+	const rows = 2000
+	for i := range rows {
+		if column.Add("第"+strconv.Itoa(i)+"条", i).Force != reading.UnknownForce {
+			t.Fatalf("remark %d is not open", i)
 		}
+	}
+	if listed := len(column.Terms()); listed+column.Unlisted != rows || column.Unlisted == 0 {
+		t.Errorf("%d listed and %d unlisted", listed, column.Unlisted)
 	}
 }
 
@@ -161,61 +147,28 @@ func FuzzTitlesAndCells(f *testing.F) {
 		if name, found := reading.NameColumn(titles, 1); found && name != 0 {
 			t.Errorf("the identifier is its own name")
 		}
-		c := reading.Column{Title: title}
-		c.Add(cell, time.Time{})
-		reading.Judge(c)
-		reading.EndingIn(cell)
-		reading.EndingNote(cell)
-		reading.ForceOfHeading(cell)
+		column := reading.NewTally(reading.NewRule(title, reading.Answers{}, normalize.Format{}), "2020-06-15")
+		if column.Add(cell, 1).Force == reading.Ended {
+			t.Errorf("a row ends although nobody has said so")
+		}
+		column.KindByValues()
+		reading.Heading(cell)
+		reading.Stands(title, cell, reading.Ended)
 		reading.NewDeadline(title, normalize.Format{}).Force(cell, "2020-06-15")
 	})
 }
 
-func TestEndingIn(t *testing.T) {
+func TestHeading(t *testing.T) {
 	t.Parallel()
-	for remark, want := range map[string]string{"2020年3月死亡": "死亡", "已搬至外县": "搬至", "关系已转出": "已转出",
-		"已于2020年3月离县": "已于", "不再享受": "不再享受", "已入狱": "入狱", "已走": "已走", "户口迁往外省": "迁往", "10月已火化": "火化",
-		"人已不在": "已不在", "病故": "病故", "随子女迁出": "迁出", "配偶去世后停发": "停发",
-		"配偶去世，本人迁出": "迁出", "配偶代领，去世": "去世", "配偶去世，独居": "", "2019年其子因病去世": "", "父母双亡": "",
-		"儿子已迁往外地": "", "已核实": "", "已于2020年3月换证": "", "未注销": "", "低保户": "", "本人不在家": "",
-		"病故军人遗属": "", "配偶已于2019年3月去世": "", "子宫癌去世": "去世"} {
-		if got, force := reading.EndingIn(remark); got != want || (force == reading.InForce) != (want == "") {
-			t.Errorf("%s: %q, %d", remark, got, force)
+	const none = "(no heading)"
+	for text, want := range map[string]string{"本年度减员": "减员", "二、死亡人员（8人）": "死亡", "以下为已停发对象": "已停发",
+		"2020年3月退出户": "退出", "一、在册人员": "在册", "三、分散供养": "分散供养", "城关镇": "", "张三（已故）": none, "张三": none} {
+		got, ok := reading.Heading(text)
+		if !ok {
+			got = none
 		}
-	}
-}
-
-func TestIsAmbiguous(t *testing.T) {
-	t.Parallel()
-	for remark, want := range map[string]bool{"家属来电已去世": true, "配偶张三去世": true, "配偶去世": false,
-		"配偶代领，本人去世": false, "家属代领": false} {
-		if reading.IsAmbiguous(remark) != want {
-			t.Errorf("%s: want %t", remark, want)
-		}
-	}
-}
-
-func TestEndingNote(t *testing.T) {
-	t.Parallel()
-	for cell, want := range map[string]string{"张三（已故）": "已故", "张三(2020年3月去世)": "去世", "A1（已注销）": "已注销",
-		"疾病（自然死亡）": "", "吊销（未注销）": "", "张三（户主）": "", "死亡)": "", "已故": ""} {
-		if got := reading.EndingNote(cell); got != want {
-			t.Errorf("%s: %q", cell, got)
-		}
-	}
-}
-
-func TestForceOfHeading(t *testing.T) {
-	t.Parallel()
-	for want, headings := range map[reading.Force]string{
-		reading.Ended:        "本年度减员 二、死亡人员（8人） 以下为已停发对象 2020年3月退出户 离任人员名单",
-		reading.InForce:      "一、在册人员 本月新增",
-		reading.UnknownForce: "城关镇 张三（已故） 退役军人 注：停发人员不在本表 清河县死亡人员登记表 人员",
-	} {
-		for text := range strings.FieldsSeq(headings) {
-			if got := reading.ForceOfHeading(text); got != want {
-				t.Errorf("%s: %d, want %d", text, got, want)
-			}
+		if got != want {
+			t.Errorf("%s: %q, want %q", text, got, want)
 		}
 	}
 }

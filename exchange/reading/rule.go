@@ -15,10 +15,17 @@ const (
 	Passed = "(passed)" // the dates that have passed at the time of the data
 )
 
-const digestPrefix = "(text "
+const (
+	digestPrefix = "(text "
+	// longestCell is the most bytes of a cell that is read for its words. The patterns are too slow for a longer one.
+	longestCell = 240
+)
 
 // Digest returns a term that stands in Answers for a value which must not be shown.
 func Digest(value string) string {
+	if IsDigest(value) {
+		return value
+	}
 	h := fnv.New64a()
 	h.Write([]byte(strings.ToLower(value)))
 	return fmt.Sprintf("%s%016x)", digestPrefix, h.Sum64())
@@ -61,6 +68,7 @@ type Rule struct {
 	Kind Kind
 
 	title    string
+	byTitle  Kind
 	class    titleClass
 	lien     bool
 	names    bool
@@ -88,6 +96,7 @@ func NewRule(title string, a Answers, format normalize.Format) Rule {
 	if r.Kind == EndDate || r.never || r.closed {
 		r.class = settledTitle
 	}
+	r.byTitle = r.Kind
 	return r
 }
 
@@ -97,6 +106,7 @@ func (r *Rule) Title() string { return r.title }
 // As returns the rule for a column whose kind is known by other means than its title.
 func (r Rule) As(kind Kind) Rule {
 	r.Kind = kind
+	r.byTitle = kind
 	r.class = settledTitle
 	if kind == Describes && !r.never && !r.closed {
 		r.class = describesTitle
@@ -137,6 +147,14 @@ type Verdict struct {
 
 // Judge takes a trimmed cell, and the day of the data as 2006-01-02.
 func (r *Rule) Judge(cell, day string) Verdict {
+	v := r.judge(cell, day)
+	if len(v.Term) > longestCell && v.Force != InForce {
+		v.Term = Digest(v.Term)
+	}
+	return v
+}
+
+func (r *Rule) judge(cell, day string) Verdict {
 	if v, answered := r.answerFor(cell); answered {
 		return v
 	}

@@ -53,8 +53,7 @@ func soundsLikeStatus(cell string) bool {
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	const longestNote = 120 // bytes
-	if len(cell) > longestNote || !endCharacters.someIn(cell) {
+	if len(cell) > longestCell || !endCharacters.someIn(cell) {
 		return false
 	}
 	return endingWord.MatchString(harmlessForm.ReplaceAllString(fold(cell), ""))
@@ -88,7 +87,7 @@ func (s *characterSet) someIn(cell string) bool {
 
 // noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".
 func noteBehind(cell string) string {
-	if !strings.HasSuffix(cell, "）") && !strings.HasSuffix(cell, ")") {
+	if len(cell) > longestCell || !strings.HasSuffix(cell, "）") && !strings.HasSuffix(cell, ")") {
 		return ""
 	}
 	if m := bracketNote.FindStringSubmatch(cell); m != nil {
@@ -114,6 +113,9 @@ func MentionsEnd(text string) bool {
 // is what it says about the rows below it, as 减员 for 二、本年度减员（8人）. It is "" for a mere place, which may divide
 // a section.
 func Heading(text string) (section string, ok bool) {
+	if len(text) > longestCell {
+		return "", false
+	}
 	m := heading.FindStringSubmatch(fold(numbering.ReplaceAllString(text, "")))
 	switch {
 	case m == nil, isOpenNote(noteBehind(text), false) && !numbering.MatchString(text):

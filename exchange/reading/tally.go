@@ -11,13 +11,13 @@ import (
 const (
 	// FewValues is the most different values of a column that the owner is asked about without a sign of ending rows.
 	FewValues = 12
-	// These bound what a Tally remembers.
-	maxTerms, maxRememberedCell = 256, 240
+	maxTerms  = 256 // that a Tally remembers
 )
 
 var (
 	number      = regexp.MustCompile(`^-?[\d,]+(?:\.\d+)?$`)
 	plainValue  = regexp.MustCompile(`^[1-9]\d|^\d+\.\d|^第?[\d一二三四五六七八九十A-Ea-e]+[级档类组等层室年期批]|^\d+[元人户亩]|[片区班]$`)
+	tick        = regexp.MustCompile(`^[√✓✔×是否]$`)
 	affirmative = regexp.MustCompile(`(?i)^(?:[√✓✔○1y是有]|yes)$`)
 )
 
@@ -66,7 +66,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 		return term.Verdict
 	}
 	v := t.Judge(cell, t.day)
-	remembered := len(t.cells) < maxTerms && len(cell) <= maxRememberedCell
+	remembered := len(t.cells) < maxTerms && len(cell) <= longestCell
 	t.many = t.many || !remembered
 	if term = t.termOf(v, line, remembered); term == nil {
 		return v
@@ -148,7 +148,7 @@ func (t *Tally) KindByValues() (kind Kind, changed bool) {
 		return t.Kind, false
 	}
 	kind = t.kindByValues()
-	return kind, kind != Describes
+	return kind, kind != t.byTitle
 }
 
 func (t *Tally) kindByValues() Kind {
@@ -164,13 +164,15 @@ func (t *Tally) kindByValues() Kind {
 	case !t.many && len(values) <= FewValues &&
 		slices.ContainsFunc(values, func(value string) bool { return anchorWord.MatchString(fold(value)) }):
 		return Status
-	case t.class == describesTitle || !isUnusual(values):
+	case t.class == namesTitle && t.HasFewValues() && len(t.cells) > 1 && some(tick):
+		return Describes
+	case t.class < datesTitle || !isUnusual(values):
 	case t.HasFewValues() && len(t.cells) > 1 && (!gaps || some(affirmative)):
 		return Status
 	case t.HasFewValues() && gaps, 2*t.Blank > t.Rows:
 		return Remark
 	}
-	return Describes
+	return t.byTitle
 }
 
 // isUnusual reports whether some values are neither amounts, nor grades, nor the names of places or organisations.

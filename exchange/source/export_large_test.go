@@ -26,7 +26,7 @@ func numbered(n int) string {
 // idA is in its last row.
 func largeExport(value string) string {
 	var b strings.Builder
-	b.WriteString("号码,值,备注\n")
+	b.WriteString("号码,值,地址\n")
 	for n := range 50_000 {
 		b.WriteString(numbered(n) + ",a value that is long enough to fill a file,\n")
 	}

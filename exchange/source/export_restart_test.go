@@ -41,7 +41,7 @@ func TestRestartReadsNoRow(t *testing.T) {
 
 func TestRestartKeepsTheIndexOfAWorkbook(t *testing.T) {
 	t.Parallel()
-	h, lines := newHolder(t), []string{"号码,值,备注"}
+	h, lines := newHolder(t), []string{"号码,值,地址"}
 	for n := range 501 {
 		note := ""
 		for range 40 { // does not compress

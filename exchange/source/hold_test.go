@@ -167,10 +167,9 @@ func TestSheetWithAnotherHeader(t *testing.T) {
 		cell, contract, want string
 		doubts               int
 	}{
-		{idA, "{strict: true}", string(exchange.DenyIncomplete), 1},
-		{idA, "{}", "true", 1},
-		{idA, "{strict: true, ignored_sheets: [乡镇]}", "true", 0},
-		{"城关镇", "{strict: true}", "true", 0},
+		{idA, "{}", string(exchange.DenyIncomplete), 1},
+		{idA, "{ignored_sheets: [乡镇]}", "true", 0},
+		{"城关镇", "{}", "true", 0},
 	} {
 		h := newHomes(t)
 		h.openExport(h.workbook(homesHeader+otherHomes(3, ""), func(f *excelize.File, _ string) error {

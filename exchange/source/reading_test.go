@@ -1,10 +1,12 @@
 package source_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,8 +16,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
 )
-
-const strictContract = "contract: {strict: true}"
 
 func (h *homes) day(offset int) string {
 	return h.clock.read().In(exchange.Zone()).AddDate(0, 0, offset).Format(time.DateOnly)
@@ -30,48 +30,68 @@ func (h *homes) summary() (text string) {
 	return text
 }
 
+// answer returns the contract with which an owner gives one answer to all open questions about a column.
+func (h *homes) answer(column string, counts bool) string {
+	terms := map[source.Setting][]string{}
+	for _, p := range h.Reports()[0].Profile.Proposals {
+		setting := cmp.Or(p.No, p.Proposed)
+		if counts {
+			setting = cmp.Or(p.Yes, p.Proposed)
+		}
+		terms[setting] = append(terms[setting], p.Value)
+	}
+	yaml := "confirmed: true"
+	for setting, values := range terms {
+		yaml += fmt.Sprintf(`, %s: ["%s"]`, setting, strings.Join(values, `", "`))
+	}
+	return fmt.Sprintf("contract: {columns: {%q: {%s}}}", column, yaml)
+}
+
 func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	for _, c := range [][3]string{
-		{"保障状态", "已退出", "在保"}, {"发放情况", "2", "1"}, {"是否享受", "否", "是"}, {"c4", "B", "A"},
+		{"保障状态", "已退出", "在保"}, {"是否享受", "否", "是"}, {"c4", "甲", "正常"}, {"租户类型", "原租户", "现租户"},
 		{"变动类型", "退出", "新增"}, {"停发日期", h.day(-40), ""}, {"挂起日期", h.day(-40), ""},
-		{"有效期至", h.day(-40), h.day(400)},
+		{"有效期至", h.day(-40), h.day(400)}, {"死亡日期", "1965-03-01", ""}, {"补贴期限", "2001.1-12", "长期"},
 		{"注册有效期", h.day(-900) + "-" + h.day(-40), h.day(-900) + "-" + h.day(400)},
-		{"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "已搬至外县", "已核实"},
-		{"备注", "户口迁往外省", ""}, {"姓名", "张三（已故）", "李四"},
+		{"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "录入错误 勿用", "正常"}, {"备注", "配偶去世", ""},
+		{"村里反馈", "走了", ""}, {"姓名", "张三（已故）", "李四"}, {"姓名", "张三（自愿放弃）", "李四（户主）"},
+		{"银行账号", "已销户", "6217"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
-		for _, earlier := range []string{"", "contract: {}"} {
-			h.openExport(register, earlier)
-			h.wantTotal(idA, noHome, "false")
-			if !h.Reports()[0].Reliable() || len(h.Reports()[0].Profile.Questions()) != 1 {
-				t.Fatalf("%q: an earlier item has the questions %s", c, h.openQuestions())
-			}
+		for _, unanswered := range []string{"contract: {strict: true}", ""} {
+			h.openExport(register, unanswered)
+			h.wantTotal(idA, noHome, incomplete)
+			h.wantTotal(numbered(1), noHome, "false")
+			h.wantTotal(idNone, noHome, "true")
 		}
-		h.openExport(register, strictContract)
-		h.wantTotal(idA, noHome, incomplete)
-		h.wantTotal(numbered(1), noHome, "false")
-		h.wantTotal(idNone, noHome, "true")
-		q := h.Reports()[0].Profile.Questions()[0]
-		for setting, want := range map[source.Setting]string{q.Yes: "false", q.No: "true"} {
-			terms := map[source.Setting][]string{setting: {q.Value}}
-			for _, p := range h.Reports()[0].Profile.Proposals {
-				if p.Yes == "" {
-					terms[p.Proposed] = append(terms[p.Proposed], p.Value)
-				}
-			}
-			var yaml string
-			for setting, values := range terms {
-				yaml += fmt.Sprintf(`%s: ["%s"], `, setting, strings.Join(values, `", "`))
-			}
-			h.openExport(register, "contract: {strict: true, columns: {"+c[0]+": {"+yaml+"}}}")
+		if len(h.Reports()[0].Profile.Questions()) != 1 {
+			t.Fatalf("%q has the questions %s", c, h.openQuestions())
+		}
+		for contract, want := range map[string]string{h.answer(c[0], true): "false", h.answer(c[0], false): "true"} {
+			h.openExport(register, contract)
 			h.wantTotal(idA, noHome, want)
 			h.wantTotal(numbered(1), noHome, "false")
 			if h.openQuestions() != "[]" {
-				t.Errorf("%q with %s: %s", c, yaml, h.openQuestions())
+				t.Errorf("%q with %s: %s", c, contract, h.openQuestions())
 			}
-			h.openExport(register, strictContract)
+		}
+	}
+}
+
+func TestTheCommonestValueIsAQuestionToo(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, c := range [][3]string{
+		{"审核结论", "予以保障", "不予保障"}, {"发放情况", "2", "1"}, {"c4", "B", "A"}, {"入住状态", "入住", "搬离"},
+		{"本月", "√", ""}, {"退役时间", "", "1982年11月"}, {"有效期至", h.day(400), h.day(-40)},
+	} {
+		h.openExport(withColumn(c[0], c[1], c[2]), "")
+		h.wantTotal(numbered(1), noHome, incomplete)
+		if r := h.Reports()[0]; r.NotInForce != 0 || slices.ContainsFunc(r.Profile.Questions(),
+			func(q source.Proposal) bool { return q.Proposed != "" }) {
+			t.Errorf("%q: %+v", c, r.Profile.Proposals)
 		}
 	}
 }
@@ -81,29 +101,74 @@ func TestDescribingColumnsRaiseNothing(t *testing.T) {
 	h := newHomes(t)
 	for _, c := range [][3]string{
 		{"抵押状态", "已注销", "未抵押"}, {"婚姻状况", "丧偶", "已婚"}, {"性别", "女", "男"}, {"所属", "河东乡", "城关镇"},
-		{"保障状态", "正常", "在保"}, {"登记日期", h.day(-40), ""}, {"死亡日期", h.day(-50), h.day(-40)},
-		{"停发日期", h.day(400), ""}, {"备注", "抵押已注销", "已核实"}, {"备注", "配偶去世，独居", ""},
+		{"保障状态", "正常", "在保"}, {"登记日期", h.day(-40), ""}, {"办结日期", h.day(-50), h.day(-40)},
+		{"停发日期", h.day(400), ""}, {"备注", "无", ""}, {"对象类别", "病故军人遗属", "退役军人"}, {"护理", "0", "60"},
 	} {
-		h.openExport(withColumn(c[0], c[1], c[2]), strictContract)
+		h.openExport(withColumn(c[0], c[1], c[2]), "")
 		h.wantTotal(idA, noHome, "false")
 		if h.openQuestions() != "[]" {
 			t.Errorf("%q: %s", c, h.openQuestions())
 		}
+	}
+	h.openExport(withColumn("保障类别", "特困", "低保"), "")
+	if !strings.Contains(h.summary(), "The node assumes that column 保障类别 only describes a row") {
+		t.Error(h.summary())
+	}
+}
+
+func TestEarlierSettingStandsOnlyIfItsWordsAreKnown(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, c := range []struct{ title, own, others, terms, want string }{
+		{"保障状态", "已退出", "在保", "in_force: [在保], not_in_force: [已退出]", "true"},
+		{"是否有效", "否", "是", "in_force: [是], not_in_force: [否]", "true"},
+		{"停发日期", h.day(-40), "", `not_in_force: ["(passed)"]`, "true"},
+		{"审核结论", "不予保障", "正常", "in_force: [不予保障, 正常]", incomplete},
+		{"人员状态", "退休", "在职", "in_force: [在职], not_in_force: [退休]", incomplete},
+		{"退役时间", h.day(-40), "", `not_in_force: ["(passed)"]`, incomplete},
+		{"死亡日期", h.day(-40), "", `not_in_force: ["(passed)"]`, incomplete},
+		{"备注", "存折注销", "", `not_in_force: ["*注销*"]`, incomplete},
+		{"保障状态", "已退出", "在保", "in_force: [在保], reader_decides: true", incomplete},
+	} {
+		register := withColumn(c.title, c.own, c.others)
+		h.openExport(register, fmt.Sprintf("contract: {strict: true, columns: {%s: {%s}}}", c.title, c.terms))
+		h.wantTotal(idA, noHome, c.want)
+		h.wantTotal(numbered(1), noHome, "false")
+		if asked := h.openQuestions() != "[]"; asked != (c.want == incomplete) {
+			t.Errorf("%+v: %s", c, h.openQuestions())
+		}
+	}
+	h.openExport(withColumn("保障状态", "在保", "在保"), "contract: {columns: {保障状态: {reader_decides: true}}}")
+	if !strings.Contains(h.openQuestions(), "reader_decides") {
+		t.Error(h.openQuestions())
+	}
+}
+
+func TestNewValueReopensTheQuestionForItsRows(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for terms, want := range map[string]string{"[甲]": incomplete, `["*"]`: "false"} {
+		h.openExport(withColumn("状态", "甲", "甲"), "contract: {columns: {状态: {confirmed: true, in_force: "+terms+"}}}")
+		h.wantTotal(idA, noHome, "false")
+		h.export(withColumn("状态", "已注销", "甲"))
+		h.wantTotal(idA, noHome, want)
+		h.wantTotal(numbered(1), noHome, "false")
 	}
 }
 
 func TestRareValueIsAskedAboutAndNotShown(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	for _, contract := range []string{strictContract, "contract: {strict: true, columns: {保障状态: {in_force: [在保]}}}"} {
-		h.openExport(withColumn("保障状态", "张三代住", "在保"), contract)
-		h.wantTotal(idA, noHome, incomplete)
-		r := h.Reports()[0]
-		if shown := fmt.Sprint(r, *r.Profile, h.summary(), h.openQuestions()); strings.Contains(shown, "张三") ||
-			!strings.Contains(shown, "too rare") || !strings.Contains(shown, "no answer: rare values (1)") {
-			t.Error(shown)
-		}
+	register := withColumn("保障状态", "张三代住", "在保")
+	h.openExport(register, "")
+	h.wantTotal(idA, noHome, incomplete)
+	r := h.Reports()[0]
+	if shown := fmt.Sprint(r, *r.Profile, *r.Profile.Reading, h.summary(), h.openQuestions()); strings.Contains(shown, "张三") ||
+		!strings.Contains(shown, "the same as on line 2") || !strings.Contains(shown, "no answer: rare values (1)") {
+		t.Error(shown)
 	}
+	h.openExport(register, h.answer("保障状态", false))
+	h.wantTotal(idA, noHome, "true")
 }
 
 func TestEndDateIsComparedWithTheTimeOfTheData(t *testing.T) {
@@ -123,29 +188,8 @@ func TestEndDateIsComparedWithTheTimeOfTheData(t *testing.T) {
 	}
 	h.export(withColumn("有效期至", "待续签", "长期"))
 	h.wantTotal(idA, noHome, incomplete)
-	if !strings.Contains(h.openQuestions(), "too rare") {
+	if !strings.Contains(h.openQuestions(), "the same as on line 2") {
 		t.Errorf("a cell that is no date raises %s", h.openQuestions())
-	}
-}
-
-func TestSharedStatusIsLeftToItsReader(t *testing.T) {
-	t.Parallel()
-	h := newHomes(t)
-	h.item.Rows = nil
-	h.item.Fields[0] = exchange.CatalogueField{Name: "cert", Title: "保障状态", Type: "text"}
-	register := homesHeader + idA + ",已退出,50\n" + numbered(0) + ",在保,60\n" + numbered(1) + ",在保,70\n"
-	h.openExport(register, strictContract)
-	got := fmt.Sprint(h.Reports()[0].Profile.Proposals)
-	if got != "[{证号 在保 2 in_force  } {证号 true 0 reader_decides  }]" {
-		t.Error(got)
-	}
-	h.openExport(register, "contract: {strict: true, columns: {证号: {in_force: [在保], reader_decides: true}}}")
-	h.twin = nil // a match has no reader
-	h.want(idA, "cert", "已退出")
-	h.want(idA, "area", incomplete)
-	h.want(numbered(0), "area", "60")
-	if !h.Reports()[0].Reliable() || h.openQuestions() != "[]" {
-		t.Errorf("%+v", h.Reports()[0])
 	}
 }
 
@@ -153,86 +197,125 @@ func TestSharedColumnCannotHideAnEnd(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	h.item.Rows = nil
-	h.twin = nil // a match has no reader
-	share := func(title, cell, contract string) {
-		h.item.Fields[0] = exchange.CatalogueField{Name: "cert", Title: title, Type: "text"}
-		h.openExport(homesHeader+idA+","+cell+",50\n"+numbered(0)+",,60\n"+numbered(1)+",,70\n", contract)
-	}
-	for _, c := range [][2]string{{"备注", "去年死亡"}, {"备注", "已注销"}, {"姓名", "张三（已故）"}} {
-		share(c[0], c[1], "contract: {}")
-		h.want(idA, "area", "50")
-		share(c[0], c[1], strictContract)
+	for _, c := range [][3]string{{"保障状态", "已退出", "在保"}, {"备注", "去年死亡", ""}, {"姓名", "张三（已故）", "李四"},
+		{"交回钥匙时间", h.day(-40), ""}} {
+		h.item.Fields[0] = exchange.CatalogueField{Name: "cert", Title: c[0], Type: "text"}
+		h.openExport(fmt.Sprintf("%s%s,%s,50\n%s,%s,60\n", homesHeader, idA, c[1], numbered(0), c[2]), "")
 		h.want(idA, "area", incomplete)
+		h.want(idA, "cert", incomplete)
 		h.want(numbered(0), "area", "60")
 		if len(h.Reports()[0].Profile.Questions()) != 1 {
 			t.Errorf("%q: %s", c, h.openQuestions())
 		}
 	}
-	share("交回钥匙时间", h.day(-40), strictContract)
-	if got := fmt.Sprint(h.Reports()[0].Profile.Proposals); !strings.Contains(got, "reader_decides") {
-		t.Errorf("an unknown date has the proposals %s", got)
-	}
-	share("保障状态", "张三代住", `contract: {strict: true, columns: {证号: {in_force: [""], reader_decides: true}}}`)
-	if got := h.summary(); !strings.Contains(got, "to its reader: rare values (1)") {
-		t.Error(got)
+}
+
+func TestWordDoesNotSettleARemarkAboutSomethingElse(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, c := range [][3]string{
+		{"2020年3月去世", `not_in_force: ["*去世*"]`, "true"}, {"配偶张三去世", `not_in_force: ["*去世*"]`, incomplete},
+		{"未注销", `not_in_force: ["*注销*"]`, incomplete}, {"配偶去世，独居", `not_in_force: ["*配偶去世*"]`, "true"},
+		{"配偶张三去世", `not_in_force: ["*去世*"], real_values: [配偶张三去世]`, "false"},
+		{"已换卡", `not_in_force: ["*去世*"], in_force: ["*"]`, incomplete},
+		{"独居", `not_in_force: ["*去世*"], in_force: ["*"]`, "false"},
+	} {
+		h.openExport(withColumn("备注", c[0], ""), "contract: {columns: {备注: {confirmed: true, "+c[1]+"}}}")
+		h.wantTotal(idA, noHome, c[2])
+		h.wantTotal(numbered(1), noHome, "false")
 	}
 }
 
-func TestRelativesDeathEndsNoRow(t *testing.T) {
+func TestRowsBelowAHeading(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	for pattern, want := range map[string]string{"*去世*": "false", "*配偶去世*": "true"} {
-		h.openExport(withColumn("备注", "配偶去世，独居", ""), `contract: {columns: {备注: {not_in_force: ["`+pattern+`"]}}}`)
-		h.wantTotal(idA, noHome, want)
-		if told := strings.Contains(h.summary(), "does not understand some remarks"); told != (want == "false") {
-			t.Errorf("%s: %s", pattern, h.summary())
-		}
-	}
-}
-
-func TestOwnerSettlesAnAmbiguousRemark(t *testing.T) {
-	t.Parallel()
-	h := newHomes(t)
-	for terms, want := range map[string]string{`{}`: incomplete, `{not_in_force: ["*去世*"]}`: incomplete,
-		`{not_in_force: [配偶张三去世]}`: "true", `{not_in_force: ["*去世*"], real_values: [配偶张三去世]}`: "false"} {
-		h.openExport(withColumn("备注", "配偶张三去世", ""), "contract: {strict: true, columns: {备注: "+terms+"}}")
-		h.wantTotal(idA, noHome, want)
-		shown := h.openQuestions()
-		if strings.Contains(shown, "too rare") != (want == incomplete) || strings.Contains(shown, "张三") {
-			t.Errorf("%s: %s", terms, shown)
-		}
-	}
-	h.openExport(withColumn("备注", "家属来电已去世", ""), `contract: {columns: {备注: {not_in_force: ["*去世*"]}}}`)
-	h.wantTotal(idA, noHome, "true") // an earlier item keeps its answer
-}
-
-func TestRowsBelowAHeadingThatEndsThem(t *testing.T) {
-	t.Parallel()
-	h := newHomes(t)
-	for _, heading := range []string{"本年度减员", "本年度减员,,"} {
-		register := homesHeader + otherHomes(250, "") + heading + "\n" + idA + ",A1,5\n" +
+	for _, heading := range []string{"本年度减员", "二、本年度减员（2人）,,"} {
+		register := homesHeader + otherHomes(20, "") + heading + "\n" + idA + ",A1,5\n河东乡,,\n" +
 			numbered(301) + ",C1,5\n本年新增,,\n" + numbered(300) + ",B1,5\n"
-		for contract, want := range map[string]string{"contract: {}": "false", strictContract: incomplete} {
-			h.openExport(register, contract)
-			h.wantTotal(idA, noHome, want)
-			h.wantTotal(numbered(300), noHome, "false")
-			got := h.openQuestions()
-			if !strings.Contains(got, "heading on line 252") || !strings.Contains(got, "rows: 2") {
-				t.Errorf("%s, %s: %s", heading, contract, got)
+		h.openExport(register, "")
+		h.wantTotal(numbered(301), noHome, incomplete)
+		h.wantTotal(numbered(300), noHome, "false")
+		if got := h.openQuestions(); !strings.Contains(got, "below the heading 减员? (rows: 2)") {
+			t.Errorf("%s: %s", heading, got)
+		}
+		h.openExport(register, h.answer("(heading)", false))
+		h.wantTotal(idA, noHome, "true")
+		h.wantTotal(numbered(1), noHome, "false")
+	}
+}
+
+func TestMarksAndTheirNotes(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	const legend = "注：标红人员已去世，自次月起停发\n"
+	plain := withColumn("姓名", "张三", "李四")
+	red := func(cells string) string {
+		return h.workbook(plain+legend, func(f *excelize.File, sheet string) error {
+			style, err := f.NewStyle(&excelize.Style{Fill: excelize.Fill{Type: "pattern", Pattern: 1, Color: []string{"FF0000"}}})
+			return errors.Join(err, f.SetCellStyle(sheet, "A2", cells, style))
+		})
+	}
+	for _, c := range []struct{ register, question string }{
+		{red("D2"), "red fill? (rows: 1) The table says: “注：标红人员已去世"},
+		{withColumn("姓名", "△张三", "李四"), "the sign △"},
+		{plain + "注：张三已于3月去世\n", "named in a note"},
+	} {
+		h.openExport(c.register, "")
+		h.wantTotal(idA, noHome, incomplete)
+		h.wantTotal(numbered(1), noHome, "false")
+		if !strings.Contains(h.openQuestions(), c.question) {
+			t.Errorf("want %s: %s", c.question, h.openQuestions())
+		}
+		h.openExport(c.register, h.answer("(mark)", false))
+		h.wantTotal(idA, noHome, "true")
+		h.wantTotal(numbered(1), noHome, "false")
+	}
+	h.openExport(plain+legend, "") // saved as CSV
+	h.wantTotal(numbered(1), noHome, incomplete)
+	if !strings.Contains(h.openQuestions(), "lost the colours") {
+		t.Error(h.openQuestions())
+	}
+	h.openExport(strings.Replace(red("D12"), legend, "", 1), "") // all rows have it
+	h.wantTotal(idA, noHome, "false")
+}
+
+func TestRemarkRaisesAQuestionAboutItsHousehold(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	spouse, neighbour := numbered(1), numbered(2)
+	for _, group := range [][4]string{{"序号", "1", "", "2"}, {"户号", "H1", "H1", "H2"}, {"与户主关系", "户主", "配偶", "户主"}} {
+		for _, remarks := range [][2]string{{"整户取消", ""}, {"", "整户取消"}} {
+			register := fmt.Sprintf("%s,号码,证号,面积,备注\n%s,%s,A1,5,%s\n%s,%s,B1,5,%s\n%s,%s,C1,5,\n", group[0],
+				group[1], idA, remarks[0], group[2], spouse, remarks[1], group[3], neighbour)
+			other := map[bool]string{true: idA, false: spouse}[remarks[0] == ""]
+			const ends = "confirmed: true, not_in_force: [整户取消]"
+			for terms, want := range map[string]string{"": incomplete, ends: incomplete,
+				ends + ", household_not_in_force: [整户取消]": "true", ends + ", household_in_force: [整户取消]": "false",
+				"confirmed: true, in_force: [整户取消]": "false"} {
+				h.openExport(register, "contract: {columns: {备注: {"+terms+"}}}")
+				h.wantTotal(other, noHome, want)
+				h.wantTotal(neighbour, noHome, "false")
+				if asked := strings.Contains(h.openQuestions(), "other rows of that household"); asked != (terms == ends) {
+					t.Errorf("%s, %s: %s", group[0], terms, h.openQuestions())
+				}
 			}
 		}
 	}
+	// A member with a status of their own speaks for themselves.
+	h.openExport(fmt.Sprintf("户号,号码,证号,面积,状态\nH1,%s,A1,5,已注销\nH1,%s,B1,5,正常\n", idA, spouse), "")
+	h.wantTotal(spouse, noHome, "false")
 }
 
-func TestEarlierItemReportsAnUnclearSubject(t *testing.T) {
+func TestSubjectThatMayBeSomebodyElseGetsNoAnswer(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	h.export("家属身份证号,证号,面积\n" + otherHomes(3, ""))
-	for options, asked := range map[string]bool{"": true, "contract: {}": true, strictContract: false} {
+	for options, want := range map[string]string{"": incomplete, "contract: {strict: true}": "false",
+		"contract: {columns: {家属身份证号: {confirmed: true}}}": "false"} {
 		h.open("tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 家属身份证号, "+
 			"fields: {cert: 证号, area: 面积}, %s}}}", h.dir, marriage, options)
-		h.wantTotal(numbered(1), noHome, "false")
-		if strings.Contains(h.openQuestions(), "Does column 家属身份证号 identify") != asked {
+		h.wantTotal(numbered(1), noHome, want)
+		if strings.Contains(h.openQuestions(), "Does column 家属身份证号 identify") != (want == incomplete) {
 			t.Errorf("%s: %s", options, h.openQuestions())
 		}
 	}

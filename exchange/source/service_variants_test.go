@@ -48,8 +48,8 @@ func newMapped(t *testing.T, h http.HandlerFunc, serviceKeys, itemKeys string) *
 		t.Fatal(err)
 	}
 	return &mapped{t, map[string]source.Config{"s": c}, exchange.CatalogueItem{Item: marriage, Holder: "minzheng",
-		NameField: "note", Fields: []exchange.CatalogueField{{Name: "status", Type: "code"},
-			{Name: "date", Type: "date"}, {Name: "note", Type: "text"}}}}
+		NameField: "note", Fields: []exchange.CatalogueField{{Name: "status", Title: "婚姻状况", Type: "code"},
+			{Name: "date", Type: "date"}, {Name: "note", Title: "姓名", Type: "text"}}}}
 }
 
 func (m *mapped) try(r source.TrialRequest) (source.Trial, error) {
