@@ -45,8 +45,8 @@ type typed map[string]string
 func mistakes() []mistake {
 	const owner, security, auditor = exchange.OwnerAdmin, exchange.SecurityAdmin, exchange.AuditAdmin
 	const marriages = string(demo.MarriageRecord)
-	number := "号" + demo.Wife().ID                                        // free text must not contain one
-	statusColumn := fmt.Sprint(crc32.ChecksumIEEE([]byte("状态\x00")) >> 1) // its number in the form
+	number := "号" + demo.Wife().ID // free text must not contain one
+	totalName := fmt.Sprint("meaning-", crc32.ChecksumIEEE([]byte("total\x00"))>>1)
 	reversed := typed{"from": "2026-02-02", "to": "2026-02-01"}
 	return []mistake{
 		{"counter_new", workbench.newCaseForm, "#plan", "applicant-1-number",
@@ -67,8 +67,7 @@ func mistakes() []mistake {
 		{"items_new", at(demo.Minzheng, owner, "/console/items/new"), "#upload", "file",
 			typed{"code-1": "civil/forms"}},
 		{"items_draft", workbench.mappingForm, "#next", "name-2", typed{"role-1": "subject", "name-2": "?"}},
-		{"items_reading", workbench.readingForm, "#next", "rare-counted-" + statusColumn,
-			typed{"rare-counted-" + statusColumn: "李四代住"}},
+		{"items_reading", workbench.readingForm, "#check", totalName, typed{totalName: "很多"}},
 		{"items_declare", workbench.declarationForm, "#publish", "title", typed{"title": ""}},
 		{"approvals_upload", workbench.uploadForm, "#return", "reason", typed{"reason": number}},
 		{"items_view", at(demo.Minzheng, owner, "/console/items/view/"+marriages), "#recall", "from",
@@ -327,7 +326,7 @@ func (w workbench) readingForm() {
 		people[0].ID, people[1].ID, people[2].ID)))
 	w.shareColumns("2")
 	w.b.click("#next")
-	w.b.lacks("张三代住")
+	w.answer(openingQuestion, "稍后")
 }
 
 func (w workbench) declarationForm() {

@@ -41,7 +41,7 @@ func correctTenants(w workbench) {
 	b.open("/console/items/new")
 	w.uploadExport(december)
 	w.shareColumns("1", "3")
-	w.confirmReading()
+	w.readTenants()
 	w.declareItem(tenantsTitle)
 	item := w.publishItem()
 	page := "/console/items/view/" + string(item)
@@ -74,6 +74,35 @@ func correctTenants(w workbench) {
 	b.wants("查看与现行数据的差异")
 }
 
+// readTenants forgets the suspended tenants at first, which the control total shows.
+func (w workbench) readTenants() {
+	b := w.b
+	b.click("#next")
+	if b.has("#questions :checked") {
+		w.t.Error("an answer is preselected")
+	}
+	b.inspectBoth("tenants-opening")
+	w.answer(openingQuestion, "“保障状态”列", "都不是")
+	b.wants("互相矛盾")
+	b.inspect("tenants-contradiction")
+	w.answer(openingQuestion, "都不是")
+	w.answer("请看“保障状态”列", "已退出", "已清退")
+	for _, count := range []string{"255", "267", "302"} {
+		if shown := b.shownText("main"); strings.Contains(shown, count) {
+			w.t.Errorf("the page shows %s before the control total:\n%s", count, shown)
+		}
+	}
+	b.inspectBoth("tenants-total")
+	w.giveTotal("255")
+	b.wants("您给出的总数是 255，节点统计的是 267")
+	if b.has("#next") {
+		w.t.Error("a reading with another total can be confirmed")
+	}
+	b.inspectBoth("tenants-differs")
+	w.answer("请看“保障状态”列", "暂停")
+	b.click("#next")
+}
+
 // submitExport gives a file its first signature, from its item's page.
 func (w workbench) submitExport(path string) {
 	w.b.click("#replace")
@@ -93,6 +122,11 @@ func (w workbench) answerQuestion(page string) {
 	b.wants("“保障状态”列写有“已注销”的行计入吗")
 	b.lacks("in_force", "告知系统管理员")
 	b.inspectBoth("tenants-question")
+	w.tick("已注销", "稍后")
+	w.tick("第 201 行", "稍后")
+	b.click("#answer")
+	b.wants("没有需要签名的内容")
+	w.tick("已注销", "否")
 	b.click("#answer")
 	w.s.sign(b, "修改已发布的目录项", "已注销")
 	b.open(page)
@@ -100,6 +134,8 @@ func (w workbench) answerQuestion(page string) {
 	b.click("#rename")
 	w.s.sign(b)
 	b.wants("修改目录项：已过时") // the entry has changed since the first signature
+	w.tick("已注销", "否")
+	w.tick("第 201 行", "稍后")
 	b.click("#answer")
 	w.s.sign(b)
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
@@ -121,12 +157,11 @@ func (w workbench) reviseTenants() {
 	b.inspectBoth("tenants-revise-columns")
 	eval[bool](b, `document.querySelector('[name="modes-3"][value="value"]').checked = false`)
 	b.click("#next")
-	eval[bool](b, `[...document.querySelectorAll("#values fieldset")].find(e => e.textContent.includes("暂停")).
-		querySelector('[value="yes"]').checked = true`)
-	b.wants("“备注”列有 1 行的内容节点无法理解", "照抄整个单元格")
+	w.answer(openingQuestion, "“保障状态”列")
+	w.answer("请看“保障状态”列", "已退出", "已清退", "已注销")
+	w.giveTotal("255")
 	b.lacks("独居", rareStatus)
-	b.fill(`[name^="rare-counted-"]`, rareStatus)
-	b.inspect("tenants-revise-reading")
+	b.inspectBoth("tenants-revise-reading")
 	b.click("#next")
 	b.wantsValue("#title", tenantsTitle)
 	b.inspect("tenants-revise-declare")

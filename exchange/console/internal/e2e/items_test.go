@@ -48,9 +48,47 @@ func (w workbench) shareColumns(numbers ...string) {
 	}
 }
 
-// confirmReading leaves the open mapping, and confirms the reading as it is proposed.
+// tick chooses answers to the question with a text, by the beginnings of their labels.
+func (w workbench) tick(question string, answers ...string) {
+	w.t.Helper()
+	for _, answer := range answers {
+		if !eval[bool](w.b, fmt.Sprintf(`[...document.querySelectorAll(".question, .answers fieldset")].
+			filter(q => q.textContent.includes(%s)).flatMap(q => [...q.querySelectorAll("label.choice")]).
+			filter(l => l.textContent.trim().startsWith(%s)).slice(0, 1).some(l => (l.control.click(), true))`,
+			quote(question), quote(answer))) {
+			w.t.Fatalf("no question %q with the answer %q:\n%s", question, answer, w.b.text())
+		}
+	}
+}
+
+// answer ticks answers in the wizard, and goes on to the next question.
+func (w workbench) answer(question string, answers ...string) {
+	w.t.Helper()
+	w.tick(question, answers...)
+	w.b.click("#check")
+}
+
+// Parts of the wizard's questions.
+const (
+	openingQuestion = "下列哪些内容"
+	totalField      = `#questions input[type="text"]`
+)
+
+func (w workbench) giveTotal(total string) {
+	w.t.Helper()
+	w.b.lacks("节点怎样读这份数据")
+	w.b.fill(totalField, total)
+	w.b.click("#check")
+}
+
+// confirmReading leaves the open mapping of a register in which all rows count, and confirms the reading.
 func (w workbench) confirmReading() {
+	w.t.Helper()
 	w.b.click("#next")
+	if !w.b.has(totalField) {
+		w.answer(openingQuestion, "都不是")
+	}
+	w.answer("", "不知道")
 	w.b.wants("节点怎样读这份数据")
 	w.b.click("#next")
 }
@@ -100,11 +138,14 @@ func (w workbench) items() {
 	}
 	b.inspectBoth("items-mapping")
 	b.click("#next")
-	b.wants("“状态”列写有“已注销”的行计入吗", "工作表“去年”", "计入：有效（11 行）", "其姓名在“姓名”列")
-	b.click("#next")
-	b.wants("请回答这个问题") // the one about the sheet has no proposal
-	eval[bool](b, `[...document.querySelectorAll('#questions [value="no"]')].every(e => e.checked = true)`)
-	b.lacks(rows[1][0], "测试员", "一千多")
+	b.click("#check")
+	b.wants("请先回答此问题")
+	w.answer("工作表“去年”", "否")
+	w.answer(openingQuestion, "“状态”列")
+	w.answer("请看“状态”列", "已注销")
+	w.giveTotal("11")
+	b.wants("计入：有效（11 行）", "其姓名在“姓名”列")
+	b.lacks(rows[1][0])
 	b.inspectBoth("items-reading")
 	b.click("#next")
 	b.wants("第 10 行", "该当事人的这一项无法查询") // also for an officer who has skipped the check
@@ -139,6 +180,35 @@ func (w workbench) items() {
 	b.lacks("没有数据源")
 	b.inspectBoth("items")
 	w.auditLoads(item, hash)
+}
+
+// monthSheets shares a workbook with a sheet for each month as a list, and opens it again for a revision.
+func (w workbench) monthSheets() {
+	b, rows := w.b, [][]string{{"身份证号", "姓名", "金额"}}
+	for i, person := range strangers(w.t, 12) {
+		rows = append(rows, []string{person.ID, fmt.Sprintf("王%c", '一'+rune(i)), fmt.Sprint(100 + i)})
+	}
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.open("/console/items/new")
+	w.uploadExport(w.workbook(rows, "1月", "2月", "3月"))
+	b.fill("#table", "3月")
+	b.click("#next")
+	w.shareColumns("3")
+	b.click("#next")
+	w.answer("工作表", "1月", "2月")
+	w.answer(openingQuestion, "都不是")
+	w.giveTotal("12")
+	b.inspectBoth("months-reading")
+	b.click("#next")
+	w.declareItem("高龄津贴发放表")
+	w.publishItem("工作表")
+	b.wants("未发现影响查询的问题")
+	b.click("#revise")
+	b.wantsValue("#key", "4")
+	b.inspectBoth("months-revise-columns")
+	w.shareColumns("2")
+	w.confirmReading()
+	w.signRevision("months-revision", "提供“姓名”")
 }
 
 // countersignUpload gives the open upload its second signature, and returns its hash.

@@ -56,6 +56,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("return", returnChanges)
 	w.job("items", workbench.items)
 	w.job("tenants", correctTenants)
+	w.job("item with month sheets", workbench.monthSheets)
 	w.job("item refusals", workbench.itemRefusals)
 	w.job("item from a database", workbench.databaseItem)
 	w.job("item recall", workbench.recallItem)

@@ -73,12 +73,23 @@ func (v itemDraftView) Optional() []offer.Question {
 	return slices.DeleteFunc(slices.Clone(v.Questions), func(q offer.Question) bool { return !q.Optional })
 }
 
-// answerOptions returns all answers to a question.
-func answerOptions(r *web.Request, q offer.Question) (options []web.Option) {
-	for _, c := range slices.Concat(q.Choices, q.Others) {
-		options = append(options, web.Option{Value: c.Key, Label: c.Text.In(r.Lang)})
+// answerOptions returns answers to a question, with a suffix behind each key.
+func answerOptions(r *web.Request, choices []offer.Choice, suffix string) (options []web.Option) {
+	for _, c := range choices {
+		options = append(options, web.Option{Value: c.Key + suffix, Label: c.Text.In(r.Lang)})
 	}
 	return options
+}
+
+// nextQuestion returns the anchor of the first question without an answer, or else of the last, which the summary follows.
+func nextQuestion(d offer.Draft) (anchor string) {
+	for _, q := range (itemDraftView{Draft: d}).Required() {
+		anchor = fmt.Sprint("#question-", q.Number)
+		if !q.Answered {
+			break
+		}
+	}
+	return anchor
 }
 
 func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
@@ -115,7 +126,9 @@ func (c *pages) itemDraftPage(r *web.Request) error {
 		return r.Redirect("/console/items")
 	case d.Confirmed:
 		return r.Redirect(r.URL.Path + "/sign")
-	case r.Form.Has("next"), r.Form.Has("reading"):
+	case r.Form.Has("reading"):
+		return r.Redirect(r.URL.Path + "?reading" + nextQuestion(d))
+	case r.Form.Has("next"):
 		return r.Redirect(r.URL.Path + "?reading")
 	}
 	return r.Redirect(r.URL.Path)

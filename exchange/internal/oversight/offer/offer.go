@@ -67,13 +67,15 @@ type ColumnProfile struct {
 	Notes []lang.Text
 }
 
-// A Question is answered in the field meaning-Number: with the keys of some Choices, or with one of the Others.
+// A Question is answered in the field meaning-Number: with the keys of some Choices, or with one of the Others. A
+// question mark behind a key leaves that choice open.
 type Question struct {
 	Number          int
 	Text            lang.Text
 	Choices, Others []Choice `json:",omitempty"`
 	Count           bool     `json:",omitempty"` // the answer may be a number
 	Optional        bool     `json:",omitempty"` // it only offers a change
+	Answered        bool     `json:",omitempty"`
 }
 
 // A Choice is one answer to a Question.

@@ -30,7 +30,7 @@ func (s *simulation) classifiedText(it item) string {
 
 func (s *simulation) contract(it item) *source.Contract {
 	excluded := classNames()[s.excluded[it]]
-	terms := source.ColumnContract{NotInForce: []source.Literal{excluded},
+	terms := source.ColumnContract{NotInForce: []source.Literal{excluded}, Confirmed: true,
 		InForce: filter(classNames(), func(name source.Literal) bool { return name != excluded })}
 	return &source.Contract{Columns: map[string]source.ColumnContract{"class": terms}}
 }

@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"maps"
 	"net/url"
 	"strings"
 
@@ -57,8 +56,8 @@ func withStatus(register string, cancelled person) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// answerQuestion has the administrators declare that a person's cancelled row does not count. It counts until both have
-// signed, because the register has no contract.
+// answerQuestion has the administrators declare that a person's cancelled row does not count. It gets no answer until
+// both have signed.
 func (s *simulation) answerQuestion(st step) {
 	n := s.turn(st)
 	st = s.aboutRegister(st, n)
@@ -71,6 +70,7 @@ func (s *simulation) answerQuestion(st step) {
 		s.deliverChange(st.record())
 	}()
 	s.deliver(st.item, withStatus(s.exports[st.item], st.person))
+	s.requireUndecided(st)
 	first := s.officer(holder, string(approver(n))).logIn()
 	address := "/console/items/view/" + st.item.name
 	question := first.get(address).ok().first(`name="(meaning-\d+)"`)
@@ -84,25 +84,51 @@ func (s *simulation) answerQuestion(st step) {
 	if n%3 == 1 {
 		s.interrupt(st, holder, false)
 	}
-	s.askNow(st)
+	s.requireUndecided(st)
 	s.submitAs(holder, approver(n+1), waiting.path, url.Values{"step": {"sign"}})
 	s.valuesOf(st.record(), "valid")[0].state = "replaced"
 	if entry := s.checkLastEntry(st.item, exchange.LoadContract); len(entry.By) != 2 {
 		s.violate(twoSign, "the contract's entry does not name two people", entry)
 	}
 	s.askNow(st)
-	s.reverseAnswer(st, n, question)
+	s.reverseAnswer(st, n)
+}
+
+// requireUndecided requires that a request gets neither the record nor "no record".
+func (s *simulation) requireUndecided(st step) {
+	b := s.register(st, "duty", shortLife)
+	a, err := s.system(requester).Once().Ask(s.ctx, client.NewKey(), s.question(b, b.record, st.clerk))
+	if err == nil && a.Outcome != exchange.Refused {
+		s.violate(truthful, "a row is answered before both administrators have said whether it counts", a)
+	}
+}
+
+// countEveryStatus answers the wizard's questions on a page. It leaves all but that about the status for later.
+func countEveryStatus(shown page) url.Values {
+	form := shown.form()
+	for _, question := range strings.Split(shown.body, `id="question-`)[1:] {
+		number, _, _ := strings.Cut(question, `"`)
+		answer := "later"
+		if strings.Contains(question, "Look at column 状态") {
+			answer = "none"
+		}
+		form.Set("meaning-"+number, answer)
+	}
+	if strings.Contains(shown.body, `name="next"`) {
+		form.Set("next", "")
+	}
+	return form
 }
 
 // reverseAnswer changes the contract in the wizard, so that the cancelled row counts again once both have signed.
-func (s *simulation) reverseAnswer(st step, n int, question string) {
+func (s *simulation) reverseAnswer(st step, n int) {
 	first := s.officer(st.item.holder, string(approver(n))).logIn()
 	shown := first.post("/console/items/view/"+st.item.name, url.Values{"revise": {""}}).ok()
 	draft := shown.path
-	for _, typed := range []url.Values{{"next": {""}}, {"next": {""}, question: {"yes"}}} {
-		form := shown.form()
-		maps.Copy(form, typed)
-		shown = first.post(draft, form).ok()
+	for range 4 { // the columns, the opening question, the control total and the summary
+		if shown.path == draft {
+			shown = first.post(draft, countEveryStatus(shown)).ok()
+		}
 	}
 	declarations := shown.form()
 	declarations.Set("noStateSecret", "yes")

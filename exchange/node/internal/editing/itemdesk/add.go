@@ -103,6 +103,8 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 	if ofReading && answers.Has("next") {
 		err = w.form.Unanswered()
 		w.Confirmed = err == nil
+	} else if ofReading {
+		err = w.form.Skipped()
 	}
 	return err
 }
@@ -110,7 +112,8 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 func translateQuestions(questions []itemdraft.FormQuestion) (out []offer.Question) {
 	for _, q := range questions {
 		out = append(out, offer.Question{Number: q.Number, Text: translate("", q.Text), Count: q.Count,
-			Choices: translateChoices(q.Choices), Others: translateChoices(q.Others), Optional: q.Optional})
+			Choices: translateChoices(q.Choices), Others: translateChoices(q.Others), Optional: q.Optional,
+			Answered: q.Answered})
 	}
 	return out
 }

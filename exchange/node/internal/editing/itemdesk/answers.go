@@ -53,7 +53,12 @@ func (s itemSettings) answer(profile *source.Profile, answers url.Values) error 
 		if settings[q] == "" && answers.Get(field) != "later" {
 			return &offer.Refusal{Reason: "meaning", Field: field}
 		}
-		answered[q.Column] = answered[q.Column] || settings[q] != ""
+		if settings[q] != "" {
+			answered[q.Column] = true
+		}
+	}
+	if len(answered) == 0 {
+		return offer.Refuse("all-later", "")
 	}
 	for _, p := range profile.Proposals {
 		if p.Yes == "" && answered[p.Column] {

@@ -30,7 +30,7 @@ func answered(t *testing.T, config, column string) string {
 		{Column: column, Value: "01", Proposed: source.SetInForce},
 		{Column: "other", Value: "x", Proposed: source.SetInForce}}}
 	if next.answer(profile, nil) == nil {
-		t.Error("a question can be left open")
+		t.Error("a question can be skipped")
 	}
 	if err := next.answer(profile, url.Values{fmt.Sprint("meaning-", questionNumber(question)): {"no"}}); err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestAnswersChangeOnlyTheirColumn(t *testing.T) {
 				t.Errorf("the line %q is lost:\n%s", line, got)
 			}
 		}
-		for _, want := range []string{`in_force: ["01"]`, `not_in_force: ["02"]`} {
+		for _, want := range []string{`in_force: ["01"]`, `not_in_force: ["02"]`, "confirmed: true"} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s is missing:\n%s", want, got)
 			}
@@ -87,5 +87,65 @@ func TestAnswerAddsItsColumnToADraftedLookup(t *testing.T) {
 `, "_zt")
 	if want := `AS subject_id, \"zt\" AS \"_zt\" FROM (SELECT * FROM t) AS q WHERE`; !strings.Contains(got, want) {
 		t.Errorf("the lookup lacks the column:\n%s", got)
+	}
+}
+
+const pageItem = `item: a/b
+source: exports
+config:
+  tables:
+    dir: exports
+    items:
+      a/b: {about: person, file: b.csv, subject: 号码, fields: {rent: 租金}, contract: %s}
+`
+
+// answerOnPage gives each question its answer, and returns the contract.
+func answerOnPage(t *testing.T, contract string, answers map[source.Proposal]string) (*source.Contract, error) {
+	t.Helper()
+	settings, err := decodeSettings(fmt.Appendf(nil, pageItem, contract))
+	if err != nil {
+		t.Fatal(err)
+	}
+	profile := &source.Profile{}
+	form := url.Values{}
+	for q, answer := range answers {
+		profile.Proposals = append(profile.Proposals, q)
+		form.Set(fmt.Sprint("meaning-", questionNumber(q)), answer)
+	}
+	err = settings.answer(profile, form)
+	return settings.options().Contract, err
+}
+
+func rowQuestion(column, value string) source.Proposal {
+	return source.Proposal{Column: column, Value: value, Yes: source.SetInForce, No: source.SetNotInForce}
+}
+
+func TestAnswerConfirmsNoOtherGuess(t *testing.T) {
+	got, err := answerOnPage(t, "{columns: {结果: {in_force: [不予保障, 待定], reader_decides: true}, 状态: {in_force: [甲]}}}",
+		map[source.Proposal]string{rowQuestion("结果", "不予保障"): "no", rowQuestion("结果", "待定"): "later",
+			rowQuestion("状态", "甲"): "later"})
+	const want = "[{状态 in_force [甲]} {结果 not_in_force [不予保障]} {结果 unconfirmed [待定]} {结果 confirmed [true]}]"
+	if err != nil || fmt.Sprint(got.Terms()) != want || got.Columns["结果"].ReaderDecides {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestAnswersAboutMarksSheetsHeadingsAndHouseholds(t *testing.T) {
+	got, err := answerOnPage(t, "null", map[source.Proposal]string{
+		rowQuestion("(mark)", "fill red"): "no", rowQuestion("(sheet)", "已退出"): "no", rowQuestion("(heading)", "新增"): "yes",
+		rowQuestion("备注", "整户取消"): "no", {Value: "去年", Yes: source.SetSheets, No: source.SetIgnoredSheets}: "no",
+		{Column: "备注", Value: "整户取消", Yes: source.SetHouseholdInForce, No: source.SetHouseholdNotInForce}: "no"})
+	for _, want := range []string{"(mark) not_in_force [fill red]", "(sheet) not_in_force [已退出]", "(heading) in_force [新增]",
+		"ignored_sheets [去年]", "备注 not_in_force [整户取消]", "备注 household_not_in_force [整户取消]"} {
+		if err != nil || !strings.Contains(fmt.Sprint(got.Terms()), want) {
+			t.Errorf("%s is not in %v: %v", want, got.Terms(), err)
+		}
+	}
+}
+
+func TestLaterAloneNeedsNoSignature(t *testing.T) {
+	_, err := answerOnPage(t, "null", map[source.Proposal]string{rowQuestion("状态", "甲"): "later"})
+	if !strings.HasPrefix(fmt.Sprint(err), "all-later") {
+		t.Error(err)
 	}
 }

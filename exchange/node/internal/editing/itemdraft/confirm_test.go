@@ -75,30 +75,30 @@ func wantAll(t *testing.T, text string, parts ...string) {
 	}
 }
 
-func TestOneConfirmationTakesTheProposals(t *testing.T) {
+func TestOwnerAnswersAndConfirms(t *testing.T) {
 	r := trialRequest(t, tenants(), "field 月租金（元）")
-	shown := terminal(t, &r, "")
+	shown := terminal(t, &r, "", "1", "已推出", "已退出,暂停,张三代住?", "12", "")
 	result, err := r.Add(t.Context())
 	check(t, err)
-	wantAll(t, (*shown)[0], "Column 身份证号码 identifies whom", "name is in column 承租人姓名. A name in a request is checked",
+	wantAll(t, (*shown)[1], "That is not one of the answers", "column 保障状态: 在保 (12), 已退出 (5)")
+	wantAll(t, (*shown)[5], "Column 身份证号码 identifies whom", "name is in column 承租人姓名. A name in a request is checked",
 		"Column 代办人身份证号 identifies somebody else", "Each subject has one row", "yue_zu_jin=月租金（元）",
-		"Count: 在保 (12). Do not count: 已退出 (5), 暂停 (1). Undecided, so they get no answer: rare values (1)",
+		"Count: 在保 (12). Do not count: 已退出 (5), 暂停 (1). Undecided, so they get no answer:",
 		"19 rows: 12 count, 6 do not count, and 1 are undecided")
-	wantAll(t, snapshot(t, r)["node.yaml"], "strict: true", "not_in_force: [已退出, 暂停]", "not_subjects: [代办人身份证号]")
+	wantAll(t, snapshot(t, r)["node.yaml"], "confirmed: true", "not_in_force: [已退出, 暂停]", "not_subjects: [代办人身份证号]")
 	name, _ := result.Entry.Field(result.Entry.NameField)
-	if strings.Contains((*shown)[0], "张三") || fmt.Sprint(name.Title, name.Modes) != "承租人姓名[compare]" {
-		t.Errorf("%s\n%+v", (*shown)[0], result.Entry)
+	if fmt.Sprint(name.Title, name.Modes) != "承租人姓名[compare]" {
+		t.Errorf("%+v", result.Entry)
 	}
 }
 
 func TestOwnerCorrectsTheSummary(t *testing.T) {
 	r := trialRequest(t, tenants(), "field 月租金（元）")
-	shown := terminal(t, &r, "99", "5", "已推出", "#2", "张三代住", "2", "none", "1", "身份证号码,代办人身份证号", "y")
+	shown := terminal(t, &r, "none", "unknown", "99", "5", "已退出", "2", "none", "1", "身份证号码,代办人身份证号", "y")
 	result, err := r.Add(t.Context())
 	check(t, err)
-	wantAll(t, strings.Join(*shown, "\n"), `no row has the value "已推出"`, "Column 代办人身份证号 identifies whom")
-	wantAll(t, snapshot(t, r)["node.yaml"], "in_force: [在保, 暂停, 张三代住] not_in_force: [已退出]",
-		"other_subjects: [代办人身份证号]")
+	wantAll(t, strings.Join(*shown, "\n"), "That is not a line's number", "Column 代办人身份证号 identifies whom")
+	wantAll(t, snapshot(t, r)["node.yaml"], "not_in_force: [已退出]", "other_subjects: [代办人身份证号]")
 	if len(result.Entry.Fields) != 1 || result.Entry.NameField != "" || result.Report.NotInForce != 5 {
 		t.Errorf("%+v", result)
 	}
@@ -106,37 +106,30 @@ func TestOwnerCorrectsTheSummary(t *testing.T) {
 
 func TestOwnerEndsARowByItsRemark(t *testing.T) {
 	r := trialRequest(t, peopleTable("姓名,身份证号,金额,备注", "1,", "2,", "3,换卡", "4,跟儿子走了，不回来"), "field 金额")
-	shown := terminal(t, &r, "4", "跟儿子走了，不回来", "")
+	shown := terminal(t, &r, "1", "跟儿子走了，不回来", "3", "")
 	result, err := r.Add(t.Context())
 	check(t, err)
-	wantAll(t, (*shown)[0], "4 The node does not understand some remarks in column 备注", "(rows: 2)")
-	if result.Report.NotInForce != 1 {
+	if result.Report.NotInForce != 1 || strings.Contains(snapshot(t, r)["node.yaml"], "儿子") {
 		t.Errorf("%+v\n%s", result.Report, *shown)
 	}
 }
 
 func TestStoppingWritesNothing(t *testing.T) {
 	r := trialRequest(t, tenants())
-	terminal(t, &r, "q")
+	terminal(t, &r, "later", "later", "q")
 	before := snapshot(t, r)
 	if _, err := r.Add(t.Context()); err == nil || !maps.Equal(before, snapshot(t, r)) {
 		t.Errorf("stopped with %v", err)
 	}
 }
 
-func TestScriptLeavesQuestionsOpenUnlessItAccepts(t *testing.T) {
-	for accept, want := range map[bool]string{false: "2 questions, 7 undecided, 0 left out",
-		true: "0 questions, 1 undecided, 6 left out"} {
+func TestAcceptingProposalsAnswersNothingAboutRows(t *testing.T) {
+	for _, accept := range []bool{false, true} {
 		r := trialRequest(t, tenants(), "field rent=3")
 		r.AcceptProposals = accept
 		result, err := r.Add(t.Context())
 		check(t, err)
-		p := result.Report.Profile
-		got := fmt.Sprintf("%d questions, %d undecided, %d left out", len(p.OpenQuestions())-1, p.Reading.Undecided,
-			p.Reading.NotInForce) // one is always about the rare value
-		if got != want || len(result.Entry.Fields) != 1 {
-			t.Errorf("%s, want %s: %v", got, want, p.OpenQuestions())
-		}
+		wantCounts(t, result.Report, "12 count, 0 do not, 7 undecided")
 	}
 }
 
@@ -144,8 +137,8 @@ func TestScriptKeepsItsFieldNames(t *testing.T) {
 	r := trialRequest(t, tenants())
 	result, err := r.Add(t.Context())
 	check(t, err)
-	wantAll(t, snapshot(t, r)["node.yaml"], "column_1: 承租人姓名", "column_4: 保障状态", "reader_decides: true")
-	if q := result.Report.Profile.Questions(); len(q) > 0 || result.Entry.NameField != "column_1" {
+	wantAll(t, snapshot(t, r)["node.yaml"], "column_1: 承租人姓名", "column_4: 保障状态")
+	if q := result.Report.Profile.Questions(); len(q) != 3 || result.Entry.NameField != "column_1" {
 		t.Errorf("%v, %+v", q, result.Entry)
 	}
 }
@@ -153,7 +146,7 @@ func TestScriptKeepsItsFieldNames(t *testing.T) {
 func TestStatusThatTheRuleWithholdsIsAskedAbout(t *testing.T) {
 	r := trialRequest(t, tenants(), "field rent=3,state=4", "allow rent")
 	result, err := r.Add(t.Context())
-	if err != nil || len(result.Report.Profile.Questions()) != 2 {
+	if err != nil || len(result.Report.Profile.Questions()) != 3 {
 		t.Errorf("%+v, %v", result.Report.Profile, err)
 	}
 }
@@ -182,10 +175,10 @@ func TestFewSubjectsWithSeveralRows(t *testing.T) {
 		t.Errorf("in a script: %+v, %v", result, err)
 	}
 	r = trialRequest(t, register)
-	shown := terminal(t, &r, "")
+	shown := terminal(t, &r, "30", "")
 	result, err = r.Add(t.Context())
 	check(t, err)
-	wantAll(t, (*shown)[0], "They differ in 号牌号码")
+	wantAll(t, (*shown)[1], "They differ in 号牌号码")
 	if !result.Report.Reliable() || result.Entry.NameField != "" {
 		t.Errorf("on a terminal: %+v", result)
 	}
@@ -200,32 +193,6 @@ func TestMatchTakesANameColumnForEachSubject(t *testing.T) {
 	_, err := r.Add(t.Context())
 	check(t, err)
 	wantAll(t, snapshot(t, r)["node.yaml"], "name: 男方 other_names: 女方身份证号: 爱人")
-}
-
-func TestFormProposesTheReading(t *testing.T) {
-	form, err := NewForm(t.Context(), newRequest(t, tenants()), t.TempDir())
-	check(t, err)
-	_, answers := form.Guess()
-	answers.Set("shared-3", "yes")
-	report, err := form.Check(t.Context(), answers)
-	check(t, err)
-	name, _ := form.d.entry.Field(form.d.entry.NameField)
-	if len(form.Questions) != 2 || report.NotInForce != 6 || form.Unanswered(answers) == nil ||
-		name.Permits(exchange.View{Field: name.Name, Mode: exchange.Value}) || name.Title != "承租人姓名" {
-		t.Fatalf("%+v\n%+v", form.Questions, form.d.entry)
-	}
-	rare := fmt.Sprint("rare-ended-", form.Values[0].Number)
-	maps.Copy(answers, url.Values{meaningField(form.Questions[0].Number): {"no"},
-		meaningField(form.Questions[1].Number): {"yes"}, rare: {"李四代住"}})
-	if _, err := form.Check(t.Context(), answers); fmt.Sprint(err) != "no-such-value: "+rare {
-		t.Errorf("a misspelt value: %v", err)
-	}
-	answers.Set(rare, "张三代住")
-	report, err = form.Check(t.Context(), answers)
-	check(t, err, form.Unanswered(answers))
-	if report.NotInForce != 6 || len(report.Profile.OpenQuestions()) > 0 {
-		t.Errorf("%+v, %v", report, report.Profile.OpenQuestions())
-	}
 }
 
 func TestDatabaseDraftCountsNobodyByName(t *testing.T) {

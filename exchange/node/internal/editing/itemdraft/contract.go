@@ -18,6 +18,9 @@ import (
 // contract is the terms of a drafted source.Contract.
 type contract []source.Term
 
+// readerDecides is no answer, but an open question about a column.
+const readerDecides source.Setting = "reader_decides"
+
 // declare gives a value its meaning, in place of any other that it had.
 func (c *contract) declare(column string, setting source.Setting, value string) {
 	for i, t := range *c {
@@ -39,6 +42,7 @@ func (c *contract) declare(column string, setting source.Setting, value string) 
 func (c *contract) answer(column string, setting source.Setting, value string) {
 	c.declare(column, setting, value)
 	c.declare(column, source.SetConfirmed, "true")
+	*c = slices.DeleteFunc(*c, func(t source.Term) bool { return t.Column == column && t.Setting == readerDecides })
 }
 
 func (c contract) remove(column string, setting source.Setting, value string) {
@@ -65,7 +69,8 @@ func (c contract) clone() (copied contract) {
 }
 
 func isScalar(s source.Setting) bool {
-	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed
+	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed ||
+		s == readerDecides
 }
 
 func isAboutRows(s source.Setting) bool {

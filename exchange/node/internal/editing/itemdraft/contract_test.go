@@ -4,7 +4,6 @@ import (
 	"errors"
 	"maps"
 	"os"
-	"strings"
 	"testing"
 )
 
@@ -39,15 +38,11 @@ func TestContractIsAskedForAndKept(t *testing.T) {
 		reload(t, &r)
 		r.Replace = true
 		r.Prompt = nil
+		r.Confirm = nil
 	}
 	add(1, 0)
 	check(t, os.WriteFile(r.Config.Rules+"/restrictions.yaml", []byte("restrictions: own-01\ndept: minzheng\n"), 0o600))
-	r.Prompt = func(question string) (string, error) {
-		if !strings.Contains(question, "Does a row count if column 状态 says 作废?") {
-			return "", errors.New(question)
-		}
-		return "no", nil
-	}
+	terminal(t, &r, "1", "作废", "1", "")
 	add(0, 1)
 	add(0, 1)
 	r.Answers["in-force"] = []string{"状态：作废"}

@@ -18,6 +18,8 @@ type counting struct {
 	standIns owner // for the questions that are not about rows
 	// thorough is set once the count has differed from the owner's. Then nothing is left out as harmless or settled.
 	thorough bool
+	// hidesCounts is set where the questions stay in view beside that for the control total.
+	hidesCounts bool
 
 	report  source.Report
 	listed  []string // the columns in the opening question
@@ -109,7 +111,7 @@ func (c *counting) askColumns() error {
 	for _, column := range columns {
 		c.listed = append(c.listed, column.Name)
 	}
-	q := openingQuestion(columns, sheets)
+	q := c.openingQuestion(columns, sheets)
 	keys := c.answer(q)
 	if keys[0] == later {
 		return nil
@@ -134,9 +136,10 @@ func (c *counting) askColumns() error {
 	return nil
 }
 
-func openingQuestion(columns []source.ColumnReading, sheets []string) DataQuestion {
+func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []string) DataQuestion {
 	var choices []Choice
 	for _, column := range columns {
+		column.Values = c.withoutCounts(column.Values)
 		values := column.List(source.SetInForce, source.SetNotInForce, source.SetUnconfirmed)
 		choices = append(choices, Choice{value: column.Label,
 			Text: column.WithNote(exchange.Messagef("%v: %v.", column.Title(), values))})
@@ -149,6 +152,18 @@ func openingQuestion(columns []source.ColumnReading, sheets []string) DataQuesti
 		"left or was refused, is never given out. Which of these can mean that a row does not count, "+
 		"now or in a later export?"), choices, Choice{Key: none, Text: exchange.Messagef("none of them")},
 		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
+}
+
+// withoutCounts leaves out the numbers of rows from which the node's total could be read. A list sums up its rare and its
+// further values, so those keep theirs.
+func (c *counting) withoutCounts(values []source.ValueReading) []source.ValueReading {
+	values = slices.Clone(values)
+	for i, v := range values {
+		if c.hidesCounts && i < reading.FewValues && !reading.IsDigest(v.Value) {
+			values[i].Rows = 0
+		}
+	}
+	return values
 }
 
 // isOpenEnded reports whether a later export may say anything in a column, so that not choosing it covers only what it
@@ -164,7 +179,9 @@ func isPartlyShown(column source.ColumnReading) bool {
 // askValues asks with which of a column's values a row does not count.
 func (c *counting) askValues(column source.ColumnReading, optional bool) {
 	q, only := c.valuesQuestion(column, optional)
-	q.Optional = optional
+	if optional {
+		q = q.asOptional()
+	}
 	keys := c.answer(q)
 	switch keys[0] {
 	case later:
@@ -189,13 +206,13 @@ func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q
 	only = slices.IndexFunc(column.Values, func(v source.ValueReading) bool { return v.Value != "" })
 	single := len(column.Values) == 1 ||
 		len(column.Values) == 2 && column.Values[1-only].Value == "" && column.Remarks && !c.thorough && !optional
-	if single {
-		v := column.Values[max(only, 0)]
+	v := column.Values[max(only, 0)]
+	if showsTotal := c.hidesCounts && v.Rows == c.report.Profile.Reading.Rows; single && !showsTotal {
 		q = yesNoQuestion(QuestionNumber(column.Name, v.Value), column.Question(v))
 		return q, max(only, 0)
 	}
 	text := exchange.Messagef("Look at %v. With which of these does a row NOT count? The others count.", column.Title())
-	return choiceQuestion(column.Name, column.WithNote(text), valueChoices(column, column.Values),
+	return choiceQuestion(column.Name, column.WithNote(text), valueChoices(column, c.withoutCounts(column.Values)),
 		Choice{Key: none, Text: exchange.Messagef("all of these count; ask again about any new value")},
 		Choice{Key: never, Text: exchange.Messagef("every value counts, also in later exports")}), only
 }

@@ -33,6 +33,8 @@ type Form struct {
 	Complete bool
 	// Difference says how the node's count was reached, if the officer expects another.
 	Difference *exchange.Message
+
+	shown []FormQuestion // by the Check before the last
 }
 
 // NewForm reads the request's data. scratch is a directory for personal data.
@@ -60,7 +62,7 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 			continue
 		}
 		set := func(name string, values ...string) { answers[fmt.Sprint(name, "-", i+1)] = values }
-		shown := offer.Column{Number: i + 1, Title: c.title(), Identifiers: c.hasIdentifiers(),
+		shown := offer.Column{Number: i + 1, Title: c.fieldTitle(), Identifiers: c.hasIdentifiers(),
 			Numeric: c.fieldType() == "number"}
 		switch {
 		case !shown.Identifiers:
@@ -85,7 +87,7 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 		} else if contactTitle.MatchString(c.name) {
 			set("modes", "compare")
 		}
-		set("label", c.title())
+		set("label", c.fieldTitle())
 		set("type", c.fieldType())
 		columns = append(columns, shown)
 	}
@@ -125,10 +127,7 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	if codes := strings.TrimSpace(answers.Get("issuedCodes")); codes != "" {
 		d.entry.IssuedCodes = splitList(strings.ToUpper(codes))
 	}
-	d.addFields()
-	if d.published != nil {
-		d.entry = d.published.keepEntry(d)
-	}
+	f.fillEntry()
 	for _, e := range catalogue.Check(d.entry) { // the declarations are still missing
 		var i int
 		if n, _ := fmt.Sscanf(e.Pointer, "/fields/%d", &i); n == 1 {
@@ -139,6 +138,13 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 		}
 	}
 	return f.readAll(ctx, answers)
+}
+
+func (f *Form) fillEntry() {
+	f.d.addFields()
+	if f.d.published != nil {
+		f.d.entry = f.d.published.keepEntry(&f.d)
+	}
 }
 
 // mapColumns takes the subjects, the fields, the key and the name column.

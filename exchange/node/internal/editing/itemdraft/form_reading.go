@@ -15,6 +15,7 @@ import (
 type FormQuestion struct {
 	DataQuestion
 	Answered bool
+	invalid  bool // something is filled in, but it is no answer
 }
 
 func meaningField(number int) string { return fmt.Sprint("meaning-", number) }
@@ -24,6 +25,7 @@ func IsReadingField(name string) bool { return strings.HasPrefix(name, "meaning-
 
 // readAll reads the data with the officer's answers, as far as they go.
 func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, error) {
+	f.shown = f.Questions
 	f.Questions = nil
 	f.Complete = false
 	f.Difference = nil
@@ -32,9 +34,9 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	if err != nil {
 		return report, err
 	}
-	c := counting{draft: &f.d, ask: ask, standIns: ask}
-	report, err = c.rounds(ctx, report, c.askSheets, c.askColumns, func() error { return f.offerChanges(&c) },
-		c.askHouseholds)
+	c := counting{draft: &f.d, ask: ask, standIns: ask, hidesCounts: true}
+	report, err = c.rounds(ctx, report, c.askSheets, c.askColumns, c.offerChanges, c.askHouseholds,
+		func() error { return f.proposeList(&c) })
 	if err != nil || c.waiting {
 		return report, err
 	}
@@ -51,8 +53,9 @@ func (f *Form) answerTo(q DataQuestion, answers url.Values) []string {
 	if q.Count && len(keys) == 1 {
 		keys = q.parse(keys[0])
 	}
-	if !f.asks(q.Number) {
-		f.Questions = append(f.Questions, FormQuestion{q, q.accepts(keys)})
+	if !hasQuestion(f.Questions, q.Number) {
+		f.Questions = append(f.Questions,
+			FormQuestion{DataQuestion: q, Answered: q.accepts(keys), invalid: len(keys) > 0 && !q.accepts(keys)})
 	}
 	if !q.accepts(keys) {
 		return nil
@@ -60,12 +63,12 @@ func (f *Form) answerTo(q DataQuestion, answers url.Values) []string {
 	return keys
 }
 
-func (f *Form) asks(number int) bool {
-	return slices.ContainsFunc(f.Questions, func(q FormQuestion) bool { return q.Number == number })
+func hasQuestion(questions []FormQuestion, number int) bool {
+	return slices.ContainsFunc(questions, func(q FormQuestion) bool { return q.Number == number })
 }
 
 // offerChanges lets the officer change the columns that raise no question.
-func (f *Form) offerChanges(c *counting) error {
+func (c *counting) offerChanges() error {
 	for _, column := range c.shownColumns() {
 		if !slices.Contains(c.listed, column.Name) {
 			c.askValues(column, true)
@@ -74,15 +77,44 @@ func (f *Form) offerChanges(c *counting) error {
 	return nil
 }
 
+// proposeList makes the item a list if the further sheets repeat its subjects, as those of other months do. The officer
+// has chosen the key before those sheets were known.
+func (f *Form) proposeList(c *counting) error {
+	hasSheets := slices.ContainsFunc(f.d.contract, func(t source.Term) bool { return t.Setting == source.SetSheets })
+	if hasSheets && f.d.proposeFrom(c.report) {
+		f.d.offerName()
+		f.fillEntry()
+		c.changed = true
+	}
+	return nil
+}
+
 // Unanswered refuses the first question of the last Check that has no valid answer, or a control total that differs.
 func (f *Form) Unanswered() error {
-	for _, q := range f.Questions {
-		if !q.Answered && !q.Optional {
-			return &offer.Refusal{Reason: "meaning", Field: meaningField(q.Number)}
-		}
-	}
-	if f.Difference != nil {
+	err := refuseUnanswered(f.Questions)
+	if err == nil && f.Difference != nil {
 		return &offer.Refusal{Reason: "total", Field: meaningField(f.d.totalQuestion().Number)}
+	}
+	return err
+}
+
+// Skipped refuses the first question without a valid answer that the officer had been shown before the last Check.
+func (f *Form) Skipped() error {
+	return refuseUnanswered(slices.DeleteFunc(slices.Clone(f.Questions), func(q FormQuestion) bool {
+		return !hasQuestion(f.shown, q.Number)
+	}))
+}
+
+func refuseUnanswered(questions []FormQuestion) error {
+	for _, q := range questions {
+		switch field := meaningField(q.Number); {
+		case q.Count && !q.Answered:
+			return &offer.Refusal{Reason: "number", Field: field}
+		case q.invalid:
+			return &offer.Refusal{Reason: "contradiction", Field: field}
+		case !q.Answered && !q.Optional:
+			return &offer.Refusal{Reason: "meaning", Field: field}
+		}
 	}
 	return nil
 }

@@ -58,6 +58,13 @@ func laterChoice() Choice {
 	return Choice{Key: later, Text: exchange.Messagef("later; the rows concerned get no answer until then")}
 }
 
+// asOptional returns the question about something that is settled, and that "later" therefore does not reopen.
+func (q DataQuestion) asOptional() DataQuestion {
+	q.Optional = true
+	q.Others[len(q.Others)-1].Text = exchange.Messagef("leave it as it is")
+	return q
+}
+
 // choiceQuestion gives the choices their keys.
 func choiceQuestion(topic string, text *exchange.Message, choices []Choice, others ...Choice) DataQuestion {
 	var values []string
@@ -120,6 +127,9 @@ func (q DataQuestion) parse(typed string) (keys []string) {
 		if yesOrNo(typed) == c.Key || typed == chineseKeys()[c.Key] {
 			return []string{c.Key}
 		}
+	}
+	if q.Count && yesOrNo(typed) == later {
+		return []string{unknownCount}
 	}
 	if q.Count {
 		return []string{strings.NewReplacer(",", "", "人", "").Replace(typed)}

@@ -119,7 +119,14 @@ func (p *published) mergeField(old, drafted *field, answers url.Values, n string
 func (p *published) keptTerms(d *draft) (kept contract) {
 	typed := p.typedTerms(d)
 	title := func(name string) string { return d.titleOf(p.columnOf(name), name) }
-	for _, t := range p.options.Contract.Settled(title).Terms() {
+	settled := p.options.Contract.Settled(title)
+	terms := settled.Terms()
+	for name, column := range settled.Columns {
+		if column.ReaderDecides && !column.Confirmed {
+			terms = append(terms, source.Term{Column: name, Setting: readerDecides, Values: []string{"true"}})
+		}
+	}
+	for _, t := range terms {
 		if slices.ContainsFunc(typed, func(other source.Term) bool { return reflect.DeepEqual(other, t) }) {
 			continue
 		}

@@ -100,7 +100,7 @@ func TestRevisionChangesOnlyWhatTheOfficerChanges(t *testing.T) {
 	mapping = r.mapping
 	mapping.Options = new(*mapping.Options)
 	mapping.Options.Contract = &contract
-	r.want(meaningField(QuestionNumber("状态", "暂停"))+"=no&no-end=&no-end-column=", r.entry, mapping)
+	r.want(meaningField(QuestionNumber("状态", "有效\x00暂停"))+"=2&no-end=&no-end-column=", r.entry, mapping)
 }
 
 func TestRevisionCannotLookForOnePerson(t *testing.T) {

@@ -13,7 +13,7 @@ func TestSeveralIdentifierColumns(t *testing.T) {
 		prompt              func(string) (string, error)
 		doubtful            int
 	}{
-		"flags": {"男方,女方", "备注", nil, 0}, "undeclared": {"男方", "", nil, 2},
+		"flags": {"男方,女方", "备注", nil, 0}, "undeclared": {"男方", "", nil, 3}, // two columns, and the remark
 		"prompts": {"男方", "", func(question string) (string, error) {
 			return map[bool]string{true: "yes", false: "no"}[strings.HasPrefix(question, "女方")], nil
 		}, 0},
