@@ -119,7 +119,7 @@ func (w workbench) answerQuestion(page string) {
 	b.require(task)
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
 	b.click(task)
-	b.wants("“保障状态”列写有“已注销”的行计入吗")
+	b.wants("已注销，该行计入吗")
 	b.lacks("in_force", "告知系统管理员")
 	b.inspectBoth("tenants-question")
 	w.tick("已注销", "稍后")
@@ -165,7 +165,7 @@ func (w workbench) reviseTenants() {
 	b.click("#next")
 	b.wantsValue("#title", tenantsTitle)
 	b.inspect("tenants-revise-declare")
-	w.signRevision("tenants-revision", "“暂停”的行计入", "月租金（元）”：数字 · 比对结果、原值")
+	w.signRevision("tenants-revision", "“暂停”，该行计入", "月租金（元）”：数字 · 比对结果、原值")
 	b.lacks("数字 · 比对结果、原值")
 }
 

@@ -156,7 +156,7 @@ func (w workbench) items() {
 	b.wants("“风险评估编号”未填写", "已收到报告")
 	b.fill("#grade", "general")
 	item := w.publishItem("临时救助名册", "1=男", "敏感：金融账户", "日/月/年", "名册.xlsx 今年",
-		"月收入（元）", "“状态”列为“已注销”的行不计入")
+		"月收入（元）", "“已注销”，该行不计入")
 
 	b.click("#replace")
 	w.uploadExport(w.workbook(rows[:4], "今年"))

@@ -81,7 +81,7 @@ func answerOptions(r *web.Request, choices []offer.Choice, suffix string) (optio
 	return options
 }
 
-// nextQuestion returns the anchor of the first question without an answer, or else of the last, which the summary follows.
+// nextQuestion returns the anchor of the first question without an answer, or else of the last.
 func nextQuestion(d offer.Draft) (anchor string) {
 	for _, q := range (itemDraftView{Draft: d}).Required() {
 		anchor = fmt.Sprint("#question-", q.Number)

@@ -126,7 +126,7 @@ func (s *simulation) reverseAnswer(st step, n int) {
 	shown := first.post("/console/items/view/"+st.item.name, url.Values{"revise": {""}}).ok()
 	draft := shown.path
 	for range 4 { // the columns, the opening question, the control total and the summary
-		if shown.path == draft {
+		if !strings.HasSuffix(shown.path, "/sign") {
 			shown = first.post(draft, countEveryStatus(shown)).ok()
 		}
 	}

@@ -132,11 +132,13 @@ func TestAnswerConfirmsNoOtherGuess(t *testing.T) {
 
 func TestAnswersAboutMarksSheetsHeadingsAndHouseholds(t *testing.T) {
 	got, err := answerOnPage(t, "null", map[source.Proposal]string{
-		rowQuestion("(mark)", "fill red"): "no", rowQuestion("(sheet)", "已退出"): "no", rowQuestion("(heading)", "新增"): "yes",
-		rowQuestion("备注", "整户取消"): "no", {Value: "去年", Yes: source.SetSheets, No: source.SetIgnoredSheets}: "no",
+		rowQuestion("(mark)", "fill red"): "no", rowQuestion("(sheet)", "已退出"): "no",
+		rowQuestion("(heading)", "新增"): "yes", rowQuestion("备注", "整户取消"): "no",
+		{Value: "去年", Yes: source.SetSheets, No: source.SetIgnoredSheets}:                                 "no",
 		{Column: "备注", Value: "整户取消", Yes: source.SetHouseholdInForce, No: source.SetHouseholdNotInForce}: "no"})
-	for _, want := range []string{"(mark) not_in_force [fill red]", "(sheet) not_in_force [已退出]", "(heading) in_force [新增]",
-		"ignored_sheets [去年]", "备注 not_in_force [整户取消]", "备注 household_not_in_force [整户取消]"} {
+	for _, want := range []string{"(mark) not_in_force [fill red]", "(sheet) not_in_force [已退出]",
+		"(heading) in_force [新增]", "ignored_sheets [去年]", "备注 not_in_force [整户取消]",
+		"备注 household_not_in_force [整户取消]"} {
 		if err != nil || !strings.Contains(fmt.Sprint(got.Terms()), want) {
 			t.Errorf("%s is not in %v: %v", want, got.Terms(), err)
 		}

@@ -119,7 +119,7 @@ func (c *counting) askColumns() error {
 	for i, column := range columns {
 		switch {
 		case q.leavesOpen(keys, i):
-		case q.picks(keys, i), isPartlyShown(column):
+		case q.picks(keys, i), isPartlyShown(column), column.Unasked && slices.ContainsFunc(column.Values, endsRows):
 			c.askValues(column, false)
 		case column.Unasked && isOpenEnded(column):
 			c.settle(column, func(int) source.Setting { return column.Counts })
@@ -154,8 +154,8 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
 }
 
-// withoutCounts leaves out the numbers of rows from which the node's total could be read. A list sums up its rare and its
-// further values, so those keep theirs.
+// withoutCounts leaves out the numbers of rows from which the node's total could be read. Rare and further values keep
+// theirs, because a list shows only their sum.
 func (c *counting) withoutCounts(values []source.ValueReading) []source.ValueReading {
 	values = slices.Clone(values)
 	for i, v := range values {
@@ -219,10 +219,16 @@ func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q
 
 func valueChoices(column source.ColumnReading, values []source.ValueReading) (choices []Choice) {
 	for _, v := range values {
-		choices = append(choices, Choice{Text: column.Text(v), value: v.Value})
+		text := column.Text(v)
+		if endsRows(v) {
+			text = exchange.Messagef("%v; so far, it does not count", text)
+		}
+		choices = append(choices, Choice{Text: text, value: v.Value})
 	}
 	return choices
 }
+
+func endsRows(v source.ValueReading) bool { return v.Effect == source.SetNotInForce }
 
 // settle records the owner's answer about each of a column's values.
 func (c *counting) settle(column source.ColumnReading, answer func(value int) source.Setting) {

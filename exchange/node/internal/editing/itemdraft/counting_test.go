@@ -88,8 +88,9 @@ func (w *wizard) check() {
 // answer gives each reply, written as on a terminal, to the first question that needs one.
 func (w *wizard) answer(replies ...string) {
 	w.t.Helper()
+	open := func(q FormQuestion) bool { return !q.Answered && !q.Optional }
 	for _, reply := range replies {
-		w.answerAt(slices.IndexFunc(w.form.Questions, func(q FormQuestion) bool { return !q.Answered && !q.Optional }), reply)
+		w.answerAt(slices.IndexFunc(w.form.Questions, open), reply)
 	}
 }
 
@@ -160,7 +161,8 @@ func TestOwnerSaysWhichRowsCount(t *testing.T) {
 		{"households later", households, "3", "1 整户取消,本人死亡 later later", "2 count, 2 do not, 2 undecided"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for _, report := range answerBoth(t, trialRequest(t, c.register, "field "+c.fields), strings.Fields(c.replies)...) {
+			r := trialRequest(t, c.register, "field "+c.fields)
+			for _, report := range answerBoth(t, r, strings.Fields(c.replies)...) {
 				wantCounts(t, report, c.want)
 			}
 		})
@@ -271,7 +273,8 @@ func reviseContract(t *testing.T, register, contract string) *wizard {
 }
 
 func TestRevisionSettlesAnEarlierContract(t *testing.T) {
-	for _, contract := range []string{"", "审核结果: {in_force: [不予保障], not_in_force: [予以保障]}", "审核结果: {reader_decides: true}"} {
+	for _, contract := range []string{"", "审核结果: {in_force: [不予保障], not_in_force: [予以保障]}",
+		"审核结果: {reader_decides: true}"} {
 		w := reviseContract(t, rentTable("审核结果", "不予保障", 14, "予以保障", 6), contract)
 		w.answer("later", "later")
 		if open := w.report.Profile.OpenQuestions(); len(open) == 0 || w.report.Profile.Reading.Undecided < 14 ||
@@ -285,6 +288,13 @@ func TestRevisionSettlesAnEarlierContract(t *testing.T) {
 			t.Errorf("%s: %v", contract, open)
 		}
 	}
+}
+
+func TestOpeningQuestionTakesBackNoEarlierAnswer(t *testing.T) {
+	w := reviseContract(t, rentTable("保障状态", "已退出", 6, "缓发", 5), "保障状态: {not_in_force: [已退出], confirmed: true}")
+	w.answer("none", "later")
+	wantAll(t, w.shown(), "已退出; so far, it does not count")
+	wantCounts(t, w.report, "0 count, 6 do not, 5 undecided")
 }
 
 func TestRevisionConfirmsNoOtherGuess(t *testing.T) {
