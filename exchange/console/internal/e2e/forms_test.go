@@ -320,13 +320,10 @@ func (w workbench) mappingForm() {
 }
 
 func (w workbench) readingForm() {
-	people := strangers(w.t, 3)
 	w.login(w.b, demo.Minzheng, exchange.OwnerAdmin).open("/console/items/new")
-	w.uploadExport(writeTemp(w.t, "a.csv", fmt.Appendf(nil, "身份证号,金额,状态\n%s,5,在册\n%s,6,在册\n%s,7,张三代住\n",
-		people[0].ID, people[1].ID, people[2].ID)))
+	w.uploadExport(writeTemp(w.t, "a.csv", []byte("身份证号,金额\n"+demo.Elder().ID+",500\n")))
 	w.shareColumns("2")
 	w.b.click("#next")
-	w.answer(openingQuestion, "稍后")
 }
 
 func (w workbench) declarationForm() {

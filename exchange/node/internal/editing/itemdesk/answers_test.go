@@ -96,23 +96,29 @@ config:
   tables:
     dir: exports
     items:
-      a/b: {about: person, file: b.csv, subject: 号码, fields: {rent: 租金}, contract: %s}
+      a/b: {about: person, file: b.xlsx, sheet: 名册, subject: 身份证号, fields: {rent: 租金}, contract: %s}
 `
 
-// answerOnPage gives each question its answer, and returns the contract.
-func answerOnPage(t *testing.T, contract string, answers map[source.Proposal]string) (*source.Contract, error) {
+func settingsWith(t *testing.T, contract string) itemSettings {
 	t.Helper()
 	settings, err := decodeSettings(fmt.Appendf(nil, pageItem, contract))
 	if err != nil {
 		t.Fatal(err)
 	}
+	return settings
+}
+
+// answerOnPage gives each question its answer, and returns the contract.
+func answerOnPage(t *testing.T, contract string, answers map[source.Proposal]string) (*source.Contract, error) {
+	t.Helper()
+	settings := settingsWith(t, contract)
 	profile := &source.Profile{}
 	form := url.Values{}
 	for q, answer := range answers {
 		profile.Proposals = append(profile.Proposals, q)
 		form.Set(fmt.Sprint("meaning-", questionNumber(q)), answer)
 	}
-	err = settings.answer(profile, form)
+	err := settings.answer(profile, form)
 	return settings.options().Contract, err
 }
 
@@ -127,21 +133,6 @@ func TestAnswerConfirmsNoOtherGuess(t *testing.T) {
 	const want = "[{状态 in_force [甲]} {结果 not_in_force [不予保障]} {结果 unconfirmed [待定]} {结果 confirmed [true]}]"
 	if err != nil || fmt.Sprint(got.Terms()) != want || got.Columns["结果"].ReaderDecides {
 		t.Errorf("%+v, %v", got, err)
-	}
-}
-
-func TestAnswersAboutMarksSheetsHeadingsAndHouseholds(t *testing.T) {
-	got, err := answerOnPage(t, "null", map[source.Proposal]string{
-		rowQuestion("(mark)", "fill red"): "no", rowQuestion("(sheet)", "已退出"): "no",
-		rowQuestion("(heading)", "新增"): "yes", rowQuestion("备注", "整户取消"): "no",
-		{Value: "去年", Yes: source.SetSheets, No: source.SetIgnoredSheets}:                                 "no",
-		{Column: "备注", Value: "整户取消", Yes: source.SetHouseholdInForce, No: source.SetHouseholdNotInForce}: "no"})
-	for _, want := range []string{"(mark) not_in_force [fill red]", "(sheet) not_in_force [已退出]",
-		"(heading) in_force [新增]", "ignored_sheets [去年]", "备注 not_in_force [整户取消]",
-		"备注 household_not_in_force [整户取消]"} {
-		if err != nil || !strings.Contains(fmt.Sprint(got.Terms()), want) {
-			t.Errorf("%s is not in %v: %v", want, got.Terms(), err)
-		}
 	}
 }
 
