@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
@@ -78,16 +77,17 @@ func TestRosterTableRefusesBadLines(t *testing.T) {
 		header + "12-Mar,甲,经办人,,":                   "looks changed",
 		header + ",甲,经办人,,\n甲乙,甲,经办人,,":             "line 3: the ID is empty\nline 4: the ID \"甲乙\" is malformed",
 		header + "a1,甲,科长,,":                        "line 3: \"科长\" is not exactly one",
+		header + "a1,#UNCOMPUTED!,经办人,,":            "line 3: ",
 		header + "a1,甲,,,":                          "line 3: a1 has no role",
 		header + "a1,甲,经办人,同上,":                     "refers to another line",
 		header + "a1,甲,经办人,城关镇#东,":                  "the unit",
-		header + "a1,甲,经办人,,借调":                     "the status",
+		header + "a1,甲,经办人,,借调":                     "--not-in-force '状态:借调'",
 		header + "op-9,孙七,复核人,,":                    "line 3: op-9 has another name, unit or status on line 2",
 		"人员名单（共3条）\n" + header:                      "states 3 rows, but has 1",
 		"工号,账号,角色\n1,a,经办人\n":                       "choose one with --id-column",
-		"工号,角色,备注\na1,经办人,\na2,经办人,退休\n":            "line 3: the column \"备注\" says that somebody has left",
+		"工号,角色,备注\na1,经办人,\na2,经办人,退休\n":            "line 3: column 备注 has \"退休\"",
 		"工号,角色,备注\na1,经办人,\"\na2,经办人,\na3,经办人,\"\n": "line 2: a stray or unclosed quote",
-		"工号,角色,状态,账号状态\na1,经办人,在职,禁用\n":             "the column \"账号状态\" says",
+		"工号,角色,状态,账号状态\na1,经办人,在职,禁用\n":             "'账号状态:禁用'",
 		header + "共12人":                             "states 12 rows, but has 1",
 		"姓名,角色\n甲,经办人\n":                            "no column of operator IDs",
 		header[:strings.Index(header, "\n")+1]:      "lists nobody",
@@ -95,50 +95,6 @@ func TestRosterTableRefusesBadLines(t *testing.T) {
 		got, _, err := staffImport().Merge(quietCommand(), []byte(text), currentStaff())
 		if got != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
-		}
-	}
-}
-
-func TestRosterTableWithLeavers(t *testing.T) {
-	t.Parallel()
-	past := time.Now().AddDate(0, -2, 0).Format(time.DateOnly)
-	future := time.Now().AddDate(1, 0, 0).Format(time.DateOnly)
-	for _, c := range []struct{ title, usual, last, want string }{
-		{"离职日期", "", past, "stops"}, {"离职日期", past, past, "stops"}, {"调出时间", "-", past, "stops"},
-		{"账号状态", "正常", "已禁用", "stops"}, {"账号状态", "正常", "挂起", "stops"}, {"是否离职", "否", "是", "stops"},
-		{"是否启用", "1", "0", "stops"}, {"离职原因", "", "个人原因", "stops"}, {"备注", "", "已于八月调离本单位", "stops"},
-		{"离职日期", "", future, "imports"}, {"是否在职", "是", "是", "imports"}, {"入职日期", past, past, "imports"},
-		{"备注", "", "\"三月调入\n窗口,二楼\"", "imports"}, {"是否在职", "是", "否", "leaves out"},
-		{"合同到期日期", future, past, "warns"}, {"是否在编", "是", "否", "warns"}, {"科室", "办公室", "退役军人科", "warns"},
-		{"专业", "法学", "历史", "warns"}, {"去向", "", "外派", "warns"},
-	} {
-		text := "工号,角色," + c.title + "\n"
-		for i := range 10 {
-			text += fmt.Sprintf("a%d,经办人,%s\n", i, c.usual)
-		}
-		text += "z,经办人," + c.last + "\n"
-		outcome := func(columns rostertable.Columns) string {
-			im := staffImport()
-			im.Columns = columns
-			cmd := quietCommand()
-			switch got, _, err := im.Merge(cmd, []byte(text), nil); {
-			case err != nil:
-				return "stops"
-			case len(got) < 11:
-				return "leaves out"
-			case fmt.Sprint(cmd.ErrOrStderr()) != "":
-				return "warns"
-			}
-			return "imports"
-		}
-		if got := outcome(rostertable.Columns{}); got != c.want {
-			t.Errorf("%+v: it %s", c, got)
-		}
-		if got := outcome(rostertable.Columns{Unrelated: []string{c.title}}); got != "imports" {
-			t.Errorf("%+v, ignored: it %s", c, got)
-		}
-		if got := outcome(rostertable.Columns{Status: c.title}); c.want == "stops" && got == "imports" {
-			t.Errorf("%+v, as the status: it %s", c, got)
 		}
 	}
 }

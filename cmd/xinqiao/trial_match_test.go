@@ -33,6 +33,9 @@ func (sh terminal) matchRolls() {
 	sh.expect("!truncate -s 129M large.csv;"+match+"large.csv", "128 MiB")
 	sh.expect("!cut -d, -f2 roll.csv |"+match+"- --lang zh", "比对需要每个人的姓名", "--name-column")
 	sh.expect(`!printf "id,name\n990102198808080036,测一\n" |`+match+"-", "none of the 1 lines", "--synthetic=false")
+	const coded = `!printf "id,name,状态\n990102198808080037,测一,2\n" |` + match + "- "
+	sh.expect(coded+"--lang zh", "带有 '状态:2' 的行", "--not-in-force")
+	sh.expect(coded+"--not-in-force 状态:2", "you have said that such a line does not count")
 	sh.expect("touch hits.csv;"+match+
 		"roll.csv --out hits.csv --not-sent bad.csv; stat -c mode=%a hits.csv; cat bad.csv",
 		"repeated lines 1 found 1 unsure 1 absent 1", "NOT checked line 5", "no benefit may stop",

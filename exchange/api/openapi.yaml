@@ -3345,6 +3345,14 @@ components:
             nameColumn: {type: string}
             sheet: {type: string}
             encoding: {type: string, examples: [utf-8, utf-16, gb18030]}
+            inForce:
+              type: array
+              description: 'The values with which a row counts, each as `COLUMN:VALUE,VALUE`. `COLUMN:*` says that the column never ends a row.'
+              items: {type: string}
+            notInForce:
+              type: array
+              description: The values with which a row does not count, in the same form.
+              items: {type: string}
     MatchFormInput:
       description: '`MatchForm` in a request, where null means absent.'
       type: object
@@ -3379,6 +3387,8 @@ components:
             nameColumn: {type: [string, 'null']}
             sheet: {type: [string, 'null']}
             encoding: {type: [string, 'null']}
+            inForce: {type: [array, 'null'], items: {type: string}}
+            notInForce: {type: [array, 'null'], items: {type: string}}
     Match:
       type: object
       additionalProperties: false
@@ -3411,14 +3421,14 @@ components:
               line: {type: integer}
               cause:
                 type: string
-                examples: [malformed, struck, no_id, damaged_id, rounded_id, other_document, real_id, no_name, damaged_name, names_differ]
+                examples: [malformed, struck, no_id, damaged_id, rounded_id, other_document, real_id, no_name, damaged_name, names_differ, not_in_force, open_question]
         notChecked:
           type: integer
           description: '`notSent`, and the people whose numbers are only in columns or on sheets that are not read. Absent if it is 0.'
-        hidden: {type: integer, description: The number of lines that a spreadsheet hides or filters out. They are read like the others.}
+        hidden: {type: integer, description: The number of lines that a spreadsheet hides or filters out. They are sent only if `layout.inForce` says that they count.}
         warnings:
           type: array
-          description: Which parts of the file are not read, and why it may be incomplete. Show them before the officers sign.
+          description: Which parts of the file are not read, why it may be incomplete, and which questions about its rows are open. Show them before the officers sign.
           items:
             type: object
             additionalProperties: false

@@ -17,6 +17,8 @@ const (
 	NoName        Cause = "no_name"
 	DamagedName   Cause = "damaged_name"
 	NamesDiffer   Cause = "names_differ"
+	NotInForce    Cause = "not_in_force"
+	OpenQuestion  Cause = "open_question"
 )
 
 var causeTexts = map[Cause]lang.Text{
@@ -32,6 +34,9 @@ var causeTexts = map[Cause]lang.Text{
 	NoName:      {ZH: "没有姓名", EN: "the name is missing"},
 	DamagedName: {ZH: "姓名过长或无法识别", EN: "the name is too long or unreadable"},
 	NamesDiffer: {ZH: "同一号码在另一行的姓名不同", EN: "another line has the same number with a different name"},
+	NotInForce:  {ZH: "按您的回答，该行不计入", EN: "you have said that such a line does not count"},
+	OpenQuestion: {ZH: "该行可能不应计入；请回答提醒中的问题",
+		EN: "the line may not count; answer the question in the warnings"},
 }
 
 // Text describes the cause to a person.

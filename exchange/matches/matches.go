@@ -33,6 +33,11 @@ type Layout struct {
 	NameColumn string `json:"nameColumn,omitempty"`
 	Sheet      string `json:"sheet,omitempty"`
 	Encoding   string `json:"encoding,omitempty"` // utf-8, utf-16 or gb18030
+
+	// InForce and NotInForce say with which values a row counts, each as COLUMN:VALUE,VALUE. COLUMN:* in InForce says
+	// that the column never ends a row. A row that may not count is not sent until they answer for it.
+	InForce    []string `json:"inForce,omitempty"`
+	NotInForce []string `json:"notInForce,omitempty"`
 }
 
 // A Caller owns the matches that it prepares. No other caller sees them.
@@ -80,7 +85,7 @@ type Match struct {
 	BadLines []BadLine `json:"badLines"` // the first 100 of them
 	// NotChecked is NotSent and the people whose numbers are only in columns or on sheets that are not read.
 	NotChecked int       `json:"notChecked,omitempty"`
-	Hidden     int       `json:"hidden,omitempty"` // lines that a spreadsheet hides or filters out; they are read too
+	Hidden     int       `json:"hidden,omitempty"` // lines that a spreadsheet hides or filters out
 	Warnings   []Warning `json:"warnings,omitempty"`
 
 	Chunks     int `json:"chunks"`
@@ -136,7 +141,8 @@ type BadLine struct {
 	Cause Cause `json:"cause"`
 }
 
-// A Warning says which part of the file is not read, or why the file may be incomplete or misread.
+// A Warning says which part of the file is not read, why the file may be incomplete or misread, or which
+// question about its rows is open.
 type Warning struct {
 	Message string            `json:"message"`
 	Key     *exchange.Message `json:"key"` // Message in translatable form; its arguments are strings

@@ -16,6 +16,7 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
+	"xinqiao/cmd/xinqiao/internal/tableinput"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/matches"
@@ -30,11 +31,12 @@ func LayoutFlags(cmd *cobra.Command, l *matches.Layout) {
 	flags.StringVar(&l.Sheet, "sheet", "", "`name` of the workbook's sheet with the roll")
 	flags.StringVar(&l.Encoding, "encoding", "",
 		"`encoding` of a CSV roll: utf-8, utf-16 or gb18030 (default: detected)")
+	tableinput.AnswerFlags(cmd, &l.InForce, &l.NotInForce)
 }
 
 // layoutFlags has the flag for each field of the layout that the node can refuse.
 var layoutFlags = map[string]string{"/layout/idColumn": "id-column", "/layout/nameColumn": "name-column",
-	"/layout/sheet": "sheet", "/layout/encoding": "encoding"}
+	"/layout/sheet": "sheet", "/layout/encoding": "encoding", "/layout/inForce": "in-force, --not-in-force"}
 
 // NotSentFlag adds the flag that names a file for all bad lines.
 func NotSentFlag(cmd *cobra.Command) {

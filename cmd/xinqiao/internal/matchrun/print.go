@@ -61,7 +61,7 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 		cli.Printf(cmd, w, "problem\t%s\n", cli.Visible(p.Code))
 	}
 	if m.Hidden > 0 {
-		cli.Printf(cmd, w, "hidden lines\t%d; they are read like the others\n", m.Hidden)
+		cli.Printf(cmd, w, "hidden lines\t%d\n", m.Hidden)
 	}
 	if m.NotChecked > 0 {
 		cli.Printf(cmd, w, "people NOT checked\t%d\n", m.NotChecked)
@@ -77,6 +77,9 @@ func Print(cmd *cobra.Command, w io.Writer, m matches.Match) {
 	}
 	if more := m.NotSent - len(m.BadLines); more > 0 {
 		cli.Printf(cmd, w, "\tand %d more; --not-sent FILE lists them all\n", more)
+	}
+	if slices.ContainsFunc(m.BadLines, func(bad matches.BadLine) bool { return bad.Cause == matches.OpenQuestion }) {
+		cli.Printf(cmd, w, "to answer\tgive the roll again with --in-force or --not-in-force COLUMN:VALUE\n")
 	}
 }
 

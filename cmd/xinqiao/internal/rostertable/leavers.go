@@ -1,6 +1,7 @@
 package rostertable
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -14,83 +15,115 @@ import (
 
 const usualStatusTitles = "状态,人员状态,在职状态,在岗状态,员工状态,在职情况,是否在职,status"
 
-// statuses has the columns that say who has left, and those that might.
-type statuses struct {
-	titles           []string
-	declared, others []int
+// markLeavers returns the rows that are no headings, with those marked who have left. It fails while it is open whether
+// somebody's row counts, because to enrol them would give them access. at has the positions of the columns in use.
+func markLeavers(r *table.Reader, c Columns, at [cellsPerRow]int, all []row) (rows []row, err error) {
+	today := time.Now().In(exchange.Zone()).Format(time.DateOnly)
+	answers, err := c.answers(r, all, today)
+	if err != nil {
+		return nil, err
+	}
+	t := reading.NewTable(r.Columns(), answers, today, at[nameCell], at[:]...)
+	judge := func() (rows []row) {
+		for _, row := range all {
+			if !t.TakeHeading(row.all) {
+				row.left = row.err == nil && t.Judge(row.all, row.mark, row.line) == reading.Ended
+				rows = append(rows, row)
+			}
+		}
+		return rows
+	}
+	rows = judge()
+	if t.LookBack(r.Layout().Notes) {
+		rows = judge()
+	}
+	return rows, refuseOpen(t.Questions())
 }
 
-// findStatuses takes the positions of the columns that are in use for something else.
-func findStatuses(r *table.Reader, c Columns, used []int) (s statuses, err error) {
-	s.titles = r.Columns()
-	if c.Status == Ignored {
-		return s, nil
+// answers returns what the flags say about each column.
+func (c Columns) answers(r *table.Reader, rows []row, today string) ([]reading.Answers, error) {
+	answers, bad := reading.ParseAnswers(r.Columns(), c.InForce, c.NotInForce)
+	if bad != "" {
+		return nil, cli.Errorf("the answer %q must be COLUMN:VALUES, with a column of the table, and contradict no other",
+			bad)
 	}
-	skipped := slices.Clone(used)
 	for _, name := range c.Unrelated {
 		at, err := r.Index(name)
 		if err != nil {
-			return s, err
+			return nil, err
 		}
-		skipped = append(skipped, at)
+		answers[at].Counts = []string{reading.Any}
 	}
 	names := []string{c.Status}
-	if !slices.Contains(s.titles, c.Status) {
+	if !slices.Contains(r.Columns(), c.Status) {
 		names = strings.Split(c.Status, ",")
 	}
 	for _, name := range names {
-		at, err := column{"--status-column", name, usualStatusTitles}.find(r)
-		if err != nil {
-			return s, err
+		status := column{"--status-column", name, usualStatusTitles}
+		if name == Ignored {
+			status.chosen = ""
 		}
-		if at >= 0 && (name != "" || !slices.Contains(skipped, at)) {
-			s.declared = append(s.declared, at)
+		switch at, err := status.find(r); {
+		case err != nil:
+			return nil, err
+		case at < 0:
+		case name == Ignored:
+			answers[at].Counts = []string{reading.Any}
+		default:
+			answerAsStatus(&answers[at], r.Columns()[at], cellsOf(rows, at), today)
 		}
 	}
-	for at := range s.titles {
-		if !slices.Contains(skipped, at) && !slices.Contains(s.declared, at) {
-			s.others = append(s.others, at)
-		}
-	}
-	return s, nil
+	return answers, nil
 }
 
-// apply marks the rows of those who have left. It fails if another column raises a question about somebody else,
-// because ignoring that column would give them access.
-func (s statuses) apply(rows []row) error {
-	today := time.Now().In(exchange.Zone()).Format(time.DateOnly)
-	for _, at := range s.declared {
-		rule := s.ruleOf(at, rows, today)
-		for i := range rows {
-			r := &rows[i]
-			v := rule.Judge(r.all[at], today)
-			switch {
-			case v.Force == reading.InForce, v.Term == "":
-			case v.Term == reading.Passed, reading.ForceOf(s.titles[at], v.Term) == reading.Ended:
-				r.left = true
-			case r.err == nil:
-				r.err = cli.Errorf("line %d: %w", r.line,
-					cli.Errorf("the status %q is unknown: write 在职 or 离职 (active or left)", r.all[at]))
-			}
-		}
-	}
-	for _, at := range s.others {
-		rule := s.ruleOf(at, rows, today)
-		for _, r := range rows {
-			if !r.left && r.err == nil && rule.Judge(r.all[at], today).Force != reading.InForce {
-				return cli.Hint(cli.Errorf("line %d: the column %q may say that somebody has left", r.line, s.titles[at]),
-					"add the column to --status-column to leave those people out, or name it with --ignore-column")
-			}
-		}
-	}
-	return nil
-}
-
-func (s statuses) ruleOf(at int, rows []row, today string) reading.Rule {
-	tally := reading.NewTally(reading.NewRule(s.titles[at], reading.Answers{}, normalize.Format{}), today)
+// cellsOf returns the different cells of a column.
+func cellsOf(rows []row, at int) (cells []string) {
 	for _, r := range rows {
-		tally.Add(r.all[at], r.line)
+		if r.err == nil {
+			cells = append(cells, r.all[at])
+		}
 	}
-	kind, _ := tally.KindByValues()
-	return tally.Proven(kind)
+	slices.Sort(cells)
+	return slices.Compact(cells)
+}
+
+// answerAsStatus adds what it means that a column says who has left: its usual words and its dates say what they seem
+// to say. A blank counts only if the column has no word for those who serve. All other values stay open.
+func answerAsStatus(a *reading.Answers, title string, cells []string, today string) {
+	rule := reading.NewRule(title, *a, normalize.Format{}).As(reading.Status)
+	deadline := reading.NewDeadline(title, normalize.Format{})
+	for _, cell := range cells {
+		isWord := reading.IsUsualWord(title, cell) || len(cell) <= len("否") || strings.EqualFold(cell, "false")
+		switch force := rule.Judge(cell, today).Force; {
+		case force == reading.Ended, slices.Contains(a.Ordinary, cell):
+		case force == reading.InForce:
+			a.Counts = append(a.Counts, cell)
+		case isWord && reading.ForceOf(title, cell) == reading.Ended:
+			a.Ends = append(a.Ends, cell)
+		case deadline.Force(cell, today) == reading.Ended:
+			a.Ends = append(a.Ends, reading.Passed)
+		}
+	}
+	if len(a.Counts) == 0 && !slices.Contains(a.Ends, "") {
+		a.Counts = []string{""}
+	}
+}
+
+func refuseOpen(questions []*reading.Question) error {
+	if len(questions) == 0 {
+		return nil
+	}
+	var lines []error
+	for _, q := range questions[:min(len(questions), maxErrors)] {
+		term := q.Term
+		if strings.ContainsAny(term, ",'\n") { // a flag could not name it
+			term = reading.Digest(term)
+		}
+		lines = append(lines, cli.Errorf("line %d: column %s has %q (rows: %d); add --in-force or --not-in-force '%s'",
+			q.Line, cli.Visible(q.Column), q.Term, q.Rows, cli.Visible(q.Column+":"+term)))
+	}
+	return cli.Hint(cli.Errorf("nothing was changed: say whether these rows count; open questions: %d\n%w",
+		len(questions), errors.Join(lines...)),
+		"--in-force enrols those people, and --not-in-force leaves them out. If a column never says who has left, "+
+			"name it with --ignore-column")
 }

@@ -137,6 +137,10 @@ func (im Import) person(r row, current people) (p Person, err error) {
 	}
 	old := cmp.Or(current.byID[p.ID], &Person{})
 	p.Name = strings.Join(strings.Fields(r.cell(nameCell)), " ")
+	_, unreadable := normalize.Format{}.Value(exchange.CatalogueField{Type: "text"}, p.Name)
+	if unreadable != nil {
+		return p, unreadable
+	}
 	if p.Name != "" && !policy.Printable(p.Name) {
 		return p, cli.Errorf("the name has a character that cannot be shown")
 	}

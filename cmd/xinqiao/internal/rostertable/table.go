@@ -4,6 +4,7 @@ package rostertable
 import (
 	"cmp"
 	"errors"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -23,6 +24,8 @@ type Columns struct {
 	Status               string // may name several, separated by commas
 	// Unrelated are the columns that say nothing about who has left, whatever they seem to say.
 	Unrelated []string
+	// InForce and NotInForce say with which values a row counts; see reading.ParseAnswers.
+	InForce, NotInForce []string
 }
 
 // The positions of the columns in a row.
@@ -62,7 +65,8 @@ type row struct {
 	line  int
 	cells [cellsPerRow]*string
 	all   []string // the cells of all columns
-	left  bool     // a status column says that the person no longer works here
+	mark  string   // see table.Row
+	left  bool     // the row does not count
 	err   error
 }
 
@@ -83,33 +87,36 @@ func readRows(cmd *cobra.Command, data []byte, c Columns) (rows []row, err error
 			return nil, err
 		}
 	}
-	statuses, err := findStatuses(r, c, at[:])
-	if err != nil {
-		return nil, err
-	}
 	if err := checkOneSheet(data, r.Columns(), at[idCell]); err != nil {
 		return nil, err
 	}
-	err = tableinput.ForEachRow(cmd, r, func(in table.Row) error {
-		out := row{line: in.Line, err: in.Err}
-		for _, cell := range in.Cells {
-			out.all = append(out.all, normalize.Text(cell))
+	for {
+		in, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return nil, err
 		}
-		for i, position := range at {
-			if position >= 0 {
-				out.cells[i] = &out.all[position]
-			}
-		}
-		rows = append(rows, out)
-		return nil
-	})
-	if err != nil {
+		rows = append(rows, newRow(in, at))
+	}
+	tableinput.NoteSkipped(cmd, r)
+	if rows, err = markLeavers(r, c, at, rows); err != nil {
 		return nil, err
 	}
-	if err := checkWhole(cmd, tally.Completeness(), len(rows)); err != nil {
-		return nil, err
+	return rows, checkWhole(cmd, tally.Completeness(), len(rows))
+}
+
+func newRow(in table.Row, at [cellsPerRow]int) row {
+	out := row{line: in.Line, mark: in.Mark, err: in.Err}
+	for _, cell := range in.Cells {
+		out.all = append(out.all, normalize.Text(cell))
 	}
-	return rows, statuses.apply(rows)
+	for i, position := range at {
+		if position >= 0 {
+			out.cells[i] = &out.all[position]
+		}
+	}
+	return out
 }
 
 // checkOneSheet refuses a workbook in which another sheet has people too. Operators' IDs have no form by which a table
@@ -119,7 +126,7 @@ func checkOneSheet(data []byte, headers []string, id int) error {
 		if i == id || header == "" {
 			continue
 		}
-		if r, err := tableinput.Open(data, []string{headers[id], header}); errors.Is(err, table.ErrSheets) {
+		if r, err := tableinput.OpenTallied(data, []string{headers[id], header}, nil); errors.Is(err, table.ErrSheets) {
 			return err
 		} else if err == nil {
 			_ = r.Close() // it was only read

@@ -24,12 +24,18 @@ func Read(cmd *cobra.Command, path string) ([]byte, error) {
 
 // Open opens a table for a command that keeps all rows and has no sheet setting.
 func Open(data []byte, columns []string) (*table.Reader, error) {
-	return OpenTallied(data, columns, nil)
+	return open(data, table.Options{Columns: columns})
 }
 
-// OpenTallied is Open for a command that checks whether the table is complete.
+// OpenTallied is Open for a command that checks whether the table is complete, and that itself deals with rows which
+// are struck through and with cells which cannot be read.
 func OpenTallied(data []byte, columns []string, tally *table.Tally) (*table.Reader, error) {
-	r, err := table.Open(data, table.Options{Columns: columns, CellCost: 128, Tally: tally})
+	return open(data, table.Options{Columns: columns, Tally: tally, MarkBadCells: true})
+}
+
+func open(data []byte, o table.Options) (*table.Reader, error) {
+	o.CellCost = 128
+	r, err := table.Open(data, o)
 	if errors.Is(err, table.ErrSheets) {
 		return nil, cli.Hint(table.ErrSheets, "put all rows on one sheet, or save the sheet you need as its own file")
 	}
@@ -57,8 +63,13 @@ func ForEachRow(cmd *cobra.Command, r *table.Reader, fn func(table.Row) error) e
 	if hidden > 0 {
 		cli.Notef(cmd, "hidden or filtered rows, which are read like the others: %d\n", hidden)
 	}
+	NoteSkipped(cmd, r)
+	return nil
+}
+
+// NoteSkipped reports on standard error how many rows of a table were no data.
+func NoteSkipped(cmd *cobra.Command, r *table.Reader) {
 	if n := r.Skipped(); n > 0 {
 		cli.Notef(cmd, "title, repeated header and totals rows skipped: %d\n", n)
 	}
-	return nil
 }

@@ -194,6 +194,7 @@ func (w workbench) uploadRoll(rows [][]string) string {
 		{large, "#refusals", "超过 128 MB"},
 		{writeTemp(w.t, "a.csv", []byte("身份证号,姓名\n"+demo.Wife().ID+",\n")), "#file-why", "没有姓名"},
 		{writeTemp(w.t, "a.csv", []byte("身份证号,住址\n"+demo.Wife().ID+",东街\n")), "#nameColumn-why", "姓名"},
+		{writeTemp(w.t, "a.csv", []byte("身份证号,姓名,状态\n"+demo.Wife().ID+",测一,2\n")), "#inForce-why", "状态:2"},
 		{book, "#sheet-why", "工作表"},
 	} {
 		w.fillMatch("ZJ-MATCH", slip.file)

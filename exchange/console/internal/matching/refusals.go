@@ -18,7 +18,7 @@ func (r clerk) explain(err error) error {
 	}
 	e := exchange.AsError(err)
 	switch field := path.Base(e.Pointer); {
-	case field == "file" && e.Key != nil:
+	case (field == "file" || field == "inForce") && e.Key != nil:
 		return web.Invalid(field, "match.unusable", r.backend.Translate(e.Key))
 	case r.Optional("match.error."+field) != "":
 		return web.Invalid(field, "match.error."+field)

@@ -45,7 +45,9 @@ func (r clerk) upload() error {
 	v.Fields = r.Form.Take()
 	f.Layout = matches.Layout{IDColumn: r.Field("match.idColumn", "text").BindText(""),
 		NameColumn: r.Field("match.nameColumn", "text").BindText(""),
-		Sheet:      r.Field("match.sheet", "text").BindText("")}
+		Sheet:      r.Field("match.sheet", "text").BindText(""),
+		InForce:    r.bindLines("match.inForce"),
+		NotInForce: r.bindLines("match.notInForce")}
 	v.Layout = r.Form.Take()
 	if !r.Posted() || r.Form.Refused() != nil {
 		return r.Render("match_new", v, nil)
@@ -56,6 +58,15 @@ func (r clerk) upload() error {
 	}
 	r.SetTarget(m.ID)
 	return r.Redirect(listPath + "/" + m.ID)
+}
+
+func (r clerk) bindLines(key string) (lines []string) {
+	for line := range strings.Lines(r.Field(key, "textarea").BindText("")) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 func (r clerk) bindForm(d casework.DutyRule, supervisors []authority.Ticket) matches.Form {

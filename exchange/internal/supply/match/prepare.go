@@ -138,7 +138,7 @@ func (s *Service) checkRoom(ctx context.Context, by matches.Caller) error {
 }
 
 func (s *Service) create(ctx context.Context, r *record, data []byte) error {
-	read, err := roll.Read(data, r.Form.Layout, s.party.Population, pauser(ctx, s.cfg.Yield))
+	read, err := roll.Read(data, r.Form.Layout, s.party.Population, r.Created, pauser(ctx, s.cfg.Yield))
 	if err != nil {
 		return err
 	}

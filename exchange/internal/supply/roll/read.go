@@ -6,12 +6,14 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/matches"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/table"
 )
 
@@ -23,7 +25,7 @@ type Roll struct {
 	Bad      []matches.BadLine // in order
 	BadNames map[int]string    // the usable names on bad lines, by line
 	Layout   matches.Layout    // with the columns that were read
-	Hidden   int               // rows that a spreadsheet does not show; they are read like the others
+	Hidden   int               // rows that a spreadsheet does not show
 	Unread   int               // people who are only in other columns or on other sheets
 	Warnings []*exchange.Message
 }
@@ -41,6 +43,7 @@ func (e entry) name() string { return e.text[idSize:] }
 type reader struct {
 	Roll
 	population exchange.Population
+	judge      *reading.Table
 	entries    []entry
 	bystanders bystanders
 	sawRounded bool // some number was certainly rounded
@@ -56,17 +59,29 @@ func Load(file io.Reader) ([]byte, error) {
 	return data, err
 }
 
-// Read normalises and sorts the people in a CSV file or a workbook. It calls pause between rows.
-func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (Roll, error) {
+// Read normalises and sorts the people in a CSV file or a workbook. It leaves out the rows that may not
+// count at the time now, and calls pause between rows.
+func Read(data []byte, l matches.Layout, p exchange.Population, now time.Time, pause func()) (Roll, error) {
+	return readWith(nil, data, l, p, now, pause)
+}
+
+// readWith takes the judge of an earlier pass, or nil. Few rolls need a second pass.
+func readWith(judge *reading.Table, data []byte, l matches.Layout, p exchange.Population, now time.Time, pause func()) (
+	Roll, error) {
 	var tally table.Tally
 	s, err := open(data, l, p, &tally)
 	if err != nil {
 		return Roll{}, err
 	}
 	defer s.Close()
-	l.IDColumn = normalize.Trim(s.Columns()[s.id])
-	l.NameColumn = normalize.Trim(s.Columns()[s.name])
-	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p}
+	r := reader{Roll: Roll{Layout: l, BadNames: map[int]string{}}, population: p, judge: judge}
+	if judge == nil {
+		if r.judge, err = s.newJudge(l, now); err != nil {
+			return Roll{}, err
+		}
+	}
+	r.Layout.IDColumn = normalize.Trim(s.Columns()[s.id])
+	r.Layout.NameColumn = normalize.Trim(s.Columns()[s.name])
 	r.bystanders = bystanders{population: p, first: map[string]place{}, damaged: map[place]int{}}
 	if err := r.readRows(s, pause); err != nil {
 		return Roll{}, err
@@ -75,17 +90,24 @@ func Read(data []byte, l matches.Layout, p exchange.Population, pause func()) (R
 	if missing := completeness.Missing(); missing != nil { // the missing people would pass for checked
 		return Roll{}, invalid("/file", "%w: export all rows, or correct what the file says", missing)
 	}
+	if judge == nil && r.judge.LookBack(s.Layout().Notes) {
+		return readWith(r.judge, data, l, p, now, pause)
+	}
 	r.finish()
 	r.Unread, r.Warnings = r.bystanders.report(r.File, s.titles, pause)
 	r.Warnings = append(r.Warnings, completeness.Doubts()...)
 	if doubt := s.doubtNames(); doubt != nil {
 		r.Warnings = append(r.Warnings, doubt)
 	}
+	questions := describeQuestions(r.judge.Questions())
+	r.Warnings = append(r.Warnings, questions...)
 	switch {
 	case len(r.File) > MaxSize:
 		return Roll{}, tooLarge("the numbers and names take more than %d MiB: split the roll", MaxSize>>20)
 	case len(r.Lines) > 0:
 		return r.Roll, nil
+	case questions != nil:
+		return Roll{}, refuseOpen(questions)
 	case len(r.Bad) > 0:
 		return Roll{}, invalid("/file", "none of the %d lines can be matched; line %d: %w", len(r.Bad), r.Bad[0].Line,
 			errors.New(r.Bad[0].Cause.Text().EN))
@@ -103,6 +125,9 @@ func (r *reader) readRows(s sheet, pause func()) error {
 			return invalid("/file", "%w", err)
 		case rows == exchange.MaxRoll:
 			return tooLarge("the roll has more than %d lines: split it", exchange.MaxRoll)
+		}
+		if r.judge.TakeHeading(row.Cells) {
+			continue
 		}
 		if err := s.checkOneColumn(row, r.population); err != nil {
 			return err
@@ -134,7 +159,7 @@ func (r *reader) add(row table.Row, s sheet) matches.Cause {
 	r.noteRounding(id)
 	number, badNumber := citizenNumber(id, r.population)
 	name, badName := readName(row.Cells[s.name])
-	if cause := cmp.Or(badNumber, badName); cause != "" {
+	if cause := cmp.Or(r.whyLeftOut(row), badNumber, badName); cause != "" {
 		return cause
 	}
 	r.entries = append(r.entries, entry{text: number + name, line: uint32(row.Line), zeroEnded: id.Rounded()})

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 
@@ -22,12 +23,13 @@ func number(digits string) string { return digits + string(exchange.CitizenCheck
 var (
 	first  = number("99010119500101001")
 	second = number("99010119520304002")
+	today  = time.Date(2026, 9, 1, 0, 0, 0, 0, time.UTC)
 )
 
 func noPause() {}
 
 func read(text string) (Roll, error) {
-	return Read([]byte(text), matches.Layout{}, exchange.Real, noPause)
+	return Read([]byte(text), matches.Layout{}, exchange.Real, today, noPause)
 }
 
 func TestSpellingDoesNotMatter(t *testing.T) {
@@ -123,7 +125,7 @@ func TestTwoColumnsOfPeopleNeedAChoice(t *testing.T) {
 	if _, err := read(text); !strings.Contains(fmt.Sprint(err), "columns 1 and 3 both") {
 		t.Errorf("got %v", err)
 	}
-	r, err := Read([]byte(text), matches.Layout{IDColumn: "身份证号2", NameColumn: "4"}, exchange.Real, noPause)
+	r, err := Read([]byte(text), matches.Layout{IDColumn: "身份证号2", NameColumn: "4"}, exchange.Real, today, noPause)
 	if people := maps.Collect(r.File.People(noPause)); !maps.Equal(people, map[string]string{second: "李四"}) {
 		t.Errorf("got %v: %v", people, err)
 	}
@@ -140,17 +142,17 @@ func TestPeopleWhoAreNotRead(t *testing.T) {
 		{"身份证号,姓名,身份证号,姓名" + rows, matches.Layout{IDColumn: "1", NameColumn: "2"}, 1, "column 3 (身份证号) is not"},
 		{"身份证号,姓名,代领人身份证号,代领人" + rows, matches.Layout{}, 1, "column 3 (代领人身份证号) is not"},
 		{"身份证号,姓名,代领人身份证号,代领人" + rows + second + ",李四,,", matches.Layout{}, 0, "[]"},
-		{"身份证号,姓名,备注\n" + first + ",张三,另有" + second, matches.Layout{}, 1, "column 3 (备注) is not"},
+		{"身份证号,姓名,备注\n" + first + ",张三,另有" + second, matches.Layout{InForce: []string{"备注:*"}}, 1, "(备注) is not"},
 		{"身份证号,姓名,脱敏\n" + first + ",张三," + first[:6] + "********" + first[14:], matches.Layout{}, 0, "[]"},
 		{"序号,身份证号,姓名\n7," + first + ",张三", matches.Layout{}, 0, "serial numbers start at 7"},
 		{"代领人身份证号,姓名\n" + first + ",张三", matches.Layout{IDColumn: "1", NameColumn: "2"}, 0, "different people"},
 	} {
-		r, err := Read([]byte(c.text), c.layout, exchange.Real, noPause)
+		r, err := Read([]byte(c.text), c.layout, exchange.Real, today, noPause)
 		if err != nil || r.Unread != c.unread || !strings.Contains(fmt.Sprint(r.Warnings), c.warning) {
 			t.Errorf("%q: %d unread, %v: %v", c.text, r.Unread, r.Warnings, err)
 		}
 	}
-	_, err := Read([]byte("身份证号,姓名,代领人身份证号,代领人"+rows), matches.Layout{NameColumn: "4"}, exchange.Real, noPause)
+	_, err := Read([]byte("身份证号,姓名,代领人身份证号,代领人"+rows), matches.Layout{NameColumn: "4"}, exchange.Real, today, noPause)
 	if !strings.Contains(fmt.Sprint(err), "names of other people") {
 		t.Errorf("an agent's name: %v", err)
 	}
@@ -166,7 +168,8 @@ func TestOtherSheetsAndHiddenRowsAreCounted(t *testing.T) {
 	if err := errors.Join(err, writeErr); err != nil {
 		t.Fatal(err)
 	}
-	r, err := Read(data.Bytes(), matches.Layout{Sheet: "Sheet1"}, exchange.Real, noPause)
+	layout := matches.Layout{Sheet: "Sheet1", InForce: []string{"(mark):hidden"}}
+	r, err := Read(data.Bytes(), layout, exchange.Real, today, noPause)
 	if err != nil || len(r.Lines) != 1 || r.Hidden != 1 || r.Unread != 1 ||
 		!strings.Contains(fmt.Sprint(r.Warnings), "sheet 河东镇 is not read") {
 		t.Errorf("%+v: %v", r, err)

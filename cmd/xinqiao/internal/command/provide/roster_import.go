@@ -36,7 +36,10 @@ The result is a draft until it is signed (xinqiao roster sign) and published.
 
 The table needs a column of IDs (工号, id). It may have names (姓名, name), roles (角色, role),
 units (单位, unit) and a status (状态, status). Roles are codes or the baseline's names, separated by
-commas or on several lines. Give - as a column's name to ignore that column.`,
+commas or on several lines. Give - as a column's name to ignore that column.
+
+If a row may not count, as with a remark, a passed date or a colour, nothing is changed. The command
+lists these rows, and you answer with --in-force, --not-in-force or --ignore-column.`,
 		Example: `  xinqiao roster import --config node.yaml --dry-run staff.xlsx
   xinqiao roster import --config node.yaml --keep-others --role case_handler new-staff.csv`,
 		Args: cli.ExactArgs(1),
@@ -50,6 +53,7 @@ commas or on several lines. Give - as a column's name to ignore that column.`,
 	flags.StringVar(&f.Columns.Status, "status-column", "", "column that says who has left, or several with commas")
 	flags.StringArrayVar(&f.Columns.Unrelated, "ignore-column", nil,
 		"column that does not say who has left, although it seems to (repeatable)")
+	tableinput.AnswerFlags(cmd, &f.Columns.InForce, &f.Columns.NotInForce)
 	flags.StringVar(&f.DefaultRoles, "role", "", "roles for those who have none")
 	flags.BoolVar(&f.KeepOthers, "keep-others", false, "keep the operators whom the table does not list")
 	flags.IntVar(&f.remove, "remove", 0, "confirm the `number` of operators to remove, if it is over a tenth")
