@@ -44,8 +44,8 @@ func markLeavers(r *table.Reader, c Columns, at [cellsPerRow]int, all []row) (ro
 func (c Columns) answers(r *table.Reader, rows []row, today string) ([]reading.Answers, error) {
 	answers, bad := reading.ParseAnswers(r.Columns(), c.InForce, c.NotInForce)
 	if bad != "" {
-		return nil, cli.Errorf("the answer %q must be COLUMN:VALUES, with a column of the table, and contradict no other",
-			bad)
+		return nil, cli.Errorf(
+			"the answer %q must be COLUMN:VALUES, with a column of the table, and contradict no other", bad)
 	}
 	for _, name := range c.Unrelated {
 		at, err := r.Index(name)
