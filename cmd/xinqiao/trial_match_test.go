@@ -21,7 +21,7 @@ const (
 
 // matchRolls matches a roll with the trial's command, and then with those of a real department.
 func (sh terminal) matchRolls() {
-	const add = "xinqiao item add --config xinqiao-trial/holder/node.yaml --file deaths.csv "
+	const add = "xinqiao item add --config xinqiao-trial/holder/node.yaml --file deaths.csv --in-force '死亡日期:*' "
 	writeFile(sh.t, filepath.Join(sh.dir, "deaths.csv"), deathRegister)
 	writeFile(sh.t, filepath.Join(sh.dir, "roll.csv"), pensionRoll)
 	sh.expect(add + "civil/deaths-match --match --matches 2")
