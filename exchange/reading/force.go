@@ -46,7 +46,8 @@ var (
 	yesWord  = regexp.MustCompile(`^(?:1|y|yes|t|true|是|有)$`)
 	noWord   = regexp.MustCompile(`^(?:0|n|no|f|false|否)$`)
 	// flagTitle captures what a column of yes and no asks about.
-	flagTitle = regexp.MustCompile(`^(?:是否|is|sf)?已?(.+?)(?:标[志识记]位?|状态|情况|性|flag|mark|b[zsj])?$`)
+	flagTitle  = regexp.MustCompile(`^(?:是否|is|sf)?已?(.+?)(?:标[志识记]位?|状态|情况|性|flag|mark|b[zsj])?$`)
+	codedTitle = regexp.MustCompile(`(?:状态|情况)$`)
 	// The abbreviations in the titles of flags.
 	endingFlag  = regexp.MustCompile(`^(?:del|delete|cancel|removed|zx|sc|zf)$`)
 	currentFlag = regexp.MustCompile(`^(?:yx|最新)$`)
@@ -121,7 +122,7 @@ func forceOfYes(title string) Force {
 		return Ended
 	case currentFlag.MatchString(m[1]):
 		return InForce
-	case strings.HasSuffix(m[0], "状态") && !strings.HasPrefix(m[0], "是否"): // its 0 and 1 are codes
+	case codedTitle.MatchString(m[0]) && !strings.HasPrefix(m[0], "是否"): // its 0 and 1 are codes
 		return UnknownForce
 	}
 	return forceOfWord(m[1])

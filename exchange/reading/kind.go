@@ -42,7 +42,7 @@ var (
 		`sex|gender|ethnicity|nationality|name|district|city|county|town|region|area|office|` +
 		`unit|dept|department|bank|year|month|amount|count|size|no|id|number|address|phone|currency|^xb|^mz|mc|xzqh)$`)
 	harmlessMeans   = regexp.MustCompile(`(?:联系|发放|支付|取得)方式$|[性村乡]别$`)
-	describingTitle = regexp.MustCompile(`(?:[类级户]别|学[段制科]|程度|职[务称业位级]|岗位|[工险病品]种|专业|[年班等星]级|` +
+	describingTitle = regexp.MustCompile(`(?:[类级户]别|学[段制科]|程度|能力|职[务称业位级]|岗位|[工险病品]种|专业|[年班等星]级|` +
 		`[类户车房]型|[种分门]类|性质|档次?|用途|结构|材料|朝向|楼[层栋]|单元|品?牌|型号|颜色|项目|科目|行业|作物|来源|[方形]式|` +
 		`渠道|途径|范围|[批胎]次|角色|身份|原因|诊断|[代编]码|` +
 		`type|category|kind|class|level|grade|role|period|code|colou?r|brand|model|lx|lb|dm)$`)
@@ -77,6 +77,10 @@ func classify(title string) (Kind, titleClass) {
 	word := headword(title)
 	flag := forceOfYes(title)
 	switch {
+	case title == MarkColumn:
+		return Remark, settledTitle
+	case IsOutsideCells(title):
+		return Describes, describesTitle
 	case operationTitle.MatchString(word):
 		return Status, settledTitle
 	case remarkTitle.MatchString(word):

@@ -103,14 +103,11 @@ func NewRule(title string, a Answers, format normalize.Format) Rule {
 // Title returns the column's title.
 func (r *Rule) Title() string { return r.title }
 
-// As returns the rule for a column whose kind is known by other means than its title.
+// As returns the rule for a column whose kind is known by other means than its title and its values.
 func (r Rule) As(kind Kind) Rule {
 	r.Kind = kind
 	r.byTitle = kind
 	r.class = settledTitle
-	if kind == Describes && !r.never && !r.closed {
-		r.class = describesTitle
-	}
 	return r
 }
 

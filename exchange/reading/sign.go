@@ -104,8 +104,8 @@ func isOpenNote(note string, behindName bool) bool {
 	return note != "" && soundsLikeStatus(note)
 }
 
-// MentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to ask.
-func MentionsEnd(text string) bool {
+// mentionsEnd reports whether a text of any length has a word that may end a row. It is only a reason to ask.
+func mentionsEnd(text string) bool {
 	return statusEndingWord.MatchString(harmlessForm.ReplaceAllString(fold(text), ""))
 }
 
@@ -132,20 +132,3 @@ var periodName = regexp.MustCompile(`^[\d一二三四五六七八九十第年月
 func IsPeriodOrPlace(name string) bool {
 	return periodName.MatchString(fold(name)) || place.MatchString(name) && !soundsLikeStatus(name)
 }
-
-var (
-	colourWord = regexp.MustCompile(`标[红黄蓝绿灰色]|[红黄蓝绿灰橙紫粉]色?(?:字|底|背景|填充|标[注记示出识]|部分|行|的|为|表示)|` +
-		`底[色纹]|颜色|删除线|加粗|斜体`)
-	signWord   = regexp.MustCompile(`[带标加打注]有?\PL{0,2}[*＊※★☆△▲●○◆◇■□#×]|[*＊※★☆△▲●○◆◇■□#×]\PL?(?:号|为|表示|者)|星号`)
-	notePrefix = regexp.MustCompile(`^\s*(?:注|备注|说明|附注)`)
-)
-
-// ExplainsMarks reports whether a note of a table explains a colour or a sign on its rows. byFormat is true for a
-// colour or a font, which a text file loses.
-func ExplainsMarks(note string) (explains, byFormat bool) {
-	byFormat = colourWord.MatchString(note)
-	return byFormat || signWord.MatchString(note), byFormat
-}
-
-// MayEndNamedRows reports whether a note of a table may end the rows of the people whom it names.
-func MayEndNamedRows(note string) bool { return notePrefix.MatchString(note) && MentionsEnd(note) }

@@ -3,19 +3,11 @@ package reading
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"xinqiao/exchange/normalize"
-)
-
-// Answers and questions name a row's mark, and the last heading above it, as if they were columns.
-const (
-	MarkColumn    = "(mark)"
-	HeadingColumn = "(heading)"
 )
 
 // ParseAnswers reads answers of the form COLUMN:VALUE,VALUE, with a column's title or its position from 1. The result
@@ -65,12 +57,6 @@ func withOutside(titles []string) []string {
 
 func ruleInTable(title string, a Answers) Rule {
 	rule := NewRule(title, a, normalize.Format{})
-	switch title {
-	case MarkColumn:
-		rule = rule.As(Remark)
-	case HeadingColumn:
-		rule = rule.As(Describes)
-	}
 	unasked := func(term string) bool {
 		return !IsDigest(term) && WordOf(term) == "" && rule.judgeUnanswered(rule.Kind, term).Force == InForce
 	}
@@ -92,21 +78,19 @@ type Question struct {
 // then once more if LookBack says so.
 type Table struct {
 	columns   []*Tally // those of the header, then the mark and the heading
-	name      int      // the column with the people's names, or -1
-	section   string   // see Heading
-	formatted bool     // some row is marked by a colour or a font
+	outside   Outside
 	open      []Question
 	questions map[Question]*Question
-
-	// From LookBack:
-	notes       []string // that may end the rows of the people whom they name
-	unseenMarks bool     // a note explains colours that the file does not have
+	notes     Notes // from LookBack
 }
 
 // NewTable takes the result of ParseAnswers, the day as 2006-01-02, and the positions of the names and of the other
 // columns that identify people. A missing column is -1.
 func NewTable(titles []string, answers []Answers, day string, name int, identifying ...int) *Table {
-	t := &Table{name: name, questions: map[Question]*Question{}}
+	t := &Table{questions: map[Question]*Question{}}
+	if name >= 0 {
+		t.outside.Names = []int{name}
+	}
 	for at, title := range withOutside(titles) {
 		rule := ruleInTable(strings.Join(strings.Fields(title), " "), answers[at])
 		if at == name || slices.Contains(identifying, at) {
@@ -117,34 +101,14 @@ func NewTable(titles []string, answers []Answers, day string, name int, identify
 	return t
 }
 
-var longNumber = regexp.MustCompile(`\d{7}`)
-
-// TakeHeading reports whether a row is a heading such as 已离职人员, and so nobody's row. A merged heading has its text
-// in several cells.
-func (t *Table) TakeHeading(cells []string) bool {
-	var text string
-	for at, cell := range cells {
-		switch cell = normalize.Trim(cell); {
-		case cell == "":
-		case text == "" && at < 2:
-			text = cell
-		case cell != text:
-			return false
-		}
-	}
-	if longNumber.MatchString(text) {
-		return false
-	}
-	section, ok := Heading(text)
-	t.section = cmp.Or(strings.Clone(section), t.section)
-	return ok
-}
+// TakeHeading is Outside.TakeHeading.
+func (t *Table) TakeHeading(cells []string) bool { return t.outside.TakeHeading(cells) }
 
 // Judge says whether a row counts. mark is that of table.Row. A row that has ended raises no question.
 func (t *Table) Judge(cells []string, mark string, line int) Force {
 	force := InForce
 	width := len(t.columns) - 2
-	outside := [...]string{t.markOf(cells, mark), t.section}
+	outside := [...]string{t.outside.Mark(mark, cells, t.notes), t.outside.Section}
 	t.open = t.open[:0]
 	for at, column := range t.columns {
 		var cell string
@@ -182,19 +146,6 @@ func isFigures(cell string) bool {
 	return true
 }
 
-func (t *Table) markOf(cells []string, mark string) string {
-	t.formatted = t.formatted || mark != "" && !strings.HasPrefix(mark, "sign ")
-	for _, note := range t.notes {
-		if name := normalize.Text(cells[t.name]); utf8.RuneCountInString(name) > 1 && strings.Contains(note, name) {
-			return "named in a note"
-		}
-	}
-	if t.unseenMarks {
-		return cmp.Or(mark, "colours not in the file")
-	}
-	return mark
-}
-
 func (t *Table) ask(key Question, line int) {
 	const maxQuestions = 1000
 	if known := t.questions[key]; known != nil {
@@ -227,20 +178,10 @@ func (t *Table) Questions() []*Question {
 // LookBack takes the table's notes after its last row. It reports whether they, or all values of a column together,
 // may change the judgement of some rows. If so, the Table starts again.
 func (t *Table) LookBack(notes []string) (again bool) {
-	for _, note := range notes {
-		_, byFormat := ExplainsMarks(note)
-		t.unseenMarks = t.unseenMarks || byFormat && !t.formatted && MentionsEnd(note)
-		if t.name >= 0 && MayEndNamedRows(note) {
-			t.notes = append(t.notes, note)
-		}
-	}
-	again = t.unseenMarks || t.notes != nil
+	t.notes = t.outside.ReadNotes(notes)
+	again = !t.notes.Equal(Notes{})
 	for at, column := range t.columns {
 		kind, changed := column.KindByValues()
-		if column.title == MarkColumn && t.notes == nil && isCommonColour(column) {
-			kind = Harmless
-			changed = true
-		}
 		again = again || changed
 		if changed {
 			column.Rule = column.Proven(kind)
@@ -248,16 +189,8 @@ func (t *Table) LookBack(notes []string) (again bool) {
 		t.columns[at] = NewTally(column.Rule, column.day)
 	}
 	if again {
-		t.section = ""
+		t.outside.Section = ""
 		clear(t.questions)
 	}
 	return again
-}
-
-var oneColour = regexp.MustCompile(`^[a-z ]+ (?:fill|text)(?: in [^+]+)?$`)
-
-// isCommonColour reports whether all rows have the same colour, which then sets none of them apart.
-func isCommonColour(marks *Tally) bool {
-	terms := marks.Terms()
-	return marks.Rows > 1 && len(terms) == 1 && oneColour.MatchString(terms[0].Term)
 }

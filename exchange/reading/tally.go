@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 const (
@@ -142,10 +143,13 @@ func (t *Tally) filled() int {
 }
 
 // KindByValues returns the kind that the cells show, and whether it is another than the title's. If so, they must be
-// judged with Rule.Proven. Values can only raise a question, never settle one.
+// judged with Rule.Proven.
 func (t *Tally) KindByValues() (kind Kind, changed bool) {
+	if t.hasCommonColour() {
+		return Harmless, true
+	}
 	if t.class == settledTitle {
-		return t.Kind, false
+		return t.byTitle, false
 	}
 	kind = t.kindByValues()
 	return kind, kind != t.byTitle
@@ -167,12 +171,22 @@ func (t *Tally) kindByValues() Kind {
 	case t.class == namesTitle && t.HasFewValues() && len(t.cells) > 1 && some(tick):
 		return Describes
 	case t.class < datesTitle || !isUnusual(values):
+	case !gaps && isCategories(values):
 	case t.HasFewValues() && len(t.cells) > 1 && (!gaps || some(affirmative)):
 		return Status
 	case t.HasFewValues() && gaps, 2*t.Blank > t.Rows:
 		return Remark
 	}
 	return t.byTitle
+}
+
+// isCategories reports whether the values are several Chinese words of which none sounds like a status. A status with
+// that many values would have one that does.
+func isCategories(values []string) bool {
+	const fewest = 4
+	return len(values) >= fewest && !slices.ContainsFunc(values, func(value string) bool {
+		return value[0] < utf8.RuneSelf || soundsLikeStatus(value) || forceOfWord(fold(value)) != UnknownForce
+	})
 }
 
 // isUnusual reports whether some values are neither amounts, nor grades, nor the names of places or organisations.

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -26,8 +27,12 @@ const presentAndDeleted = "a row is both present and deleted: keep only its last
 
 // titleOf returns the title that says what a column means: the catalogue's, unless the source's is clearer.
 func (m *mapping) titleOf(column string) string {
+	if reading.IsOutsideCells(column) {
+		return column
+	}
 	field, _ := m.fieldIn(column)
-	return reading.ClearerTitle(field.Title, strings.TrimPrefix(column, "_")) // a drafted query adds the prefix
+	column = strings.TrimPrefix(column, "_") // which a drafted query adds
+	return reading.ClearerTitle(cmp.Or(field.Title, string(field.Name)), column)
 }
 
 // ruleOf returns what a column's cells mean by its title and the contract.
@@ -40,11 +45,7 @@ func (m *mapping) ruleOf(column string) reading.Rule {
 	field, mapped := m.fieldIn(column)
 	isPlain := field.Type == "image" || mapped && m.roleOf(field) == profile.Amount && rule.Kind != reading.Status
 	switch {
-	case column == markColumn:
-		rule = rule.As(reading.Remark)
-	case IsOutsideCells(column):
-		rule = rule.As(reading.Describes)
-	case rule.Kind == reading.EndDate && !isPlain:
+	case reading.IsOutsideCells(column), rule.Kind == reading.EndDate && !isPlain:
 	case terms.ReaderDecides && !rule.Kind.MayEndRows():
 		rule = rule.As(reading.Status)
 	case isPlain && !slices.Contains(m.contract.filters, column):
@@ -90,7 +91,7 @@ func (m *mapping) statusOf(names []string, cell func(column string) (string, boo
 		if !present {
 			continue
 		}
-		rule := m.hindsight.Load().apply(name, m.ruleOf(name))
+		rule := m.lastHindsight().apply(name, m.ruleOf(name))
 		if force := rule.Judge(normalize.Text(raw), today).Force; force != reading.InForce {
 			status = max(status, statusFor(force, m.titleOf(name)))
 		}

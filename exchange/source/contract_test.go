@@ -164,7 +164,7 @@ func attach(t *testing.T, k *keyring.Keyring, c source.Config, at *clock) (*sour
 	d := &source.Department{Vault: newVault(t, t.TempDir(), k)}
 	items := []exchange.CatalogueItem{
 		{Item: marriage, Holder: "minzheng", Version: 3, Fields: []exchange.CatalogueField{{Name: "marital_status", Type: "code"},
-			{Name: "registered_on", Type: "date"}, {Name: "remarks", Type: "text"}}},
+			{Name: "registered_on", Type: "date"}, {Name: "remarks", Title: "登记机关", Type: "text"}}},
 		{Item: scans, Holder: "minzheng", Version: 1, Fields: []exchange.CatalogueField{{Name: "scan", Type: exchange.PartType}}},
 		{Item: household, Holder: "minzheng", Version: 1, Fields: []exchange.CatalogueField{{Name: "members", Type: "number"}}},
 	}

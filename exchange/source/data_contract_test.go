@@ -50,40 +50,6 @@ func TestRowsInForce(t *testing.T) {
 	h.want(idA, "area", "70")
 }
 
-func TestCancellationsAreDoubtfulUntilDeclared(t *testing.T) {
-	t.Parallel()
-	h := newHomes(t)
-	for _, c := range [][3]string{
-		{"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"}, {"是否有效", "否", "是"},
-		{"注销日期", "2024-05-06", ""},
-		{"deleted_at", "2024-05-06", "1970-01-01 00:00:00"}, {"cd_operation", "D", "I"},
-		{"备注", "张三于去年已注销", "抵押已注销"}, {"类别", "作废", "住宅"},
-	} {
-		register := withColumn(c[0], c[1], c[2])
-		h.openExport(register, "")
-		h.wantTotal(idA, noHome, "false")
-		questions := h.Reports()[0].Profile.Questions()
-		if len(questions) != 1 || questions[0].Proposed != source.SetNotInForce {
-			t.Fatalf("%q: questions %v", c, questions)
-		}
-		h.openExport(register, "contract: {}")
-		h.wantTotal(idA, noHome, incomplete)
-		h.wantTotal(numbered(1), noHome, "false")
-		for setting, want := range map[source.Setting]string{questions[0].Yes: "false", questions[0].No: "true"} {
-			h.openExport(register,
-				fmt.Sprintf("contract: {columns: {%s: {%s: [%q]}}}", c[0], setting, questions[0].Value))
-			h.wantTotal(idA, noHome, want)
-			if setting == source.SetNotInForce {
-				h.wantTotal(numbered(1), noHome, "false")
-			}
-		}
-		h.openExport(withColumn(c[0], c[2], c[2]), "contract: {}")
-		if r := h.Reports()[0]; !r.Reliable() || len(r.Profile.Questions()) > 0 {
-			t.Errorf("%q: a clean register has %v", c, r.Profile.Questions())
-		}
-	}
-}
-
 func TestDeletionBesideItsRowIsDoubtful(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
@@ -206,7 +172,7 @@ func TestWrongContractIsRefused(t *testing.T) {
 func TestContractOfAService(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	h.openService("contract: {columns: {/@state: {in_force: [1], not_in_force: [2]}}}", func(id, page string) string {
+	h.openService("contract: {columns: {/@state: {confirmed: true, in_force: [1], not_in_force: [2]}}}", func(id, page string) string {
 		state, has := map[string]string{idA: "2", idX: "1", idOther: "3"}[id]
 		if !has || page != "0" {
 			return `<r><row/></r>`

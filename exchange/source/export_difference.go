@@ -108,7 +108,7 @@ func (c *exportComparison) addFile(ctx context.Context, number byte, path string
 	}
 	defer index.endBuild()
 	statuses := profile.NewBuilder(slices.Clone(c.statusColumns))
-	index.survey.known = index.survey.known.ofColumns() // the rest is about one file
+	index.survey.known = hindsight{kinds: index.survey.known.kinds} // the rest is about one file
 	reader := exportReader{export: x, file: file, subjects: index.subjects}
 	err = reader.each(func(r row) error {
 		yield(ctx)

@@ -52,7 +52,7 @@ func TestRestartKeepsTheIndexOfAWorkbook(t *testing.T) {
 	h.export(h.workbook(strings.Join(lines, "\n"), func(*excelize.File, string) error { return nil }))
 	var stored [2]string
 	for i := range stored {
-		h.restart(func() { h.must(h.attachExport(exchange.Synthetic, "text", "not_subjects: [备注]")) })
+		h.restart(func() { h.must(h.attachExport(exchange.Synthetic, "text", "not_subjects: [地址]")) })
 		b, err := os.ReadFile(filepath.Join(h.dir, "cache", url.PathEscape(string(marriage))+".idx"))
 		h.must(err)
 		stored[i] = string(b)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/table"
 )
 
@@ -15,7 +16,7 @@ type exportRows struct {
 	*table.Reader
 	item             *mapping
 	sheet            string
-	subjects, fields []int // positions of the columns; -1 for SheetColumn
+	subjects, fields []int // positions of the columns; -1 for reading.SheetColumn
 	header           []column
 	identifier       func(cells []string) string // of the first subject column; nil for a table
 }
@@ -23,14 +24,14 @@ type exportRows struct {
 func (e *exportReader) openRows(sheet string) (*exportRows, error) {
 	subjects := e.subjects
 	names := slices.Concat(subjects, e.item.notSubjects, e.item.contract.fieldColumns)
-	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: slices.DeleteFunc(slices.Clone(names), IsOutsideCells),
+	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: slices.DeleteFunc(slices.Clone(names), reading.IsOutsideCells),
 		MarkBadCells: true, Units: e.units, Tally: &e.tally})
 	if err != nil {
 		return nil, err
 	}
 	at, declared := make([]int, len(names)), len(names)-len(e.item.Fields)
 	for i, name := range names {
-		if name == SheetColumn && i >= declared {
+		if name == reading.SheetColumn && i >= declared {
 			at[i] = -1
 		} else if at[i], err = reader.Index(name); err != nil {
 			return nil, err

@@ -62,7 +62,7 @@ func (r *cachedRegister) newKeys() LocalKeys {
 
 // export always sets the same modification time.
 func (r *cachedRegister) export(value string, withHash bool) {
-	content := []byte("id,v,note\n" + cachedID + "," + value + "," + strings.Repeat("a", cacheFrom) + "\n" +
+	content := []byte("id,v,address\n" + cachedID + "," + value + "," + strings.Repeat("a", cacheFrom) + "\n" +
 		"990205********0011,masked,\n9.90305E+17,rounded,\n,nobody's,990405197202020022\n" +
 		"99010219900101001x,twice,\n99010219900101001X,#N/A,\n")
 	path, at := filepath.Join(r.dir, "r.csv"), time.Unix(1e9, 0)
@@ -120,7 +120,7 @@ func TestCachedIndexDependsOnAllInputs(t *testing.T) {
 	}{
 		{"first start", func() {}},
 		{"same size and time", func() { r.export("CANARY", true) }},
-		{"options", func() { r.table.Options = &Options{NotSubjects: []string{"note"}} }},
+		{"options", func() { r.table.Options = &Options{NotSubjects: []string{"address"}} }},
 		{"catalogue", func() { r.office.Items[0].Fields[0].Type = "date" }},
 		{"list", func() { r.office.Items[0].Params = []exchange.Param{{Name: "y", Field: "v"}} }},
 		{"program", func() { cache.program = func() ([]byte, error) { return []byte("two"), nil } }},

@@ -67,13 +67,13 @@ func (c ColumnReading) HouseholdQuestion(v ValueReading) *exchange.Message {
 // condition words that a row has a value in the column with this label.
 func condition(column, value string, line int) *exchange.Message {
 	switch {
-	case column == markColumn:
+	case column == reading.MarkColumn:
 		return exchange.Messagef("its mark is: %v", markText(value))
-	case column == SheetColumn:
+	case column == reading.SheetColumn:
 		return exchange.Messagef("it is on sheet %s", value)
-	case column == headingColumn && value == "":
+	case column == reading.HeadingColumn && value == "":
 		return exchange.Messagef("it is below no heading")
-	case column == headingColumn:
+	case column == reading.HeadingColumn:
 		return exchange.Messagef("it is below the heading %s", value)
 	case value == "":
 		return exchange.Messagef("column %s is blank", column)
@@ -95,9 +95,9 @@ func markText(mark string) *exchange.Message {
 	switch mark {
 	case "":
 		return exchange.Messagef("no mark")
-	case namedMark:
+	case reading.NamedMark:
 		return exchange.Messagef("named in a note of the table")
-	case unseenMark:
+	case reading.UnseenMark:
 		return exchange.Messagef("unknown, because the file has lost the colours that its note explains")
 	}
 	return table.DescribeMark(mark)

@@ -2,7 +2,6 @@ package source
 
 import (
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
@@ -41,7 +40,7 @@ type ValueReading struct {
 func (v ValueReading) IsOpen() bool { return v.Effect == SetUnconfirmed }
 
 // IsColumn is false for what stands in a column's place outside the cells.
-func (c ColumnReading) IsColumn() bool { return !IsOutsideCells(c.Name) }
+func (c ColumnReading) IsColumn() bool { return !reading.IsOutsideCells(c.Name) }
 
 // A columnReport compares what one load shows of a column with what the contract says about it.
 type columnReport struct {
@@ -61,8 +60,8 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 		c.measured = &p.Columns[at]
 		c.Label = c.measured.Label()
 	}
-	if c.name == markColumn {
-		c.Note = legendIn(p.Notes)
+	if c.name == reading.MarkColumn {
+		c.Note = reading.Legend(p.Notes)
 	}
 	c.Remarks = c.Kind == reading.Remark || !c.listsAll() && !c.isDated() && c.Kind != reading.Status
 	c.ColumnReading.Counts = SetRealValues
@@ -86,13 +85,6 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 		}
 	}
 	return c
-}
-
-func legendIn(notes []string) string {
-	return strings.Join(slices.DeleteFunc(slices.Clone(notes), func(note string) bool {
-		explains, _ := reading.ExplainsMarks(note)
-		return !explains
-	}), " ")
 }
 
 // values returns the terms that are worth showing: all of a status or of a few, and otherwise those that do not count.
@@ -153,7 +145,7 @@ func (c columnReport) propose() (all []Proposal) {
 		counts = SetRealValues // in_force would have to list all other values
 	}
 	needsTerms := c.Kind == reading.Status || c.Kind == reading.Remark && (c.Unasked || c.inLookup)
-	needsTerms = needsTerms && !c.Closed() && !slices.Contains(c.Answers.Counts, reading.Any) && c.name != markColumn
+	needsTerms = needsTerms && !c.Closed() && !slices.Contains(c.Answers.Counts, reading.Any) && c.name != reading.MarkColumn
 	for _, v := range c.Values {
 		p := Proposal{Column: c.name, Value: v.Value, Rows: v.Rows, Line: v.Line}
 		switch {

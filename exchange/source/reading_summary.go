@@ -99,11 +99,11 @@ func (c ColumnReading) Title() *exchange.Message { return columnText(c.Label) }
 
 func columnText(label string) *exchange.Message {
 	switch label {
-	case markColumn:
+	case reading.MarkColumn:
 		return exchange.Messagef("the mark on a row")
-	case SheetColumn:
+	case reading.SheetColumn:
 		return exchange.Messagef("the sheet that a row is on")
-	case headingColumn:
+	case reading.HeadingColumn:
 		return exchange.Messagef("the heading above a row")
 	case "":
 		return exchange.Messagef("the column without a title")
@@ -193,9 +193,9 @@ func (c ColumnReading) List(effects ...Setting) *exchange.Message {
 func (c ColumnReading) Text(v ValueReading) *exchange.Message {
 	text := exchange.Messagef("%s", v.Value)
 	switch {
-	case c.Name == markColumn:
+	case c.Name == reading.MarkColumn:
 		text = markText(v.Value)
-	case v.Value == "" && c.Name == headingColumn:
+	case v.Value == "" && c.Name == reading.HeadingColumn:
 		text = exchange.Messagef("no heading")
 	case v.Value == "":
 		text = exchange.Messagef("blank")

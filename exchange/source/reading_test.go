@@ -57,7 +57,9 @@ func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 		{"注册有效期", h.day(-900) + "-" + h.day(-40), h.day(-900) + "-" + h.day(400)},
 		{"停发原因", "收入超标", ""}, {"备注", "去年死亡", ""}, {"备注", "录入错误 勿用", "正常"}, {"备注", "配偶去世", ""},
 		{"村里反馈", "走了", ""}, {"姓名", "张三（已故）", "李四"}, {"姓名", "张三（自愿放弃）", "李四（户主）"},
-		{"银行账号", "已销户", "6217"},
+		{"银行账号", "已销户", "6217"}, {"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"},
+		{"是否有效", "否", "是"}, {"deleted_at", "2024-05-06", "1970-01-01 00:00:00"}, {"cd_operation", "D", "I"},
+		{"类别", "作废", "住宅"},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		for _, unanswered := range []string{"contract: {strict: true}", ""} {
@@ -76,6 +78,10 @@ func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 			if h.openQuestions() != "[]" {
 				t.Errorf("%q with %s: %s", c, contract, h.openQuestions())
 			}
+		}
+		h.openExport(withColumn(c[0], c[2], c[2]), "")
+		if r := h.Reports()[0]; !r.Reliable() || len(r.Profile.Questions()) > 0 {
+			t.Errorf("%q: a clean register has %v", c, r.Profile.Questions())
 		}
 	}
 }

@@ -83,7 +83,7 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 func (h *holder) attachExport(p exchange.Population, fieldType, options string) error {
 	return h.attach(fmt.Sprintf(
 		"tables: {dir: %q, items: {%s: {about: %s, file: r.csv, subject: 号码, fields: {v: 值}, %s}}}",
-		h.dir, marriage, h.about, options), p, exchange.CatalogueField{Name: "v", Type: fieldType})
+		h.dir, marriage, h.about, options), p, exchange.CatalogueField{Name: "v", Title: "名称", Type: fieldType})
 }
 
 func (h *holder) export(content string) {

@@ -175,6 +175,7 @@ func (e *endpoint) dataPaths(row responseRow) []string {
 	for _, path := range named {
 		delete(leaves, "/"+strings.TrimPrefix(path, "/"))
 	}
+	maps.DeleteFunc(leaves, func(path, _ string) bool { return strings.Contains(path, "*") }) // a list within the record
 	return slices.AppendSeq(slices.Clone(mapped), maps.Keys(leaves))
 }
 

@@ -17,8 +17,8 @@ import (
 // A survey profiles the rows of one load, and says which of them are in force.
 type survey struct {
 	item  *mapping
-	asOf  time.Time  // the time of the data
-	known *hindsight // with which the rows are judged; may be nil
+	asOf  time.Time // the time of the data
+	known hindsight // with which the rows are judged
 
 	// From the first row on:
 	builder  *profile.Builder
@@ -27,7 +27,8 @@ type survey struct {
 	cells    []string       // of the current row, by column
 	width    int            // of the header
 	foreign  string         // the column of the subjects, if it may have other people's numbers
-	outside  outsideCells
+	outside  reading.Outside
+	sheet    string // of the current row
 	families families
 
 	counted   int             // the rows that are not left out
@@ -59,7 +60,7 @@ func (j *judgement) worsen(other judgement) {
 }
 
 func newSurvey(item *mapping) survey {
-	return survey{item: item, asOf: item.clock(), known: item.hindsight.Load()}
+	return survey{item: item, asOf: item.clock(), known: item.lastHindsight()}
 }
 
 func (s *survey) begin(header []column) error {
@@ -82,14 +83,18 @@ func (s *survey) begin(header []column) error {
 		s.judge(strings.Clone(c.name), rule)
 		columns = append(columns, profile.Column{Name: strings.Clone(c.name), Spec: spec})
 	}
-	for _, name := range outsideColumns() {
+	for _, name := range []string{reading.MarkColumn, reading.SheetColumn, reading.HeadingColumn} {
 		s.judge(name, m.ruleOf(name))
 	}
 	s.builder = profile.NewBuilder(columns)
 	s.cells = make([]string, len(s.columns))
 	labels := m.labelsOf(columns)
 	s.foreign = m.foreignSubject(columns, labels)
-	s.outside.begin(labels)
+	for at, label := range labels {
+		if reading.HasNames(label) {
+			s.outside.Names = append(s.outside.Names, at)
+		}
+	}
 	s.families.Households = reading.NewHouseholds(labels)
 	return nil
 }
@@ -137,7 +142,8 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 		cells[i] = normalize.Text(r.cells[i])
 	}
 	s.builder.Add(subject, cells)
-	s.outside.read(r, s.known, cells, s.cells[s.width:])
+	s.enter(r.sheet)
+	copy(s.cells[s.width:], []string{s.outside.Mark(r.mark, cells, s.known.notes), r.sheet, s.outside.Section})
 	if s.foreign != "" {
 		judged = judgement{undeclared, foreignSubject, s.foreign}
 	}
@@ -147,7 +153,7 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 		if v.Force != reading.InForce {
 			judged.worsen(judgement{statusFor(v.Force, c.Title()), unknownStatus, c.name})
 		}
-		if s.families.current != "" && (at < s.width || c.name == markColumn) && c.Spreads(v) {
+		if s.families.current != "" && (at < s.width || c.name == reading.MarkColumn) && c.Spreads(v) {
 			s.families.note(familySign{at, v, s.families.subject})
 		}
 	}
@@ -159,6 +165,20 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 		s.undecided++
 	}
 	return judged, nil
+}
+
+// takeHeading reports whether a row is a heading such as 本年度减员, and no record.
+func (s *survey) takeHeading(r row) bool {
+	s.enter(r.sheet)
+	return len(r.header) > 1 && s.outside.TakeHeading(r.cells)
+}
+
+// enter ends the section of the last heading if another sheet begins.
+func (s *survey) enter(sheet string) {
+	if sheet != s.sheet {
+		s.sheet = sheet
+		s.outside.Section = ""
+	}
 }
 
 // noteMention takes an undeclared column in which an identifier was found.

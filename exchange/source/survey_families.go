@@ -58,7 +58,7 @@ func (f *families) note(sign familySign) {
 
 // judgeByFamily returns what the other rows of its household mean for the current row, which has its own status.
 func (s *survey) judgeByFamily(own rowStatus) (judged judgement) {
-	if s.known == nil || own >= notInForce {
+	if own >= notInForce {
 		return judged
 	}
 	for _, sign := range s.known.families[s.families.current] {

@@ -1,23 +1,21 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
-	"strings"
-	"unicode/utf8"
 
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
 )
 
 // A hindsight is what only the whole of a load shows about each of its rows. A load is read with that of the one
-// before, and read again if its own differs. It is immutable, and nil is an empty one.
+// before, and read again if its own differs. It is immutable.
 type hindsight struct {
-	kinds       map[string]reading.Kind // of the columns whose values say more than their titles
-	families    map[string][]familySign
-	notes       []string // that may end the rows of the people whom they name
-	unseenMarks bool
+	kinds    map[string]reading.Kind // of the columns whose values say more than their titles
+	families map[string][]familySign
+	notes    reading.Notes
 }
 
 // errReadAgain reports that the rows were judged without the hindsight that the item now has.
@@ -34,52 +32,26 @@ func withHindsight[T any](pass func() (T, error)) (result T, err error) {
 	return result, heldf("the rows keep changing")
 }
 
-func (h *hindsight) apply(column string, rule reading.Rule) reading.Rule {
-	if h == nil {
-		return rule
-	}
+func (m *mapping) lastHindsight() hindsight { return *cmp.Or(m.hindsight.Load(), &hindsight{}) }
+
+func (h hindsight) apply(column string, rule reading.Rule) reading.Rule {
 	if kind, changed := h.kinds[column]; changed {
 		return rule.Proven(kind)
 	}
 	return rule
 }
 
-// ofColumns returns the part that also applies to another load.
-func (h *hindsight) ofColumns() *hindsight {
-	if h == nil {
-		return nil
-	}
-	return &hindsight{kinds: h.kinds}
-}
-
-func (h *hindsight) names(name string) bool {
-	return len(h.notes) > 0 && utf8.RuneCountInString(name) > 1 &&
-		slices.ContainsFunc(h.notes, func(note string) bool { return strings.Contains(note, name) })
-}
-
-func (h *hindsight) equal(other *hindsight) bool {
-	if other == nil {
-		other = &hindsight{}
-	}
+func (h hindsight) equal(other hindsight) bool {
 	return maps.Equal(h.kinds, other.kinds) && maps.EqualFunc(h.families, other.families, slices.Equal) &&
-		slices.Equal(h.notes, other.notes) && h.unseenMarks == other.unseenMarks
+		h.notes.Equal(other.notes)
 }
 
 // lookBack returns errReadAgain if all rows together change the judgement of some.
 func (s *survey) lookBack(layout profile.Layout) error {
-	h := &hindsight{kinds: map[string]reading.Kind{}}
+	h := hindsight{kinds: map[string]reading.Kind{}, notes: s.outside.ReadNotes(layout.Notes)}
 	for _, c := range s.columns {
 		if kind, changed := c.KindByValues(); changed {
 			h.kinds[c.name] = kind
-		} else if c.name == markColumn && c.Blank == 0 && len(c.Terms()) == 1 && s.outside.marked {
-			h.kinds[c.name] = reading.Harmless // what all rows have marks none
-		}
-	}
-	for _, note := range layout.Notes {
-		_, byFormat := reading.ExplainsMarks(note)
-		h.unseenMarks = h.unseenMarks || byFormat && !s.outside.marked && reading.MentionsEnd(note)
-		if reading.MayEndNamedRows(note) && s.outside.names != nil {
-			h.notes = append(h.notes, note)
 		}
 	}
 	s.families.leave()
@@ -94,6 +66,6 @@ func (s *survey) lookBack(layout profile.Layout) error {
 	if h.equal(s.known) {
 		return nil
 	}
-	s.item.hindsight.Store(h)
+	s.item.hindsight.Store(&h)
 	return errReadAgain
 }

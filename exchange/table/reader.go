@@ -31,7 +31,10 @@ var ErrSheets = errors.New("several sheets contain data")
 // A SheetsError is ErrSheets with the names of those sheets.
 type SheetsError struct{ Names []string }
 
+// Error implements error.
 func (e *SheetsError) Error() string { return ErrSheets.Error() }
+
+// Unwrap returns ErrSheets.
 func (e *SheetsError) Unwrap() error { return ErrSheets }
 
 // ErrNoColumn is wrapped by the error of Index for a missing column.

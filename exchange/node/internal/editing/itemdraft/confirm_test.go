@@ -80,7 +80,7 @@ func TestOwnerAnswersAndConfirms(t *testing.T) {
 	shown := terminal(t, &r, "", "1", "已推出", "已退出,暂停,张三代住?", "12", "")
 	result, err := r.Add(t.Context())
 	check(t, err)
-	wantAll(t, (*shown)[1], "That is not one of the answers", "column 保障状态: 在保 (12), 已退出 (5)")
+	wantAll(t, (*shown)[1], "That is not one of the answers", "column 保障状态: 在保, 已退出")
 	wantAll(t, (*shown)[5], "Column 身份证号码 identifies whom", "name is in column 承租人姓名. A name in a request is checked",
 		"Column 代办人身份证号 identifies somebody else", "Each subject has one row", "yue_zu_jin=月租金（元）",
 		"Count: 在保 (12). Do not count: 已退出 (5), 暂停 (1). Undecided, so they get no answer:",

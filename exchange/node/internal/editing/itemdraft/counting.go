@@ -18,8 +18,6 @@ type counting struct {
 	standIns owner // for the questions that are not about rows
 	// thorough is set once the count has differed from the owner's. Then nothing is left out as harmless or settled.
 	thorough bool
-	// hidesCounts is set where the questions stay in view beside that for the control total.
-	hidesCounts bool
 
 	report  source.Report
 	listed  []string // the columns in the opening question
@@ -159,7 +157,7 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 func (c *counting) withoutCounts(values []source.ValueReading) []source.ValueReading {
 	values = slices.Clone(values)
 	for i, v := range values {
-		if c.hidesCounts && i < reading.FewValues && !reading.IsDigest(v.Value) {
+		if !c.thorough && i < reading.FewValues && !reading.IsDigest(v.Value) {
 			values[i].Rows = 0
 		}
 	}
@@ -207,7 +205,7 @@ func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q
 	single := len(column.Values) == 1 ||
 		len(column.Values) == 2 && column.Values[1-only].Value == "" && column.Remarks && !c.thorough && !optional
 	v := column.Values[max(only, 0)]
-	if showsTotal := c.hidesCounts && v.Rows == c.report.Profile.Reading.Rows; single && !showsTotal {
+	if showsTotal := !c.thorough && v.Rows == c.report.Profile.Reading.Rows; single && !showsTotal {
 		q = yesNoQuestion(QuestionNumber(column.Name, v.Value), column.Question(v))
 		return q, max(only, 0)
 	}

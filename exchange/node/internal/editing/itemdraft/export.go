@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 	"xinqiao/exchange/table"
 )
@@ -77,7 +78,7 @@ func readExport(r Request) (origin, []*column, error) {
 // CheckTable returns the reason why a file cannot be read as a table with these columns.
 func CheckTable(path string, t source.Table, columns []string) error {
 	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, MarkBadCells: true}
-	o.Columns = slices.DeleteFunc(slices.Clone(columns), source.IsOutsideCells)
+	o.Columns = slices.DeleteFunc(slices.Clone(columns), reading.IsOutsideCells)
 	_, err := surveyTable(path, o, exchange.Real, nil)
 	return err
 }
@@ -95,7 +96,7 @@ func (x *export) observeSheets(columns []*column, sheets []string, p exchange.Po
 			continue
 		}
 		if x.observed == nil {
-			x.sheetNames = newColumns([]string{source.SheetColumn})[0]
+			x.sheetNames = newColumns([]string{reading.SheetColumn})[0]
 			noteRows(x.options.Sheet)
 		}
 		x.observed = append(x.observed, sheet)

@@ -34,7 +34,7 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	if err != nil {
 		return report, err
 	}
-	c := counting{draft: &f.d, ask: ask, standIns: ask, hidesCounts: true}
+	c := counting{draft: &f.d, ask: ask, standIns: ask}
 	report, err = c.rounds(ctx, report, c.askSheets, c.askColumns, c.offerChanges, c.askHouseholds,
 		func() error { return f.proposeList(&c) })
 	if err != nil || c.waiting {

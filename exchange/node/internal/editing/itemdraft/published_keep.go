@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 )
 
@@ -130,7 +131,7 @@ func (p *published) keptTerms(d *draft) (kept contract) {
 		if slices.ContainsFunc(typed, func(other source.Term) bool { return reflect.DeepEqual(other, t) }) {
 			continue
 		}
-		if t.Column == "" || source.IsOutsideCells(t.Column) {
+		if t.Column == "" || reading.IsOutsideCells(t.Column) {
 			kept = append(kept, t)
 			continue
 		}

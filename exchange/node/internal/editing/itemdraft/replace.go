@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 	"xinqiao/policy/rule"
 )
@@ -66,7 +67,7 @@ func (d *draft) keepOldContract() {
 	for _, t := range d.oldContract().Settled(title).Terms() {
 		isSheets := t.Setting == source.SetSheets || t.Setting == source.SetIgnoredSheets
 		applies := t.Column == "" && d.File != "" && !isSheets || d.columnNamed(t.Column) != nil ||
-			source.IsOutsideCells(t.Column) && d.File != ""
+			reading.IsOutsideCells(t.Column) && d.File != ""
 		if applies {
 			d.contract = append(d.contract, t)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 )
 
@@ -34,7 +35,7 @@ func (d *draft) readSheets() error {
 func (d *draft) offerPeriod() {
 	for _, c := range d.columns {
 		f := &field{column: c}
-		if c.name != source.SheetColumn && !periodTitle.MatchString(c.title()) || !d.isKey([]*field{f}) {
+		if c.name != reading.SheetColumn && !periodTitle.MatchString(c.title()) || !d.isKey([]*field{f}) {
 			continue
 		}
 		if d.fieldOf(c).column == nil {
@@ -47,7 +48,7 @@ func (d *draft) offerPeriod() {
 }
 
 func (c *column) fieldTitle() string {
-	if c.name == source.SheetColumn {
+	if c.name == reading.SheetColumn {
 		return "工作表"
 	}
 	return c.title()

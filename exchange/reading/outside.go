@@ -1,0 +1,120 @@
+package reading
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"xinqiao/exchange/normalize"
+)
+
+// A file can end a row without a word in its cells. Answers and questions name these ways as if they were columns.
+const (
+	MarkColumn    = "(mark)"    // its colour, font or sign; see table.Row
+	SheetColumn   = "(sheet)"   // the name of its sheet
+	HeadingColumn = "(heading)" // the last heading above it
+)
+
+// These marks come from a note of the table.
+const (
+	NamedMark  = "named in a note"
+	UnseenMark = "colours not in the file" // a note explains them
+)
+
+// IsOutsideCells reports whether a name is one of those that stand for marks, sheets and headings.
+func IsOutsideCells(column string) bool {
+	return column == MarkColumn || column == SheetColumn || column == HeadingColumn
+}
+
+// Outside follows what a table says about its rows outside their cells.
+type Outside struct {
+	Names   []int  // the columns with people's names
+	Section string // see Heading
+
+	formatted bool // some row is marked by a colour or a font
+}
+
+// Notes is what the notes of a table mean for its rows. It is only known after the last row.
+type Notes struct {
+	Naming      []string // those that may end the rows of the people whom they name
+	UnseenMarks bool     // one explains colours that the file does not have
+}
+
+// Equal reports whether both mean the same.
+func (n Notes) Equal(other Notes) bool {
+	return slices.Equal(n.Naming, other.Naming) && n.UnseenMarks == other.UnseenMarks
+}
+
+var longNumber = regexp.MustCompile(`\d{7}`)
+
+// TakeHeading reports whether a row is a heading such as 已离职人员, and so nobody's row. A merged heading has its text
+// in several cells. A text in a later column is none, because it may continue the row above.
+func (o *Outside) TakeHeading(cells []string) bool {
+	var text string
+	for at, cell := range cells {
+		switch cell = normalize.Trim(cell); {
+		case cell == "":
+		case text == "" && at < 2:
+			text = cell
+		case cell != text:
+			return false
+		}
+	}
+	if longNumber.MatchString(text) {
+		return false
+	}
+	section, ok := Heading(text)
+	o.Section = cmp.Or(strings.Clone(section), o.Section)
+	return ok
+}
+
+// Mark returns a row's value in MarkColumn. mark is that of table.Row.
+func (o *Outside) Mark(mark string, cells []string, n Notes) string {
+	o.formatted = o.formatted || mark != "" && !strings.HasPrefix(mark, "sign ")
+	for _, note := range n.Naming {
+		for _, at := range o.Names {
+			if name := normalize.Text(cells[at]); utf8.RuneCountInString(name) > 1 && strings.Contains(note, name) {
+				return NamedMark
+			}
+		}
+	}
+	if n.UnseenMarks {
+		return cmp.Or(mark, UnseenMark)
+	}
+	return mark
+}
+
+var (
+	colourWord = regexp.MustCompile(`标[红黄蓝绿灰色]|[红黄蓝绿灰橙紫粉]色?(?:字|底|背景|填充|标[注记示出识])|` +
+		`[红黄蓝绿灰橙紫粉]色(?:部分|行[^动]|的|为|表示)|底[色纹]|颜色|删除线|加粗|斜体`)
+	signWord   = regexp.MustCompile(`[带标加打注]有?\PL{0,2}[*＊※★☆△▲●○◆◇■□#×]|[*＊※★☆△▲●○◆◇■□#×]\PL?(?:号|为|表示|者)|星号`)
+	notePrefix = regexp.MustCompile(`^\s*(?:注|备注|说明|附注)`)
+)
+
+// ReadNotes takes the titles and notes of the table, after its last row.
+func (o *Outside) ReadNotes(texts []string) (n Notes) {
+	for _, text := range texts {
+		n.UnseenMarks = n.UnseenMarks || !o.formatted && colourWord.MatchString(text)
+		if o.Names != nil && notePrefix.MatchString(text) && mentionsEnd(text) {
+			n.Naming = append(n.Naming, text)
+		}
+	}
+	return n
+}
+
+// Legend returns those of a table's notes that explain a colour or a sign on its rows.
+func Legend(notes []string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(notes), func(note string) bool {
+		return !colourWord.MatchString(note) && !signWord.MatchString(note)
+	}), " ")
+}
+
+var oneColour = regexp.MustCompile(`^[a-z ]+ (?:fill|text)(?: in [^+]+)?$`)
+
+// hasCommonColour reports whether all rows have the same colour, which then sets none of them apart.
+func (t *Tally) hasCommonColour() bool {
+	values := t.values()
+	return t.title == MarkColumn && t.Rows > 1 && len(t.cells) == 1 && len(values) == 1 && oneColour.MatchString(values[0])
+}
