@@ -50,7 +50,7 @@ func registerFields(kind policy.RelationshipKind) []string {
 }
 
 func (r *representing) write(t testing.TB, kind policy.RelationshipKind, of exchange.Subject, cells ...string) {
-	text := "对象,代表,另一代表\n"
+	text := "对象证件号,代表,另一代表\n"
 	for _, cell := range cells {
 		text += of.ID + "," + cell + ",9.90102E+17\n" // as Excel leaves a number; only the parents' register reads it
 	}
@@ -89,7 +89,7 @@ func (r *representing) configure(t testing.TB, f *flowBack) {
 			item.About = []exchange.SubjectKind{exchange.Organisation}
 		}
 		items = append(items, item)
-		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象", Fields: columns}
+		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象证件号", Fields: columns}
 	}
 	check(t, os.WriteFile(path, got(json.Marshal(items))(t), 0o600))
 }

@@ -9,6 +9,8 @@ import (
 
 const (
 	kinWords = `配偶|丈夫|妻|老伴|父|母|儿子|儿媳|女儿|女婿|子女|其[子女夫]|孙[子女]|兄|弟|姐|妹|家属|监护人|代[领办理]人|照料人|联系人`
+	// endCharacters has a character of each of endingWords.
+	endCharacters = "销废删效止消退停禁迁离辞除亡世故逝"
 	// longestWord is the most characters of a value that is a word, and not a sentence or a name of something.
 	longestWord = 10
 )
@@ -44,7 +46,8 @@ func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
 		return hasEndingWord(cell)
 	}
-	if !statusCharacters.someIn(cell) && !latinWord.MatchString(cell) {
+	if !hasHanOf(cell, statusEndingWord.String()) && !hasHanOf(cell, statusForm.String()) &&
+		!latinWord.MatchString(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
@@ -53,32 +56,16 @@ func soundsLikeStatus(cell string) bool {
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	if len(cell) > longestCell || !endCharacters.someIn(cell) {
+	if len(cell) > longestCell || !hasHanOf(cell, endCharacters) {
 		return false
 	}
 	return endingWord.MatchString(harmlessForm.ReplaceAllString(fold(cell), ""))
 }
 
-// A characterSet spares most cells a slow pattern.
-type characterSet [1 << 16]bool
-
-// These have a character of each of endingWords, and of all that soundsLikeStatus finds in Chinese.
-var (
-	endCharacters    = hanIn("销废删效止消退停禁迁离辞除亡世故逝")
-	statusCharacters = hanIn(statusEndingWord.String() + statusForm.String())
-)
-
-func hanIn(text string) *characterSet {
-	set := new(characterSet)
-	for _, r := range text {
-		set[r] = r > unicode.MaxASCII
-	}
-	return set
-}
-
-func (s *characterSet) someIn(cell string) bool {
+// hasHanOf reports whether a cell has one of some Chinese characters. It spares most cells a slow pattern.
+func hasHanOf(cell, characters string) bool {
 	for _, r := range cell {
-		if int(r) < len(s) && s[r] {
+		if r > unicode.MaxASCII && strings.ContainsRune(characters, r) {
 			return true
 		}
 	}

@@ -114,6 +114,21 @@ func (p *Profile) OpenQuestions() (texts []*exchange.Message) {
 	return append(texts, p.Doubts...)
 }
 
+// QuestionsWithRemedies is OpenQuestions for an operator, who writes the answers into the contract. p may be nil.
+func (p *Profile) QuestionsWithRemedies() []*exchange.Message {
+	texts := p.OpenQuestions()
+	for i, q := range p.Questions() {
+		if q.Column == "" {
+			texts[i] = exchange.Messagef("%v In the item's contract, list it under %s for yes, or under %s for no.",
+				texts[i], string(q.Yes), string(q.No))
+			continue
+		}
+		texts[i] = exchange.Messagef(`%v In the item's contract, list "%s" under %s for yes, or under %s for no, `+
+			`and set "confirmed: true" for %s.`, texts[i], q.Value, string(q.Yes), string(q.No), q.Column)
+	}
+	return texts
+}
+
 // propose returns the proposals about stand-ins and sheets. Those about rows in force are a columnReport's.
 func (s *survey) propose(p *profile.Profile) (all []Proposal) {
 	for _, c := range p.Columns {

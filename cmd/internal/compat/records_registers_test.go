@@ -5,6 +5,7 @@ package compat
 import (
 	"fmt"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -60,7 +61,6 @@ func (r *records) writeRegisters() {
 		r.grant("zhujian", "gongan", g.item(), "social-subsidy", "rent:value")
 	}
 
-	// Stricter checks of new items must not stop one of 0.4.0.
 	r.probe(func() {
 		plain.requireRent(housed, "300")
 		plain.requireRent(left, plain.withoutContract("301"))
@@ -72,9 +72,11 @@ func (r *records) writeRegisters() {
 	contracted.writeLoads()
 }
 
-// withoutContract returns the result for a row whose status no contract explains. An item of 0.4.0 gives its rent.
+// withoutContract returns the result for a row whose status no contract explains. The program of 0.4.0 gives its rent.
 func (g register) withoutContract(rent string) string {
-	if g.release.since("0.5.0") {
+	installed, err := os.Readlink(g.installed.bin)
+	check(g.t, err)
+	if g.release.since("0.5.0") || installed == g.current.bin {
 		return string(exchange.DenyIncomplete)
 	}
 	return rent

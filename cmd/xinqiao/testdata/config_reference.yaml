@@ -1077,8 +1077,8 @@ sections:
         zh: 数据的含义，见[数据契约](../integrate/completeness.zh-CN.md#数据契约)。
       - key: contract.strict
         default: {en: "`false`", zh: "`false`"}
-        en: An open question withholds the rows concerned. `item add` and the console set it.
-        zh: 有待答问题的行不予答复。由 `item add` 和控制台写入。
+        en: Has the effect of `confirmed` on the `subject` column, and no other.
+        zh: 相当于为 `subject` 列设置 `confirmed`，此外没有作用。
       - key: contract.sheets
         default: *none
         en: Further sheets that are read, and must be present.
@@ -1103,6 +1103,18 @@ sections:
         default: *none
         en: Values with which a row does not count.
         zh: 不计入的行的取值。
+      - key: contract.columns.*.household_in_force
+        default: *none
+        en: Values that do not end the other rows of their household.
+        zh: 不影响同户其他行的取值。
+      - key: contract.columns.*.household_not_in_force
+        default: *none
+        en: Values with which no row of the household counts.
+        zh: 表示整户都不计入的取值。
+      - key: contract.columns.*.confirmed
+        default: {en: "`false`", zh: "`false`"}
+        en: The owner has said which rows count, or has chosen this column as the subject.
+        zh: 业务负责人已说明哪些行计入，或已选定该列为当事人列。
       - key: contract.columns.*.no_value
         default: *none
         en: Stand-ins for an empty cell.
@@ -1129,8 +1141,8 @@ sections:
         zh: 截至最新月份必须连续有数据的月数。
       - key: contract.columns.*.reader_decides
         default: {en: "`false`", zh: "`false`"}
-        en: A row with an unlisted value is given out only together with this column's field.
-        zh: 取值未列出的行，只随该列的字段一起提供。
+        en: Only raises an open question. List the column's values instead.
+        zh: 只会产生待答问题。请改为列出该列的取值。
       - key: contract.columns.*.varies
         default: {en: "`false`", zh: "`false`"}
         en: Do not compare the column between loads.

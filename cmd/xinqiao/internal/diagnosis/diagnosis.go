@@ -140,10 +140,9 @@ var adviceByReason = map[node.Reason]Advice{
 		"按提示授权或声明，再运行 xinqiao source reload：xinqiao manual integrate/sources",
 		"the node cannot confirm that the database shows it all of the current data",
 		"apply one of the remedies named, then run xinqiao source reload; see xinqiao manual integrate/sources"},
-	node.ReasonSourceContract: {"数据有待答问题", "请数据负责人在控制台“本部门数据”中回答；xinqiao source check 会给出每种回答的写法",
+	node.ReasonSourceContract: {"数据有待答问题", "请数据负责人在控制台“本部门数据”中回答，或把答案写入数据契约",
 		"there is an open question about the data",
-		"have the data's owner answer on the item's page in the console; xinqiao source check shows how to write " +
-			"each answer"},
+		"have the data's owner answer on the item's page in the console, or write the answer into the contract"},
 	node.ReasonUnsigned: {"规则文本或经办人名册与两名管理员签名的版本不一致，或尚未签名：不生效",
 		signAndPublishZH,
 		"the rules or roster are not in effect: they lack two administrators' signatures",

@@ -25,11 +25,12 @@ var notPaths = map[string]string{
 	"host.System":            "Expires Name Scopes Token Unit",
 	"host.Web":               "MinTLS ProxyCertHeader ProxyHost",
 	"misuse.Thresholds":      "Disabled",
-	"source.ColumnContract":  "Groups InForce NoEnd NoValue NotInForce RealValues Unconfirmed",
-	"source.Contract":        "IgnoredSheets Sheets",
-	"source.Database":        "Masking Replica RowLimit RowSecurity",
-	"source.Documents":       "Codes Column Country",
-	"source.Gateway":         "ID Scheme ServiceID",
+	"source.ColumnContract": "Groups HouseholdInForce HouseholdNotInForce InForce NoEnd NoValue NotInForce " +
+		"RealValues Unconfirmed",
+	"source.Contract":  "IgnoredSheets Sheets",
+	"source.Database":  "Masking Replica RowLimit RowSecurity",
+	"source.Documents": "Codes Column Country",
+	"source.Gateway":   "ID Scheme ServiceID",
 	"source.Login": "Body Embed ExpiresAt ExpiresIn Form Found Headers Method Path Refused Token URL " +
 		"Unavailable",
 	"source.Options": "Codes DateOrder NotSubjects OtherNames OtherSubjects Zone",

@@ -116,7 +116,7 @@ func (d *doctor) readSource(ctx context.Context, name string, own *source.Depart
 // sourceFindings returns the state of an item's data, and a warning for each of its open questions.
 func sourceFindings(r source.Report) (found []Finding) {
 	const maxQuestions = 20 // source check has all
-	questions := r.Profile.OpenQuestions()
+	questions := r.Profile.QuestionsWithRemedies()
 	checks := r.OpenChecks()
 	r.Checks = nil // they get findings of their own
 	state, why, value := judgeSource(r)
