@@ -96,6 +96,7 @@ func doors() map[string][]string {
 		"github.com/boombuler":         {"exchange/internal/readable/stamp"},
 		"github.com/xuri/excelize": {"exchange/table", "cmd/xinqiao/internal/workbook", "cmd/xinqiao",
 			"exchange/matches", "exchange/internal/supply/roll", // their tests
+			"exchange/node/internal/editing/itemdraft", "exchange/node/internal/editing/itemdesk",
 			"exchange/source", "exchange/console/internal/e2e"}, // the others in tests only
 		"github.com/standard-webhooks": {"exchange/client", "exchange/internal/core/event/webhook"},
 		"github.com/coreos/go-oidc":    {"exchange/internal/citizen/inquiry", "exchange/internal/citizen/portal"},

@@ -57,6 +57,10 @@ var (
 
 	voidingWord = regexp.MustCompile(`^已?(?:` + voidingWords + `|历史|过期|非现势)$|` +
 		`^(?:d|delete|deleted|cancell?ed|void(?:ed)?|revoked|expired|inactive|invalid|historic(?:al)?|terminated)$`)
+	// ownStatusTitle matches the status of the record itself. A cancelled 户口状态 may be why somebody has a row.
+	ownStatusTitle = regexp.MustCompile(`^(?:保障|权属|权利|产权|登记|数据|记录|发放|享受|参保|人员|对象|当前|有效|证[书照]|业务|` +
+		`租赁|供养|救助|待遇|低保|row|record|data|qs|dj|sj|jl)?(?:状态|情况|status|state|zt)(?:代?码)?$`)
+	validFlag    = regexp.MustCompile(`^(?:是否|is|sf)?(?:有效|现势|在[册保]|启用|享受|最新|valid|active|current|enabled|yx)(?:标[志识记]|性|flag|b[zsj])?$`)
 	voidingTitle = regexp.MustCompile(`^(?:是否|is|逻辑)?已?(?:` + voidingWords + `|del|deleted?|cancel(?:l?ed)?|revoked?|` +
 		`zx|sc|zf)(?:日期|时间|年月|月份|原因|标[志识记]位?|at|on|date|time|flag|rq|sj|b[zsj])?$|^有效期[至止]?$|^validuntil$`)
 )
@@ -91,7 +95,7 @@ func isYesOrNo(value string) bool {
 
 // isVoidingFlag reports whether a column of yes and no is about the record itself, as 是否有效 and is_deleted are.
 func isVoidingFlag(title string) bool {
-	return forceOfYes(title) == InForce || voidingTitle.MatchString(headword(title))
+	return validFlag.MatchString(headword(title)) || voidingTitle.MatchString(headword(title))
 }
 
 func forceOfWord(word string) Force {

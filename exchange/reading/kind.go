@@ -79,7 +79,7 @@ func classify(title string) (Kind, titleClass) {
 	switch {
 	case title == MarkColumn:
 		return Remark, settledTitle
-	case IsOutsideCells(title):
+	case title == SheetColumn, title == HeadingColumn:
 		return Describes, describesTitle
 	case operationTitle.MatchString(word):
 		return Status, settledTitle

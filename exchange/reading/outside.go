@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -23,9 +24,15 @@ const (
 	UnseenMark = "colours not in the file" // a note explains them
 )
 
-// IsOutsideCells reports whether a name is one of those that stand for marks, sheets and headings.
-func IsOutsideCells(column string) bool {
-	return column == MarkColumn || column == SheetColumn || column == HeadingColumn
+const positionPrefix = "(column "
+
+// ByPosition names a column whose title is missing or repeated. The first is at 0.
+func ByPosition(at int) string { return positionPrefix + strconv.Itoa(at+1) + ")" }
+
+// IsPseudoColumn reports whether a name is no title in the table: one of the names above, or a result of ByPosition.
+func IsPseudoColumn(column string) bool {
+	return column == MarkColumn || column == SheetColumn || column == HeadingColumn ||
+		strings.HasPrefix(column, positionPrefix)
 }
 
 // Outside follows what a table says about its rows outside their cells.

@@ -249,5 +249,9 @@ func Stands(title, term string, force Force) bool {
 	case term == Any || term == Passed:
 		return voidingTitle.MatchString(headword(title))
 	}
-	return ForceOf(title, term) == Ended && (voidingWord.MatchString(fold(term)) || isYesOrNo(term) && isVoidingFlag(title))
+	if isYesOrNo(term) {
+		return ForceOf(title, term) == Ended && isVoidingFlag(title)
+	}
+	aboutRow := ownStatusTitle.MatchString(headword(title)) || IsOperation(title)
+	return aboutRow && ForceOf(title, term) == Ended && voidingWord.MatchString(fold(term))
 }

@@ -163,11 +163,11 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	forRows = forRows.Settled(m.titleOf(name))
 	c.byColumn[profile.Fold(name)] = forRows
 	saysWhichCount := len(terms.InForce)+len(terms.NotInForce)+len(forRows.Unconfirmed) > 0
-	if saysWhichCount && !forRows.answers().Never() && !reading.IsOutsideCells(name) {
+	if saysWhichCount && !forRows.answers().Never() && !reading.IsPseudoColumn(name) {
 		c.filters = append(c.filters, name)
 		c.hasChanges = c.hasChanges || reading.IsOperation(m.titleOf(name))
 	}
-	if !reading.IsOutsideCells(name) && (!forRows.answers().Never() || terms.grouped()) {
+	if !reading.IsPseudoColumn(name) && (!forRows.answers().Never() || terms.grouped()) {
 		c.required = append(c.required, name)
 	}
 	for i, column := range c.fieldColumns {

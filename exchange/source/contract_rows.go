@@ -27,7 +27,7 @@ const presentAndDeleted = "a row is both present and deleted: keep only its last
 
 // titleOf returns the title that says what a column means: the catalogue's, unless the source's is clearer.
 func (m *mapping) titleOf(column string) string {
-	if reading.IsOutsideCells(column) {
+	if reading.IsPseudoColumn(column) {
 		return column
 	}
 	field, _ := m.fieldIn(column)
@@ -45,7 +45,7 @@ func (m *mapping) ruleOf(column string) reading.Rule {
 	field, mapped := m.fieldIn(column)
 	isPlain := field.Type == "image" || mapped && m.roleOf(field) == profile.Amount && rule.Kind != reading.Status
 	switch {
-	case reading.IsOutsideCells(column), rule.Kind == reading.EndDate && !isPlain:
+	case reading.IsPseudoColumn(column), rule.Kind == reading.EndDate && !isPlain:
 	case terms.ReaderDecides && !rule.Kind.MayEndRows():
 		rule = rule.As(reading.Status)
 	case isPlain && !slices.Contains(m.contract.filters, column):

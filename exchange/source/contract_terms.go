@@ -112,7 +112,7 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 	when := joined(conditions, func(a, b *exchange.Message) *exchange.Message {
 		return exchange.Messagef("%v, or %v", a, b)
 	})
-	if !reading.IsOutsideCells(column) && !slices.ContainsFunc(t.Values, isPattern) {
+	if !reading.IsPseudoColumn(column) && !slices.ContainsFunc(t.Values, isPattern) {
 		when = exchange.Messagef("column %s says %s", column, values)
 	}
 	switch {

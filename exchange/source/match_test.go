@@ -100,7 +100,7 @@ func (h *holder) compareWithMatch(id string, lookup error) {
 
 func TestMatch(t *testing.T) {
 	t.Parallel()
-	const status = "contract: {columns: {其他: {in_force: [有效, ''], not_in_force: [已注销]}}}"
+	const status = "contract: {columns: {其他: {confirmed: true, in_force: [有效, ''], not_in_force: [已注销]}}}"
 	for name, c := range map[string]struct {
 		rows, options string
 		want          exchange.Presence

@@ -1,7 +1,9 @@
 package source
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
@@ -39,8 +41,8 @@ type ValueReading struct {
 // IsOpen reports whether the owner has yet to say if the rows count.
 func (v ValueReading) IsOpen() bool { return v.Effect == SetUnconfirmed }
 
-// IsColumn is false for what stands in a column's place outside the cells.
-func (c ColumnReading) IsColumn() bool { return !reading.IsOutsideCells(c.Name) }
+// IsColumn is false for marks, sheets and headings, and for a column without a title of its own.
+func (c ColumnReading) IsColumn() bool { return !reading.IsPseudoColumn(c.Name) }
 
 // A columnReport compares what one load shows of a column with what the contract says about it.
 type columnReport struct {
@@ -59,6 +61,9 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 	if at < s.width {
 		c.measured = &p.Columns[at]
 		c.Label = c.measured.Label()
+		if !c.IsColumn() {
+			c.Label = strings.TrimSpace(fmt.Sprint(c.Label, " #", at+1))
+		}
 	}
 	if c.name == reading.MarkColumn {
 		c.Note = reading.Legend(p.Notes)

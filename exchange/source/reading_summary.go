@@ -105,8 +105,6 @@ func columnText(label string) *exchange.Message {
 		return exchange.Messagef("the sheet that a row is on")
 	case reading.HeadingColumn:
 		return exchange.Messagef("the heading above a row")
-	case "":
-		return exchange.Messagef("the column without a title")
 	}
 	return exchange.Messagef("column %s", label)
 }

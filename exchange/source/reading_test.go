@@ -130,6 +130,7 @@ func TestEarlierSettingStandsOnlyIfItsWordsAreKnown(t *testing.T) {
 		{"是否有效", "否", "是", "in_force: [是], not_in_force: [否]", "true"},
 		{"停发日期", h.day(-40), "", `not_in_force: ["(passed)"]`, "true"},
 		{"审核结论", "不予保障", "正常", "in_force: [不予保障, 正常]", incomplete},
+		{"户口状态", "已注销", "正常", "in_force: [正常], not_in_force: [已注销]", incomplete},
 		{"人员状态", "退休", "在职", "in_force: [在职], not_in_force: [退休]", incomplete},
 		{"退役时间", h.day(-40), "", `not_in_force: ["(passed)"]`, incomplete},
 		{"死亡日期", h.day(-40), "", `not_in_force: ["(passed)"]`, incomplete},
@@ -228,6 +229,19 @@ func TestWordDoesNotSettleARemarkAboutSomethingElse(t *testing.T) {
 	} {
 		h.openExport(withColumn("备注", c[0], ""), "contract: {columns: {备注: {confirmed: true, "+c[1]+"}}}")
 		h.wantTotal(idA, noHome, c[2])
+		h.wantTotal(numbered(1), noHome, "false")
+	}
+}
+
+func TestColumnWithoutATitleOfItsOwnIsNamedByPosition(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	for _, titles := range []string{",地址", "备注,备注"} {
+		register := withColumn(titles, "已故,", ",")
+		h.openExport(register, "")
+		h.wantTotal(idA, noHome, incomplete)
+		h.openExport(register, h.answer("(column 4)", false))
+		h.wantTotal(idA, noHome, "true")
 		h.wantTotal(numbered(1), noHome, "false")
 	}
 }

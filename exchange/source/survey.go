@@ -73,14 +73,20 @@ func (s *survey) begin(header []column) error {
 	s.day = m.dayOf(s.asOf)
 	s.width = len(header)
 	var columns []profile.Column
-	for _, c := range header {
-		rule := m.ruleOf(c.name)
+	for at, c := range header {
+		name := strings.Clone(c.name)
+		rule := m.ruleOf(name)
+		repeats := func(other column) bool { return sameName(other.name, name) }
+		if name == "" || slices.ContainsFunc(header[:at], repeats) || slices.ContainsFunc(header[at+1:], repeats) {
+			name = reading.ByPosition(at)
+			rule = reading.NewRule(c.name, m.contract.byColumn[profile.Fold(name)].answers(), m.format)
+		}
 		if c.declared {
 			rule = rule.As(reading.Harmless)
 		}
 		spec := m.specOf(c)
 		spec.Status = rule.Kind == reading.Status
-		s.judge(strings.Clone(c.name), rule)
+		s.judge(name, rule)
 		columns = append(columns, profile.Column{Name: strings.Clone(c.name), Spec: spec})
 	}
 	for _, name := range []string{reading.MarkColumn, reading.SheetColumn, reading.HeadingColumn} {

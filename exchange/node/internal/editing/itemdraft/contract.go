@@ -156,7 +156,7 @@ func (d *draft) takeContract() {
 
 // setTerm takes a column by its title, position or field.
 func (d *draft) setTerm(name string, setting source.Setting, values string) error {
-	if reading.IsOutsideCells(name) && isAboutRows(setting) {
+	if reading.IsPseudoColumn(name) && isAboutRows(setting) {
 		d.declareAll(name, setting, splitValues(values))
 		return nil
 	}
@@ -256,7 +256,7 @@ func (d *draft) takeProposal(profile *source.Profile, p source.Proposal, ask own
 	case p.Yes == source.SetNoValue:
 		keys := ask(yesNoQuestion(QuestionNumber(p.Column, p.Value), profile.Question(p)))
 		setting = cmp.Or(map[string]source.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")], source.SetUnconfirmed)
-	case p.No == source.SetNotInForce && p.Line == 0 && !reading.IsOutsideCells(p.Column):
+	case p.No == source.SetNotInForce && p.Line == 0 && !reading.IsPseudoColumn(p.Column):
 		setting = source.SetUnconfirmed // so that a lookup selects the column, and a later export must have it
 	}
 	if setting != "" && (setting != source.SetUnconfirmed || !d.contract.lists(p.Column, setting, p.Value)) {

@@ -17,7 +17,7 @@ func (d *draft) totalQuestion() DataQuestion {
 		text = exchange.Messagef("As a check: by your office's own figures, how many organisations should have a " +
 			"record? Count each once, and leave out those that do not count.")
 	}
-	return DataQuestion{Number: QuestionNumber("total", ""), Text: text, Count: true,
+	return DataQuestion{Number: QuestionNumber("total", ""), Text: text, Count: true, vague: unknownCount,
 		Others: []Choice{{Key: unknownCount, Text: exchange.Messagef("I do not know")}}}
 }
 

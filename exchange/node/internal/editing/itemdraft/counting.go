@@ -146,10 +146,12 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 		choices = append(choices, Choice{value: sheet, Text: exchange.Messagef("being listed on sheet %s, which has "+
 			"other columns. If you choose this, those people get no answer.", sheet)})
 	}
-	return choiceQuestion("opening", exchange.Messagef("A row that does not count, such as that of somebody who has "+
+	q := choiceQuestion("opening", exchange.Messagef("A row that does not count, such as that of somebody who has "+
 		"left or was refused, is never given out. Which of these can mean that a row does not count, "+
 		"now or in a later export?"), choices, Choice{Key: none, Text: exchange.Messagef("none of them")},
 		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
+	q.vague = all // "no" may mean that nothing ends a row, or that such rows do not count
+	return q
 }
 
 // withoutCounts leaves out the numbers of rows from which the node's total could be read. Rare and further values keep

@@ -78,7 +78,7 @@ func readExport(r Request) (origin, []*column, error) {
 // CheckTable returns the reason why a file cannot be read as a table with these columns.
 func CheckTable(path string, t source.Table, columns []string) error {
 	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, MarkBadCells: true}
-	o.Columns = slices.DeleteFunc(slices.Clone(columns), reading.IsOutsideCells)
+	o.Columns = slices.DeleteFunc(slices.Clone(columns), reading.IsPseudoColumn)
 	_, err := surveyTable(path, o, exchange.Real, nil)
 	return err
 }

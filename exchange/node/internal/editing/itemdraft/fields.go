@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 )
 
 // field is a column that goes into the catalogue.
@@ -60,8 +61,10 @@ func (d *draft) column(name string) (*column, error) {
 
 // columnNamed returns the column that the source knows by a name, or nil.
 func (d *draft) columnNamed(name string) *column {
-	if i := slices.IndexFunc(d.columns, func(c *column) bool { return d.origin.nameOf(d, c) == name }); i >= 0 {
-		return d.columns[i]
+	for at, c := range d.columns {
+		if d.origin.nameOf(d, c) == name && name != "" || name == reading.ByPosition(at) {
+			return c
+		}
 	}
 	return nil
 }

@@ -31,6 +31,8 @@ type DataQuestion struct {
 	Choices, Others []Choice
 	Count           bool // the answer is a number
 	Optional        bool // it only offers a change
+
+	vague string // the key that stands for a typed yes or no, if there is a safe one
 }
 
 // A Choice is one answer to a DataQuestion.
@@ -130,6 +132,9 @@ func (q DataQuestion) parse(typed string) (keys []string) {
 	}
 	if q.Count && yesOrNo(typed) == later {
 		return []string{unknownCount}
+	}
+	if answer := yesOrNo(typed); q.vague != "" && (answer == yes || answer == no) {
+		return []string{q.vague}
 	}
 	if q.Count {
 		return []string{strings.NewReplacer(",", "", "人", "").Replace(typed)}

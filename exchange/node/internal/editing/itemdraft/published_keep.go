@@ -131,7 +131,7 @@ func (p *published) keptTerms(d *draft) (kept contract) {
 		if slices.ContainsFunc(typed, func(other source.Term) bool { return reflect.DeepEqual(other, t) }) {
 			continue
 		}
-		if t.Column == "" || reading.IsOutsideCells(t.Column) {
+		if t.Column == "" || reading.IsPseudoColumn(t.Column) {
 			kept = append(kept, t)
 			continue
 		}

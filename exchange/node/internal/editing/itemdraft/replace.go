@@ -67,7 +67,7 @@ func (d *draft) keepOldContract() {
 	for _, t := range d.oldContract().Settled(title).Terms() {
 		isSheets := t.Setting == source.SetSheets || t.Setting == source.SetIgnoredSheets
 		applies := t.Column == "" && d.File != "" && !isSheets || d.columnNamed(t.Column) != nil ||
-			reading.IsOutsideCells(t.Column) && d.File != ""
+			reading.IsPseudoColumn(t.Column) && d.File != ""
 		if applies {
 			d.contract = append(d.contract, t)
 		}

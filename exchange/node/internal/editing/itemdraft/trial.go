@@ -25,12 +25,13 @@ func (d *draft) assume(flag string, answer ...string) {
 	}
 }
 
-// assumeFields selects every titled column but a sole subject's. One with no usable name is named by its position.
+// assumeFields selects every column with a title of its own but a sole subject's.
+// One with no usable name is named by its position.
 func (d *draft) assumeFields() {
 	var specs []string
 	var taken []exchange.Field
 	for i, c := range d.columns {
-		if c == d.subject && len(d.otherSubjects) == 0 || c.title() == "" {
+		if _, unnamed := d.column(c.title()); c == d.subject && len(d.otherSubjects) == 0 || unnamed != nil {
 			continue
 		}
 		name := d.defaultName(c)
