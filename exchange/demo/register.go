@@ -98,6 +98,11 @@ func attachTo(site Site, item exchange.Item, url string) error {
 			}
 		}
 	}
+	if remarks, has := q.Fields["remarks"]; has { // those of a marriage never void its record
+		never := source.ColumnContract{InForce: []source.Literal{"*"}, Confirmed: true}
+		columns := map[string]source.ColumnContract{remarks: never}
+		q.Options = &source.Options{Contract: &source.Contract{Columns: columns}}
+	}
 	sources := map[string]source.Config{"register": {Service: &source.Service{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
 		None: map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"}, Items: map[exchange.Item]source.Question{item: q}}}}
 	return configure(site, func(cfg *node.Config) { cfg.Sources = sources })

@@ -66,5 +66,5 @@ func endOfPeriod(cell string) string {
 
 // startsLikeDate is fast enough for every cell of a load.
 func startsLikeDate(cell string) bool {
-	return len(cell) >= len("200601") && len(cell) <= 64 && (strings.HasPrefix(cell, "19") || strings.HasPrefix(cell, "20"))
+	return len(cell) >= len("200601") && (strings.HasPrefix(cell, "19") || strings.HasPrefix(cell, "20"))
 }

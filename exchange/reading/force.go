@@ -38,10 +38,10 @@ const (
 var (
 	endingWord       = regexp.MustCompile(endingWords + `|` + englishEndingWords)
 	statusEndingWord = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|` + englishEndingWords)
-	currentWord      = regexp.MustCompile(`^(?:已|正在?|[仍还尚]在?|继续|审[核批]|复核)?(?:` + currentWords + `)+(?:中|条件|人员|对象|名单)?$|` +
-		`^(?:active|valid|current|normal|ok|enabled|inforce|approved|serving|alive)$`)
-	usualEndingWord = regexp.MustCompile(`^(?:[已未不]|审[核批]不?)?(?:` + endingWords + `|` + statusEndingWords + `|` + currentWords +
-		`){1,2}$|` + englishEndingWords + `|^delete$`)
+	currentWord      = regexp.MustCompile(`^(?:已|正在?|[仍还尚]在?|继续|审[核批]|复核)?(?:` + currentWords + `)+` +
+		`(?:中|条件|人员|对象|名单)?$|^(?:active|valid|current|normal|ok|enabled|inforce|approved|serving|alive)$`)
+	usualEndingWord = regexp.MustCompile(`^(?:[已未不]|审[核批]不?)?(?:` + endingWords + `|` + statusEndingWords + `|` +
+		currentWords + `){1,2}$|` + englishEndingWords + `|^delete$`)
 	negation = regexp.MustCompile(`^(?:审[核批]|复核)?(?:不再?|未|非|无)`)
 	yesWord  = regexp.MustCompile(`^(?:1|y|yes|t|true|是|有)$`)
 	noWord   = regexp.MustCompile(`^(?:0|n|no|f|false|否)$`)
@@ -60,7 +60,8 @@ var (
 	// ownStatusTitle matches the status of the record itself. A cancelled 户口状态 may be why somebody has a row.
 	ownStatusTitle = regexp.MustCompile(`^(?:保障|权属|权利|产权|登记|数据|记录|发放|享受|参保|人员|对象|当前|有效|证[书照]|业务|` +
 		`租赁|供养|救助|待遇|低保|row|record|data|qs|dj|sj|jl)?(?:状态|情况|status|state|zt)(?:代?码)?$`)
-	validFlag    = regexp.MustCompile(`^(?:是否|is|sf)?(?:有效|现势|在[册保]|启用|享受|最新|valid|active|current|enabled|yx)(?:标[志识记]|性|flag|b[zsj])?$`)
+	validFlag = regexp.MustCompile(`^(?:是否|is|sf)?(?:有效|现势|在[册保]|启用|享受|最新|valid|active|current|enabled|yx)` +
+		`(?:标[志识记]|性|flag|b[zsj])?$`)
 	voidingTitle = regexp.MustCompile(`^(?:是否|is|逻辑)?已?(?:` + voidingWords + `|del|deleted?|cancel(?:l?ed)?|revoked?|` +
 		`zx|sc|zf)(?:日期|时间|年月|月份|原因|标[志识记]位?|at|on|date|time|flag|rq|sj|b[zsj])?$|^有效期[至止]?$|^validuntil$`)
 )

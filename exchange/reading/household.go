@@ -22,6 +22,7 @@ type Households struct {
 	at      int
 	by      *regexp.Regexp // that has matched the column's title; nil if there is none
 	last    string         // its last filled cell
+	repeats bool           // members have that cell too, so a blank one does not continue a household
 	current string
 	count   int
 }
@@ -44,23 +45,36 @@ func (h *Households) Next(cells []string) string {
 	if h.by == nil {
 		return ""
 	}
-	cell := cells[h.at]
-	switch {
-	case h.by == relationName && !headRelation.MatchString(cell), cell == "":
+	switch cell := cells[h.at]; {
+	case h.by == relationName:
+		if headRelation.MatchString(cell) {
+			h.begin()
+		}
+	case cell == "" && h.repeats:
+		h.current = ""
+		h.last = ""
+	case cell == "":
+	case cell == h.last:
+		h.repeats = true
 	case h.by == householdNumber:
 		h.current = cell
-	case h.by == relationName, cell != h.last:
-		h.count++
-		h.current = strconv.Itoa(h.count)
+		h.last = cell
+	default:
+		h.begin()
 		h.last = cell
 	}
 	return h.current
 }
 
+func (h *Households) begin() {
+	h.count++
+	h.current = strconv.Itoa(h.count)
+}
+
 // Spreads reports whether a cell raises a question about the other rows of its household. That of a row which counts
 // does so only if it may end a relative's, as 配偶去世 does.
 func (r *Rule) Spreads(v Verdict) bool {
-	if v.Force == InForce && (r.Kind != Remark || r.never || !hasHanOf(v.Term, endCharacters) || !kinWord.MatchString(v.Term)) {
+	if v.Force == InForce && !(r.isRemarks() && hasHanOf(v.Term, endCharacters) && kinWord.MatchString(v.Term)) {
 		return false
 	}
 	return r.HouseholdForce(v.Term) != InForce
@@ -69,8 +83,12 @@ func (r *Rule) Spreads(v Verdict) bool {
 // Reaches reports whether a term that spreads concerns another row, whose own cell in this column is blank or not. A
 // row with a status or a date of its own speaks for itself, unless the term is about the whole household.
 func (r *Rule) Reaches(term string, blank bool) bool {
-	return blank && term != "" || r.Kind == Remark || wholeHousehold.MatchString(term) ||
-		r.HouseholdForce(term) == Ended
+	return blank && term != "" || r.isRemarks() || wholeHousehold.MatchString(term) || r.HouseholdForce(term) == Ended
+}
+
+// isRemarks is also true of a column under an unknown title whose blanks the owner has let count.
+func (r *Rule) isRemarks() bool {
+	return !r.never && (r.Kind == Remark || r.Kind == Describes && r.forces[""] == InForce)
 }
 
 // HouseholdForce returns the owner's answer about the other rows of a household in which one row has this term.

@@ -122,6 +122,6 @@ var oneColour = regexp.MustCompile(`^[a-z ]+ (?:fill|text)(?: in [^+]+)?$`)
 
 // hasCommonColour reports whether all rows have the same colour, which then sets none of them apart.
 func (t *Tally) hasCommonColour() bool {
-	values := t.values()
-	return t.title == MarkColumn && t.Rows > 1 && len(t.cells) == 1 && len(values) == 1 && oneColour.MatchString(values[0])
+	return t.title == MarkColumn && t.Rows > 1 && len(t.cells) == 1 &&
+		slices.ContainsFunc(t.values(), oneColour.MatchString)
 }

@@ -192,7 +192,8 @@ func (r *Rule) answerFor(cell string) (v Verdict, answered bool) {
 			continue
 		}
 		force := r.forces[strings.ToLower(pattern)]
-		unsure := force == Ended && noteBehind(cell) != word && elsewhere.MatchString(strings.ReplaceAll(cell, word, ""))
+		rest := strings.ReplaceAll(cell, word, "")
+		unsure := force == Ended && noteBehind(cell) != word && elsewhere.MatchString(rest)
 		if unsure || answered && force != v.Force { // no word settles it, so the owner must name all of it
 			return Verdict{UnknownForce, cell}, true
 		}
@@ -217,6 +218,7 @@ func (r *Rule) judgeDate(cell, day string) Verdict {
 func (r *Rule) judgeUnanswered(kind Kind, cell string) Verdict {
 	var open bool
 	switch {
+	case kind == Status && maritalWord.MatchString(cell):
 	case kind.MayEndRows():
 		open = ForceOf(r.title, cell) != InForce && (r.yes != Ended || !isEmpty(cell))
 	case r.lien:

@@ -26,11 +26,13 @@ var (
 	// anchorWord matches the values that are only ever written in a status.
 	anchorWord = regexp.MustCompile(`^(?:在[保册用岗租住营享发]|正常|有效|现势|现租户|保障中|履行中|(?:active|valid|current|normal)$)`)
 
-	latinWord = regexp.MustCompile(`^[A-Za-z][A-Za-z -]*$`)
-	kinWord   = regexp.MustCompile(kinWords)
+	// maritalWord shows that a column titled 状况 or "status" is about a marriage.
+	maritalWord = regexp.MustCompile(`^(?:[已未]婚|(?:un)?married)$`)
+	latinWord   = regexp.MustCompile(`^[A-Za-z][A-Za-z -]*$`)
+	kinWord     = regexp.MustCompile(kinWords)
 	// elsewhere matches a remark in which a word such as 注销 may be negated, or be about somebody or something else.
 	elsewhere      = regexp.MustCompile(kinWords + `|[未不拟卡]|恢复|抵押|质押|查封|预告|异议|[原旧]证`)
-	wholeHousehold = regexp.MustCompile(`[整全][户家]|该户|家庭`)
+	wholeHousehold = regexp.MustCompile(`[整全举一][户家]|该户|家庭`)
 	bracketNote    = regexp.MustCompile(`.[(（][\d\s./\-年月日份初底于]*([^()（）]{1,20})[)）]$`)
 	harmlessNote   = regexp.MustCompile(`^(?:` + kinWords + `|户主|本人|[男女子大小亲]|[\da-z])*$|^(?:曾用名|又名|原名)`)
 

@@ -106,6 +106,7 @@ type contract struct {
 	filters        []string // the columns that say which rows count
 	required       []string // those, and the others that the data must have
 	hasChanges     bool     // a filter says what has happened to a row
+	hasHouseholds  bool     // a row can end the others of its household
 	rules          sync.Map // of reading.Rule, by column
 	foreignSubject bool     // its title alone raises a question; see doubtsSubject
 	service        bool
@@ -162,6 +163,7 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	forRows.Unconfirmed, terms.Unconfirmed = m.splitUnconfirmed(field, terms.Unconfirmed)
 	forRows = forRows.Settled(m.titleOf(name))
 	c.byColumn[profile.Fold(name)] = forRows
+	c.hasHouseholds = c.hasHouseholds || len(terms.HouseholdNotInForce) > 0
 	saysWhichCount := len(terms.InForce)+len(terms.NotInForce)+len(forRows.Unconfirmed) > 0
 	if saysWhichCount && !forRows.answers().Never() && !reading.IsPseudoColumn(name) {
 		c.filters = append(c.filters, name)

@@ -172,7 +172,8 @@ func TestWrongContractIsRefused(t *testing.T) {
 func TestContractOfAService(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	h.openService("contract: {columns: {/@state: {confirmed: true, in_force: [1], not_in_force: [2]}}}", func(id, page string) string {
+	const contract = "contract: {columns: {/@state: {confirmed: true, in_force: [1], not_in_force: [2]}}}"
+	h.openService(contract, func(id, page string) string {
 		state, has := map[string]string{idA: "2", idX: "1", idOther: "3"}[id]
 		if !has || page != "0" {
 			return `<r><row/></r>`

@@ -110,6 +110,12 @@ func (r *register) open(role string, item exchange.Item, query string) *source.D
 	return r.attach(r.url(role, r.server), item, query)
 }
 
+// chosenSubject confirms the column holder, whose title does not say that it has the subject's number.
+func chosenSubject() *source.Options {
+	return &source.Options{Contract: &source.Contract{Columns: map[string]source.ColumnContract{
+		"subject_id": {Confirmed: true}}}}
+}
+
 func (r *register) attach(address string, item exchange.Item, query string) *source.Department {
 	r.t.Helper()
 	url := filepath.Join(r.t.TempDir(), "url")
@@ -117,7 +123,8 @@ func (r *register) attach(address string, item exchange.Item, query string) *sou
 		r.t.Fatal(err)
 	}
 	d, err := attach(r.t, r.k, source.Config{Within: within, Database: &source.Database{URLFile: url,
-		Queries: map[exchange.Item]source.Query{item: {About: exchange.Person, SQL: query}}}}, r.at)
+		Queries: map[exchange.Item]source.Query{
+			item: {About: exchange.Person, SQL: query, Options: chosenSubject()}}}}, r.at)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -233,9 +240,10 @@ func (r *register) changedPassword(ask string) {
 	}
 	save("old")
 	d, err := attach(t, r.k, source.Config{Database: &source.Database{URLFile: file,
-		Queries: map[exchange.Item]source.Query{marriage: {About: exchange.Person, SQL: ask}, household: {
-			About: exchange.Person,
-			SQL:   "SELECT holder AS subject_id, members FROM register.household WHERE holder = " + r.identity}}}}, r.at)
+		Queries: map[exchange.Item]source.Query{
+			marriage: {About: exchange.Person, SQL: ask, Options: chosenSubject()}, household: {
+				About: exchange.Person, Options: chosenSubject(),
+				SQL: "SELECT holder AS subject_id, members FROM register.household WHERE holder = " + r.identity}}}}, r.at)
 	if err != nil {
 		t.Fatal(err)
 	}

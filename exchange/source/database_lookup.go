@@ -98,7 +98,8 @@ func (q *query) gatherEvidence(
 	found = recordSet{records: records, asOf: earlierTime(state.asOf, tx.replayed), evidence: known.evidence}
 	rows := q.compare(known, found.records)
 	accepted := rows.same && known.held == nil
-	found.intact = accepted || q.StoredRows
+	needsScan := known.scan == nil && q.item.contract.hasHouseholds // another row may have ended this one
+	found.intact = accepted || q.StoredRows && !needsScan
 	dependsOnOthers := len(found.records) == 0 || q.item.NeedsLists() || found.total || rows.zero
 
 	status := q.currentStatus()

@@ -57,8 +57,9 @@ func (r liveRegister) queryWithState(sql, scan, state string) {
 	r.must(r.attach(fmt.Sprintf(
 		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, state: %q}}}}",
 		filepath.Join(r.dir, "url"), marriage, sql, scan, state), exchange.Synthetic,
-		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"}, {Name: "day", Type: "date"},
-			{Name: "at", Type: "text"}, {Name: "amount", Type: "number"}, {Name: "photo", Type: "image"}}...))
+		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"},
+			{Name: "day", Title: "登记日期", Type: "date"}, {Name: "at", Title: "登记时间", Type: "text"},
+			{Name: "amount", Type: "number"}, {Name: "photo", Type: "image"}}...))
 	r.must(r.Probe(r.t.Context()))
 }
 

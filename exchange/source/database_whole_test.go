@@ -212,7 +212,7 @@ func (s staged) checkContract() {
 	rows := append(hundredHomes(), homeRow{idX + "、" + idOther, "B1", "80"})
 	rows[99][3] = "D"
 	s.load(rows...)
-	s.query(all+" WHERE id = ?", all, `contract: {columns: {op: {in_force: [""], not_in_force: [D]}}}`)
+	s.query(all+" WHERE id = ?", all, `contract: {columns: {op: {confirmed: true, in_force: [""], not_in_force: [D]}}}`)
 	s.wantTotal(idA, noHome, "true")
 	s.wantTotal(idX, noHome, "false")
 	s.wantTotal(idOther, noHome, "false")
@@ -220,6 +220,18 @@ func (s staged) checkContract() {
 	s.wantTotal(idA, noHome, incomplete)
 	s.db.exec("UPDATE register.staged SET co = 'D' WHERE cert = 'F1'")
 	s.wantTotal(numbered(1), noHome, held)
+
+	// Only the scan sees that two rows are one household.
+	const remarked = "SELECT id AS subject_id, cert, area, co AS remark"
+	household := fmt.Sprintf("CASE WHEN id IN ('%s', '%s') THEN 'H1' ELSE 'H2' END", idA, numbered(0))
+	s.load(hundredHomes()...)
+	s.db.exec("UPDATE register.staged SET co = 'moved' WHERE cert = 'A1'")
+	s.query(remarked+" FROM register.staged WHERE id = ?",
+		remarked+", "+household+" AS household_id FROM register.staged",
+		"contract: {columns: {remark: {confirmed: true, not_in_force: [moved], household_not_in_force: [moved]}}}")
+	s.wantTotal(idA, noHome, "true")
+	s.wantTotal(numbered(0), noHome, incomplete)
+	s.wantTotal(numbered(1), noHome, "false")
 }
 
 func (s staged) checkMatch() {
@@ -229,7 +241,7 @@ func (s staged) checkMatch() {
 	s.item = matchItem()
 	s.open("database: {url_file: %q, queries: {%s: {about: roll, scan: %q, state: %q, contract: %s}}}", s.url, marriage,
 		"SELECT id AS subject_id, cert AS name, co FROM register.staged", "SELECT ready, as_of FROM register.loads",
-		"{columns: {co: {not_in_force: [gone]}}}")
+		"{columns: {co: {confirmed: true, not_in_force: [gone]}}}")
 	s.wantPresence(idX, "X1", exchange.PresenceAbsent)
 	s.load(append(hundredHomes(), homeRow{strings.ToLower(idX), "X1"}, homeRow{idX, "X2"},
 		homeRow{idOther, "B1", "", "gone"}, homeRow{"9.90305E+17", "C1"})...)

@@ -24,7 +24,8 @@ type exportRows struct {
 func (e *exportReader) openRows(sheet string) (*exportRows, error) {
 	subjects := e.subjects
 	names := slices.Concat(subjects, e.item.notSubjects, e.item.contract.fieldColumns)
-	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: slices.DeleteFunc(slices.Clone(names), reading.IsPseudoColumn),
+	titles := slices.DeleteFunc(slices.Clone(names), reading.IsPseudoColumn)
+	reader, err := table.Stream(e.file, e.file.size, table.Options{Encoding: e.Encoding, Sheet: sheet, Columns: titles,
 		MarkBadCells: true, Units: e.units, Tally: &e.tally})
 	if err != nil {
 		return nil, err

@@ -55,7 +55,8 @@ func (c ColumnReading) Question(v ValueReading) *exchange.Message {
 	if v.Value == reading.Passed {
 		return exchange.Messagef("Does a row still count after the date in column %s? (rows: %d)", c.Label, v.Rows)
 	}
-	return c.WithNote(exchange.Messagef("Does a row count if %v? (rows: %d)", condition(c.Label, v.Value, v.Line), v.Rows))
+	when := condition(c.Label, v.Value, v.Line)
+	return c.WithNote(exchange.Messagef("Does a row count if %v? (rows: %d)", when, v.Rows))
 }
 
 // HouseholdQuestion asks about one of c.Households.

@@ -16,7 +16,7 @@ type Reading struct {
 	Rows       int `json:"rows"`
 	NotInForce int `json:"notInForce,omitempty"` // rows that do not count
 	Undecided  int `json:"undecided,omitempty"`  // rows that get no answer until the owner decides
-	// Subjects counts the people or organisations with a row that counts, and UndecidedSubjects those with one that may.
+	// Subjects counts the people or organisations with a row that counts, UndecidedSubjects those with one that may.
 	Subjects          int                 `json:"subjects,omitempty"`
 	UndecidedSubjects int                 `json:"undecidedSubjects,omitempty"`
 	Identifiers       []IdentifierReading `json:"identifiers,omitempty"`

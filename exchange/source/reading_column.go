@@ -15,7 +15,7 @@ type ColumnReading struct {
 	Name       string `json:"name"`
 	Label      string `json:"label"`
 	MayEndRows bool   `json:"mayEndRows,omitempty"` // false if it seems only to describe them
-	// Unasked is true if it belongs in the opening question: it is not known to be harmless, and the owner has not said.
+	// Unasked is true if it belongs in the opening question: it may not be harmless, and the owner has not said.
 	Unasked bool `json:"unasked,omitempty"`
 	Remarks bool `json:"remarks,omitempty"` // any text may turn up in it
 	// Counts is the setting for the owner's answer that a value counts: real_values if Values are only some of them.
@@ -135,7 +135,8 @@ func (c columnReport) show(term reading.Term) ValueReading {
 	}
 	named := lists(slices.Concat(c.terms.InForce, c.terms.NotInForce, c.terms.RealValues, c.terms.Unconfirmed), v.Value)
 	general := v.Value == reading.Passed || v.Value == reading.Any || reading.WordOf(v.Value) != ""
-	if c.measured != nil && !named && !general && !c.measured.Shows(v.Value, c.Kind.MayEndRows() || isNotInForce(term)) {
+	isStatus := c.Kind.MayEndRows() || isNotInForce(term)
+	if c.measured != nil && !named && !general && !c.measured.Shows(v.Value, isStatus) {
 		v.Value = reading.Digest(v.Value)
 		v.Line = term.Line
 	}
@@ -149,8 +150,7 @@ func (c columnReport) propose() (all []Proposal) {
 	if !c.Kind.MayEndRows() && !c.Closed() {
 		counts = SetRealValues // in_force would have to list all other values
 	}
-	needsTerms := c.Kind == reading.Status || c.Kind == reading.Remark && (c.Unasked || c.inLookup)
-	needsTerms = needsTerms && !c.Closed() && !slices.Contains(c.Answers.Counts, reading.Any) && c.name != reading.MarkColumn
+	needsTerms := c.needsTerms()
 	for _, v := range c.Values {
 		p := Proposal{Column: c.name, Value: v.Value, Rows: v.Rows, Line: v.Line}
 		switch {
@@ -166,10 +166,12 @@ func (c columnReport) propose() (all []Proposal) {
 		}
 		all = append(all, p)
 	}
-	if needsTerms && reading.IsOperation(c.Tally.Title()) && slices.ContainsFunc(all, func(p Proposal) bool { return p.Value == "I" }) {
+	inserts := slices.ContainsFunc(all, func(p Proposal) bool { return p.Value == "I" })
+	if needsTerms && inserts && reading.IsOperation(c.Tally.Title()) {
 		all = append(all, Proposal{Column: c.name, Value: "U", Proposed: SetInForce}) // updates come sooner or later
 	}
-	if c.Values == nil && c.inLookup && c.measured != nil && c.Kind.MayEndRows() && len(c.Answers.Counts)+len(c.Open) == 0 {
+	unnamed := len(c.Answers.Counts)+len(c.Ends)+len(c.Open) == 0
+	if c.Values == nil && unnamed && c.inLookup && c.measured != nil && c.Kind.MayEndRows() {
 		all = append(all, c.blankProposal())
 	}
 	for _, v := range c.Households {
@@ -179,6 +181,14 @@ func (c columnReport) propose() (all []Proposal) {
 		}
 	}
 	return all
+}
+
+// needsTerms reports whether the contract should list the column's harmless values.
+func (c columnReport) needsTerms() bool {
+	if c.Closed() || slices.Contains(c.Answers.Counts, reading.Any) || c.name == reading.MarkColumn {
+		return false
+	}
+	return c.Kind == reading.Status || c.Kind == reading.Remark && (c.Unasked || c.inLookup)
 }
 
 // blankProposal names a column that is still empty.

@@ -170,7 +170,8 @@ func TestRareValueIsAskedAboutAndNotShown(t *testing.T) {
 	h.openExport(register, "")
 	h.wantTotal(idA, noHome, incomplete)
 	r := h.Reports()[0]
-	if shown := fmt.Sprint(r, *r.Profile, *r.Profile.Reading, h.summary(), h.openQuestions()); strings.Contains(shown, "张三") ||
+	shown := fmt.Sprint(r, *r.Profile, *r.Profile.Reading, h.summary(), h.openQuestions())
+	if strings.Contains(shown, "张三") ||
 		!strings.Contains(shown, "the same as on line 2") || !strings.Contains(shown, "no answer: rare values (1)") {
 		t.Error(shown)
 	}
@@ -271,7 +272,8 @@ func TestMarksAndTheirNotes(t *testing.T) {
 	plain := withColumn("姓名", "张三", "李四")
 	red := func(cells string) string {
 		return h.workbook(plain+legend, func(f *excelize.File, sheet string) error {
-			style, err := f.NewStyle(&excelize.Style{Fill: excelize.Fill{Type: "pattern", Pattern: 1, Color: []string{"FF0000"}}})
+			fill := excelize.Fill{Type: "pattern", Pattern: 1, Color: []string{"FF0000"}}
+			style, err := f.NewStyle(&excelize.Style{Fill: fill})
 			return errors.Join(err, f.SetCellStyle(sheet, "A2", cells, style))
 		})
 	}
@@ -315,12 +317,16 @@ func TestRemarkRaisesAQuestionAboutItsHousehold(t *testing.T) {
 				h.openExport(register, "contract: {columns: {备注: {"+terms+"}}}")
 				h.wantTotal(other, noHome, want)
 				h.wantTotal(neighbour, noHome, "false")
-				if asked := strings.Contains(h.openQuestions(), "other rows of that household"); asked != (terms == ends) {
+				asked := strings.Contains(h.openQuestions(), "other rows of that household")
+				if asked != (terms == ends) {
 					t.Errorf("%s, %s: %s", group[0], terms, h.openQuestions())
 				}
 			}
 		}
 	}
+	// Where members have the household's number too, a row without one is not a member's.
+	h.openExport(fmt.Sprintf("户号,号码,证号,面积,备注\nH1,%s,A1,5,整户取消\nH1,%s,B1,5,\n,%s,C1,5,\n", idA, spouse, neighbour), "")
+	h.wantTotal(neighbour, noHome, "false")
 	// A member with a status of their own speaks for themselves.
 	h.openExport(fmt.Sprintf("户号,号码,证号,面积,状态\nH1,%s,A1,5,已注销\nH1,%s,B1,5,正常\n", idA, spouse), "")
 	h.wantTotal(spouse, noHome, "false")

@@ -175,7 +175,8 @@ func (e *endpoint) dataPaths(row responseRow) []string {
 	for _, path := range named {
 		delete(leaves, "/"+strings.TrimPrefix(path, "/"))
 	}
-	maps.DeleteFunc(leaves, func(path, _ string) bool { return strings.Contains(path, "*") }) // a list within the record
+	inList := func(path, _ string) bool { return strings.Contains(path, "*") } // which is about something else
+	maps.DeleteFunc(leaves, inList)
 	return slices.AppendSeq(slices.Clone(mapped), maps.Keys(leaves))
 }
 

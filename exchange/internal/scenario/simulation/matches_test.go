@@ -23,7 +23,7 @@ const strangerID = "99010219600101001X"
 // drawRoll chooses the people of a match, and returns its file. The step's person is on the line with the slip.
 func (s *simulation) drawRoll(st step, x *match) string {
 	secret := func() string { return s.newValue(x.duty.record, "replaced").text }
-	text := "身份证号,姓名,备注\n" + strangerID + "," + secret() + "," + secret() + "\n"
+	text := "身份证号,姓名,住址\n" + strangerID + "," + secret() + "," + secret() + "\n"
 	x.roll = filter(people(), func(p person) bool { return p == st.other || p != st.person && s.rand.IntN(4) == 0 })
 	for _, p := range x.roll {
 		text += p.id + "," + p.name + ",\n"

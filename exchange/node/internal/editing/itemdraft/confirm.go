@@ -58,7 +58,8 @@ func (d *draft) askUntilTotalFits(ctx context.Context, report source.Report) (_ 
 		if difference == nil {
 			break
 		}
-		fmt.Fprintf(d.Progress, "\n%s\n%s\n", d.explainTotal(report, difference), d.sayf("Please answer the questions again."))
+		fmt.Fprintf(d.Progress, "\n%s\n", d.explainTotal(report, difference))
+		fmt.Fprintln(d.Progress, d.sayf("Please answer the questions again."))
 		d.expectedTotal = ""
 		d.contract = given.clone()
 		if report, err = d.completeContract(ctx, d.askOwner); err != nil {

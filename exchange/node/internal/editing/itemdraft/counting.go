@@ -30,7 +30,8 @@ func (c *counting) run(ctx context.Context, report source.Report) (source.Report
 	return c.rounds(ctx, report, c.askSheets, c.askColumns, c.askHouseholds)
 }
 
-func (c *counting) rounds(ctx context.Context, report source.Report, rounds ...func() error) (_ source.Report, err error) {
+func (c *counting) rounds(ctx context.Context, report source.Report, rounds ...func() error) (
+	_ source.Report, err error) {
 	c.report = report
 	for _, round := range rounds {
 		if c.waiting || c.report.Profile == nil {
@@ -74,7 +75,8 @@ func (c *counting) askSheets() error {
 		}
 		q = choiceQuestion("sheets", exchange.Messagef("Other sheets have the same columns as sheet %s. "+
 			"Which of them are part of this register?", c.Sheet), choices,
-			Choice{Key: all, Text: exchange.Messagef("all of them")}, Choice{Key: none, Text: exchange.Messagef("none of them")})
+			Choice{Key: all, Text: exchange.Messagef("all of them")},
+			Choice{Key: none, Text: exchange.Messagef("none of them")})
 	}
 	keys := c.answer(q)
 	for i, sheet := range sheets {
@@ -101,7 +103,9 @@ func (q DataQuestion) leavesOpen(keys []string, choice int) bool {
 
 // askColumns asks the opening question, and then one about each thing that the owner chooses.
 func (c *counting) askColumns() error {
-	columns := slices.DeleteFunc(c.shownColumns(), func(r source.ColumnReading) bool { return !r.Unasked && !c.thorough })
+	columns := slices.DeleteFunc(c.shownColumns(), func(r source.ColumnReading) bool {
+		return !r.Unasked && !c.thorough
+	})
 	sheets := c.report.Profile.UnreadSheets
 	if len(columns)+len(sheets) == 0 {
 		return nil
@@ -261,14 +265,17 @@ func storedForm(column source.ColumnReading, v source.ValueReading, setting sour
 // askHouseholds asks what a row's value means for the other rows of its household.
 func (c *counting) askHouseholds() error {
 	for _, column := range c.shownColumns() {
-		values := slices.DeleteFunc(column.Households, func(v source.ValueReading) bool { return !v.IsOpen() && !c.thorough })
+		values := slices.DeleteFunc(column.Households, func(v source.ValueReading) bool {
+			return !v.IsOpen() && !c.thorough
+		})
 		if len(values) == 0 {
 			continue
 		}
-		q := yesNoQuestion(QuestionNumber("household "+column.Name, values[0].Value), column.HouseholdQuestion(values[0]))
+		topic := "household " + column.Name
+		q := yesNoQuestion(QuestionNumber(topic, values[0].Value), column.HouseholdQuestion(values[0]))
 		if len(values) > 1 {
-			q = choiceQuestion("household "+column.Name, exchange.Messagef("Look at %v again. Each of these is on one row "+
-				"of a household; the number of its other rows is in brackets. With which do those other rows NOT count?",
+			q = choiceQuestion(topic, exchange.Messagef("Look at %v again. Each of these is on one row of a "+
+				"household; the number of its other rows is in brackets. With which do those other rows NOT count?",
 				column.Title()), valueChoices(column, values),
 				Choice{Key: none, Text: exchange.Messagef("none; each is only about its own row")},
 				Choice{Key: all, Text: exchange.Messagef("each is about the whole household")})
