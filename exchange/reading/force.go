@@ -21,7 +21,7 @@ const (
 
 // Words that end a row wherever they stand, and those that do so only in a column about the row's status.
 const (
-	deathWords = `死亡|[去过逝离]世|[已病亡身]故|已亡|病逝`
+	deathWords = `死亡|[去过逝离]世|[已病亡身]故|已亡|病逝|殁`
 	// voidingWords are about the record itself. The other ending words may be what a register is about.
 	voidingWords      = `注销|作废|删除|撤销|吊销|失效|无效|废止|终止|取消|退出|清退|退保|退租|停[发保用缴止]|暂停|禁用|销户|核销`
 	endingWords       = voidingWords + `|迁出|离职|辞职|辞退|开除|调离|` + deathWords

@@ -8,12 +8,15 @@ import (
 
 // These match the result of headword. They are in the order in which they are trusted.
 var (
-	householdNumber = regexp.MustCompile(`^(?:户|家庭|户籍|户口簿|低保证|保障证)(?:编?号|编码|id)$|^户主.*(?:身份|证件)|` +
+	householdNumber = regexp.MustCompile(`^(?:户|家庭|户籍|户口簿|低保|保障)(?:档案|证)?(?:编?号|编码|id)$|^户主.*(?:身份|证件)|` +
 		`^(?:household|family)(?:id|no|number|code)$`)
 	headName     = regexp.MustCompile(`^户主(?:姓名)?$`)
 	relationName = regexp.MustCompile(`^(?:与?(?:户主|申请人)的?|家庭|成员)?关系$`)
 	serialName   = regexp.MustCompile(`^(?:户?序号?|编号|户次)$`)
 
+	sizeName     = regexp.MustCompile(`^(?:家庭|保障|户内?|享受)?(?:人口数?|人数)$`)
+	addressName  = regexp.MustCompile(`[住地]址$`)
+	houseNumber  = regexp.MustCompile(`\d[号室]$`)
 	headRelation = regexp.MustCompile(`^(?:户主|本人|申请人)`)
 )
 
@@ -23,18 +26,28 @@ type Households struct {
 	by      *regexp.Regexp // that has matched the column's title; nil if there is none
 	last    string         // its last filled cell
 	repeats bool           // members have that cell too, so a blank one does not continue a household
-	current string
-	count   int
+	// Beside a serial number, or without one, these show that a row continues a household. -1 if there is none.
+	size, address int
+	sized         bool // some row has had a size
+	byAddress     bool // some row has continued a household by its address alone
+	lastAddress   string
+	current       string
+	count         int
 }
 
 // NewHouseholds takes the titles of the table's columns.
 func NewHouseholds(titles []string) *Households {
+	find := func(by *regexp.Regexp) int {
+		return slices.IndexFunc(titles, func(title string) bool { return by.MatchString(headword(title)) })
+	}
+	h := &Households{size: find(sizeName), address: find(addressName)}
 	for _, by := range []*regexp.Regexp{householdNumber, headName, relationName, serialName} {
-		if at := slices.IndexFunc(titles, func(title string) bool { return by.MatchString(headword(title)) }); at >= 0 {
-			return &Households{at: at, by: by}
+		if at := find(by); at >= 0 && h.by == nil {
+			h.at = at
+			h.by = by
 		}
 	}
-	return &Households{}
+	return h
 }
 
 // Scattered reports whether the rows of a household need not follow each other.
@@ -42,10 +55,16 @@ func (h *Households) Scattered() bool { return h.by == householdNumber }
 
 // Next returns the key of the next row's household, or "" if it has none. The cells are trimmed.
 func (h *Households) Next(cells []string) string {
-	if h.by == nil {
-		return ""
+	var cell string
+	if h.by != nil {
+		cell = cells[h.at]
 	}
-	switch cell := cells[h.at]; {
+	switch {
+	case (h.by == nil || h.by == serialName) && h.continues(cells, cell):
+	case h.by == nil:
+		if h.size >= 0 || h.address >= 0 {
+			h.begin()
+		}
 	case h.by == relationName:
 		if headRelation.MatchString(cell) {
 			h.begin()
@@ -64,6 +83,30 @@ func (h *Households) Next(cells []string) string {
 		h.last = cell
 	}
 	return h.current
+}
+
+// continues reports whether a row leaves its household's size blank, or has the same house as the row above.
+func (h *Households) continues(cells []string, serial string) bool {
+	if h.size >= 0 {
+		h.sized = h.sized || cells[h.size] != ""
+		if h.sized && cells[h.size] == "" {
+			return true
+		}
+	}
+	if h.address < 0 {
+		return false
+	}
+	sameHouse := cells[h.address] == h.lastAddress && houseNumber.MatchString(h.lastAddress)
+	h.lastAddress = cells[h.address]
+	ownSerial := h.by == nil || serial != "" && serial != h.last
+	h.byAddress = h.byAddress || sameHouse && ownSerial
+	return sameHouse && ownSerial
+}
+
+// Covers reports whether the households are certain enough for a term to concern their other rows. People at one
+// address may be neighbours, so there it must speak of the household.
+func (h *Households) Covers(term string) bool {
+	return !h.byAddress || wholeHousehold.MatchString(term)
 }
 
 func (h *Households) begin() {

@@ -26,6 +26,8 @@ func (k Kind) MayEndRows() bool { return k <= EndDate }
 var (
 	operationTitle = regexp.MustCompile(`^(?:(?:cdc?|dml|data|sync|jh)?(?:op|oper|operation)(?:type|flag)?|` +
 		`(?:数据)?(?:操作|增量|同步)(?:类型|标[志识记]))$`)
+	eventTitle  = regexp.MustCompile(`(?:业务|变动|变更|异动|办理|增减)(?:类型|类别|事项|种类)$`)
+	amountTitle = regexp.MustCompile(`[额数量率价费金]$`)
 	statusTitle = regexp.MustCompile(`^是否|(?:状态|状况|情况|现状|标[志识记]位?|结[果论]|意见|有效性|去向|` +
 		`status|state|flag|zt|zk)(?:代?码|名称|code)?$`)
 	bareStatus  = regexp.MustCompile(`^(?:状态|status|state|zt)$`)
@@ -49,7 +51,7 @@ var (
 
 	dateTitle = regexp.MustCompile(`日期|日$|时间|年月|月份|年[份度]|期[限间]?$|[至止起]$|` +
 		`date|time|until|through|expiry|validto|ed(?:at|on)$|rq$|sj$|yxq`)
-	endingTitle = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|有效期|截[止至]|起止|[至止]$|期限|` +
+	endingTitle = regexp.MustCompile(endingWords + `|` + statusEndingWords + `|有效期|截[止至]|起止|末次|最后[发领享]|[至止]$|期限|` +
 		`cancel|delet|revok|expir|terminat|suspend|stop|leav|left|death|exit|until|validto|^end|` +
 		`^(?:zx|zz|tf|jz|sw)(?:rq|sj)|yxq`)
 	startTitle = regexp.MustCompile(`[起自]$|始|from$`)
@@ -89,7 +91,7 @@ func classify(title string) (Kind, titleClass) {
 		return Fact, settledTitle
 	case statusTitle.MatchString(word):
 		return Status, settledTitle
-	case dateTitle.MatchString(word):
+	case dateTitle.MatchString(word) && !amountTitle.MatchString(word):
 		return classifyDates(word)
 	case flag == Ended, endingWord.MatchString(word) && !HasNames(title) && !identifierWord.MatchString(word),
 		strings.HasSuffix(word, "原因") && endingTitle.MatchString(word):
@@ -141,3 +143,6 @@ func ClearerTitle(first, second string) string {
 
 // IsOperation reports whether a title is that of the column which says, in a table of changes, what happened to a row.
 func IsOperation(title string) bool { return operationTitle.MatchString(headword(title)) }
+
+// IsEvent is also true of a title such as 业务类型. A row that such a column ends may end the subject's other rows too.
+func IsEvent(title string) bool { return IsOperation(title) || eventTitle.MatchString(headword(title)) }

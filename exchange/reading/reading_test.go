@@ -163,7 +163,8 @@ func TestHeading(t *testing.T) {
 	t.Parallel()
 	const none = "(no heading)"
 	for text, want := range map[string]string{"本年度减员": "减员", "二、死亡人员（8人）": "死亡", "以下为已停发对象": "已停发",
-		"2020年3月退出户": "退出", "一、在册人员": "在册", "三、分散供养": "分散供养", "城关镇": "", "张三（已故）": none, "张三": none} {
+		"2020年3月退出户": "退出", "一、在册人员": "在册", "三、分散供养": "分散供养", "城关镇": "",
+		"以下人员自12月起不再享受": "以下人员自12月起不再享受", "张三（已故）": none, "张三": none} {
 		got, ok := reading.Heading(text)
 		if !ok {
 			got = none

@@ -9,8 +9,8 @@ import (
 
 const (
 	kinWords = `配偶|丈夫|妻|老伴|父|母|儿子|儿媳|女儿|女婿|子女|其[子女夫]|孙[子女]|兄|弟|姐|妹|家属|监护人|代[领办理]人|照料人|联系人`
-	// endCharacters has a character of each of endingWords.
-	endCharacters = "销废删效止消退停禁迁离辞除亡世故逝"
+	// endCharacters has a character of each of endingWords and of leavingWord.
+	endCharacters = "销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬"
 	// longestWord is the most characters of a value that is a word, and not a sentence or a name of something.
 	longestWord = 10
 )
@@ -18,8 +18,13 @@ const (
 // These match folded text.
 var (
 	// statusForm matches what sounds like the state of a process, or like somebody's former role.
-	statusForm = regexp.MustCompile(`^(?:已|未|不|非|待|暂|曾[经任])\p{Han}|^[原前曾].*[户员工象人主者]$|异常|重复|错误|有误|` +
+	statusForm = regexp.MustCompile(`^(?:以下|下列|[已未不非待暂转改]|曾[经任])\p{Han}|` +
+		`已走|不在|减$|到龄|自谋|^[原前曾].*[户员工象人主者]$|异常|重复|错误|有误|` +
 		`超标|超龄|剔除|搬[走离迁]|迁[往至走]|外迁|失联|服刑|火化|完结|轮候|^(?:former|previous|past|old|ex|not|pending)`)
+	// leavingWord matches what is written in place of an address or an account when somebody has gone.
+	leavingWord = regexp.MustCompile(`^人?已[^婚]|服刑|入狱|搬[去走离往]`)
+	// announcement begins a heading.
+	announcement = regexp.MustCompile(`^\s*(?:以下|下列)`)
 	// harmlessForm matches what only sounds so.
 	harmlessForm = regexp.MustCompile(`非农|非全日制|非营运|非住宅|非独生|未成年|[已未]婚|不动产|不详|未知|退役[军士]|停车|` +
 		`(?:` + deathWords + `)(?:军人|职工|民警|人员)?的?(?:遗属|家属|配偶|子女|父母)`)
@@ -46,7 +51,7 @@ var (
 // soundsLikeStatus reports whether a value of a describing column shows a sign of ending its row.
 func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
-		return hasEndingWord(cell)
+		return hasEndingWord(cell) || announcement.MatchString(cell)
 	}
 	if !hasHanOf(cell, statusEndingWord.String()) && !hasHanOf(cell, statusForm.String()) &&
 		!latinWord.MatchString(cell) {
@@ -61,7 +66,8 @@ func hasEndingWord(cell string) bool {
 	if len(cell) > longestCell || !hasHanOf(cell, endCharacters) {
 		return false
 	}
-	return endingWord.MatchString(harmlessForm.ReplaceAllString(fold(cell), ""))
+	word := harmlessForm.ReplaceAllString(fold(cell), "")
+	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
 }
 
 // hasHanOf reports whether a cell has one of some Chinese characters. It spares most cells a slow pattern.
@@ -109,11 +115,18 @@ func Heading(text string) (section string, ok bool) {
 	switch {
 	case m == nil, isOpenNote(noteBehind(text), false) && !numbering.MatchString(text):
 		return "", false
-	case numbering.MatchString(text), soundsLikeStatus(m[1]), forceOfWord(m[1]) == InForce:
+	case soundsLikeStatus(m[1]), forceOfWord(m[1]) == InForce:
+		return m[1], true
+	case announcement.MatchString(text) && !place.MatchString(m[1]):
+		return fold(text), true // which is a sign
+	case numbering.MatchString(text):
 		return m[1], true
 	}
 	return "", place.MatchString(m[1]) && utf8.RuneCountInString(m[1]) > 2
 }
+
+// NamesAnEnd reports whether the name of a sheet sounds like that of rows which do not count.
+func NamesAnEnd(name string) bool { return soundsLikeStatus(name) || mentionsEnd(name) }
 
 var periodName = regexp.MustCompile(`^[\d一二三四五六七八九十第年月份季度批]+$`)
 

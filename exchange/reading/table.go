@@ -88,6 +88,7 @@ type Table struct {
 // columns that identify people. A missing column is -1.
 func NewTable(titles []string, answers []Answers, day string, name int, identifying ...int) *Table {
 	t := &Table{questions: map[Question]*Question{}}
+	t.outside.FindColumns(titles)
 	if name >= 0 {
 		t.outside.Names = []int{name}
 	}

@@ -167,7 +167,7 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 	saysWhichCount := len(terms.InForce)+len(terms.NotInForce)+len(forRows.Unconfirmed) > 0
 	if saysWhichCount && !forRows.answers().Never() && !reading.IsPseudoColumn(name) {
 		c.filters = append(c.filters, name)
-		c.hasChanges = c.hasChanges || reading.IsOperation(m.titleOf(name))
+		c.hasChanges = c.hasChanges || reading.IsEvent(m.titleOf(name))
 	}
 	if !reading.IsPseudoColumn(name) && (!forRows.answers().Never() || terms.grouped()) {
 		c.required = append(c.required, name)

@@ -45,7 +45,7 @@ func (m *mapping) ruleOf(column string) reading.Rule {
 	field, mapped := m.fieldIn(column)
 	isPlain := field.Type == "image" || mapped && m.roleOf(field) == profile.Amount && rule.Kind != reading.Status
 	switch {
-	case reading.IsPseudoColumn(column), rule.Kind == reading.EndDate && !isPlain:
+	case reading.IsPseudoColumn(column), rule.Kind == reading.EndDate:
 	case terms.ReaderDecides && !rule.Kind.MayEndRows():
 		rule = rule.As(reading.Status)
 	case isPlain && !slices.Contains(m.contract.filters, column):
@@ -66,7 +66,7 @@ func statusFor(force reading.Force, title string) rowStatus {
 		return inForce
 	case force == reading.UnknownForce:
 		return undeclared
-	case reading.IsOperation(title):
+	case reading.IsEvent(title):
 		return deletion
 	}
 	return notInForce

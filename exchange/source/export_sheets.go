@@ -1,10 +1,14 @@
 package source
 
 import (
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/table"
 )
 
@@ -14,6 +18,7 @@ type exportReader struct {
 	file     *pinnedFile
 	subjects []string
 
+	main           string            // the first sheet, if it has a name
 	header         []column          // of the first sheet
 	units          map[string]string // see table.Options
 	tally          table.Tally
@@ -24,9 +29,22 @@ type exportReader struct {
 
 // each calls visit with every row of the declared sheets. The row's slices are reused.
 func (e *exportReader) each(visit func(row) error) error {
-	c := &e.item.contract
 	e.units = e.item.unitsByColumn()
-	sheets := []Literal{Literal(e.Sheet)}
+	e.main = e.Sheet
+	err := e.readSheets(visit)
+	if several, ok := errors.AsType[*table.SheetsError](err); ok && e.main == "" {
+		// A workbook has gained a sheet. One for those who have left raises a question, and is not the register.
+		if names := slices.DeleteFunc(several.Names, reading.NamesAnEnd); len(names) == 1 {
+			e.main = names[0]
+			return e.readSheets(visit)
+		}
+	}
+	return err
+}
+
+func (e *exportReader) readSheets(visit func(row) error) error {
+	c := &e.item.contract
+	sheets := []Literal{Literal(e.main)}
 	for _, sheet := range c.Sheets {
 		if !lists(sheets, string(sheet)) {
 			sheets = append(sheets, sheet)
@@ -101,12 +119,14 @@ func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) err
 	if len(e.unread) == 0 {
 		return nil
 	}
-	book, err := table.Stream(e.file, e.file.size, table.Options{Sheet: e.Sheet, Columns: e.subjects})
+	book, err := table.Stream(e.file, e.file.size, table.Options{Sheet: e.main, Columns: e.subjects})
 	if err != nil {
 		return err
 	}
 	defer book.Close()
 	layout := &e.state.layout
+	const maxLeavers = 64 << 10 // bytes
+	var leavers strings.Builder
 	for _, sheet := range e.unread {
 		sameHeader := slices.Contains(layout.OtherSheets, sheet)
 		found := false
@@ -114,6 +134,9 @@ func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) err
 			found = found || slices.ContainsFunc(r.Cells, e.hasSubject)
 			if found || sameHeader {
 				return visit(sheet, row{line: r.Line, cells: r.Cells})
+			}
+			if reading.NamesAnEnd(sheet) && leavers.Len() < maxLeavers {
+				fmt.Fprintln(&leavers, r.Cells)
 			}
 			return nil
 		})
@@ -124,6 +147,7 @@ func (e *exportReader) eachUndeclared(visit func(sheet string, r row) error) err
 			layout.UnreadSheets = append(layout.UnreadSheets, sheet)
 		}
 	}
+	layout.Leavers = leavers.String()
 	return nil
 }
 

@@ -16,15 +16,15 @@ type duplicates struct {
 	counted, undecided       int // subjects with a row that counts, and with one that may
 
 	// Of the current group:
-	notes     []groupNote
-	hasOwnRow bool
-	group     []byte
-	firstKey  []byte               // the normalize.ID.Key of its first row
-	first     spelling             // of firstKey
-	spellings map[string]*spelling // by key; nil while there is only the first
-	lines     []int                // the lowest, to find the row that exceeds rows.max
-	listKey   string
-	listLine  int // the first with listKey
+	notes                  []groupNote
+	hasOwnRow, hasDeletion bool
+	group                  []byte
+	firstKey               []byte               // the normalize.ID.Key of its first row
+	first                  spelling             // of firstKey
+	spellings              map[string]*spelling // by key; nil while there is only the first
+	lines                  []int                // the lowest, to find the row that exceeds rows.max
+	listKey                string
+	listLine               int // the first with listKey
 }
 
 type spelling struct{ firstLine, rows int }
@@ -53,6 +53,7 @@ func (d *duplicates) visit(group, stored []byte) bool {
 		return first
 	}
 	d.hasOwnRow = d.hasOwnRow || e.kind == ownRow
+	d.hasDeletion = d.hasDeletion || e.kind == deletedRow
 	if d.first.rows == 0 {
 		d.firstKey = append(d.firstKey[:0], key...)
 	}
@@ -118,12 +119,7 @@ func (d *duplicates) endGroup() {
 			}
 		}
 	}
-	if d.hasOwnRow {
-		d.counted++
-	} else if slices.ContainsFunc(d.notes, func(n groupNote) bool { return n.kind.isUndecided() }) {
-		d.undecided++
-	}
-	d.hasOwnRow = false
+	d.countSubject()
 	for _, n := range d.notes {
 		ownRowSuffices := n.kind == mentioned && !x.item.NeedsLists() || n.kind == continued && x.item.IsMatch()
 		if !ownRowSuffices || d.first.rows == 0 {
@@ -131,6 +127,21 @@ func (d *duplicates) endGroup() {
 		}
 	}
 	d.first, d.spellings, d.lines, d.listKey, d.notes = spelling{}, nil, d.lines[:0], "", d.notes[:0]
+}
+
+func (d *duplicates) countSubject() {
+	has := func(is func(entryKind) bool) bool {
+		return slices.ContainsFunc(d.notes, func(n groupNote) bool { return is(n.kind) })
+	}
+	contested := d.hasDeletion && !d.index.item.allowsSeveralRows() ||
+		has(func(k entryKind) bool { return k == onDoubtfulSheet })
+	if d.hasOwnRow && !contested {
+		d.counted++
+	} else if d.hasOwnRow || has(entryKind.isUndecided) {
+		d.undecided++
+	}
+	d.hasOwnRow = false
+	d.hasDeletion = false
 }
 
 func (d *duplicates) sameSubject(a, b int) Finding {

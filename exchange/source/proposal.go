@@ -97,7 +97,7 @@ func markText(mark string) *exchange.Message {
 	case "":
 		return exchange.Messagef("no mark")
 	case reading.NamedMark:
-		return exchange.Messagef("named in a note of the table")
+		return exchange.Messagef("named in a note of the table, or on a sheet of those who have left")
 	case reading.UnseenMark:
 		return exchange.Messagef("unknown, because the file has lost the colours that its note explains")
 	}

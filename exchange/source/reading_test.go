@@ -59,7 +59,8 @@ func TestValuesThatMayEndARowAreQuestions(t *testing.T) {
 		{"村里反馈", "走了", ""}, {"姓名", "张三（已故）", "李四"}, {"姓名", "张三（自愿放弃）", "李四（户主）"},
 		{"银行账号", "已销户", "6217"}, {"权属状态", "历史", "现势"}, {"is_deleted", "1", "0"}, {"DEL_FLAG", "2", "0"},
 		{"是否有效", "否", "是"}, {"deleted_at", "2024-05-06", "1970-01-01 00:00:00"}, {"cd_operation", "D", "I"},
-		{"类别", "作废", "住宅"},
+		{"类别", "作废", "住宅"}, {"救助类别", "转特困", "A类"}, {"现住址", "已搬去广东", "东街"}, {"领至", "2020.6", ""},
+		{"末次发放月份", "202006", ""},
 	} {
 		register := withColumn(c[0], c[1], c[2])
 		for _, unanswered := range []string{"contract: {strict: true}", ""} {
@@ -250,7 +251,7 @@ func TestColumnWithoutATitleOfItsOwnIsNamedByPosition(t *testing.T) {
 func TestRowsBelowAHeading(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
-	for _, heading := range []string{"本年度减员", "二、本年度减员（2人）,,"} {
+	for _, heading := range []string{"本年度减员", "二、本年度减员（2人）,,", ",,以下为减员"} {
 		register := homesHeader + otherHomes(20, "") + heading + "\n" + idA + ",A1,5\n河东乡,,\n" +
 			numbered(301) + ",C1,5\n本年新增,,\n" + numbered(300) + ",B1,5\n"
 		h.openExport(register, "")
@@ -281,6 +282,12 @@ func TestMarksAndTheirNotes(t *testing.T) {
 		{red("D2"), "red fill? (rows: 1) The table says: “注：标红人员已去世"},
 		{withColumn("姓名", "△张三", "李四"), "the sign △"},
 		{plain + "注：张三已于3月去世\n", "named in a note"},
+		{"序号," + homesHeader + "1," + idA + ",A1,5\n2," + numbered(1) + ",B1,5\n注：序号1已于12月死亡\n", "named in a note"},
+		{h.workbook(plain, func(f *excelize.File, sheet string) error {
+			style, err := f.NewStyle(&excelize.Style{Font: &excelize.Font{Strike: true}})
+			return errors.Join(err, f.SetCellStyle(sheet, "D2", "D2", style))
+		}), "strike-through in column 姓名"},
+		{h.withSheet(plain, "12月减", "张三"), "on a sheet of those who have left"},
 	} {
 		h.openExport(c.register, "")
 		h.wantTotal(idA, noHome, incomplete)
@@ -301,11 +308,43 @@ func TestMarksAndTheirNotes(t *testing.T) {
 	h.wantTotal(idA, noHome, "false")
 }
 
+// withSheet returns a workbook with a second sheet, which has one cell.
+func (h *homes) withSheet(register, sheet, cell string) string {
+	return h.workbook(register, func(f *excelize.File, _ string) error {
+		_, err := f.NewSheet(sheet)
+		return errors.Join(err, f.SetCellStr(sheet, "A1", cell))
+	})
+}
+
+func TestNewSheetOfLeaversWithholdsOnlyThem(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	register := withColumn("姓名", "张三", "李四")
+	h.openExport(register, "")
+	h.export(h.withSheet(register, "1月减员", idA))
+	h.want(idA, "area", incomplete)
+	h.want(numbered(1), "cert", "F2")
+	if r := h.Reports()[0].Profile.Reading; r.Subjects != 10 || r.UndecidedSubjects != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestEventThatEndsARowMayEndAnEarlierOne(t *testing.T) {
+	t.Parallel()
+	h := newHomes(t)
+	h.item.Rows = nil
+	h.openExport(withColumn("业务类型", "新增", "新增")+idA+",A1,50,停发\n",
+		"contract: {columns: {业务类型: {confirmed: true, in_force: [新增], not_in_force: [停发]}}}")
+	h.want(idA, "area", string(exchange.DenyIdentity))
+}
+
 func TestRemarkRaisesAQuestionAboutItsHousehold(t *testing.T) {
 	t.Parallel()
 	h := newHomes(t)
 	spouse, neighbour := numbered(1), numbered(2)
-	for _, group := range [][4]string{{"序号", "1", "", "2"}, {"户号", "H1", "H1", "H2"}, {"与户主关系", "户主", "配偶", "户主"}} {
+	for _, group := range [][4]string{{"序号", "1", "", "2"}, {"户号", "H1", "H1", "H2"}, {"与户主关系", "户主", "配偶", "户主"},
+		{"家庭人口", "2", "", "1"}, {"家庭住址", "东街3号", "东街3号", "东街5号"}} {
 		for _, remarks := range [][2]string{{"整户取消", ""}, {"", "整户取消"}} {
 			register := fmt.Sprintf("%s,号码,证号,面积,备注\n%s,%s,A1,5,%s\n%s,%s,B1,5,%s\n%s,%s,C1,5,\n", group[0],
 				group[1], idA, remarks[0], group[2], spouse, remarks[1], group[3], neighbour)
@@ -326,6 +365,9 @@ func TestRemarkRaisesAQuestionAboutItsHousehold(t *testing.T) {
 	}
 	// Where members have the household's number too, a row without one is not a member's.
 	h.openExport(fmt.Sprintf("户号,号码,证号,面积,备注\nH1,%s,A1,5,整户取消\nH1,%s,B1,5,\n,%s,C1,5,\n", idA, spouse, neighbour), "")
+	h.wantTotal(neighbour, noHome, "false")
+	// People at one address may be neighbours.
+	h.openExport(fmt.Sprintf("住址,号码,证号,面积,备注\n东街3号,%s,A1,5,去世\n东街3号,%s,B1,5,\n", idA, neighbour), "")
 	h.wantTotal(neighbour, noHome, "false")
 	// A member with a status of their own speaks for themselves.
 	h.openExport(fmt.Sprintf("户号,号码,证号,面积,状态\nH1,%s,A1,5,已注销\nH1,%s,B1,5,正常\n", idA, spouse), "")

@@ -96,11 +96,7 @@ func (s *survey) begin(header []column) error {
 	s.cells = make([]string, len(s.columns))
 	labels := m.labelsOf(columns)
 	s.foreign = m.foreignSubject(columns, labels)
-	for at, label := range labels {
-		if reading.HasNames(label) {
-			s.outside.Names = append(s.outside.Names, at)
-		}
-	}
+	s.outside.FindColumns(labels)
 	s.families.Households = reading.NewHouseholds(labels)
 	return nil
 }

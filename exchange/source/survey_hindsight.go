@@ -49,6 +49,9 @@ func (h hindsight) equal(other hindsight) bool {
 // lookBack returns errReadAgain if all rows together change the judgement of some.
 func (s *survey) lookBack(layout profile.Layout) error {
 	h := hindsight{kinds: map[string]reading.Kind{}, notes: s.outside.ReadNotes(layout.Notes)}
+	if layout.Leavers != "" {
+		h.notes.Naming = append(h.notes.Naming, layout.Leavers)
+	}
 	for _, c := range s.columns {
 		if kind, changed := c.KindByValues(); changed {
 			h.kinds[c.name] = kind
@@ -59,7 +62,7 @@ func (s *survey) lookBack(layout profile.Layout) error {
 	for key, signs := range h.families {
 		h.families[key] = slices.DeleteFunc(signs, func(sign familySign) bool {
 			c := s.columns[sign.column]
-			return !c.Reaches(sign.verdict.Term, c.Blank > 0)
+			return !c.Reaches(sign.verdict.Term, c.Blank > 0) || !s.families.Covers(sign.verdict.Term)
 		})
 	}
 	maps.DeleteFunc(h.families, func(_ string, signs []familySign) bool { return len(signs) == 0 })

@@ -29,6 +29,8 @@ var (
 	// notSigned matches error values, masked values, and a citizen number whose X was typed as ×.
 	notSigned = regexp.MustCompile(`^#(?:N/A|[A-Z_/0]+[!?]|#+)$|^[*×]\p{Han}$|^\p{Han}[×○]$|` +
 		`^\*\*|^××|××$|○○$|^\d{17}×$`)
+	// nameTitle matches the folded titles under which a struck cell may cancel its row, and not only its value.
+	nameTitle = regexp.MustCompile(`姓名|户主|序号|^name$`)
 	// separators would split a mark in a flag.
 	separators = regexp.MustCompile(`[\s\pZ,，、:：;；=+]+`)
 )
@@ -52,6 +54,11 @@ func (h *header) markOf(rec *record) string {
 	}
 	if rec.Struck {
 		marks = append(marks, struckMark)
+	}
+	for _, c := range rec.bad {
+		if c.struck() && c.column < len(h.keys) && nameTitle.MatchString(h.keys[c.column]) {
+			marks = append(marks, struckMark+" in "+h.markedColumn(c.column))
+		}
 	}
 	if rec.Hidden {
 		marks = append(marks, hiddenMark)
@@ -92,12 +99,16 @@ func (h *header) nameColours(columns map[string][]int, kind string, filled map[i
 		withText := slices.DeleteFunc(slices.Clone(columns[colour]), func(i int) bool { return !filled[i] })
 		if 2*len(withText) < len(filled) {
 			first := append(withText, columns[colour]...)[0]
-			letter, _ := excelize.ColumnNumberToName(first + 1) // no row has more columns than a sheet
-			mark += " in " + cmp.Or(strings.TrimSpace(separators.ReplaceAllString(h.names[first], " ")), letter)
+			mark += " in " + h.markedColumn(first)
 		}
 		marks = append(marks, mark)
 	}
 	return marks
+}
+
+func (h *header) markedColumn(at int) string {
+	letter, _ := excelize.ColumnNumberToName(at + 1) // no row has more columns than a sheet
+	return cmp.Or(strings.TrimSpace(separators.ReplaceAllString(h.names[at], " ")), letter)
 }
 
 func signMarks(cells []string) (marks []string) {

@@ -6,8 +6,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// UnreadSheets returns the names of a workbook's sheets that Options.Sheet leaves out. Without that option there are
-// none to report, because Open fails if a second sheet has identifiers.
+// UnreadSheets returns the names of a workbook's sheets that are not read. Without Options.Sheet, none of them has
+// identifiers, or Open would have failed.
 func (r *Reader) UnreadSheets() (names []string) {
 	if r.book == nil {
 		return nil

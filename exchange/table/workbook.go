@@ -18,7 +18,7 @@ type workbook struct {
 	memory   budget
 	sheets   []*sheet
 	strings  *stringTable
-	unread   []*sheet // those that Options.Sheet leaves out
+	unread   []*sheet // all but the chosen one
 	styles   []cellStyle
 	fonts    []font
 	fills    []string
@@ -168,6 +168,7 @@ func (b *workbook) choose(o Options) (*sheet, error) {
 		return nil, exchange.Errorf("%w (%q): put all rows on one sheet, or set sheet to the one that has them all",
 			&SheetsError{withData}, withData)
 	}
+	b.unread = slices.DeleteFunc(slices.Clone(b.sheets), func(s *sheet) bool { return s == chosen })
 	return chosen, nil
 }
 

@@ -44,6 +44,7 @@ type Layout struct {
 	AtRowLimit              bool // a sheet ends where a spreadsheet program must
 	Completeness            table.Completeness
 	Notes                   []string `json:"-"`          // the titles and notes, which may name people
+	Leavers                 string   `json:"-"`          // the text of sheets such as 停发名单 that have no identifiers
 	UnreadSheets            []string `json:",omitempty"` // with identifiers, under another header
 }
 

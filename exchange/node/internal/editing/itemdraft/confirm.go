@@ -59,7 +59,8 @@ func (d *draft) askUntilTotalFits(ctx context.Context, report source.Report) (_ 
 			break
 		}
 		fmt.Fprintf(d.Progress, "\n%s\n", d.explainTotal(report, difference))
-		fmt.Fprintln(d.Progress, d.sayf("Please answer the questions again."))
+		fmt.Fprintln(d.Progress, d.sayf("Please answer the questions again. If none of them covers the difference, "+
+			"stop with Ctrl-C, and add a status column to the data."))
 		d.expectedTotal = ""
 		d.contract = given.clone()
 		if report, err = d.completeContract(ctx, d.askOwner); err != nil {

@@ -121,6 +121,7 @@ func (c *counting) askColumns() error {
 	for i, column := range columns {
 		switch {
 		case q.leavesOpen(keys, i):
+			c.leaveOpen(column)
 		case q.picks(keys, i), isPartlyShown(column), column.Unasked && slices.ContainsFunc(column.Values, endsRows):
 			c.askValues(column, false)
 		case column.Unasked && isOpenEnded(column):
@@ -154,6 +155,7 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 		"left or was refused, is never given out. Which of these can mean that a row does not count, "+
 		"now or in a later export?"), choices, Choice{Key: none, Text: exchange.Messagef("none of them")},
 		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
+	q.Others[len(q.Others)-1].Text = exchange.Messagef("later; rows that show a sign of ending get no answer until then")
 	q.vague = all // "no" may mean that nothing ends a row, or that such rows do not count
 	return q
 }
@@ -189,6 +191,9 @@ func (c *counting) askValues(column source.ColumnReading, optional bool) {
 	keys := c.answer(q)
 	switch keys[0] {
 	case later:
+		if !optional {
+			c.leaveOpen(column)
+		}
 		return
 	case never:
 		c.settleNever(column)
@@ -244,6 +249,19 @@ func (c *counting) settle(column source.ColumnReading, answer func(value int) so
 		}
 	}
 	c.changed = true
+}
+
+// leaveOpen withholds the rows of a column that the owner suspects, if nothing in it has raised a question.
+func (c *counting) leaveOpen(column source.ColumnReading) {
+	if column.MayEndRows || !column.Unasked {
+		return
+	}
+	for _, v := range column.Values {
+		if v.Value != "" {
+			c.contract.declare(column.Name, source.SetUnconfirmed, storedForm(column, v, source.SetUnconfirmed))
+			c.changed = true
+		}
+	}
 }
 
 func (c *counting) settleNever(column source.ColumnReading) {
