@@ -14,7 +14,8 @@ var (
 	period       = regexp.MustCompile(`^(?:自?\d{4}[\d\s\-/.年月日]{2,}?起?\s*(?:[至到~～—–－-]+)|至)\s*` +
 		`((?:19|2\d|99)\d\d(?:[-/.年]\d|\d\d)[\d\-/.年月日]*|长期.*|永久.*)止?$`)
 	monthRange = regexp.MustCompile(`^((?:19|20)\d\d)[.年/]\d\d?月?[-~～—至到](\d\d?)月?$`)
-	monthForm  = regexp.MustCompile(`^((?:19|20)\d\d)(?:(0[1-9]|1[0-2])|[-/年](0?[1-9]|1[0-2])月?份?|\.(0[1-9]|1[0-2]|[2-9]))$`)
+	monthForm  = regexp.MustCompile(`^((?:19|20)\d\d)(?:(0[1-9]|1[0-2])|[-/年](0?[1-9]|1[0-2])月?份?|` +
+		`\.(0[1-9]|1[0-2]|[2-9]))$`)
 )
 
 // A Deadline reads the cells of a column whose dates end their rows.

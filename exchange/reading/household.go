@@ -117,7 +117,7 @@ func (h *Households) begin() {
 // Spreads reports whether a cell raises a question about the other rows of its household. That of a row which counts
 // does so only if it may end a relative's, as 配偶去世 does.
 func (r *Rule) Spreads(v Verdict) bool {
-	if v.Force == InForce && !(r.isRemarks() && hasHanOf(v.Term, endCharacters) && kinWord.MatchString(v.Term)) {
+	if v.Force == InForce && !(r.isRemarks() && endCharacters().someIn(v.Term) && kinWord.MatchString(v.Term)) {
 		return false
 	}
 	return r.HouseholdForce(v.Term) != InForce

@@ -42,7 +42,8 @@ var (
 		`学校|院|[省市县区镇乡村组地点所处站]|街道|社区|区[域划]|[地住]址|坐落|位置|[人员者主]|[号码]|签[字章]|账户|` +
 		`年[度份月限]|月份|季度|标准|[额数量率价费金龄]|人口|面积|收入|工资|补[贴助]|比例|[应实]发|[合小]计|电话|手机|币种|` +
 		`sex|gender|ethnicity|nationality|name|district|city|county|town|region|area|office|` +
-		`unit|dept|department|bank|year|month|amount|count|size|no|id|number|cert|address|phone|currency|^xb|^mz|mc|xzqh)$`)
+		`unit|dept|department|bank|year|month|amount|count|size|no|id|number|cert|` +
+		`address|phone|currency|^xb|^mz|mc|xzqh)$`)
 	harmlessMeans   = regexp.MustCompile(`(?:联系|发放|支付|取得)方式$|[性村乡]别$`)
 	describingTitle = regexp.MustCompile(`(?:[类级户]别|学[段制科]|程度|能力|职[务称业位级]|岗位|[工险病品]种|专业|[年班等星]级|` +
 		`[类户车房]型|[种分门]类|性质|档次?|用途|结构|材料|朝向|楼[层栋]|单元|品?牌|型号|颜色|项目|科目|行业|作物|来源|[方形]式|` +

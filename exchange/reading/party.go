@@ -37,8 +37,8 @@ var (
 	ownRole    = regexp.MustCompile(`(?:本人|个人|人员|对象|[居公村]民|职工|员工|[学考]生|学员|教师|[患死逝亡]者|[车业]主|老年?人|` +
 		`儿童|孤儿|成员|[农用客住]户|会员|军人|驾驶[人员]|经营者|承包方|(?:参保|持证|缴存|缴费|纳税|权利|死亡|所有权?|产权|承租|` +
 		`享受|保障|[救受补]助|补贴|残疾|被执行|被保险|使用权|购房|借款)人)$|` +
-		`^(?:subject|citizen|person|personal|resident|holder|owner|employee|staff|child|student|patient|tenant|insured|` +
-		`deceased|member|user|customer|recipient|qlr|cbr|ry)$`)
+		`^(?:subject|citizen|person|personal|resident|holder|owner|employee|staff|child|student|patient|tenant|` +
+		`insured|deceased|member|user|customer|recipient|qlr|cbr|ry)$`)
 	// standInRole is the subject of some registers, and stands beside the subject in others.
 	standInRole = regexp.MustCompile(`(?:户主|申请人|申报人|当事人|单位|企业|公司|机构|主体)$|` +
 		`^(?:applicant|company|org|organi[sz]ation|enterprise|employer|hz|sqr)$`)

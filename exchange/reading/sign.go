@@ -3,14 +3,13 @@ package reading
 import (
 	"regexp"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 )
 
 const (
 	kinWords = `配偶|丈夫|妻|老伴|父|母|儿子|儿媳|女儿|女婿|子女|其[子女夫]|孙[子女]|兄|弟|姐|妹|家属|监护人|代[领办理]人|照料人|联系人`
-	// endCharacters has a character of each of endingWords and of leavingWord.
-	endCharacters = "销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬"
 	// longestWord is the most characters of a value that is a word, and not a sentence or a name of something.
 	longestWord = 10
 )
@@ -53,8 +52,7 @@ func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
 		return hasEndingWord(cell) || announcement.MatchString(cell)
 	}
-	if !hasHanOf(cell, statusEndingWord.String()) && !hasHanOf(cell, statusForm.String()) &&
-		!latinWord.MatchString(cell) {
+	if !statusCharacters().someIn(cell) && !latinWord.MatchString(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
@@ -63,17 +61,37 @@ func soundsLikeStatus(cell string) bool {
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	if len(cell) > longestCell || !hasHanOf(cell, endCharacters) {
+	if len(cell) > longestCell || !endCharacters().someIn(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
 	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
 }
 
-// hasHanOf reports whether a cell has one of some Chinese characters. It spares most cells a slow pattern.
-func hasHanOf(cell, characters string) bool {
+// A characterSet spares most cells a slow pattern.
+type characterSet [1 << 16]bool
+
+// These have a Chinese character of all that hasEndingWord and soundsLikeStatus find.
+var (
+	endCharacters = sync.OnceValue(func() *characterSet {
+		return hanIn("销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬")
+	})
+	statusCharacters = sync.OnceValue(func() *characterSet {
+		return hanIn(statusEndingWord.String() + statusForm.String())
+	})
+)
+
+func hanIn(text string) *characterSet {
+	set := new(characterSet)
+	for _, r := range text {
+		set[r] = r > unicode.MaxASCII
+	}
+	return set
+}
+
+func (s *characterSet) someIn(cell string) bool {
 	for _, r := range cell {
-		if r > unicode.MaxASCII && strings.ContainsRune(characters, r) {
+		if int(r) < len(s) && s[r] {
 			return true
 		}
 	}

@@ -243,7 +243,8 @@ func (r *register) changedPassword(ask string) {
 		Queries: map[exchange.Item]source.Query{
 			marriage: {About: exchange.Person, SQL: ask, Options: chosenSubject()}, household: {
 				About: exchange.Person, Options: chosenSubject(),
-				SQL: "SELECT holder AS subject_id, members FROM register.household WHERE holder = " + r.identity}}}}, r.at)
+				SQL: "SELECT holder AS subject_id, members FROM register.household " +
+					"WHERE holder = " + r.identity}}}}, r.at)
 	if err != nil {
 		t.Fatal(err)
 	}

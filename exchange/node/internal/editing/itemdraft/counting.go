@@ -155,7 +155,8 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 		"left or was refused, is never given out. Which of these can mean that a row does not count, "+
 		"now or in a later export?"), choices, Choice{Key: none, Text: exchange.Messagef("none of them")},
 		Choice{Key: all, Text: exchange.Messagef("ask me about each")})
-	q.Others[len(q.Others)-1].Text = exchange.Messagef("later; rows that show a sign of ending get no answer until then")
+	postpone := &q.Others[len(q.Others)-1]
+	postpone.Text = exchange.Messagef("later; rows that show a sign of ending get no answer until then")
 	q.vague = all // "no" may mean that nothing ends a row, or that such rows do not count
 	return q
 }

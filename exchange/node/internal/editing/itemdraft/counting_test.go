@@ -157,6 +157,10 @@ func TestOwnerSaysWhichRowsCount(t *testing.T) {
 		{"later at once", rentTable("保障状态", "在保", 18, "已退出", 6), "3", "later later", "18 count, 0 do not, 6 undecided"},
 		{"later about the values", rentTable("保障状态", "在保", 18, "已退出", 6), "3", "1 稍后 18",
 			"18 count, 0 do not, 6 undecided"},
+		{"later about a category", rentTable("保障类别", "低保", 18, "特困", 6), "3", "1 later later",
+			"0 count, 0 do not, 24 undecided"},
+		{"a no at the opening question", rentTable("保障状态", "在保", 18, "已退出", 6), "3", "no 已退出 18",
+			"18 count, 6 do not, 0 undecided"},
 		{"households", households, "3", "1 整户取消,本人死亡 整户取消 3", "3 count, 3 do not, 0 undecided"},
 		{"households later", households, "3", "1 整户取消,本人死亡 later later", "2 count, 2 do not, 2 undecided"},
 	} {
