@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // These match the result of headword. They are in the order in which they are trusted.
@@ -117,10 +118,14 @@ func (h *Households) begin() {
 // Spreads reports whether a cell raises a question about the other rows of its household. That of a row which counts
 // does so only if it may end a relative's, as 配偶去世 does.
 func (r *Rule) Spreads(v Verdict) bool {
-	if v.Force == InForce && !(r.isRemarks() && endCharacters().someIn(v.Term) && kinWord.MatchString(v.Term)) {
+	if v.Force == InForce && !(r.isRemarks() && mayEndKin(v.Term)) {
 		return false
 	}
 	return r.HouseholdForce(v.Term) != InForce
+}
+
+func mayEndKin(remark string) bool {
+	return strings.ContainsFunc(remark, isEndCharacter) && kinWord.MatchString(remark)
 }
 
 // Reaches reports whether a term that spreads concerns another row, whose own cell in this column is blank or not. A

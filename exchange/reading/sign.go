@@ -3,7 +3,6 @@ package reading
 import (
 	"regexp"
 	"strings"
-	"sync"
 	"unicode"
 	"unicode/utf8"
 )
@@ -52,7 +51,7 @@ func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
 		return hasEndingWord(cell) || announcement.MatchString(cell)
 	}
-	if !statusCharacters().someIn(cell) && !latinWord.MatchString(cell) {
+	if !strings.ContainsFunc(cell, isStatusCharacter) && !latinWord.MatchString(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
@@ -61,41 +60,26 @@ func soundsLikeStatus(cell string) bool {
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	if len(cell) > longestCell || !endCharacters().someIn(cell) {
+	if len(cell) > longestCell || !strings.ContainsFunc(cell, isEndCharacter) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
 	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
 }
 
-// A characterSet spares most cells a slow pattern.
-type characterSet [1 << 16]bool
-
-// These have a Chinese character of all that hasEndingWord and soundsLikeStatus find.
-var (
-	endCharacters = sync.OnceValue(func() *characterSet {
-		return hanIn("销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬")
-	})
-	statusCharacters = sync.OnceValue(func() *characterSet {
-		return hanIn(statusEndingWord.String() + statusForm.String())
-	})
-)
-
-func hanIn(text string) *characterSet {
-	set := new(characterSet)
-	for _, r := range text {
-		set[r] = r > unicode.MaxASCII
-	}
-	return set
-}
-
-func (s *characterSet) someIn(cell string) bool {
-	for _, r := range cell {
-		if int(r) < len(s) && s[r] {
-			return true
-		}
+// isEndCharacter is true of a character of all that hasEndingWord finds. It spares most cells the slow patterns.
+func isEndCharacter(r rune) bool {
+	switch r {
+	case '销', '废', '删', '效', '止', '消', '退', '停', '禁', '迁', '离', '辞', '除', '亡', '世', '故', '逝', '殁', '已', '刑', '狱', '搬':
+		return true
 	}
 	return false
+}
+
+// isStatusCharacter is the same for the Chinese that soundsLikeStatus finds.
+func isStatusCharacter(r rune) bool {
+	return r > unicode.MaxASCII &&
+		(strings.ContainsRune(statusEndingWord.String(), r) || strings.ContainsRune(statusForm.String(), r))
 }
 
 // noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -40,8 +41,9 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 		return exchange.Messagef(`Does %s in column %s stand for "no value"? (rows: %d)`, q.Value, column, q.Rows)
 	}
 	c := ColumnReading{Name: q.Column, Label: column}
-	if at := slices.IndexFunc(p.Reading.Columns, func(c ColumnReading) bool { return c.Name == q.Column }); at >= 0 {
-		c = p.Reading.Columns[at]
+	columns := cmp.Or(p.Reading, &Reading{}).Columns
+	if at := slices.IndexFunc(columns, func(c ColumnReading) bool { return c.Name == q.Column }); at >= 0 {
+		c = columns[at]
 	}
 	v := ValueReading{Value: q.Value, Rows: q.Rows, Line: q.Line}
 	if q.Yes == SetHouseholdInForce {

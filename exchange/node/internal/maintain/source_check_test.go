@@ -12,8 +12,9 @@ import (
 func TestEachOpenQuestionIsAWarning(t *testing.T) {
 	t.Parallel()
 	sent, err := json.Marshal(source.Report{Source: "s", Item: "a/b", Scanned: true, Profile: &source.Profile{
-		Proposals: []source.Proposal{{Column: "状态", Value: "停保", Rows: 7, Yes: source.SetInForce}},
-		Doubts:    []*exchange.Message{exchange.Messagef("rare values (%d)", 2)}}})
+		Proposals: []source.Proposal{{Column: "状态", Value: "停保", Rows: 7, Yes: source.SetInForce,
+			No: source.SetNotInForce}},
+		Doubts: []*exchange.Message{exchange.Messagef("rare values (%d)", 2)}}})
 	var r source.Report
 	if err != nil || json.Unmarshal(sent, &r) != nil {
 		t.Fatal(err)
@@ -22,7 +23,10 @@ func TestEachOpenQuestionIsAWarning(t *testing.T) {
 	for _, f := range sourceFindings(r) {
 		got += fmt.Sprintln(f.State, f.Value)
 	}
-	if want := "warn a/b: Does a row count if column 状态 says 停保? (rows: 7)\nwarn a/b: rare values (2)\n"; got != want {
+	const want = `warn a/b: Does a row count if column 状态 says 停保? (rows: 7) In the item's contract, list "停保" ` +
+		`under in_force for yes, or under not_in_force for no, and set "confirmed: true" for 状态.` +
+		"\nwarn a/b: rare values (2)\n"
+	if got != want {
 		t.Error(got)
 	}
 }
