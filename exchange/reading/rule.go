@@ -224,6 +224,8 @@ func (r *Rule) judgeUnanswered(kind Kind, cell string) Verdict {
 	case r.lien:
 	case isOpenNote(noteBehind(cell), r.names):
 		return Verdict{UnknownForce, Any + noteBehind(cell) + Any}
+	case r.names && isSetOff(cell):
+		open = true
 	case kind == Describes:
 		open = soundsLikeStatus(cell) || r.yes != UnknownForce && ForceOf(r.title, cell) == Ended
 	default:

@@ -93,6 +93,15 @@ func noteBehind(cell string) string {
 	return ""
 }
 
+// isSetOff reports whether a name is in brackets or after 故, as those of the dead are written.
+func isSetOff(name string) bool {
+	switch first, _ := utf8.DecodeRuneInString(name); first {
+	case '【', '〔', '[', '（', '(', '故':
+		return true
+	}
+	return false
+}
+
 // isOpenNote reports whether a result of noteBehind raises a question. Behind a person's name it is a remark.
 func isOpenNote(note string, behindName bool) bool {
 	if behindName && note != "" {

@@ -44,6 +44,8 @@ func TestColoursInWorkbook(t *testing.T) {
 		{filled("7030A0"), "A2", "D2", "purple fill"}, {filled("D9D9D9"), "A2", "D2", "light grey fill"},
 		{filled("FFFF00"), "A2", "A2", "yellow fill in 姓名"}, {filled("FFFF00"), "C2", "D2", "yellow fill in 金额 元"},
 		{filled("FFFF00"), "D2", "D2", "yellow fill in 备注"}, {filled("FFFF00"), "E2", "F2", ""},
+		{excelize.Style{Fill: excelize.Fill{Type: "pattern", Pattern: 13, Color: []string{"FFFFFF"}}},
+			"A2", "D2", "grey fill"},
 		{filled("FFFFFF"), "A2", "D2", ""}, {font(excelize.Font{Color: "333333"}), "A2", "D2", ""},
 		{font(excelize.Font{Color: "C00000"}), "A2", "D2", "red text"},
 		{font(excelize.Font{Color: "C00000"}), "D2", "D2", ""},

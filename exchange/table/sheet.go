@@ -118,7 +118,9 @@ func (s *sheetScanner) startRow(start xml.StartElement) error {
 // isHiddenRow is also true of a row that a filter leaves out.
 func isHiddenRow(row xml.StartElement) bool {
 	hidden := attribute(row, "hidden")
-	return hidden == "1" || hidden == "true" || attribute(row, "ht") == "0"
+	height, err := strconv.ParseFloat(cmp.Or(attribute(row, "ht"), "15"), 64)
+	const leastLegible = 2 // points
+	return hidden == "1" || hidden == "true" || err == nil && height < leastLegible
 }
 
 func (s *sheetScanner) readCell(start xml.StartElement, rec *record) (err error) {

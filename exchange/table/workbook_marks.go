@@ -56,8 +56,12 @@ func (p *palette) colour(e xml.StartElement) rgb {
 func (p *palette) apply(to paint, e xml.StartElement) paint {
 	switch e.Name.Local {
 	case "patternFill":
-		if pattern := attribute(e, "patternType"); pattern == "" || pattern == "none" {
+		switch attribute(e, "patternType") {
+		case "", "none":
 			to.fill = noColour
+		case "solid":
+		default: // hatching, which often has no colour of its own
+			to.fill = "grey"
 		}
 	case "fgColor":
 		to.fill = cmp.Or(to.fill, p.colour(e).asFill())
