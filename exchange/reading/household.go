@@ -97,7 +97,8 @@ func (h *Households) continues(cells []string, serial string) bool {
 	if h.address < 0 {
 		return false
 	}
-	sameHouse := cells[h.address] == h.lastAddress && houseNumber.MatchString(h.lastAddress)
+	sameHouse := cells[h.address] == h.lastAddress && len(h.lastAddress) <= longestCell &&
+		houseNumber.MatchString(h.lastAddress)
 	h.lastAddress = cells[h.address]
 	ownSerial := h.by == nil || serial != "" && serial != h.last
 	h.byAddress = h.byAddress || sameHouse && ownSerial

@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 )
@@ -124,19 +125,21 @@ func classifyDates(word string) (Kind, titleClass) {
 
 // ClearerTitle returns the one of two titles of a column that says more about it, or else the first.
 func ClearerTitle(first, second string) string {
-	clarity := func(title string) int {
-		switch _, class := classify(title); {
-		case title == "":
-			return 0
+	clarity := func(title string) (Kind, int) {
+		kind, class := classify(title)
+		switch {
 		case class == unknownTitle:
-			return 1
+			return kind, 1
 		case bareStatus.MatchString(headword(title)): // of the row, or of a marriage?
-			return 2
+			return kind, 2
 		}
-		return 3
+		return kind, 3
 	}
-	kind, _ := classify(second)
-	if a, b := clarity(first), clarity(second); b > a && (a != 2 || kind == Fact || kind.MayEndRows()) {
+	if first == "" || second == "" || first == second {
+		return cmp.Or(first, second)
+	}
+	_, a := clarity(first)
+	if kind, b := clarity(second); b > a && (a != 2 || kind == Fact || kind.MayEndRows()) {
 		return second
 	}
 	return first

@@ -45,6 +45,9 @@ func findHeader(rows []Row, columns []string) (header, error) {
 	wanted := foldAll(columns)
 	var fewest []string
 	for at, row := range rows {
+		if at > 0 && hasLongCell(row) {
+			continue
+		}
 		h, ok := joinTiers(rows, at)
 		if ok && !slices.ContainsFunc(wanted, func(key string) bool { return !h.known[key] }) {
 			h.wanted = wanted
@@ -103,6 +106,12 @@ func detectHeader(rows []Row) (header, error) {
 		}
 	}
 	return best, nil
+}
+
+// hasLongCell reports whether a row has a cell that is too long for a title, and would be slow to search.
+func hasLongCell(row Row) bool {
+	const longestTitle = 8 << 10 // bytes
+	return slices.ContainsFunc(row.Cells, func(cell string) bool { return len(cell) > longestTitle })
 }
 
 func countLabels(cells []string) (labels int) {

@@ -44,6 +44,9 @@ func joinTiers(rows []Row, at int) (header, bool) {
 }
 
 func mayBeTiers(upper, lower Row) bool {
+	if hasLongCell(upper) || hasLongCell(lower) {
+		return false
+	}
 	titles := countLabels(upper.Cells)
 	return upper.Err == nil && lower.Err == nil && !hasIdentifier(upper.Cells) && !hasIdentifier(lower.Cells) &&
 		titles == len(filledKeys(upper.Cells)) && (titles > 1 || fold(upper.Cells[0]) == "") && !isFooter(upper.Cells)
