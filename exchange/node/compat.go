@@ -160,6 +160,7 @@ const (
 	ReasonSourceUnchecked = maintain.ReasonSourceUnchecked
 	ReasonSourceData      = maintain.ReasonSourceData
 	ReasonSourceSilent    = maintain.ReasonSourceSilent
+	ReasonSourceAgeing    = maintain.ReasonSourceAgeing
 	ReasonSourceStale     = maintain.ReasonSourceStale
 	ReasonSourceContract  = maintain.ReasonSourceContract
 	ReasonSourceUnscanned = maintain.ReasonSourceUnscanned

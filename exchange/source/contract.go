@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -27,7 +26,7 @@ type Contract struct {
 	// Sheets are read after the item's sheet, and must be present. IgnoredSheets are no part of the register.
 	Sheets        []Literal `yaml:"sheets,omitempty"`
 	IgnoredSheets []Literal `yaml:"ignored_sheets,omitempty"`
-	// MaxAgeDays is how old the data may be. Zero sets no limit.
+	// MaxAgeDays is how old the data may be. The default follows from the catalogue's update frequency.
 	MaxAgeDays float64 `yaml:"max_age_days,omitempty"`
 }
 
@@ -310,14 +309,4 @@ func (m *mapping) breach(load *profile.Profile) error {
 		}
 	}
 	return nil
-}
-
-// checkAge returns ErrHeld if the data is older than the contract allows.
-func (m *mapping) checkAge(asOf, now time.Time) error {
-	limit := m.contract.MaxAgeDays
-	if limit == 0 || asOf.IsZero() || now.Sub(asOf).Hours() <= 24*limit {
-		return nil
-	}
-	return meaningHold(exchange.Messagef("the data is of %s, and may be at most %g days old: deliver newer data",
-		asOf.In(exchange.Zone()).Format(time.DateOnly), limit))
 }

@@ -32,6 +32,9 @@ const (
 	SetVaries    Setting = "varies"
 	SetConfirmed Setting = "confirmed"
 	SetMaxAge    Setting = "max_age_days"
+	// These are keys of Options.
+	SetMaxUnidentified Setting = "max_unidentified_percent"
+	SetMaxNobodys      Setting = "max_nobodys_percent"
 )
 
 // A Term is one setting of a contract.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source/internal/dialect"
 	"xinqiao/exchange/source/internal/diskmap"
 )
@@ -39,7 +40,7 @@ func (t *tables) findAll(ctx context.Context, item exchange.CatalogueItem, id st
 // lookup runs the item's query with each spelling under which the subject may be stored. The query is not rewritten,
 // so it keeps using its index. outdated reports that the table no longer is what the scan saw.
 func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordSet, outdated bool, err error) {
-	known, err := q.scanOf(id)
+	known, err := q.scanOf(id, lookup.Name(ctx))
 	if err != nil {
 		return found, errors.Is(err, diskmap.ErrStorage), err
 	}

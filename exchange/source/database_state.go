@@ -19,9 +19,11 @@ const clockSkew = 5 * time.Minute
 
 // loadState is what a source says about its own data.
 type loadState struct {
-	asOf   time.Time      // zero if it does not say
-	rows   []int          // its counts of its rows
-	layout profile.Layout // of a file
+	asOf   time.Time       // zero if it does not say
+	rows   []int           // its counts of its rows
+	layout profile.Layout  // of a file
+	file   *fileComparison // of a table's export
+	stated time.Time       // in a file; zero if it states none
 
 	unchecked error // why the checks of a database allow no delivery of its table
 }

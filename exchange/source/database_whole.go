@@ -18,7 +18,7 @@ type subjectScan struct {
 	evidence
 }
 
-func (q *query) scanOf(id string) (known subjectScan, err error) {
+func (q *query) scanOf(id, name string) (known subjectScan, err error) {
 	keys := q.item.keys(id)
 	known.spellings = commonSpellings(q.item.about, keys)
 	if id == nobody(q.item.about) {
@@ -33,7 +33,7 @@ func (q *query) scanOf(id string) (known subjectScan, err error) {
 	for _, key := range keys {
 		known.spellings = append(known.spellings, known.scan.spellings[key]...)
 	}
-	rows, doubt, err := known.scan.index.lookup(keys)
+	rows, doubt, err := known.scan.index.lookup(keys, name)
 	for _, r := range rows {
 		if r.status == inForce {
 			known.rows = append(known.rows, fingerprint(r.values[0]))

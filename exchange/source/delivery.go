@@ -125,7 +125,11 @@ func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, er
 		t.prepared = slices.DeleteFunc(t.prepared, func(other *preparation) bool { return other == p })
 	}
 	if p.err == nil || errors.Is(p.err, ErrHeld) || errors.Is(p.err, ErrIncomplete) {
-		lookup.OriginOf(ctx).Version = want.version
+		origin := lookup.OriginOf(ctx)
+		origin.Version = want.version
+		if last := t.item.latest.Load(); last != nil && last.load != nil {
+			origin.Stated = last.load.stated
+		}
 	}
 	return p.file, p.err
 }
@@ -224,7 +228,11 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 }
 
 func (t *tableItem) readAll(ctx context.Context) (Report, error) {
-	c := newRowConverter(t.item, t.rows.columns())
+	c, err := t.newRowConverter()
+	if err != nil {
+		return Report{}, err
+	}
+	defer c.order.close()
 	state, err := t.rows.scan(ctx, func(r row) error {
 		_, err := c.convert(r, "")
 		if t.office.Progress != nil && c.report.Rows%progressRows == 0 {
@@ -238,7 +246,7 @@ func (t *tableItem) readAll(ctx context.Context) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	return c.finish(state), nil
+	return c.finish(state)
 }
 
 func (t *tableItem) lastReport() Report {

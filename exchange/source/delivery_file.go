@@ -56,7 +56,11 @@ func (t *tableItem) writeOnce(ctx context.Context, s selection) (_ *tableFile, e
 }
 
 func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter, m *exchange.Manifest) error {
-	c := newRowConverter(t.item, t.rows.columns())
+	c, err := t.newRowConverter()
+	if err != nil {
+		return err
+	}
+	defer c.order.close()
 	clear(c.wanted)
 	var fields []exchange.CatalogueField
 	var positions []int
@@ -88,7 +92,10 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 	if err := c.survey.lookBack(state.layout); err != nil {
 		return err
 	}
-	report := c.finish(state)
+	report, err := c.finish(state)
+	if err != nil {
+		return err
+	}
 	found := evidence{read: true, doubt: state.unchecked}
 	if err := t.noteLoad(s.version, report); err != nil {
 		return err

@@ -3,9 +3,11 @@ package source
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/roworder"
 )
 
 // rowConverter converts the rows of a table one by one, and reports what is wrong with them.
@@ -19,18 +21,25 @@ type rowConverter struct {
 	values  []string
 	invalid []bool
 
+	order                  *rowOrder
 	changes                changeLog
 	survey                 survey
 	report                 Report
 	sawRounded, sawZeroEnd bool // see finish
 }
 
-func newRowConverter(item *mapping, columns []string) *rowConverter {
+// newRowConverter begins a pass over all rows. The caller closes the result's order.
+func (t *tableItem) newRowConverter() (*rowConverter, error) {
+	item := t.item
 	n := len(item.Fields)
-	return &rowConverter{item: item, columns: columns, area: item.position(item.Table.Area),
+	c := &rowConverter{item: item, columns: t.rows.columns(), area: item.position(item.Table.Area),
 		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
 		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true},
 		survey: newSurvey(item)}
+	if _, isExport := t.rows.(exportScanner); isExport {
+		c.order = newRowOrder(item, t.office)
+	}
+	return c, c.order.restart()
 }
 
 func (m *mapping) position(name exchange.Field) int {
@@ -76,11 +85,28 @@ func (c *rowConverter) statusOf(r row) (rowStatus, error) {
 		person = normalize.Text(r.values[c.person])
 	}
 	judged, err := c.survey.add(r, person)
+	if err == nil && c.order != nil {
+		c.order.add(r, &c.survey, roworder.Entry{Subject: c.subjectOf(r, person), Ended: judged.status == notInForce})
+	}
 	c.changes.add(&c.item.contract, r.values, judged.status)
 	if judged.status == undeclared {
 		c.report.add(judged.cause.finding(r.line, judged.column))
 	}
 	return judged.status, err
+}
+
+// subjectOf returns what a row is about: its person or, in a table without people, all that is not a figure or a date.
+func (c *rowConverter) subjectOf(r row, person string) string {
+	if c.person >= 0 {
+		return strings.ToUpper(person)
+	}
+	var labels []string
+	for i, f := range c.item.Fields {
+		if f.Type != "number" && f.Type != "date" {
+			labels = append(labels, normalize.Text(r.values[i]))
+		}
+	}
+	return strings.Join(labels, "\x00")
 }
 
 // assign reads the row's division code, and reports whether the row can be delivered to anybody.
@@ -114,19 +140,27 @@ func (c *rowConverter) identify(r row) bool {
 }
 
 // finish returns the report. Its Incomplete says why the rows cannot be delivered.
-func (c *rowConverter) finish(state loadState) Report {
+func (c *rowConverter) finish(state loadState) (Report, error) {
 	r := &c.report
 	switch r.AsOf = state.asOf; {
 	case float64(r.Unidentified)*100 > c.item.maxUnidentified*float64(r.Rows):
-		r.Incomplete = fmt.Sprintf("%d of %d rows are malformed or have no usable division code, more than %g%%: "+
-			"correct them, or raise max_unidentified_percent", r.Unidentified, r.Rows, c.item.maxUnidentified)
+		r.Incomplete = fmt.Sprintf("%d of %d rows are malformed or have no usable division code: correct them, "+
+			"or have the owner accept a share of such rows with max_unidentified_percent", r.Unidentified, r.Rows)
 	case c.changes.conflict:
 		r.Incomplete = presentAndDeleted
 	case c.sawRounded && c.sawZeroEnd: // some rounded numbers pass the check, and would name the wrong person
 		r.Incomplete = fmt.Sprintf("a spreadsheet has rounded the identifiers: export column %s as text",
 			c.columns[c.person])
 	}
-	size := measure(r.Rows, r.Unidentified, state.rows)
-	size.load = c.survey.finish(state.layout, r)
-	return c.item.withDoubts(*r, size).withHold(c.item.admit(size))
+	size := measure(r.Rows, r.Unidentified, state)
+	size.load = c.survey.finish(state, r)
+	if state.file != nil {
+		state.file.order = c.order
+		file, err := state.file.run(size)
+		if err != nil {
+			return Report{}, err
+		}
+		size.load.file.Store(file)
+	}
+	return c.item.withDoubts(*r, size).withHold(c.item.admit(size)), nil
 }

@@ -69,7 +69,7 @@ func (s exportScanner) scan(ctx context.Context, visit func(row) error) (loadSta
 		return loadState{}, err
 	}
 	defer func() { _ = done() }() // it was only read
-	rows := exportReader{export: x, file: file, state: loadState{asOf: modified}}
+	rows := exportReader{export: x, file: file}
 	err = rows.each(visit)
 	if err == nil {
 		err = rows.eachUndeclared(func(sheet string, _ row) error { return undeclaredSheet(sheet) })
@@ -77,6 +77,8 @@ func (s exportScanner) scan(ctx context.Context, visit func(row) error) (loadSta
 	if err != nil {
 		return loadState{}, x.errorf("%w", err)
 	}
+	rows.state.asOf = earlierTime(modified, rows.state.stated)
+	rows.state.file = &fileComparison{export: x, hash: v.hash, modified: modified}
 	return rows.state, nil
 }
 

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -33,6 +34,7 @@ type export struct {
 type snapshot struct {
 	version
 	modified time.Time // modification time of the export
+	file     *fileLoad // for swap
 	large    bool
 	err      error // why this version cannot be parsed; then index is nil
 	index    *index
@@ -41,6 +43,16 @@ type snapshot struct {
 // has reports whether s is the result of loading the content with this hash, and need not be loaded again.
 func (s *snapshot) has(hash gm.Digest) bool {
 	return s != nil && s.hash == hash && (s.err != nil || s.usable())
+}
+
+// asOf returns the time of the data of a usable snapshot.
+func (s *snapshot) asOf() time.Time { return earlierTime(s.modified, s.index.size.load.stated) }
+
+// noteOrigin tells the request which data it reads.
+func (s *snapshot) noteOrigin(ctx context.Context) {
+	origin := lookup.OriginOf(ctx)
+	origin.Version = s.version.String()
+	origin.Stated = s.index.size.load.stated
 }
 
 func (s *snapshot) usable() bool { return s != nil && s.err == nil && !s.index.damaged.Load() }
@@ -82,9 +94,9 @@ func (x *export) read(lookup func(*snapshot) error) error {
 
 func (x *export) findAll(ctx context.Context, id string) (found recordSet, err error) {
 	err = x.read(func(s *snapshot) error {
-		lookup.OriginOf(ctx).Version = s.version.String()
-		rows, doubt, err := s.index.lookup(x.item.keys(id))
-		found = recordSet{asOf: s.modified, evidence: indexEvidence(doubt)}
+		s.noteOrigin(ctx)
+		rows, doubt, err := s.index.lookup(x.item.keys(id), lookup.Name(ctx))
+		found = recordSet{asOf: s.asOf(), evidence: indexEvidence(doubt)}
 		found.intact = true
 		for _, at := range rows {
 			if at.line == s.index.lastLine {
@@ -112,8 +124,9 @@ func (x *export) reportOf(s *snapshot) Report {
 	if s == nil || s.err != nil {
 		return Report{}
 	}
-	r := x.item.withDoubts(s.index.report, s.index.size).withHold(x.item.hold(s.index.size))
-	r.AsOf = s.modified
+	size := s.index.size
+	r := x.item.withDoubts(s.index.report, size).withHold(cmp.Or(x.item.hold(size), x.item.lostRun(size)))
+	r.AsOf = s.asOf()
 	if r.WarningKey = x.warning.Load(); r.WarningKey != nil {
 		r.Warning = r.WarningKey.Error()
 	}

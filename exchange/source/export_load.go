@@ -62,20 +62,23 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 		defer done()
 	}
 	if previous.has(v.hash) && (err != nil || previous.index.holdsOn(modified)) {
-		next := *previous
-		if next.version = v; err == nil {
-			next.modified = modified
-		}
-		return &next, ctx.Err()
+		return previous.redelivered(v, modified, x.item), ctx.Err()
 	}
 	if err != nil {
 		return nil, err
 	}
+	comparison := fileComparison{export: x, hash: v.hash, modified: modified, order: newRowOrder(x.item, x.office)}
+	defer comparison.order.close()
 	damaged := previous != nil && previous.hash == v.hash // or it would have been kept above
-	index, err := x.office.IndexCache.index(ctx, x, file, v.hash, !damaged)
+	index, err := x.office.IndexCache.index(ctx, x, file, v.hash, !damaged && comparison.hasRecord(),
+		func() (*index, error) { return x.parse(ctx, file, comparison.order) })
 	next := &snapshot{version: v, modified: modified, large: x.isLarge(file.size), index: index}
 	switch {
 	case err == nil:
+		if next.file, err = comparison.run(index.size); err != nil {
+			index.close()
+			return nil, err
+		}
 	case errors.Is(file.err, errChanged):
 		return nil, x.errorf("%w", file.err)
 	case file.err != nil, ctx.Err() != nil:
@@ -86,6 +89,21 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 		next.err = x.errorf("%w", err)
 	}
 	return next, nil
+}
+
+// redelivered returns s for another delivery of its content. modified is zero if the file could not be read.
+func (s *snapshot) redelivered(v version, modified time.Time, item *mapping) *snapshot {
+	next := *s
+	next.version = v
+	if !modified.IsZero() {
+		next.modified = modified
+	}
+	if next.err == nil {
+		next.file = new(*s.index.size.file()) // the owner may have accepted it
+		next.file.Modified = next.modified
+		next.file.Day = item.dayOf(next.asOf())
+	}
+	return &next
 }
 
 // openVerified opens the export if it has the given hash. The caller calls done to close it.
@@ -118,24 +136,39 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 	if err == nil && x.office.UseExport != nil {
 		err = x.office.UseExport(x.item.Item, hash, info.ModTime())
 	}
-	if err == nil {
-		file.modified = info.ModTime()
+	if err != nil {
+		return nil, modified, nil, err
 	}
-	return file, info.ModTime(), f.Close, err
+	file.modified = info.ModTime()
+	return file, info.ModTime(), f.Close, nil
 }
 
 // parse indexes the rows with their mapped cells. Its errors quote no cell.
-func (x *export) parse(ctx context.Context, file *pinnedFile) (*index, error) {
-	return withHindsight(func() (*index, error) { return x.parseOnce(ctx, file) })
+func (x *export) parse(ctx context.Context, file *pinnedFile, order *rowOrder) (*index, error) {
+	asOf := file.modified
+	return withHindsight(func() (*index, error) {
+		index, err := x.parseOnce(ctx, file, order, asOf)
+		if err != nil || index.holdsOn(file.modified) {
+			return index, err
+		}
+		asOf = earlierTime(file.modified, index.size.load.stated) // a footer may state it
+		index.close()
+		return nil, errReadAgain
+	})
 }
 
-func (x *export) parseOnce(ctx context.Context, file *pinnedFile) (*index, error) {
+// parseOnce judges the rows' end dates at asOf.
+func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrder, asOf time.Time) (*index, error) {
+	if err := order.restart(); err != nil {
+		return nil, err
+	}
 	index, err := newIndex(x.item, x.Subject, x.item.contract.fieldColumns, x.office, true)
 	if err != nil {
 		return nil, err
 	}
 	defer index.endBuild()
-	index.survey.asOf = file.modified
+	index.survey.asOf = asOf
+	index.order = order
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
 	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
 		return nil, err
@@ -150,7 +183,7 @@ func (x *export) parseOnce(ctx context.Context, file *pinnedFile) (*index, error
 	return index, nil
 }
 
-// holdsOn reports whether the same rows are in force if the same content is of another time. x may be nil.
-func (x *index) holdsOn(asOf time.Time) bool {
-	return x == nil || x.day == "" || x.day == x.item.dayOf(asOf)
+// holdsOn reports whether the same rows are in force if the file has this modification time. x may be nil.
+func (x *index) holdsOn(modified time.Time) bool {
+	return x == nil || x.day == "" || x.day == x.item.dayOf(earlierTime(modified, x.size.load.stated))
 }

@@ -74,7 +74,9 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 	}
 	e.header = rows.header
 	var count, lastLine int
+	times := newTimeColumn(rows.header, e.item.format)
 	err = rows.each(func(r row) error {
+		times.add(r)
 		count++
 		lastLine = r.line
 		r.line += e.lines
@@ -93,6 +95,7 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 	e.unread = rows.UnreadSheets()
 	e.skipped += rows.Skipped()
 	e.state.rows = append(e.state.rows, rows.StatedRows()...)
+	e.addStated(name, times.stated(rows.Layout().Notes))
 	e.addLayout(rows.Layout(), atRowLimit(count) || atRowLimit(lastLine-1))
 	return nil
 }

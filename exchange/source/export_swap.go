@@ -157,6 +157,7 @@ func (x *export) abandon() {
 func (x *export) swap(next *snapshot) {
 	x.reading.Lock()
 	if next.usable() {
+		next.index.size.load.file.Store(next.file)
 		_ = x.item.admit(next.index.size) // each lookup checks the hold, which the owner can end at any time
 	}
 	previous := x.loaded.Swap(next)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
@@ -38,7 +39,9 @@ func (e meaningError) Unwrap() []error { return []error{e.heldError, errMeaning}
 // measuredLoad is a load's profile with the result of its last comparison, which every lookup needs.
 type measuredLoad struct {
 	*profile.Profile
+	stated   time.Time // see loadState
 	compared atomic.Pointer[differences]
+	file     atomic.Pointer[fileLoad] // nil unless it is an export
 }
 
 // differences are the holds that a load's profile gives, each nil if there is none.
@@ -50,23 +53,25 @@ type differences struct {
 
 // loadSize is the size of an export or a scan.
 type loadSize struct {
-	rows   int
-	stated int           // by the source itself; equal to rows if it agrees or states nothing
-	load   *measuredLoad // nil if the rows were not read
+	rows    int
+	stated  int           // by the source itself; equal to rows if it agrees or states nothing
+	counted bool          // the source states a count, and it is right
+	load    *measuredLoad // nil if the rows were not read
 
 	values map[exchange.Field]valueCounts // of a database scan whose rows may be totals
 }
 
 // measure compares a load's rows with the counts that it states, for all of it or for each page. A stated count
 // may leave out the rows that are no records.
-func measure(rows, nonRecords int, stated []int) loadSize {
+func measure(rows, nonRecords int, state loadState) loadSize {
+	stated := state.rows
 	sum, most := 0, 0
 	for _, n := range stated {
 		sum, most = sum+n, max(most, n)
 	}
 	matches := func(n int) bool { return rows-nonRecords <= n && n <= rows }
 	if len(stated) == 0 || matches(most) || matches(sum) {
-		return loadSize{rows: rows, stated: rows}
+		return loadSize{rows: rows, stated: rows, counted: len(stated) > 0 || state.layout.Completeness.Counted}
 	}
 	return loadSize{rows: rows, stated: most}
 }
@@ -83,9 +88,13 @@ func (m *mapping) hold(size loadSize) error {
 	accepted := last.ByOwner && last.Rows == size.rows
 	emptied := m.emptiedField(last.values, size.values)
 	partial := m.partialExport(size, last)
+	superseded := last.files.superseded(size.file())
 	switch {
 	case errors.Is(found.breach, errMeaning):
 		return found.breach
+	case superseded != nil:
+		return meaningHold(exchange.Messagef("%v: deliver the current export, or to go back to this one, "+
+			"run xinqiao source accept %s --rows %d", superseded, m.Item, size.rows))
 	case found.meaning != nil:
 		return meaningHold(found.meaning)
 	case found.breach != nil:
@@ -107,6 +116,9 @@ func (m *mapping) hold(size loadSize) error {
 	case emptied != "":
 		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
 			emptied, m.Item, size.rows)
+	case size.file() != nil && size.file().uncompared:
+		return heldf("the rows of the previous export are no longer known, so a loss would not be noticed"+remedy,
+			m.Item, size.rows)
 	}
 	return nil
 }
@@ -125,16 +137,23 @@ func (m *mapping) compare(size loadSize, reference *profile.Profile) *difference
 	return found
 }
 
-// admit is hold for a new load. One that passes raises the reference.
+// admit is hold or lostRun for a new load. One that passes hold raises the reference.
 func (m *mapping) admit(size loadSize) error {
 	m.latest.Store(&size)
 	c := m.counts
 	held := m.hold(size)
+	last, _ := c.get(m.Item)
+	var err error
 	if held == nil {
-		last, _ := c.get(m.Item)
-		if err := c.raise(m.Item, last, size); err != nil && c.log != nil {
-			c.log.Error("failed to store a source's reference", "item", m.Item, "err", err)
-		}
+		err = c.raise(m.Item, last, size)
+		held = m.lostRun(size)
+	}
+	if f := size.file(); f != nil && f.Order != "" && err == nil {
+		// The earlier record stays for a backup or a standby that has the reference before this load.
+		err = c.orders.keepOnly(m.Item, f.Order, last.files.InForce.Order)
+	}
+	if err != nil && c.log != nil {
+		c.log.Error("failed to store a source's reference", "item", m.Item, "err", err)
 	}
 	if was := m.held.Swap(held != nil); c.log != nil && held != nil && !was {
 		c.log.Warn("a source is held: absences and totals are withheld", "item", m.Item, "cause", held.Error())
@@ -157,6 +176,8 @@ func (m *mapping) accept(rows int, tooOld error, record func() error) error {
 	}
 	last, _ := m.counts.get(m.Item)
 	accepted := acceptedRows{Rows: rows, ByOwner: true, SerialGaps: last.SerialGaps || size.hasSerialGaps()}
+	accepted.files = last.files
+	size.acceptFile()
 	if err := m.counts.raise(m.Item, accepted, *size); err != nil {
 		return fmt.Errorf("store the reference: %w", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/diskmap"
+	"xinqiao/exchange/source/internal/roworder"
 )
 
 // Errors for a subject about whom the source's data is unreliable. Retrying does not help.
@@ -35,7 +36,6 @@ type index struct {
 	size     loadSize
 	lastLine int
 	day      string // of the data, if the rows in force depend on it
-	names    matchNames
 
 	rows       *diskmap.Map // the rows with a valid identifier, by group
 	retained   atomic.Int32 // users of rows besides the first
@@ -43,7 +43,11 @@ type index struct {
 	quarantine suspects     // rows that block every response about the subjects they could belong to
 	doubtful   suspects     // rows that only block "no record"
 
+	unidentified unidentifiedRows
+
 	// Only until endBuild:
+	names                subjectNames
+	order                *rowOrder
 	builder              *diskmap.Builder
 	keepValues           bool                     // false if rows are looked up elsewhere
 	owners, above        []normalize.ID           // of the current row and the last with a subject, by subject column
@@ -117,6 +121,7 @@ func (x *index) endBuild() {
 	_ = x.builder.Close() // its files are temporary
 	x.builder, x.encoded, x.zeroEnded, x.zeroEndedFindings = nil, nil, suspects{}, earliest{}
 	x.survey = survey{}
+	x.order = nil
 	x.grouped.id = "" // a substring keeps the surrounding text alive
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
@@ -210,6 +215,9 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	}
 	listKey := x.item.keyOf(r.values)
 	judged, err := x.survey.add(r, subject)
+	if err == nil && x.order != nil {
+		x.addToOrder(r, roworder.Entry{Key: listKey, Ended: judged.status == notInForce})
+	}
 	switch status := judged.status; {
 	case err == nil && status == notInForce && judged.cause == openHousehold && !x.keepValues:
 		err = x.note(endedHousehold, r.line, judged.column, x.allOwners()...) // a lookup would not see why
@@ -224,11 +232,18 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	default:
 		err = x.store(r, fillerRow, "")
 	}
-	if x.item.IsMatch() {
-		x.names.noteUnidentified(x, r)
-	}
+	x.noteUnidentified(r)
 	x.checkCells(r, kind, listKey != "")
 	return cmp.Or(err, x.searchOtherCells(r))
+}
+
+func (x *index) addToOrder(r row, e roworder.Entry) {
+	for _, id := range x.allOwners() {
+		if id.State == normalize.Valid {
+			e.Subject = x.group(id.Key)
+			x.order.add(r, &x.survey, e)
+		}
+	}
 }
 
 func identifies(id normalize.ID) bool { return id.State != normalize.Unidentified }
@@ -247,7 +262,10 @@ func (x *index) addMalformed(r row) (err error) {
 		kind = Quarantined
 		x.quarantine.add(ids...)
 		clear(x.above)
-	} else if x.item.allowsSeveralRows() {
+	} else {
+		x.unidentified.add(r.line, r.cells)
+	}
+	if kind == Unidentified && x.item.allowsSeveralRows() {
 		err = x.note(continued, r.line, x.subjects[0], x.above...)
 	}
 	x.report.add(newFinding(kind, r.line, "", "the row has too few or too many cells, or a misplaced quote",
@@ -345,21 +363,17 @@ func (x *index) finish(ctx context.Context, state loadState) (err error) {
 	r.addAll(d.twins)
 	r.addAll(d.doubtful)
 	r.Skipped += x.nonRecords
-	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state.rows)
-	x.size.load = x.survey.finish(state.layout, r)
+	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state)
+	x.size.load = x.survey.finish(state, r)
 	r.Profile.Reading.Subjects = d.counted
 	r.Profile.Reading.UndecidedSubjects = d.undecided
 	if x.survey.dated {
 		x.day = x.survey.day
 	}
-	switch {
-	case cmp.Or(x.quarantine.Overflow, x.doubtful.Overflow) > 0:
+	x.unidentified.settle(x.item, r)
+	if cmp.Or(x.quarantine.Overflow, x.doubtful.Overflow) > 0 {
 		r.setIncomplete("more than %d different identifiers are damaged or misplaced: "+
 			"correct column %s, and export it as text", maxSuspects, x.subjects[0])
-	case float64(r.Unidentified)*100 > x.item.maxUnidentified*float64(r.Rows):
-		r.setIncomplete("%d of %d rows have no usable identifier, more than %g%%: "+
-			"check column %s, or raise max_unidentified_percent", r.Unidentified, r.Rows, x.item.maxUnidentified,
-			x.subjects[0])
 	}
 	slices.SortStableFunc(r.Findings, byLine)
 	return nil

@@ -97,13 +97,13 @@ func (c *IndexCache) inputs(x *export, content gm.Digest) ([]byte, error) {
 	return sum[:], errors.Join(programErr, err)
 }
 
-// index returns the cached index of an export if reuse is set and its inputs are unchanged. Otherwise it parses the
-// file and caches the result. c may be nil.
+// index returns the cached index of an export if reuse is set and its inputs are unchanged. Otherwise it calls
+// parse and caches the result. c may be nil.
 func (c *IndexCache) index(
-	ctx context.Context, x *export, file *pinnedFile, content gm.Digest, reuse bool,
+	ctx context.Context, x *export, file *pinnedFile, content gm.Digest, reuse bool, parse func() (*index, error),
 ) (*index, error) {
 	if c == nil {
-		return x.parse(ctx, file)
+		return parse()
 	}
 	if reuse && file.size >= cacheFrom {
 		if cached, err := c.load(x, content); err == nil && cached.holdsOn(file.modified) {
@@ -115,7 +115,7 @@ func (c *IndexCache) index(
 		}
 	}
 	c.remove(c.path(x.item.Item))
-	built, err := x.parse(ctx, file)
+	built, err := parse()
 	if err != nil || file.size < cacheFrom {
 		return built, err
 	}
@@ -138,7 +138,9 @@ type indexState struct {
 	Quarantine, Doubtful   suspects
 	Profile                *profile.Profile
 	Day                    string
-	Names                  matchNames
+	Unidentified           unidentifiedRows
+	Counted                bool
+	StatedTime             time.Time
 }
 
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
@@ -156,7 +158,7 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
 		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
 			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
-			built.size.load.Profile, built.day, built.names})
+			built.size.load.Profile, built.day, built.unidentified, built.size.counted, built.size.load.stated})
 	}, nil)
 }
 
@@ -172,9 +174,11 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 	if err != nil {
 		return nil, err
 	}
-	size := loadSize{rows: s.Rows, stated: s.Stated, load: &measuredLoad{Profile: s.Profile}}
+	size := loadSize{rows: s.Rows, stated: s.Stated, counted: s.Counted,
+		load: &measuredLoad{Profile: s.Profile, stated: s.StatedTime}}
 	return &index{item: x.item, rows: rows, report: s.Report, size: size,
-		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day, names: s.Names}, nil
+		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day,
+		unidentified: s.Unidentified}, nil
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

@@ -100,13 +100,14 @@ func (x *index) keyColumn() string {
 }
 
 // lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
-// returns enough to show that. doubt is for indexEvidence.
-func (x *index) lookup(keys []string) (rows []indexed, doubt, err error) {
-	return x.lookupWith(&x.quarantine, &x.doubtful, keys)
+// returns enough to show that. name is the one in the request, if any. doubt is for indexEvidence.
+func (x *index) lookup(keys []string, name string) (rows []indexed, doubt, err error) {
+	return x.lookupWith(&x.quarantine, &x.doubtful, keys, name)
 }
 
 // lookupWith is lookup, given the index's suspects or indexed copies of them.
-func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string) (rows []indexed, doubt, err error) {
+func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string, name string) (
+	rows []indexed, doubt, err error) {
 	if err := quarantine.check(keys); err != nil {
 		return nil, nil, err
 	}
@@ -141,7 +142,9 @@ func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string) (rows 
 	for _, rows := range byKey {
 		slices.SortFunc(rows, func(a, b indexed) int { return a.line - b.line })
 	}
-	return slices.Concat(byKey...), cmp.Or(x.item.hold(x.size), doubtful.check(keys), doubt, x.incomplete()), nil
+	doubt = cmp.Or(x.item.hold(x.size), x.size.lostRow(keys), doubtful.check(keys), doubt, x.incomplete(),
+		x.unidentified.check(name))
+	return slices.Concat(byKey...), doubt, nil
 }
 
 // incomplete returns ErrIncomplete if the rows certify nobody's absence.

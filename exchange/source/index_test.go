@@ -60,7 +60,7 @@ func TestUnreadableIndexIsNotNoRecord(t *testing.T) {
 	const id = "990102198808080037"
 	s := &snapshot{index: indexOf(t, id, strings.Repeat("a", 2<<20), 1)}
 	s.index.close()
-	if _, _, err := s.index.lookup(s.index.item.keys(id)); !errors.Is(err, diskmap.ErrStorage) || s.has(s.hash) {
+	if _, _, err := s.index.lookup(s.index.item.keys(id), ""); !errors.Is(err, diskmap.ErrStorage) || s.has(s.hash) {
 		t.Errorf("got %v; loaded again: %v", err, !s.has(s.hash))
 	}
 }

@@ -20,10 +20,12 @@ type Load struct {
 	Version string // changes whenever the export's hash file is written
 	Hash    gm.Digest
 	Hashed  time.Time // when that was
+	// Modified is the time of the file. That of the data, in the Report, may be earlier.
+	Modified time.Time
 }
 
-func (v version) describe(r Report) Load {
-	return Load{Report: r, Version: v.String(), Hash: v.hash, Hashed: v.hashed}
+func (v version) describe(r Report, modified time.Time) Load {
+	return Load{Report: r, Version: v.String(), Hash: v.hash, Hashed: v.hashed, Modified: modified}
 }
 
 // Load describes an item's data, after reading a new export as a request would.
@@ -41,13 +43,13 @@ func (d *Department) Load(ctx context.Context, item exchange.Item) (load Load, e
 	}
 	x := dir.exports[item]
 	err = x.read(func(s *snapshot) error {
-		load = s.version.describe(x.reportOf(s))
+		load = s.version.describe(x.reportOf(s), s.modified)
 		return nil
 	})
 	return load, err
 }
 
-// CheckAge returns ErrHeld if data of that time is older than the item's contract allows.
+// CheckAge returns ErrHeld if data of that time is too old for the item.
 func (d *Department) CheckAge(item exchange.Item, asOf time.Time) error {
 	l := d.of(item)
 	if l == nil {
@@ -81,7 +83,7 @@ func (t *tableItem) noteLoad(began string, r Report) error {
 	if err != nil || v.String() != began {
 		return cmp.Or(err, ErrPreparing)
 	}
-	t.loaded.Store(new(v.describe(r)))
+	t.loaded.Store(new(v.describe(r, t.item.latest.Load().file().Modified)))
 	return nil
 }
 

@@ -29,9 +29,12 @@ type Options struct {
 	Zone string `yaml:"zone,omitempty"`
 	// AllowEmpty lets a register without rows give "no record".
 	AllowEmpty bool `yaml:"allow_empty,omitempty"`
-	// MaxUnidentifiedPercent is the share of rows without a usable identifier above which the item gives no
-	// "no record". The default is 1.
+	// MaxUnidentifiedPercent is the share of rows without a usable identifier that the owner has accepted. Up to it, a
+	// request gets "no record" if it states a name that is on none of them, and a table is delivered without them.
 	MaxUnidentifiedPercent *float64 `yaml:"max_unidentified_percent,omitempty"`
+	// MaxNobodysPercent is the share of such rows that the owner has declared to be about nobody who has an identifier.
+	// Up to it, a request needs no name.
+	MaxNobodysPercent *float64 `yaml:"max_nobodys_percent,omitempty"`
 	// Documents says how the source identifies people who have no citizen number.
 	Documents *Documents `yaml:"documents,omitempty"`
 	// MaxShrinkPercent is the share of its rows that a source may lose, over any number of loads. The
@@ -66,9 +69,8 @@ func (l *Literal) UnmarshalYAML(node ast.Node) error {
 
 const (
 	// defaultZone is not UTC+8: China had summer time from 1986 to 1991, which would move dates of birth by a day.
-	defaultZone                = "Asia/Shanghai"
-	defaultUnidentifiedPercent = 1
-	maxCoOwners                = 100
+	defaultZone = "Asia/Shanghai"
+	maxCoOwners = 100
 )
 
 // mapping converts what a source stores about one item to what the catalogue describes. It is safe for concurrent
@@ -82,6 +84,7 @@ type mapping struct {
 	patterns        map[exchange.Field]*regexp.Regexp
 	allowEmpty      bool
 	maxUnidentified float64 // percent
+	maxNobodys      float64 // percent
 	documents       *Documents
 	bounds          bounds
 	within          time.Duration // the time that one lookup may take
@@ -108,7 +111,7 @@ func newMapping(
 	zone, err := loadZone(cmp.Or(o.Zone, defaultZone))
 	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(office.Population, exchange.Synthetic),
 		format: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
-		allowEmpty: o.AllowEmpty, maxUnidentified: defaultUnidentifiedPercent, documents: o.Documents, codes: o.Codes,
+		allowEmpty: o.AllowEmpty, documents: o.Documents, codes: o.Codes,
 		otherSubjects: o.OtherSubjects, notSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
 		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent, otherNames: o.OtherNames,
 		clock: office.Clock}
@@ -121,9 +124,8 @@ func newMapping(
 	if o.MaxShrinkPercent != nil {
 		m.maxShrink = *o.MaxShrinkPercent
 	}
-	if o.MaxUnidentifiedPercent != nil {
-		m.maxUnidentified = *o.MaxUnidentifiedPercent
-	}
+	m.maxUnidentified = *cmp.Or(o.MaxUnidentifiedPercent, new(0.0))
+	m.maxNobodys = *cmp.Or(o.MaxNobodysPercent, new(0.0))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("zone %q is neither a name such as Asia/Shanghai nor an offset such as +08:00", o.Zone)
@@ -131,6 +133,8 @@ func newMapping(
 		return nil, errors.New("date_order must be dmy or mdy")
 	case !(m.maxUnidentified >= 0 && m.maxUnidentified <= 100):
 		return nil, errors.New("max_unidentified_percent must be between 0 and 100")
+	case !(m.maxNobodys >= 0 && m.maxNobodys <= 100):
+		return nil, errors.New("max_nobodys_percent must be between 0 and 100")
 	case !(m.maxShrink >= 0 && m.maxShrink <= 100):
 		return nil, errors.New("max_shrink_percent must be between 0 and 100")
 	}

@@ -75,20 +75,16 @@ func (x *index) match(
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		rows, doubt, err := x.lookupWith(quarantine, doubtful, x.item.keys(id))
+		rows, doubt, err := x.lookupWith(quarantine, doubtful, x.item.keys(id), name)
 		switch {
 		case errors.Is(err, diskmap.ErrStorage):
 			return nil, err
-		case errors.Is(doubt, ErrHeld): // the reference has changed meanwhile
+		case errors.Is(doubt, ErrHeld) && doubt != errLostRow: // the reference has changed meanwhile
 			return nil, doubt
 		case err != nil:
 			found = append(found, exchange.PresenceUnsure)
 		default:
-			presence := x.item.presence(rows, indexEvidence(doubt), name)
-			if presence == exchange.PresenceAbsent && x.names.lacksNumber(name) {
-				presence = exchange.PresenceUnsure
-			}
-			found = append(found, presence)
+			found = append(found, x.item.presence(rows, indexEvidence(doubt), name))
 		}
 	}
 	return found, ctx.Err()

@@ -11,12 +11,14 @@ import (
 	"xinqiao/exchange/table"
 )
 
-// A Proposal is a value or a sheet that the contract does not cover, and where to list it.
+// A Proposal is a value, a sheet or a share of rows that the item's settings do not cover, and where to put it.
 type Proposal struct {
 	Column   string  `json:"column,omitempty"`
 	Value    string  `json:"value"`
 	Rows     int     `json:"rows,omitempty"`
 	Line     int     `json:"line,omitempty"`     // see ValueReading
+	Lines    string  `json:"lines,omitempty"`    // the first rows without a number
+	ByName   bool    `json:"byName,omitempty"`   // the names in requests can be compared with those rows
 	Proposed Setting `json:"proposed,omitempty"` // empty for the question whether rows count
 	// Yes and No are the settings for the answers to Question. They are empty if the owner need not be asked.
 	Yes Setting `json:"yes,omitempty"`
@@ -37,6 +39,8 @@ func (p *Profile) Question(q Proposal) *exchange.Message {
 	switch {
 	case q.Yes == SetSheets:
 		return exchange.Messagef("Sheet %s has the same columns. Is it part of this register?", q.Value)
+	case q.Yes == SetMaxNobodys:
+		return unidentifiedQuestion(q)
 	case q.Yes == SetNoValue:
 		return exchange.Messagef(`Does %s in column %s stand for "no value"? (rows: %d)`, q.Value, column, q.Rows)
 	}
@@ -121,6 +125,11 @@ func (p *Profile) OpenQuestions() (texts []*exchange.Message) {
 func (p *Profile) QuestionsWithRemedies() []*exchange.Message {
 	texts := p.OpenQuestions()
 	for i, q := range p.Questions() {
+		if q.Yes == SetMaxNobodys {
+			texts[i] = exchange.Messagef("%v Beside the item's fields, set %s for yes, or %s for no, to %s.",
+				texts[i], string(q.Yes), string(q.No), q.Value)
+			continue
+		}
 		if q.Column == "" {
 			texts[i] = exchange.Messagef("%v In the item's contract, list it under %s for yes, or under %s for no.",
 				texts[i], string(q.Yes), string(q.No))

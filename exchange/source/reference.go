@@ -30,6 +30,9 @@ type RowCounts struct {
 	err  error     // why the stored references are unknown
 	keys LocalKeys // nil if the profiles are only kept in memory
 
+	dir    string      // empty for the zero value
+	orders *orderStore // nil without a directory or keys
+
 	mu       sync.Mutex
 	accepted map[exchange.Item]acceptedRows
 }
@@ -45,6 +48,7 @@ type acceptedRows struct {
 	Sealed  []byte           `json:"profile,omitempty"`
 	profile *profile.Profile // nil if there is none yet, or without keys
 	values  map[exchange.Field]valueCounts
+	files   exportHistory
 	err     error // why Sealed cannot be opened
 }
 
@@ -52,12 +56,13 @@ type acceptedRows struct {
 type sealedReference struct {
 	Profile *profile.Profile
 	Values  map[exchange.Field]valueCounts `json:",omitempty"`
+	Files   exportHistory                  `json:",omitzero"`
 }
 
 // OpenRowCounts reads the counts that are stored in dir, and stores their changes. If they are damaged, every item is
 // held until its owner accepts it.
 func OpenRowCounts(dir string, log *slog.Logger) *RowCounts {
-	c := &RowCounts{path: filepath.Join(dir, rowCountsFile), log: log}
+	c := &RowCounts{path: filepath.Join(dir, rowCountsFile), log: log, dir: dir}
 	raw, err := os.ReadFile(c.path)
 	if err == nil {
 		err = json.Unmarshal(raw, &c.accepted)
@@ -103,6 +108,9 @@ func (c *RowCounts) set(item exchange.Item, next acceptedRows) error {
 // WithKeys opens the stored profiles, and has later ones stored. Call it before any other use of c.
 func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 	c.keys = keys
+	if c.dir != "" {
+		c.orders = &orderStore{root: c.dir, dir: vaultdir.New(c.dir), keys: keys, readOnly: c.path == ""}
+	}
 	for item, reference := range c.accepted {
 		if reference.Sealed == nil {
 			continue
@@ -114,17 +122,22 @@ func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 		}
 		reference.profile = opened.Profile
 		reference.values = opened.Values
+		reference.files = opened.Files
 		reference.err = err
 		c.accepted[item] = reference
 	}
 	return c
 }
 
+// Intercept is Vault.Intercept for the records of exports' rows. Call it after WithKeys.
+func (c *RowCounts) Intercept(fn vaultdir.Interceptor) { c.orders.dir.Intercept = fn }
+
 // raise makes a load part of a reference, and stores the result if it differs from the item's.
 func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadSize) (err error) {
 	next := acceptedRows{Rows: size.rows, Peak: max(reference.Peak, reference.Rows, size.rows), values: size.values,
 		ByOwner: reference.ByOwner && reference.Rows == size.rows, Sealed: reference.Sealed, profile: reference.profile}
 	next.SerialGaps = reference.SerialGaps
+	next.files = reference.files.with(size.file())
 	if size.load != nil && (reference.profile != nil || reference.Sealed == nil) {
 		next.profile = cmp.Or(reference.profile, &profile.Profile{}).Raise(size.load.Profile)
 	}
@@ -132,7 +145,7 @@ func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadS
 		return nil
 	}
 	if c.keys != nil && next.profile != nil {
-		raw, _ := json.Marshal(sealedReference{next.profile, next.values}) // its numbers are finite
+		raw, _ := json.Marshal(sealedReference{next.profile, next.values, next.files}) // its numbers are finite
 		if next.Sealed, err = c.keys.SealLocal(referencePurpose, []byte(item), raw); err != nil {
 			return err
 		}

@@ -29,6 +29,8 @@ type Report struct {
 	Incomplete string `json:"incomplete,omitempty"`
 	// Held is true if that is because the data is empty, has shrunk or is being reloaded. Requests can be retried.
 	Held bool `json:"held,omitempty"`
+	// Expires is when the data will be too old to be served. It is set once half of that time has passed.
+	Expires time.Time `json:"expires,omitzero"`
 	// Warning says what the counts below do not cover.
 	Warning string `json:"warning,omitempty"`
 	// IncompleteKey and WarningKey are those texts in translatable form. A fixed text needs none.
@@ -37,7 +39,7 @@ type Report struct {
 
 	// Scanned is true if all rows were read: of an export, or of a database with a scan query.
 	Scanned bool      `json:"scanned"`
-	AsOf    time.Time `json:"asOf,omitzero"` // when the export was written or the scan began
+	AsOf    time.Time `json:"asOf,omitzero"` // the time of the data
 	Rows    int       `json:"rows"`
 	Skipped int       `json:"skipped"` // titles, repeated headers and totals
 
@@ -209,7 +211,7 @@ func (l *live) report(name exchange.Item) (r Report) {
 	r.Source, r.Item = l.name, name
 	reference, _ := item.counts.get(name)
 	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil
-	r = r.withHold(item.checkAge(r.AsOf, l.office.Clock()))
+	r = item.withAge(r, l.office.Clock())
 	probed := *cmp.Or(item.probed.Load(), new(error))
 	if probed != nil {
 		r.Error = probed.Error()

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange/internal/core/document"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/profile"
 )
 
 // TrialRequest is a lookup that an operator makes to test the mapping of a service's item.
@@ -203,7 +202,7 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 		_, _ = s.add(row{header: header, cells: cells}, "the subject") // the header has the contract's columns
 	}
 	var report Report
-	s.finish(profile.Layout{}, &report)
+	s.finish(loadState{}, &report)
 	return report.Profile
 }
 

@@ -192,8 +192,8 @@ func (s *survey) noteMention(column string) {
 }
 
 // finish returns the load's profile, and adds to the report what can be shown of it.
-func (s *survey) finish(layout profile.Layout, r *Report) *measuredLoad {
-	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(layout)
+func (s *survey) finish(state loadState, r *Report) *measuredLoad {
+	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(state.layout)
 	p.InForce = s.counted
 	p.Duplicates = r.Duplicates
 	for _, name := range slices.Sorted(maps.Keys(s.item.contract.Columns)) {
@@ -204,5 +204,5 @@ func (s *survey) finish(layout profile.Layout, r *Report) *measuredLoad {
 	}
 	r.NotInForce = p.Rows - p.InForce
 	r.Profile = s.describe(p)
-	return &measuredLoad{Profile: p}
+	return &measuredLoad{Profile: p, stated: state.stated}
 }

@@ -23,7 +23,7 @@ var errReadAgain = errors.New("the rows must be read again")
 
 // withHindsight repeats a pass over all rows while it returns errReadAgain.
 func withHindsight[T any](pass func() (T, error)) (result T, err error) {
-	const maxPasses = 4 // the kinds settle after the first, and the households after the second
+	const maxPasses = 6 // the kinds settle after the first, the households after the second, and again for a stated date
 	for range maxPasses {
 		if result, err = pass(); !errors.Is(err, errReadAgain) {
 			return result, err

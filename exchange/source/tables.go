@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // Tables is a directory into which a department exports its records: a CSV file or workbook
@@ -148,9 +147,9 @@ func (d directory) findAll(ctx context.Context, item exchange.CatalogueItem, id 
 func (d directory) currentIndex(ctx context.Context, item exchange.Item) (x *index, asOf time.Time, err error) {
 	d.exports[item].await(ctx) // a result from the previous version would be overtaken
 	err = d.exports[item].read(func(s *snapshot) error {
-		lookup.OriginOf(ctx).Version = s.version.String()
+		s.noteOrigin(ctx)
 		x = s.index.retain()
-		asOf = s.modified
+		asOf = s.asOf()
 		return nil
 	})
 	return x, asOf, err

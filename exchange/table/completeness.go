@@ -23,6 +23,8 @@ type Completeness struct {
 	FirstSerial, MissingSerials int
 	// Round is set if the rows are as many as an export's usual limit, and no stated count confirms them.
 	Round bool
+	// Counted is set if the file states how many rows it has.
+	Counted bool `json:",omitempty"`
 }
 
 // Missing returns the file's own statement that rows are missing, or nil.

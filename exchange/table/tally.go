@@ -187,6 +187,7 @@ func (t *Tally) Completeness() Completeness {
 		t.judge(f, &c)
 	}
 	c.Round = isRound(c.Rows) && !confirmed
+	c.Counted = confirmed && c.Rows > 0
 	return c
 }
 

@@ -70,6 +70,10 @@ func (c *pages) itemTasks(r *web.Request) (tasks []web.Task, err error) {
 			tasks = append(tasks, web.Task{Kind: r.T("items.task"), Title: r.T("items.task."+state, title),
 				Address: address})
 		}
+		if due := item.Report.Expires; !due.IsZero() {
+			tasks = append(tasks, web.Task{Kind: r.T("items.task"), Title: r.T("items.task.ageing", title),
+				Address: address, Due: due})
+		}
 		revised := slices.ContainsFunc(waiting, func(u uploadView) bool {
 			return u.Item == item.Item && u.Revision != nil && u.Stage == "half"
 		})

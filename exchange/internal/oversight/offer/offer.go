@@ -36,6 +36,7 @@ type Report struct {
 	Title     lang.Text // of the item, if a draft has several reports
 	State     string    // ok, findings, held, failed; without a source, vault or missing
 	AsOf      time.Time // zero unless all rows were read
+	Expires   time.Time // when the data will be too old; zero unless that is near
 	Rows      int
 	Irregular int // rows and cells, of which Findings has the first of each kind
 	Notes     []lang.Text

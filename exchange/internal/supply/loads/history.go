@@ -214,6 +214,22 @@ func (h *History) hasLoaded(e entry, hash gm.Digest) (bool, error) {
 	return h.hasEntry(e, func(earlier entry) bool { return earlier.Hash == hash })
 }
 
+// wasReplaced reports whether the export with this hash came before the last one that has passed or was accepted, and
+// is not that one.
+func (h *History) wasReplaced(e entry, hash gm.Digest) (bool, error) {
+	var good entry
+	_, err := h.hasEntry(e, func(earlier entry) bool {
+		if earlier.isExport() && !earlier.Held {
+			good = earlier
+		}
+		return good.version != 0
+	})
+	if err != nil || good.Hash == hash {
+		return false, err
+	}
+	return h.hasEntry(good, func(earlier entry) bool { return earlier.Hash == hash && !earlier.Held })
+}
+
 func (h *History) hasEntry(e entry, matches func(entry) bool) (found bool, err error) {
 	err = h.walk(e, func(earlier entry) bool {
 		found = matches(earlier)

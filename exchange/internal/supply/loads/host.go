@@ -111,7 +111,7 @@ func (h *Host) isDelivery(inForce entry, x Export) (bool, error) {
 	seen := h.sighting(inForce)
 	switch {
 	case h.DeliveredWhileActive(inForce.Item, x), seen.Served && seen.precedes(x):
-		return true, nil // whatever its bytes: the department may take a bad export back
+		return true, nil // whatever its bytes: the department may take a held export back
 	case !seen.Served && (!seen.precedes(x) || x.dataTime() <= inForce.DataTime):
 		return false, nil // it may have been here before the entry, or be a late copy of older data
 	}

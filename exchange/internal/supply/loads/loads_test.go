@@ -315,11 +315,11 @@ func TestUploadOutlivesItsHost(t *testing.T) {
 func FuzzStoredUpload(f *testing.F) {
 	keys := newKeys(f)
 	f.Add(uint32(0), uint32(0), []byte{255, 255, 255, 255})
-	f.Add(uint32(chunkSize), uint32(chunkSize), []byte{})
-	f.Add(uint32(chunkSize+1), uint32(9), []byte{1})
+	f.Add(uint32((1 << 20)), uint32((1 << 20)), []byte{})
+	f.Add(uint32((1<<20)+1), uint32(9), []byte{1})
 	f.Fuzz(func(t *testing.T, size, cut uint32, tail []byte) {
 		u := NewUploads(t.TempDir(), keys, nil)
-		want := bytes.Repeat([]byte("x"), int(size%(3*chunkSize)))
+		want := bytes.Repeat([]byte("x"), int(size%(3*(1<<20))))
 		var sealed bytes.Buffer
 		check(t, u.seal(&sealed, gm.Digest{}, bytes.NewReader(want)))
 		path, err := u.path(gm.Digest{})

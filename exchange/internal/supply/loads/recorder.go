@@ -27,9 +27,18 @@ type Data struct {
 type Loaded struct {
 	Data
 	Export
+	AsOf            time.Time // of the data, if that is before the file's time
 	Rows, Irregular int
 	Held            bool
 	Owner           string // the account that wrote the hash file
+}
+
+// recordedTime is for an entry's DataTime.
+func (l Loaded) recordedTime() int64 {
+	if l.AsOf.IsZero() {
+		return l.dataTime()
+	}
+	return max(l.AsOf.UnixMilli(), 1)
 }
 
 // Sources is the department's sources in use.
@@ -160,15 +169,23 @@ func (r *Recorder) record(ctx context.Context, item exchange.Item, now Loaded) e
 	isExport := now.Version != ""
 	// A host that has not seen the last entry was restored, and has the reference of its backup.
 	restored := isExport && last.isExport() && r.state(item).serving.Load() == nil && r.sighting(last).Version == 0
-	if restored && now.Held && !last.Held && now.Hash == last.Hash && now.Contract == last.Contract {
+	// A refused export may have become the reference.
+	outdated := restored || r.state(item).doubt.Load() != nil
+	if outdated && now.Held && !last.Held && now.Hash == last.Hash && now.Contract == last.Contract {
 		now.Held = r.Sources.Adopt(ctx, item, now) != nil // after a failure, the report still names the hold
+	}
+	replaced := false
+	if delivered && !now.Held { // the reference knows nothing from before a restore
+		if replaced, err = r.wasReplaced(last, now.Hash); err != nil {
+			return err
+		}
 	}
 	switch {
 	case isExport && upload.Hash == now.Hash && upload.DataTime == now.dataTime():
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadUploaded, upload.By...))
-	case restored && last.Held && !now.Held: // it may lack the same rows
+	case replaced, restored && last.Held && !now.Held: // the latter may lack the same rows
 		return r.refuse(last, now)
-	case delivered && (now.Hash != last.Hash || now.dataTime() != last.DataTime):
+	case delivered && (now.Hash != last.Hash || now.recordedTime() != last.DataTime):
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadDelivered, now.Owner))
 	case isExport && now.Hash != last.Hash:
 		return r.refuse(last, now)
@@ -204,7 +221,7 @@ func (r *Recorder) delivered(item exchange.Item, last entry, now Loaded) (bool, 
 
 func newLoad(item exchange.Item, now Loaded, kind exchange.LoadKind, by ...string) entry {
 	by = slices.DeleteFunc(slices.Clone(by), func(name string) bool { return name == "" })
-	return entry{content: content{Item: item, DataTime: now.dataTime()},
+	return entry{content: content{Item: item, DataTime: now.recordedTime()},
 		detail: detail{Kind: kind, Hash: now.Hash, Contract: now.Contract, Rows: now.Rows, Irregular: now.Irregular,
 			Held: now.Held, By: by, Uploaded: kind == exchange.LoadUploaded}}
 }

@@ -1,7 +1,6 @@
 package loads
 
 import (
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -12,17 +11,16 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/supply/sealed"
 	"xinqiao/exchange/internal/supply/vaultdir"
 )
 
 const (
 	uploadPurpose = "xinqiao/vault-upload/v1"
 	uploadPrefix  = "upload-"
-	chunkSize     = 1 << 20
 )
 
-// Uploads stores uploaded exports in the vault's directory, which the standby and the backup have. A file is a sequence
-// of encrypted chunks, each after its length. The last one is shorter than chunkSize.
+// Uploads stores uploaded exports in the vault's directory, which the standby and the backup have.
 type Uploads struct {
 	root string
 	dir  *vaultdir.Dir
@@ -41,7 +39,9 @@ func (u *Uploads) path(hash gm.Digest) (string, error) {
 	return filepath.Join(u.root, uploadPrefix+hex.EncodeToString(tag[:])), err
 }
 
-func chunkContext(hash gm.Digest, n uint32) []byte { return binary.BigEndian.AppendUint32(hash[:], n) }
+func (u *Uploads) stream(hash gm.Digest) sealed.Stream {
+	return sealed.Stream{Keys: u.keys, Purpose: uploadPurpose, Name: hash[:]}
+}
 
 // Has reports whether the export with this hash is stored.
 func (u *Uploads) Has(hash gm.Digest) bool {
@@ -63,35 +63,7 @@ func (u *Uploads) Put(hash gm.Digest, file string) error {
 		return err
 	}
 	defer in.Close()
-	out, err := u.dir.CreateTemp()
-	if err != nil {
-		return err
-	}
-	defer os.Remove(out.Name())
-	if err := errors.Join(u.seal(out, hash, in), out.Sync(), out.Close()); err != nil {
-		return err
-	}
-	if err := u.dir.Rename(out.Name(), path); err != nil {
-		return err
-	}
-	return u.dir.Sync()
-}
-
-func (u *Uploads) seal(out io.Writer, hash gm.Digest, in io.Reader) error {
-	for n := uint32(0); ; n++ {
-		chunk, err := io.ReadAll(io.LimitReader(in, chunkSize))
-		if err != nil {
-			return err
-		}
-		sealed, err := u.keys.SealLocal(uploadPurpose, chunkContext(hash, n), chunk)
-		if err != nil {
-			return err
-		}
-		_, err = out.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(sealed))), sealed...))
-		if err != nil || len(chunk) < chunkSize {
-			return err
-		}
-	}
+	return u.dir.Store(path, func(out io.Writer) error { return u.stream(hash).Seal(out, in) })
 }
 
 // Copy decrypts the export with this hash.
@@ -105,27 +77,10 @@ func (u *Uploads) Copy(out io.Writer, hash gm.Digest) error {
 		return err
 	}
 	defer in.Close()
-	for n := uint32(0); ; n++ {
-		chunk, err := u.open(in, chunkContext(hash, n))
-		if err != nil {
-			return fmt.Errorf("read %s: %w", path, err)
-		}
-		if _, err := out.Write(chunk); err != nil || len(chunk) < chunkSize {
-			return err
-		}
+	if _, err := io.Copy(out, u.stream(hash).Open(in)); err != nil {
+		return fmt.Errorf("copy %s: %w", path, err)
 	}
-}
-
-func (u *Uploads) open(in io.Reader, context []byte) ([]byte, error) {
-	var length uint32
-	if err := binary.Read(in, binary.BigEndian, &length); err != nil {
-		return nil, err
-	}
-	sealed := make([]byte, min(length, 2*chunkSize))
-	if _, err := io.ReadFull(in, sealed); err != nil {
-		return nil, err
-	}
-	return u.keys.OpenLocal(uploadPurpose, context, sealed)
+	return nil
 }
 
 func (u *Uploads) paths() (paths []string, err error) {

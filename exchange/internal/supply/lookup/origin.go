@@ -1,11 +1,15 @@
 package lookup
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 // Origin is filled in while a request reads a source.
 type Origin struct {
-	Version string // of the export that was read
-	Load    uint64 // see ledger.Body
+	Version string    // of the export that was read
+	Stated  time.Time // the time that the export states for its data, if any
+	Load    uint64    // see ledger.Body
 }
 
 type originKey struct{}

@@ -69,11 +69,23 @@ func (d *Dir) CreateTemp() (*os.File, error) { return os.CreateTemp(d.root, "put
 
 // Replace atomically gives a path from Path its content. The change is durable after Sync.
 func (d *Dir) Replace(path string, content []byte) error {
+	return d.replace(path, durable.Bytes(content))
+}
+
+// Store is Replace and Sync for a large file.
+func (d *Dir) Store(path string, write func(io.Writer) error) error {
+	if err := d.replace(path, write); err != nil {
+		return err
+	}
+	return d.Sync()
+}
+
+func (d *Dir) replace(path string, write func(io.Writer) error) error {
 	f, err := d.CreateTemp()
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(content)
+	err = write(f)
 	if err == nil {
 		err = f.Sync()
 	}

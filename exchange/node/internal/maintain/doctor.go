@@ -92,6 +92,7 @@ const (
 	ReasonIndexing     Reason = "indexing"
 
 	ReasonSourceData      Reason = "source-data"
+	ReasonSourceAgeing    Reason = "source-ageing"
 	ReasonSourceStale     Reason = "source-stale"
 	ReasonSourceUnscanned Reason = "source-unscanned"
 	ReasonSourceByName    Reason = "source-by-name"
@@ -117,6 +118,7 @@ func Reasons() []Reason {
 		ReasonHalfRestored, ReasonForgotten, ReasonSpace, ReasonSlowDisk, ReasonFileSystem, ReasonPortTaken, ReasonPort, ReasonPortSilent, ReasonPeerSilent,
 		ReasonPeerRefuses, ReasonPeerForeign, ReasonNoMajority, ReasonClock, ReasonClockUnknown, ReasonLedger, ReasonLocked, ReasonNotReady,
 		ReasonNotRunning, ReasonCheckpoint, ReasonIndexing, ReasonSourceData, ReasonSourceStale, ReasonSourceUnscanned,
+		ReasonSourceAgeing,
 		ReasonSourceContract, ReasonSourceByName, ReasonSourceUnchecked,
 		ReasonAddress, ReasonRaftLog, ReasonWebhookSilent, ReasonSick, ReasonRaftPort, ReasonDNS,
 		ReasonExpiry, ReasonCertHost, ReasonWithdrawn, ReasonRejected, ReasonNoWitnesses, ReasonNoTolerance,

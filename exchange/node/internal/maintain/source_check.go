@@ -128,6 +128,11 @@ func sourceFindings(r source.Report) (found []Finding) {
 		}
 		found = append(found, f)
 	}
+	if expiry := r.Expiry(); expiry != nil {
+		message := exchange.Messagef("%s: %v", r.Item, expiry)
+		found = append(found, Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonSourceAgeing,
+			Value: message.Error(), ValueKey: message})
+	}
 	for _, c := range checks {
 		f := checkFinding(r, c.Message(), c.Detail)
 		if c.Withholds != "" {

@@ -16,6 +16,8 @@ func upgradeFindings(loaded, next []source.Report) (found []Finding) {
 		if at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item }); at >= 0 {
 			now = loaded[at]
 			loaded[at].Profile = r.Profile // which has the open questions
+			loaded[at].Expires = r.Expires
+			loaded[at].AsOf = r.AsOf
 			loaded[at].Checks = slices.DeleteFunc(slices.Clone(now.Checks), isOnlyNoted)
 		}
 		found = append(found, upgradeWarnings(r, slices.Concat(itemEffects(now, r), rowEffects(now, r)))...)

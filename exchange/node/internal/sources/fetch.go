@@ -120,6 +120,9 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 	if dataTime.IsZero() {
 		return result
 	}
+	if !origin.Stated.IsZero() && origin.Stated.Before(dataTime) { // the entry may have only the file's time
+		dataTime = origin.Stated
+	}
 	*asOf = dataTime
 	return cmp.Or(now.CheckAge(item, dataTime), result)
 }

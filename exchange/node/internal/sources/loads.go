@@ -203,8 +203,8 @@ func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchan
 func (a *asked) describe(item exchange.Item, l source.Load) loads.Loaded {
 	m := a.mappings[item]
 	out := loads.Loaded{Data: loads.Data{Version: l.Version, Contract: m.contract},
-		Export: loads.Export{Hash: l.Hash, Hashed: l.Hashed, Modified: l.Report.AsOf},
-		Rows:   l.Report.Rows, Irregular: l.Report.Irregular(), Held: l.Report.Held}
+		Export: loads.Export{Hash: l.Hash, Hashed: l.Hashed, Modified: l.Modified}, AsOf: l.Report.AsOf,
+		Rows: l.Report.Rows, Irregular: l.Report.Irregular(), Held: l.Report.Held}
 	if m.path != "" {
 		out.Owner = fileedit.Owner(m.path + ".sm3")
 	}

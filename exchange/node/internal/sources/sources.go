@@ -49,8 +49,9 @@ type Set struct {
 func New(h *host.Host) *Set {
 	disk := newLoadHost(h)
 	disk.Activate(ExportPaths(h.Config))
-	return &Set{host: h, disk: disk, configs: sourceConfigs(h), indexed: make(chan struct{}, 1),
-		counts:  source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys),
+	counts := source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys)
+	counts.Intercept(h.ChangeVault)
+	return &Set{host: h, disk: disk, configs: sourceConfigs(h), indexed: make(chan struct{}, 1), counts: counts,
 		indexes: newIndexCache(h)}
 }
 

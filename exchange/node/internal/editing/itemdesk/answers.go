@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"xinqiao/exchange"
@@ -77,6 +78,13 @@ func (s itemSettings) answer(profile *source.Profile, answers url.Values) error 
 // declare lists a proposal's value under a setting of the contract, and under no other.
 func (s itemSettings) declare(profile *source.Profile, p source.Proposal, setting source.Setting) error {
 	options := s.options()
+	shares := map[source.Setting]**float64{source.SetMaxUnidentified: &options.MaxUnidentifiedPercent,
+		source.SetMaxNobodys: &options.MaxNobodysPercent}
+	if share := shares[setting]; share != nil {
+		percent, err := strconv.ParseFloat(p.Value, 64)
+		*share = &percent
+		return err
+	}
 	options.Contract = cmp.Or(options.Contract, &source.Contract{})
 	c := options.Contract
 	if p.Column == "" {

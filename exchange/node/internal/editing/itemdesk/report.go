@@ -42,7 +42,7 @@ func TranslateError(err error) lang.Text {
 
 // describe translates a report. It leaves out the texts that could have a database's or a service's address.
 func describe(r source.Report, export bool) offer.Report {
-	out := offer.Report{State: "ok", AsOf: r.AsOf, Rows: r.Rows, Profile: describeProfile(r.Profile),
+	out := offer.Report{State: "ok", AsOf: r.AsOf, Expires: r.Expires, Rows: r.Rows, Profile: describeProfile(r.Profile),
 		Irregular: r.Irregular()}
 	switch {
 	case r.Source == "":
@@ -51,7 +51,7 @@ func describe(r source.Report, export bool) offer.Report {
 		out.State = "failed"
 	case r.Held:
 		out.State = "held"
-	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "",
+	case !r.Reliable() || r.Unidentified > 0 || r.Warning != "" || r.Expiry() != nil,
 		len(out.Profile.Questions)+len(out.Profile.Doubts)+len(r.OpenChecks()) > 0:
 		out.State = "findings"
 	}
@@ -63,6 +63,9 @@ func describe(r source.Report, export bool) offer.Report {
 	}
 	if r.Held && len(out.Notes) > 0 {
 		out.Hold = out.Notes[0]
+	}
+	if expiry := r.Expiry(); expiry != nil {
+		out.Notes = append(out.Notes, translate("", expiry))
 	}
 	for _, c := range r.OpenChecks() {
 		out.Notes = append(out.Notes, translate("", c.Notice()))

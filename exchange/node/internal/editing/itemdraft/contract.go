@@ -70,7 +70,12 @@ func (c contract) clone() (copied contract) {
 
 func isScalar(s source.Setting) bool {
 	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed ||
-		s == readerDecides
+		s == readerDecides || isShare(s)
+}
+
+// isShare reports whether a setting accepts rows without a number. It stands beside the contract.
+func isShare(s source.Setting) bool {
+	return s == source.SetMaxUnidentified || s == source.SetMaxNobodys
 }
 
 func isAboutRows(s source.Setting) bool {
@@ -92,11 +97,13 @@ func (c contract) names(column string) bool {
 	return slices.ContainsFunc(c, func(t source.Term) bool { return t.Column == column && len(t.Values) > 0 })
 }
 
-// yaml returns the value of the key contract, or nil.
-func (c contract) yaml() mapping {
+// yaml returns the item's keys that have the terms.
+func (c contract) yaml() (keys mapping) {
 	byColumn := map[string]mapping{}
 	for _, t := range c {
-		if isScalar(t.Setting) {
+		if isShare(t.Setting) {
+			keys = append(keys, pair(string(t.Setting), fileedit.Encoded(t.Values[0])))
+		} else if isScalar(t.Setting) {
 			byColumn[t.Column] = append(byColumn[t.Column], pair(string(t.Setting), fileedit.Encoded(t.Values[0])))
 		} else if len(t.Values) > 0 {
 			byColumn[t.Column] = append(byColumn[t.Column], pair(string(t.Setting), t.Values))
@@ -111,7 +118,10 @@ func (c contract) yaml() mapping {
 	if columns != nil {
 		settings = append(settings, pair("columns", columns))
 	}
-	return settings
+	if settings != nil {
+		keys = append(keys, pair("contract", settings))
+	}
+	return keys
 }
 
 func flagOf(s source.Setting) string { return strings.ReplaceAll(string(s), "_", "-") }
@@ -148,6 +158,11 @@ func (d *draft) takeContract() {
 	d.takeExpectedTotal()
 	if d.given("max-age-days") {
 		d.ask("max-age-days", "", d.setMaxAge)
+	}
+	for _, setting := range []source.Setting{source.SetMaxUnidentified, source.SetMaxNobodys} {
+		if d.given(flagOf(setting)) {
+			d.ask(flagOf(setting), "", func(answer string) error { return d.setShare(setting, answer) })
+		}
 	}
 	if d.given("unit") {
 		d.ask("unit", d.fieldNames(), d.setUnits)
@@ -209,6 +224,15 @@ func (d *draft) setMaxAge(answer string) error {
 		return exchange.Errorf("write a number of days, for an exported file")
 	}
 	d.contract.declare("", source.SetMaxAge, strconv.FormatFloat(days, 'f', -1, 64))
+	return nil
+}
+
+func (d *draft) setShare(setting source.Setting, answer string) error {
+	percent, err := strconv.ParseFloat(strings.TrimSuffix(answer, "%"), 64)
+	if err != nil || !(percent >= 0 && percent <= 100) {
+		return exchange.Errorf("write a percentage from 0 to 100")
+	}
+	d.contract.declare("", setting, strconv.FormatFloat(percent, 'f', -1, 64))
 	return nil
 }
 

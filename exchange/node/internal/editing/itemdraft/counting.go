@@ -27,7 +27,7 @@ type counting struct {
 
 // run returns the last report.
 func (c *counting) run(ctx context.Context, report source.Report) (source.Report, error) {
-	return c.rounds(ctx, report, c.askSheets, c.askColumns, c.askHouseholds)
+	return c.rounds(ctx, report, c.askSheets, c.askColumns, c.askHouseholds, c.askUnidentified)
 }
 
 func (c *counting) rounds(ctx context.Context, report source.Report, rounds ...func() error) (
@@ -91,6 +91,21 @@ func (c *counting) askSheets() error {
 		c.changed = true
 	}
 	return c.readSheets()
+}
+
+// askUnidentified asks about the rows that count and have no usable number.
+func (c *counting) askUnidentified() error {
+	for _, p := range c.report.Profile.Questions() {
+		if p.Yes != source.SetMaxNobodys {
+			continue
+		}
+		keys := c.answer(yesNoQuestion(QuestionNumber(string(p.Yes), p.Lines), c.report.Profile.Question(p)))
+		if setting := map[string]source.Setting{yes: p.Yes, no: p.No}[keys[0]]; setting != "" {
+			c.contract.declare("", setting, p.Value)
+			c.changed = true
+		}
+	}
+	return nil
 }
 
 func (q DataQuestion) picks(keys []string, choice int) bool {

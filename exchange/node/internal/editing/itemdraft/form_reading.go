@@ -36,7 +36,7 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	}
 	c := counting{draft: &f.d, ask: ask, standIns: ask}
 	report, err = c.rounds(ctx, report, c.askSheets, c.askColumns, c.offerChanges, c.askHouseholds,
-		func() error { return f.proposeList(&c) })
+		func() error { return f.proposeList(&c) }, c.askUnidentified)
 	if err != nil || c.waiting {
 		return report, err
 	}

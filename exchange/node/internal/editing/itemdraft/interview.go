@@ -44,7 +44,10 @@ func (Request) Questions() []Question {
 		{"groups", "the `values` that must have rows in every load, as COLUMN:东区,西区"},
 		{"sheets", "the further `sheets` of the register"},
 		{"ignored-sheets", "the `sheets` that are no part of the register"},
-		{"max-age-days", "how many `days` old an export may be"},
+		{"max-age-days", "how many `days` old an export may be (default: by --updated)"},
+		{"max-unidentified-percent", "the accepted `share` of rows without a usable number; only requests with " +
+			`another name then get "no record"`},
+		{"max-nobodys-percent", "the `share` of rows without a usable number that you declare to be nobody's"},
 		{"unit", "the `units` of numbers, each as FIELD:元 (default: what the data states)"},
 		{"allow", "the `fields` that the rule permits, each as FIELD or FIELD:MODE (exists, compare, mask, value); " +
 			"of a list also totals, as count(FIELD)<=0 or sum(FIELD)>=1000"},

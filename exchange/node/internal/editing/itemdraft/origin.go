@@ -57,9 +57,7 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 		item = append(item, pair("other_names", names))
 	}
 	item = item.With("date_order", d.dateOrder)
-	if terms := d.contract.yaml(); terms != nil {
-		item = append(item, pair("contract", terms))
-	}
+	item = append(item, d.contract.yaml()...)
 	at := d.origin.location()
 	if old := d.oldLocation(); d.Replace && old.source != "" {
 		path := []string{"sources", old.source, old.kind, old.list, string(d.Item)}

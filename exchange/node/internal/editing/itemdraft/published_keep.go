@@ -176,6 +176,8 @@ func (p *published) keepSettings(d *draft, drafted source.Config) source.Config 
 		o.OtherSubjects = drafted.OtherSubjects
 		o.NotSubjects = drafted.NotSubjects
 		o.Contract = drafted.Contract
+		o.MaxUnidentifiedPercent = cmp.Or(drafted.MaxUnidentifiedPercent, o.MaxUnidentifiedPercent)
+		o.MaxNobodysPercent = cmp.Or(drafted.MaxNobodysPercent, o.MaxNobodysPercent)
 		o.OtherNames = maps.Clone(o.OtherNames)
 		maps.DeleteFunc(o.OtherNames, func(id, _ string) bool { return !slices.Contains(o.OtherSubjects, id) })
 		return &o

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 
 	"github.com/rogpeppe/go-internal/diff"
 
@@ -64,7 +65,7 @@ func (d *draft) keepOldContract() {
 		}
 	}
 	title := func(name string) string { return d.titleOf(d.columnNamed(name), name) }
-	for _, t := range d.oldContract().Settled(title).Terms() {
+	for _, t := range d.oldOptions().Contract.Settled(title).Terms() {
 		isSheets := t.Setting == source.SetSheets || t.Setting == source.SetIgnoredSheets
 		applies := t.Column == "" && d.File != "" && !isSheets || d.columnNamed(t.Column) != nil ||
 			reading.IsPseudoColumn(t.Column) && d.File != ""
@@ -72,18 +73,24 @@ func (d *draft) keepOldContract() {
 			d.contract = append(d.contract, t)
 		}
 	}
+	keepShare := func(setting source.Setting, share *float64) {
+		if share != nil {
+			d.contract.declare("", setting, strconv.FormatFloat(*share, 'f', -1, 64))
+		}
+	}
+	keepShare(source.SetMaxUnidentified, d.oldOptions().MaxUnidentifiedPercent)
+	keepShare(source.SetMaxNobodys, d.oldOptions().MaxNobodysPercent)
 }
 
 func (d *draft) keepOldSheets() {
-	for _, t := range d.oldContract().Terms() {
+	for _, t := range d.oldOptions().Contract.Terms() {
 		if t.Setting == source.SetSheets && d.Sheet != "" || t.Setting == source.SetIgnoredSheets && d.File != "" {
 			d.contract = append(d.contract, t)
 		}
 	}
 }
 
-// oldContract may return nil.
-func (d *draft) oldContract() *source.Contract {
+func (d *draft) oldOptions() *source.Options {
 	var options *source.Options
 	switch c := d.Config.Sources[d.oldLocation().source]; {
 	case c.Tables != nil:
@@ -93,7 +100,7 @@ func (d *draft) oldContract() *source.Contract {
 	case c.Service != nil:
 		options = c.Service.Items[d.Item].Options
 	}
-	return cmp.Or(options, &source.Options{}).Contract
+	return cmp.Or(options, &source.Options{})
 }
 
 // titleOf returns the title of a column, or the name by which a contract knows it if it is nil.

@@ -1,0 +1,58 @@
+package source
+
+import (
+	"cmp"
+	"time"
+
+	"xinqiao/exchange"
+)
+
+// maxAgeDays returns how old the data may be. Unless the owner has said, it allows for several missed updates, for
+// holidays, and for data that is delivered well after its period.
+func (m *mapping) maxAgeDays() float64 {
+	days := 900.0
+	switch m.Updated {
+	case "realtime", "daily":
+		days = 21
+	case "weekly":
+		days = 45
+	case "monthly":
+		days = 120
+	case "quarterly":
+		days = 300
+	}
+	return cmp.Or(m.contract.MaxAgeDays, days)
+}
+
+func daysBetween(from, to time.Time) float64 { return to.Sub(from).Hours() / 24 }
+
+func calendarDay(t time.Time) string { return t.In(exchange.Zone()).Format(time.DateOnly) }
+
+// checkAge returns ErrHeld if the data is too old. asOf is zero for current data.
+func (m *mapping) checkAge(asOf, now time.Time) error {
+	if asOf.IsZero() || daysBetween(asOf, now) <= m.maxAgeDays() {
+		return nil
+	}
+	return meaningHold(exchange.Messagef("the data is of %s, and may be at most %g days old: "+
+		"deliver newer data, or set max_age_days in the item's contract", calendarDay(asOf), m.maxAgeDays()))
+}
+
+// withAge adds to a report that its data is too old or, from half of its maximum age on, when it will be.
+func (m *mapping) withAge(r Report, now time.Time) Report {
+	if tooOld := m.checkAge(r.AsOf, now); tooOld != nil {
+		return r.withHold(tooOld)
+	}
+	if !r.AsOf.IsZero() && 2*daysBetween(r.AsOf, now) > m.maxAgeDays() {
+		r.Expires = r.AsOf.Add(time.Duration(m.maxAgeDays() * float64(24*time.Hour)))
+	}
+	return r
+}
+
+// Expiry warns that the data will soon be too old. It returns nil if it will not.
+func (r Report) Expiry() *exchange.Message {
+	if r.Expires.IsZero() {
+		return nil
+	}
+	return exchange.Messagef("the data is of %s, and is served only until %s", calendarDay(r.AsOf),
+		calendarDay(r.Expires))
+}

@@ -1,0 +1,74 @@
+package source
+
+import (
+	"fmt"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange/source/internal/roworder"
+)
+
+// A fileComparison compares an export that has been read with the one in force.
+type fileComparison struct {
+	export   *export
+	hash     gm.Digest
+	modified time.Time
+	order    *rowOrder // nil if the item keeps no records of rows
+}
+
+// hasRecord reports whether the comparison can do without reading the rows.
+func (c fileComparison) hasRecord() bool {
+	if c.order == nil {
+		return true
+	}
+	store := c.export.item.counts.orders
+	name, err := store.name(c.export, c.hash)
+	return err == nil && store.has(name)
+}
+
+// run stores the record of the export's rows, and finds those that are missing.
+func (c fileComparison) run(size loadSize) (*fileLoad, error) {
+	m := c.export.item
+	f := &fileLoad{Hash: c.hash, Day: m.dayOf(earlierTime(c.modified, size.load.stated)), Modified: c.modified}
+	if c.order == nil {
+		return f, nil
+	}
+	now, err := c.storeRecord(f)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: %w", c.export.File, ErrIndexFile, err)
+	}
+	reference, _ := m.counts.get(m.Item)
+	switch last := reference.files.InForce; {
+	case last.Hash == f.Hash:
+		f.Missing = last.Missing
+	case last.Order != "" && !size.counted:
+		f.Missing, err = c.findMissing(last, f.Order, now, size.rows)
+		f.uncompared = err != nil
+	}
+	return f, nil
+}
+
+// storeRecord sets f.Order. The record is nil if the rows were not read again.
+func (c fileComparison) storeRecord(f *fileLoad) (record roworder.Record, err error) {
+	store := c.export.item.counts.orders
+	if f.Order, err = store.name(c.export, c.hash); err != nil {
+		return nil, err
+	}
+	if record, err = c.order.finish(); err != nil || record == nil {
+		return nil, err
+	}
+	return record, store.put(f.Order, record)
+}
+
+func (c fileComparison) findMissing(last fileLoad, name string, now roworder.Record, rows int) (
+	roworder.Missing, error) {
+	store := c.export.item.counts.orders
+	before, beforeFile := store.open(last.Order)
+	defer beforeFile.Close()
+	stored, storedFile := store.open(name)
+	defer storedFile.Close()
+	if now == nil {
+		now = stored
+	}
+	return roworder.Comparison{Before: before, Now: now, Rows: rows, Missing: last.Missing}.Run()
+}

@@ -1,0 +1,111 @@
+package source
+
+import (
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/roworder"
+)
+
+// maxReplaced bounds the replaced exports that a reference has. The ledger has all.
+const maxReplaced = 4096
+
+// A fileLoad is what the comparison with an item's earlier exports needs of one. It is immutable, and stored as JSON
+// under these field names.
+type fileLoad struct {
+	Hash     gm.Digest
+	Day      string // of the data
+	Modified time.Time
+	Order    string           // names the record of its rows; empty if there is none
+	Missing  roworder.Missing `json:",omitempty"` // the rows that have disappeared in runs, by now
+
+	uncompared bool // the record of the export in force could not be read
+}
+
+// exportHistory is the part of a reference that is about the files themselves.
+type exportHistory struct {
+	InForce  fileLoad
+	Whole    gm.Digest // of the last export in force that lacked no run. Delivering it again is a repair.
+	Replaced []uint64  `json:",omitempty"`
+}
+
+func shortHash(hash gm.Digest) uint64 { return binary.BigEndian.Uint64(hash[:]) }
+
+// superseded returns why a load would bring back older data, or nil. f may be nil.
+func (h exportHistory) superseded(f *fileLoad) *exchange.Message {
+	switch last := h.InForce; {
+	case f == nil || f.Hash == last.Hash || f.Hash == h.Whole:
+	case slices.Contains(h.Replaced, shortHash(f.Hash)):
+		return exchange.Messagef("a later export has already replaced this one")
+	case f.Day < last.Day:
+		return exchange.Messagef("this export is of %s, and the one in force of %s", f.Day, last.Day)
+	case f.Day == last.Day && f.Modified.Before(last.Modified):
+		return exchange.Messagef("this export was written before the one in force")
+	}
+	return nil
+}
+
+// with returns the history after a load that has passed or was accepted. f may be nil.
+func (h exportHistory) with(f *fileLoad) exportHistory {
+	if f == nil {
+		return h
+	}
+	if last := h.InForce.Hash; last != f.Hash && last != (gm.Digest{}) {
+		kept := h.Replaced[max(len(h.Replaced)+1-maxReplaced, 0):]
+		h.Replaced = append(slices.Clone(kept), shortHash(last))
+	}
+	next := *f
+	next.Modified = f.Modified.UTC() // as JSON will give it back
+	if next.Hash == h.InForce.Hash && next.Modified.Before(h.InForce.Modified) {
+		next.Day = h.InForce.Day
+		next.Modified = h.InForce.Modified
+	}
+	h.InForce = next
+	if len(f.Missing) == 0 {
+		h.Whole = f.Hash
+	}
+	return h
+}
+
+// file returns nil unless the load is an export.
+func (s loadSize) file() *fileLoad {
+	if s.load == nil {
+		return nil
+	}
+	return s.load.file.Load()
+}
+
+// acceptFile takes the missing rows for departures.
+func (s loadSize) acceptFile() {
+	if f := s.file(); f != nil {
+		accepted := *f
+		accepted.Missing = nil
+		accepted.uncompared = false
+		s.load.file.Store(&accepted)
+	}
+}
+
+// lostRun returns ErrHeld if consecutive rows have disappeared. It concerns only their subjects.
+func (m *mapping) lostRun(size loadSize) error {
+	f := size.file()
+	if f == nil || len(f.Missing) == 0 {
+		return nil
+	}
+	return heldf("%d consecutive rows have disappeared, as from an interrupted export: "+
+		"export all rows, or if their subjects have really left, run xinqiao source accept %s --rows %d",
+		len(f.Missing), m.Item, size.rows)
+}
+
+// errLostRow is the doubt about a subject of lostRun.
+var errLostRow = heldf("a row of the subject has disappeared together with its neighbours")
+
+// lostRow returns errLostRow if the subject with these keys had a row in a lost run.
+func (s loadSize) lostRow(keys []string) error {
+	if f := s.file(); f != nil && f.Missing.Has(keys[len(keys)-1]) {
+		return errLostRow
+	}
+	return nil
+}

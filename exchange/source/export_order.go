@@ -1,0 +1,98 @@
+package source
+
+import (
+	"regexp"
+	"slices"
+
+	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/internal/diskmap"
+	"xinqiao/exchange/source/internal/roworder"
+)
+
+var birthTitle = regexp.MustCompile(`(?i)出生|生日|birth`)
+
+// A rowOrder records the order of an export's rows while they are read. A nil one records nothing.
+type rowOrder struct {
+	item   *mapping
+	office Office
+
+	// From restart on:
+	spool     *diskmap.Spool
+	writer    *roworder.Writer // nil before the first row
+	dates     []int            // positions of the date columns
+	line      int              // of the last entry
+	household string
+}
+
+// newRowOrder returns nil if the item's references have no place for such records. The caller closes the result.
+func newRowOrder(item *mapping, o Office) *rowOrder {
+	if item.counts.orders == nil {
+		return nil
+	}
+	return &rowOrder{item: item, office: o}
+}
+
+// restart begins a pass over all rows.
+func (o *rowOrder) restart() (err error) {
+	if o == nil {
+		return nil
+	}
+	o.close()
+	*o = rowOrder{item: o.item, office: o.office}
+	o.spool, err = diskmap.NewSpool(o.office.Engine, o.office.IndexDir)
+	return err
+}
+
+func (o *rowOrder) close() {
+	if o != nil && o.spool != nil {
+		_ = o.spool.Close() // it is temporary
+	}
+}
+
+// add takes one subject of the row that s has just judged.
+func (o *rowOrder) add(r row, s *survey, e roworder.Entry) {
+	if o == nil {
+		return
+	}
+	if o.writer == nil {
+		o.writer = roworder.NewWriter(o.spool, o.findDates(r))
+	}
+	e.Together = r.line == o.line || s.families.current != "" && s.families.current == o.household
+	o.line = r.line
+	o.household = s.families.current
+	for i, at := range o.dates {
+		e.Dates[i] = s.cells[at]
+	}
+	o.writer.Add(&e)
+}
+
+// findDates chooses, by the first row, the columns by which old rows may roll off. Those of a list's key come first.
+func (o *rowOrder) findDates(r row) (names []string) {
+	for _, wantKey := range []bool{true, false} {
+		for at, c := range r.header {
+			cell := normalize.Text(r.cells[at])
+			isKey := o.item.specOf(c).Labels
+			isDate := roworder.IsDate(cell) && (isKey || len(cell) >= len("200601")) && !c.declared
+			if isDate && isKey == wantKey && !birthTitle.MatchString(c.name) && !slices.Contains(names, c.name) &&
+				len(names) < roworder.MaxDates {
+				o.dates = append(o.dates, at)
+				names = append(names, c.name)
+			}
+		}
+	}
+	return names
+}
+
+// finish returns the record, or nil if the rows were not read.
+func (o *rowOrder) finish() (roworder.Record, error) {
+	if o.spool == nil {
+		return nil, nil
+	}
+	if o.writer == nil {
+		o.writer = roworder.NewWriter(o.spool, nil)
+	}
+	if err := o.writer.Flush(); err != nil {
+		return nil, err
+	}
+	return o.spool.Reader, o.spool.Finish()
+}

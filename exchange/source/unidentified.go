@@ -1,0 +1,147 @@
+package source
+
+import (
+	"fmt"
+	"hash/fnv"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/normalize"
+)
+
+// unidentifiedRows are the rows that may count and have no usable number. Each could be about the subject of any
+// request, unless the owner has declared that it is nobody's, or the request states a name that is not on it.
+type unidentifiedRows struct {
+	Rows  int
+	Lines []int           // the first few
+	Names map[uint64]bool // by nameHash
+	// Nobodys is true if the owner has declared that many rows to be nobody's.
+	Nobodys bool
+}
+
+// noteUnidentified takes a well-formed row that may count.
+func (x *index) noteUnidentified(r row) {
+	var names []string
+	lacksNumber := false
+	for i, id := range x.owners {
+		if identifies(id) {
+			continue
+		}
+		name := x.names.of(x, r, i)
+		names = append(names, name...)
+		// A blank further subject is ordinary, as for a home without a co-owner.
+		lacksNumber = lacksNumber || i == 0 || !isNothing(r.subjects[i]) || name != nil && !isNothing(name[0])
+	}
+	if lacksNumber && !isBlankForm(r) {
+		x.unidentified.add(r.line, names)
+	}
+}
+
+// isBlankForm reports whether a row has only its serial number, as the unused lines of a form do.
+func isBlankForm(r row) bool {
+	for at, c := range r.header {
+		if normalize.Text(r.cells[at]) != "" && !normalize.IsSerialTitle(c.name) {
+			return false
+		}
+	}
+	return true
+}
+
+// add takes a row with the cells that may have its people's names.
+func (u *unidentifiedRows) add(line int, cells []string) {
+	const linesShown = 10
+	u.Rows++
+	if len(u.Lines) < linesShown {
+		u.Lines = append(u.Lines, line)
+	}
+	if u.Names == nil {
+		u.Names = map[uint64]bool{}
+	}
+	for _, cell := range cells {
+		// A cell may have several names, or a note behind one.
+		parts := strings.FieldsFunc(cell, func(r rune) bool {
+			return unicode.IsSpace(r) || strings.ContainsRune("、,，;；/（()）", r)
+		})
+		for _, name := range append(parts, cell) {
+			if isNothing(name) || len(u.Names) > maxSuspects {
+				continue
+			}
+			if strings.ContainsAny(name, "*＊?？\ufffd") {
+				name = withSurnameOf(name)
+			}
+			u.Names[nameHash(name)] = true
+		}
+	}
+}
+
+// withSurnameOf stands for all names that a masked or damaged one could be.
+func withSurnameOf(name string) string {
+	first, _ := utf8.DecodeRuneInString(normalize.Text(name))
+	return string(first) + "*"
+}
+
+// nameHash ignores spaces, middle dots, width and letter case.
+func nameHash(name string) uint64 {
+	h := fnv.New64a()
+	for word := range strings.FieldsFuncSeq(normalize.Fold(normalize.Text(name)), func(r rune) bool {
+		return strings.ContainsRune(" ·•・‧.", r)
+	}) {
+		h.Write([]byte(strings.ToLower(word)))
+	}
+	return h.Sum64()
+}
+
+// check returns a denial if one of the rows could be about somebody with this name, which may be empty.
+func (u *unidentifiedRows) check(name string) error {
+	switch {
+	case u.Rows == 0, name == "" && u.Nobodys:
+	case name == "":
+		return nameDenial(exchange.DenyIncomplete, "some rows have no usable number, and the request states no name")
+	case u.Names[nameHash(name)], u.Names[nameHash(withSurnameOf(name))]:
+		return nameDenial(exchange.DenyIncomplete, "a row without a usable number has the subject's name")
+	}
+	return nil
+}
+
+// takesName reports whether a request can state the subject's name.
+func (m *mapping) takesName() bool { return m.NameField != "" || m.IsMatch() }
+
+// settle decides by what the owner has accepted. If that is not enough, it adds an open question to the report.
+func (u *unidentifiedRows) settle(m *mapping, r *Report) {
+	percent := 100 * float64(u.Rows) / float64(max(r.Rows, 1))
+	u.Nobodys = percent <= m.maxNobodys
+	if u.Nobodys || percent <= m.maxUnidentified && m.takesName() && len(u.Names) <= maxSuspects {
+		return
+	}
+	r.setIncomplete("%d of %d rows have no usable number, and could be anybody's: "+
+		"fill in the numbers, or have the owner answer the open question", u.Rows, r.Rows)
+	var lines []string
+	for _, line := range u.Lines {
+		lines = append(lines, strconv.Itoa(line))
+	}
+	if u.Rows > len(lines) {
+		lines = append(lines, "…")
+	}
+	// The margin keeps the question from returning when a few other rows leave.
+	const margin = 1.1
+	share, _ := strconv.ParseFloat(fmt.Sprintf("%.2g", margin*percent), 64)
+	r.Profile.Proposals = append(slices.Clip(r.Profile.Proposals), Proposal{Rows: u.Rows,
+		Value: strconv.FormatFloat(math.Min(share, 100), 'f', -1, 64), Lines: strings.Join(lines, ", "),
+		ByName: m.takesName(), Yes: SetMaxNobodys, No: SetMaxUnidentified})
+}
+
+func unidentifiedQuestion(q Proposal) *exchange.Message {
+	otherwise := exchange.Messagef(`If not, the item gives no "no record" until their numbers are filled in.`)
+	if q.ByName {
+		otherwise = exchange.Messagef(`If not, only a request that states a name which is on none of them ` +
+			`gets "no record".`)
+	}
+	return exchange.Messagef("Some rows have no usable number (rows: %d, on lines %s). Are they about nobody who has "+
+		"such a number, as test data is? %v Your answer also covers later loads with up to %s%% of such rows.",
+		q.Rows, q.Lines, otherwise, q.Value)
+}
