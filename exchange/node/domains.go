@@ -26,7 +26,8 @@ func (n *Node) openDomains() (err error) {
 		return err
 	}
 	privacy := assemble.NewPrivacy(base, d.core)
-	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk); err != nil {
+	mayReport := func() bool { return anyReportsChanges(n.api.Systems(), n.host.Clock()) }
+	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk, mayReport); err != nil {
 		return err
 	}
 	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk)

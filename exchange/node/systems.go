@@ -41,6 +41,13 @@ func (n *Node) mayAsk(system string) bool {
 	})
 }
 
+// anyReportsChanges reports whether one of the systems could report a change now.
+func anyReportsChanges(systems []api.System, now time.Time) bool {
+	return slices.ContainsFunc(systems, func(s api.System) bool {
+		return slices.Contains(s.Scopes, api.ScopeChange) && now.Before(s.Ends())
+	})
+}
+
 // systemsEnd returns when the first system cannot call any more, the zero time without any.
 func systemsEnd(systems []api.System) (first time.Time) {
 	for _, s := range systems {

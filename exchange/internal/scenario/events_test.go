@@ -605,6 +605,32 @@ func eventsWatches(w eventsWorld) {
 	if info := must(counter.Authority(ctx, cancelled.Authority))(w.t); info.Reads != 0 {
 		w.t.Errorf("the cancelled watch has used %d reads", info.Reads)
 	}
+	eventsWatchWithoutReporter(w, insurance)
+}
+
+// eventsWatchWithoutReporter checks that a watch is not active while no system of its holder can report a change.
+func eventsWatchWithoutReporter(w eventsWorld, insurance func(bool, uint32) (exchange.Question, string)) {
+	ctx, holder := w.t.Context(), w.Nodes[demo.Renshe]
+	before := must(os.ReadFile(w.Site(demo.Renshe).Config))(w.t)
+	w.configure(demo.Renshe, func(cfg *node.Config) {
+		for i, s := range cfg.Systems {
+			cfg.Systems[i].Scopes = slices.DeleteFunc(s.Scopes, func(s api.Scope) bool { return s == api.ScopeChange })
+		}
+	})
+	must(holder.ReloadSystems(ctx))(w.t)
+	q, _ := insurance(true, 5)
+	counter := w.Clients[demo.Zhujian]
+	_, err := counter.Once().CreateWatch(ctx, "unreported", q)
+	if e := exchange.AsError(err); e == nil || e.Code != exchange.CodeSource {
+		w.t.Errorf("a watch that nobody would report to: %v", err)
+	}
+	w.must(os.WriteFile(w.Site(demo.Renshe).Config, before, 0o600))
+	must(holder.ReloadSystems(ctx))(w.t)
+	watch := must(counter.CreateWatch(ctx, "unreported", q))(w.t)
+	if watch.State != exchange.WatchActive {
+		w.t.Errorf("the retry gives %+v", watch)
+	}
+	must(counter.CancelWatch(ctx, watch.ID))(w.t)
 }
 
 func eventsWatchEvidence(w eventsWorld, index uint64) {

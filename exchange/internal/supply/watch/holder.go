@@ -73,6 +73,10 @@ func (s *Service) admit(ctx context.Context, from exchange.Dept, m message) ([]b
 	if denial, err := s.cfg.Exchange.Admit(ctx, from, m.Request); denial != nil || err != nil {
 		return denial, err
 	}
+	if !s.cfg.MayReport() { // the requester would take silence for an unchanged record
+		return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource, Op: "watch.Serve",
+			Msg: "the holder has no system that reports changes", Hint: "the holder needs one with the scope change"}
+	}
 	if w.Tag, err = s.tagOf(q.Item, q.Subject); err != nil {
 		return nil, err
 	}

@@ -72,6 +72,8 @@ type Config struct {
 	Exchange Exchange
 	Peer     Peer
 	MayAsk   func(system string) bool // whether a calling system still has access
+	// MayReport reports whether any calling system can report a change now.
+	MayReport func() bool
 }
 
 // maxWatches bounds the watches of one system at a requester, and of one requester at a holder.

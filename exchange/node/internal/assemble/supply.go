@@ -28,11 +28,13 @@ type Supply struct {
 	Vault    *sources.VaultCheck
 }
 
-// NewSupply wires the supply domain. mayAsk reports whether a calling system still has access.
-func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool) (Supply, error) {
+// NewSupply wires the supply domain. mayAsk reports whether a calling system still has access, and mayReport
+// whether any can report a change.
+func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool,
+	mayReport func() bool) (Supply, error) {
 	p := b.Broker.Party()
 	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
-		MayAsk: mayAsk})
+		MayAsk: mayAsk, MayReport: mayReport})
 	if err != nil {
 		return Supply{}, err
 	}
