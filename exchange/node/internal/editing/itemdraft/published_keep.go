@@ -38,6 +38,11 @@ func (p *published) mapColumns(d *draft, answers url.Values) error {
 		return err
 	}
 	p.keepMapping(d, answers)
+	for _, f := range d.fields {
+		if old, _ := p.entry.Field(f.Name); old.Unit != "" && old.Unit != f.Unit { // publishing would refuse it
+			return d.refuseColumn(f.column, "measure", "measure")
+		}
+	}
 	return nil
 }
 

@@ -46,6 +46,7 @@ func newRevisedItem(t *testing.T) revisedItem {
 	entry := r.Book.Words.Items[0]
 	entry.MaterialType = "lease"
 	entry.Fields[1].Pattern = ".+婚"
+	entry.Fields[3].Unit = "元"
 	entry.Fields[3].Predicates = []string{">=100"}
 	entry.Fields[3].Modes = append(entry.Fields[3].Modes, exchange.Predicate)
 	config := r.Config.Sources["exports"]
@@ -83,6 +84,9 @@ func TestRevisionChangesOnlyWhatTheOfficerChanges(t *testing.T) {
 	r := newRevisedItem(t)
 	r.want("", r.entry, r.mapping)
 	r.want("name-3=other", r.entry, r.mapping)
+	if _, _, err := r.revise("measure-5=万元"); !strings.Contains(fmt.Sprint(err), "measure") {
+		t.Errorf("another unit: %v", err)
+	}
 
 	entry := r.entry
 	entry.Version++

@@ -131,6 +131,9 @@ func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChan
 		case old.IsMatch() != item.IsMatch():
 			problems = append(problems, fmt.Errorf("%s: about: a published item cannot become or cease to be a "+
 				"match: add an item with another name", item.Item))
+		case changedUnit(old, item) != "":
+			problems = append(problems, fmt.Errorf("%s: field %s: its unit cannot change once it is published: "+
+				"give the field another name", item.Item, changedUnit(old, item)))
 		default:
 			c.Changed = append(c.Changed, item.Item)
 		}
@@ -140,6 +143,17 @@ func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChan
 	}
 	slices.Sort(c.Removed)
 	return c, errors.Join(problems...)
+}
+
+// changedUnit returns a field whose unit the next version changes or drops, or "". The bounds in rules and matters
+// have no unit, and neither has a value in a response, so requesters would go on reading the old one.
+func changedUnit(old, next exchange.CatalogueItem) exchange.Field {
+	for _, f := range next.Fields {
+		if before, _ := old.Field(f.Name); before.Unit != "" && before.Unit != f.Unit {
+			return f.Name
+		}
+	}
+	return ""
 }
 
 // sameItem reports whether two items say the same.
