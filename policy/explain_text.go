@@ -146,8 +146,9 @@ var explanations = map[exchange.Code]explanation{
 		"A damaged row in the holder's source may belong to this subject.",
 		"不得视为无记录；请凭回执联系提供部门更正该记录。",
 		"Do not treat this as no record. Send the receipt to the holder, who has to correct the row."},
-	exchange.DenyIncomplete: {"提供部门不能出具无记录、列表或汇总结论：其数据中有归属或状态不明的记录，或者其服务按姓名查找，无法区分查无此人和姓名有误。",
-		"The holder cannot certify an absence, a list or a total. Either it has rows of unclear subject or status, " +
+	exchange.DenyIncomplete: {"提供部门不能出具无记录、列表或汇总结论：其数据中有归属或状态不明的记录，或者未覆盖所查的期间或当事人类型，或者其服务按姓名查找，无法区分查无此人和姓名有误。",
+		"The holder cannot certify an absence, a list or a total. It has rows of unclear subject or status, " +
+			"its data does not cover that period or kind of subject, " +
 			"or its service searches by name and cannot tell an absent person from a wrong name.",
 		"不得视为无记录；请提供部门运行 xinqiao source check 查明原因。按姓名查找的服务须配置 wrong_name。",
 		"Do not treat this as no record. Ask the holder to run xinqiao source check, which shows the cause. " +
