@@ -56,6 +56,8 @@ type ColumnContract struct {
 	// Groups must each have rows in every load, and so must that many Months up to the latest.
 	Groups []Literal `yaml:"groups,omitempty"`
 	Months int       `yaml:"months,omitempty"`
+	// AllowEmpty declares that a period with few or no rows in a parameter's column has no rows missing.
+	AllowEmpty bool `yaml:"allow_empty,omitempty"`
 	// Varies exempts the column from the comparison between loads.
 	Varies bool `yaml:"varies,omitempty"`
 }

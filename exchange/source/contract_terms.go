@@ -28,10 +28,11 @@ const (
 	SetSheets              Setting = "sheets"
 	SetIgnoredSheets       Setting = "ignored_sheets"
 	// These have one value, not a list.
-	SetMonths    Setting = "months"
-	SetVaries    Setting = "varies"
-	SetConfirmed Setting = "confirmed"
-	SetMaxAge    Setting = "max_age_days"
+	SetMonths     Setting = "months"
+	SetVaries     Setting = "varies"
+	SetAllowEmpty Setting = "allow_empty"
+	SetConfirmed  Setting = "confirmed"
+	SetMaxAge     Setting = "max_age_days"
 )
 
 // A Term is one setting of a contract.
@@ -71,6 +72,7 @@ func (c *Contract) Terms() (terms []Term) {
 		list(name, SetHouseholdNotInForce, column.HouseholdNotInForce)
 		list(name, SetGroups, column.Groups)
 		scalar(name, SetMonths, column.Months)
+		scalar(name, SetAllowEmpty, column.AllowEmpty)
 		scalar(name, SetVaries, column.Varies)
 		scalar(name, SetConfirmed, column.Confirmed)
 	}
@@ -144,6 +146,8 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 		return exchange.Messagef("Column %s must have rows for %s.", column, values)
 	case SetMonths:
 		return exchange.Messagef("Column %s must have rows for each of its last %s months.", column, t.Values[0])
+	case SetAllowEmpty:
+		return exchange.Messagef("A period with few or no rows in column %s is complete.", column)
 	case SetVaries:
 		return exchange.Messagef("Column %s is not compared between loads.", column)
 	case SetSheets:

@@ -96,6 +96,9 @@ func (q *query) gatherEvidence(
 	ctx context.Context, tx transaction, known subjectScan, state loadState, records []record,
 ) (found recordSet, outdated bool, err error) {
 	found = recordSet{records: records, asOf: earlierTime(state.asOf, tx.replayed), evidence: known.evidence}
+	if known.scan != nil {
+		found.gaps = known.scan.index.gaps
+	}
 	rows := q.compare(known, found.records)
 	accepted := rows.same && known.held == nil
 	needsScan := known.scan == nil && q.item.contract.hasHouseholds // another row may have ended this one

@@ -281,4 +281,11 @@ func (r liveRegister) checkList() {
 	r.db.exec("INSERT INTO register.paid VALUES (NULL, '2025-01', '1')")
 	r.attachList(c, payments())
 	r.wantRows(payments(), idA, firstQuarter, incomplete)
+
+	r.db.exec("DELETE FROM register.paid")
+	for row := range strings.FieldsSeq(paidIn(12, "2026-06", "2026-07")) {
+		r.db.exec("INSERT INTO register.paid VALUES ('" + strings.ReplaceAll(row, ",", "', '") + "')")
+	}
+	r.attachList(c, payments())
+	r.checkCoverage()
 }

@@ -85,6 +85,7 @@ func (x *export) findAll(ctx context.Context, id string) (found recordSet, err e
 		lookup.OriginOf(ctx).Version = s.version.String()
 		rows, doubt, err := s.index.lookup(x.item.keys(id))
 		found = recordSet{asOf: s.modified, evidence: indexEvidence(doubt)}
+		found.gaps = s.index.gaps
 		found.intact = true
 		for _, at := range rows {
 			if at.line == s.index.lastLine {

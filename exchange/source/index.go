@@ -36,6 +36,7 @@ type index struct {
 	lastLine int
 	day      string // of the data, if the rows in force depend on it
 	names    matchNames
+	gaps     []gap
 
 	rows       *diskmap.Map // the rows with a valid identifier, by group
 	retained   atomic.Int32 // users of rows besides the first
@@ -50,6 +51,7 @@ type index struct {
 	coOwners             []coOwner                // of the last row with a subject
 	grouped              struct{ id, key string } // the last result of group
 	survey               survey
+	periods              []periodTally
 	nonRecords           int
 	encoded              []byte
 	zeroEnded            suspects // valid identifiers that look rounded
@@ -109,7 +111,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
 		progress: o.Progress, report: Report{Scanned: true}, survey: newSurvey(item),
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
-		above: make([]normalize.ID, 1+len(item.otherSubjects))}, err
+		above: make([]normalize.ID, 1+len(item.otherSubjects)), periods: newPeriodTallies(item)}, err
 }
 
 // endBuild releases what only add and finish need.
@@ -117,6 +119,7 @@ func (x *index) endBuild() {
 	_ = x.builder.Close() // its files are temporary
 	x.builder, x.encoded, x.zeroEnded, x.zeroEndedFindings = nil, nil, suspects{}, earliest{}
 	x.survey = survey{}
+	x.periods = nil
 	x.grouped.id = "" // a substring keeps the surrounding text alive
 	x.quarantine.seen, x.doubtful.seen = nil, nil
 }
@@ -207,6 +210,9 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	var subject string
 	if x.owners[0].State == normalize.Valid {
 		subject = x.group(x.owners[0].Key)
+	}
+	for _, t := range x.periods {
+		t.add(r.values)
 	}
 	listKey := x.item.keyOf(r.values)
 	judged, err := x.survey.add(r, subject)
@@ -345,6 +351,7 @@ func (x *index) finish(ctx context.Context, state loadState) (err error) {
 	r.addAll(d.twins)
 	r.addAll(d.doubtful)
 	r.Skipped += x.nonRecords
+	x.gaps, r.Uncovered = findGaps(x.periods)
 	x.size = measure(r.Rows, x.nonRecords+r.Unidentified, state.rows)
 	x.size.load = x.survey.finish(state.layout, r)
 	r.Profile.Reading.Subjects = d.counted

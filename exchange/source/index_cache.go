@@ -139,6 +139,7 @@ type indexState struct {
 	Profile                *profile.Profile
 	Day                    string
 	Names                  matchNames
+	Gaps                   []gap
 }
 
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
@@ -156,7 +157,7 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
 		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
 			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
-			built.size.load.Profile, built.day, built.names})
+			built.size.load.Profile, built.day, built.names, built.gaps})
 	}, nil)
 }
 
@@ -174,7 +175,8 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 	}
 	size := loadSize{rows: s.Rows, stated: s.Stated, load: &measuredLoad{Profile: s.Profile}}
 	return &index{item: x.item, rows: rows, report: s.Report, size: size,
-		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day, names: s.Names}, nil
+		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day, names: s.Names,
+		gaps: s.Gaps}, nil
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

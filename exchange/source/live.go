@@ -202,7 +202,7 @@ func (l *live) fetch(
 	case item.NeedsLists() || item.IsMatch() || item.table != nil:
 		return m, asOf, ErrResting // a new version of the catalogue is being published
 	case item.about != subject.Kind || subject.ID == "":
-		return m, asOf, ErrNoRecord
+		return m, asOf, cmp.Or(item.checkKind(subject.Kind), ErrNoRecord)
 	case !item.documents.holds(subject):
 		return m, asOf, ErrDocument
 	}

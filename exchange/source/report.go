@@ -54,6 +54,8 @@ type Report struct {
 	Profile *Profile `json:"profile,omitempty"`
 	// Uncompared is true if a check without keys could not open the item's reference profile.
 	Uncompared bool `json:"uncompared,omitempty"`
+	// Uncovered describes the periods and the kinds of subject for which the data has no rows at all.
+	Uncovered []*exchange.Message `json:"uncovered,omitempty"`
 	// Checks say whether a database shows the node all of its current data.
 	Checks []Check `json:"checks,omitempty"`
 	// Findings holds the first 10,000 of each kind, ordered by line.
@@ -207,6 +209,7 @@ func (l *live) report(name exchange.Item) (r Report) {
 		r = system.report(name)
 	}
 	r.Source, r.Item = l.name, name
+	r.Uncovered = slices.Concat(r.Uncovered, item.uncoveredKinds())
 	reference, _ := item.counts.get(name)
 	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil
 	r = r.withHold(item.checkAge(r.AsOf, l.office.Clock()))

@@ -26,6 +26,7 @@ var ErrTooManyRows error = &exchange.Error{Kind: exchange.Integrity, Code: excha
 type recordSet struct {
 	records []record
 	asOf    time.Time // zero for current data
+	gaps    []gap     // of the export or the scan
 	evidence
 }
 
@@ -56,7 +57,7 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 		return nil, asOf, ErrResting // a new version of the catalogue is being published
 	}
 	if item.about != subject.Kind || subject.ID == "" {
-		return nil, asOf, nil
+		return nil, asOf, item.checkKind(subject.Kind)
 	}
 	if !item.documents.holds(subject) {
 		return nil, asOf, ErrDocument
@@ -130,8 +131,8 @@ func (m *mapping) selectRecords(found recordSet, params exchange.Params) (select
 	switch {
 	case m.Rows != nil && len(selected) > m.Rows.Max:
 		return nil, ErrTooManyRows
-	case len(selected) == 0:
-		return nil, found.certify(allRows)
+	case m.claimOf(selected) == allRows:
+		return selected, cmp.Or(found.certify(allRows), checkGaps(found.gaps, params, m.clock()))
 	}
 	return selected, nil
 }

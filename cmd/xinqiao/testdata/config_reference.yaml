@@ -1143,6 +1143,10 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: Only raises an open question. List the column's values instead.
         zh: 只会产生待答问题。请改为列出该列的取值。
+      - key: contract.columns.*.allow_empty
+        default: {en: "`false`", zh: "`false`"}
+        en: In a parameter's column, a [period with few or no rows](../integrate/lists.md#periods-that-the-data-lacks) is complete.
+        zh: 在请求参数对应的列中，[行数很少或没有行的期间](../integrate/lists.zh-CN.md#数据未覆盖的期间)也是完整的。
       - key: contract.columns.*.varies
         default: {en: "`false`", zh: "`false`"}
         en: Do not compare the column between loads.

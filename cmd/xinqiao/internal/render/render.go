@@ -112,6 +112,9 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 	notes := [][2]string{{l.Text("error"), l.Text(r.Error)},
 		{l.Text(`"no record" is withheld`), l.Field(r.Incomplete, r.IncompleteKey)},
 		{l.Text("warning"), l.Field(r.Warning, r.WarningKey)}}
+	for _, text := range r.Uncovered {
+		notes = append(notes, [2]string{l.Text("coverage"), l.Field(text.Error(), text)})
+	}
 	for _, note := range notes {
 		if note[1] != "" {
 			fmt.Fprintf(w, l.Text("  %s: %s\n"), note[0], cli.Visible(note[1]))

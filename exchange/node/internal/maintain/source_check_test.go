@@ -76,6 +76,8 @@ func TestUpgradeFindings(t *testing.T) {
 		{next: source.Report{Repaired: 1, Findings: []source.Finding{{Kind: source.Repaired}}}},
 		{next: source.Report{Checks: []source.Check{{Result: source.CheckUnknown, Detail: "lag"}}},
 			want: "a/b: after the upgrade: lag"},
+		{next: source.Report{Uncovered: []*exchange.Message{exchange.Messagef("2025")}},
+			want: "a/b: after the upgrade: 2025"},
 		{now: source.Report{Scanned: true, NotInForce: 3}, next: source.Report{Scanned: true, NotInForce: 1},
 			want: "a/b: after the upgrade, not_in_force leaves out 1 rows instead of 3"},
 	} {

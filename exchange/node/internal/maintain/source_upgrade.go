@@ -60,6 +60,11 @@ func itemEffects(now, next source.Report) (effects []*exchange.Message) {
 		effects = append(effects, exchange.Messagef("after the upgrade: %v",
 			translatable(next.Warning, next.WarningKey)))
 	}
+	if len(now.Uncovered) == 0 {
+		for _, text := range next.Uncovered {
+			effects = append(effects, exchange.Messagef("after the upgrade: %v", text))
+		}
+	}
 	if now.Scanned && next.Scanned && now.Rows == next.Rows && now.NotInForce != next.NotInForce {
 		effects = append(effects, exchange.Messagef("after the upgrade, not_in_force leaves out %d rows instead of %d",
 			next.NotInForce, now.NotInForce))

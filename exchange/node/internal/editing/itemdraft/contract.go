@@ -70,7 +70,7 @@ func (c contract) clone() (copied contract) {
 
 func isScalar(s source.Setting) bool {
 	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed ||
-		s == readerDecides
+		s == source.SetAllowEmpty || s == readerDecides
 }
 
 func isAboutRows(s source.Setting) bool {
