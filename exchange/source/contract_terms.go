@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"xinqiao/exchange"
@@ -28,10 +29,11 @@ const (
 	SetSheets              Setting = "sheets"
 	SetIgnoredSheets       Setting = "ignored_sheets"
 	// These have one value, not a list.
-	SetMonths    Setting = "months"
-	SetVaries    Setting = "varies"
-	SetConfirmed Setting = "confirmed"
-	SetMaxAge    Setting = "max_age_days"
+	SetMonths     Setting = "months"
+	SetVaries     Setting = "varies"
+	SetAllowEmpty Setting = "allow_empty"
+	SetConfirmed  Setting = "confirmed"
+	SetMaxAge     Setting = "max_age_days"
 	// These are keys of Options.
 	SetMaxUnidentified Setting = "max_unidentified_percent"
 	SetMaxNobodys      Setting = "max_nobodys_percent"
@@ -74,9 +76,22 @@ func (c *Contract) Terms() (terms []Term) {
 		list(name, SetHouseholdNotInForce, column.HouseholdNotInForce)
 		list(name, SetGroups, column.Groups)
 		scalar(name, SetMonths, column.Months)
+		scalar(name, SetAllowEmpty, column.AllowEmpty)
 		scalar(name, SetVaries, column.Varies)
 		scalar(name, SetConfirmed, column.Confirmed)
 	}
+	return terms
+}
+
+// Shares lists the accepted shares of rows without a number.
+func (o *Options) Shares() (terms []Term) {
+	add := func(setting Setting, percent *float64) {
+		if percent != nil {
+			terms = append(terms, Term{"", setting, []string{strconv.FormatFloat(*percent, 'f', -1, 64)}})
+		}
+	}
+	add(SetMaxUnidentified, o.MaxUnidentifiedPercent)
+	add(SetMaxNobodys, o.MaxNobodysPercent)
 	return terms
 }
 
@@ -147,8 +162,15 @@ func (p *Profile) Describe(t Term) *exchange.Message {
 		return exchange.Messagef("Column %s must have rows for %s.", column, values)
 	case SetMonths:
 		return exchange.Messagef("Column %s must have rows for each of its last %s months.", column, t.Values[0])
+	case SetAllowEmpty:
+		return exchange.Messagef("A period with few or no rows in column %s is complete.", column)
 	case SetVaries:
 		return exchange.Messagef("Column %s is not compared between loads.", column)
+	case SetMaxUnidentified:
+		return exchange.Messagef("Up to %s%% of the rows may lack a number. Their names are compared instead.",
+			t.Values[0])
+	case SetMaxNobodys:
+		return exchange.Messagef("Up to %s%% of the rows may lack a number, and are then about nobody.", t.Values[0])
 	case SetSheets:
 		return exchange.Messagef("These sheets are also read: %s.", values)
 	case SetIgnoredSheets:

@@ -97,6 +97,7 @@ func (x *export) findAll(ctx context.Context, id string) (found recordSet, err e
 		s.noteOrigin(ctx)
 		rows, doubt, err := s.index.lookup(x.item.keys(id), lookup.Name(ctx))
 		found = recordSet{asOf: s.asOf(), evidence: indexEvidence(doubt)}
+		found.gaps = s.index.gaps
 		found.intact = true
 		for _, at := range rows {
 			if at.line == s.index.lastLine {

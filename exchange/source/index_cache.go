@@ -141,6 +141,7 @@ type indexState struct {
 	Unidentified           unidentifiedRows
 	Counted                bool
 	StatedTime             time.Time
+	Gaps                   []gap
 }
 
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
@@ -158,7 +159,8 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
 		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
 			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
-			built.size.load.Profile, built.day, built.unidentified, built.size.counted, built.size.load.stated})
+			built.size.load.Profile, built.day, built.unidentified, built.size.counted, built.size.load.stated,
+			built.gaps})
 	}, nil)
 }
 
@@ -178,7 +180,7 @@ func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
 		load: &measuredLoad{Profile: s.Profile, stated: s.StatedTime}}
 	return &index{item: x.item, rows: rows, report: s.Report, size: size,
 		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day,
-		unidentified: s.Unidentified}, nil
+		unidentified: s.Unidentified, gaps: s.Gaps}, nil
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

@@ -115,6 +115,9 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 	if expiry := r.Expiry(); expiry != nil {
 		notes = append(notes, [2]string{l.Text("warning"), l.Translate(expiry)})
 	}
+	for _, text := range r.Uncovered {
+		notes = append(notes, [2]string{l.Text("coverage"), l.Field(text.Error(), text)})
+	}
 	for _, note := range notes {
 		if note[1] != "" {
 			fmt.Fprintf(w, l.Text("  %s: %s\n"), note[0], cli.Visible(note[1]))

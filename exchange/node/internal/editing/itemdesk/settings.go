@@ -86,7 +86,7 @@ func (s itemSettings) define(entry exchange.CatalogueItem) offer.Definition {
 		d.Columns = t.Fields
 	}
 	d.Subjects = append(titles(subject), titles(o.OtherSubjects...)...)
-	for _, term := range o.Contract.Terms() {
+	for _, term := range append(o.Contract.Terms(), o.Shares()...) {
 		for _, value := range term.Values { // so that a revision shows only the values that it moves
 			one := source.Term{Column: titles(term.Column)[0], Setting: term.Setting, Values: []string{value}}
 			d.Contract = append(d.Contract, translate("", new(source.Profile).Describe(one)))

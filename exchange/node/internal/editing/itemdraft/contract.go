@@ -70,7 +70,7 @@ func (c contract) clone() (copied contract) {
 
 func isScalar(s source.Setting) bool {
 	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed ||
-		s == readerDecides || isShare(s)
+		s == source.SetAllowEmpty || s == readerDecides || isShare(s)
 }
 
 // isShare reports whether a setting accepts rows without a number. It stands beside the contract.

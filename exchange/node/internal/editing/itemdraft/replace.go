@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strconv"
 
 	"github.com/rogpeppe/go-internal/diff"
 
@@ -73,13 +72,7 @@ func (d *draft) keepOldContract() {
 			d.contract = append(d.contract, t)
 		}
 	}
-	keepShare := func(setting source.Setting, share *float64) {
-		if share != nil {
-			d.contract.declare("", setting, strconv.FormatFloat(*share, 'f', -1, 64))
-		}
-	}
-	keepShare(source.SetMaxUnidentified, d.oldOptions().MaxUnidentifiedPercent)
-	keepShare(source.SetMaxNobodys, d.oldOptions().MaxNobodysPercent)
+	d.contract = append(d.contract, d.oldOptions().Shares()...)
 }
 
 func (d *draft) keepOldSheets() {
