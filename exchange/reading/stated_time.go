@@ -27,6 +27,7 @@ var (
 	listTitle   = regexp.MustCompile(`名[单册录]|[表册]|台[账帐]|清单|明细|信息|数据|情况`)
 	// otherDates shows that the dates in a title select its rows or cite a document.
 	otherDates = regexp.MustCompile(`有效期|到期|出生|[依根]据|[\d月日份底末](?:以|之)?(?:前|后|来|起|至今|开始|版|发布|实?施)`)
+	spacedUnit = regexp.MustCompile(` *([年月]) *| +(日)`)
 	// timeColumn applies to the result of fold.
 	timeColumn = regexp.MustCompile(`^(?:(?:数据|统计)(?:截[至止])?|截至|导出)(?:日期|时间|时点)$|^(?:data_?date|as_?of)$`)
 )
@@ -73,10 +74,10 @@ func later(a, b time.Time) time.Time {
 
 // foldNote also writes Chinese numerals as digits, as in 二〇二三年六月三十日.
 func foldNote(note string) string {
+	text := spacedUnit.ReplaceAllString(strings.ToLower(normalize.Fold(note)), "$1$2")
 	return strings.NewReplacer("二十日", "20日", "三十日", "30日", "十月", "10月", "十日", "10日", "二十", "2", "三十", "3",
 		"十", "1", "〇", "0", "○", "0", "零", "0", "一", "1", "二", "2", "三", "3", "四", "4", "五", "5", "六", "6", "七", "7",
-		"八", "8", "九", "9", " 年", "年", "年 ", "年", " 月", "月", "月 ", "月", " 日", "日").
-		Replace(strings.ToLower(normalize.Fold(note)))
+		"八", "8", "九", "9").Replace(text)
 }
 
 // readStatedDate returns the first and the last second of a match of statedDate. They are zero if it is no date.

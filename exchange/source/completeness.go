@@ -15,6 +15,9 @@ func unsettled(size loadSize, last acceptedRows) table.Completeness {
 		return table.Completeness{}
 	}
 	c := size.load.Completeness
+	if last.Peak > size.rows { // the export has no limit there
+		c.Round = false
+	}
 	if last.SerialGaps {
 		c.FirstSerial = 0
 		c.MissingSerials = 0

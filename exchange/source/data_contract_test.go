@@ -3,8 +3,6 @@ package source_test
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -107,11 +105,10 @@ func TestMaxAge(t *testing.T) {
 	h := newHomes(t)
 	h.item.Rows = nil
 	h.openExport(homesHeader+otherHomes(3, ""), "contract: {max_age_days: 2}")
-	for hours, want := range map[time.Duration]string{47: "80", 49: held} {
-		h.export(homesHeader + otherHomes(int(hours), ""))
-		h.must(os.Chtimes(filepath.Join(h.dir, "r.csv"), time.Time{}, h.clock.read().Add(-hours*time.Hour)))
-		h.want(numbered(1), "area", want)
-	}
+	h.clock.move(h.Reports()[0].AsOf.Add(47 * time.Hour).Sub(h.clock.read()))
+	h.want(numbered(1), "area", "80")
+	h.clock.move(2 * time.Hour)
+	h.want(numbered(1), "area", held)
 }
 
 func TestCompoundKeyAndCoOwners(t *testing.T) {

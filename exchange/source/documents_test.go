@@ -23,7 +23,7 @@ func TestRegisterWithDocuments(t *testing.T) {
 	attached := func(d *source.Documents) (*source.Department, error) {
 		c, tolerated := x.config(), 100.0
 		table := c.Tables.Items[marriage]
-		table.Options = &source.Options{Documents: d, MaxUnidentifiedPercent: &tolerated}
+		table.Options = &source.Options{Documents: d, MaxNobodysPercent: &tolerated}
 		c.Tables.Items[marriage] = table
 		return attach(t, newKeys(t), c, &clock{now: now()})
 	}

@@ -22,7 +22,8 @@ type fileLoad struct {
 	Order    string           // names the record of its rows; empty if there is none
 	Missing  roworder.Missing `json:",omitempty"` // the rows that have disappeared in runs, by now
 
-	uncompared bool // the record of the export in force could not be read
+	superseded *exchange.Message // why it would bring back older data
+	uncompared bool              // the record of the export in force could not be read
 }
 
 // exportHistory is the part of a reference that is about the files themselves.
@@ -34,10 +35,10 @@ type exportHistory struct {
 
 func shortHash(hash gm.Digest) uint64 { return binary.BigEndian.Uint64(hash[:]) }
 
-// superseded returns why a load would bring back older data, or nil. f may be nil.
+// superseded returns why a load would bring back older data, or nil.
 func (h exportHistory) superseded(f *fileLoad) *exchange.Message {
 	switch last := h.InForce; {
-	case f == nil || f.Hash == last.Hash || f.Hash == h.Whole:
+	case f.Hash == last.Hash || f.Hash == h.Whole:
 	case slices.Contains(h.Replaced, shortHash(f.Hash)):
 		return exchange.Messagef("a later export has already replaced this one")
 	case f.Day < last.Day:
@@ -78,11 +79,21 @@ func (s loadSize) file() *fileLoad {
 	return s.load.file.Load()
 }
 
-// acceptFile takes the missing rows for departures.
+// placeFile compares an export's age with that of the earlier ones, once: a reader of this load may outlast the next.
+func (s loadSize) placeFile(h exportHistory) {
+	if f := s.file(); f != nil {
+		placed := *f
+		placed.superseded = h.superseded(f)
+		s.load.file.Store(&placed)
+	}
+}
+
+// acceptFile takes the export for the current one, and its missing rows for departures.
 func (s loadSize) acceptFile() {
 	if f := s.file(); f != nil {
 		accepted := *f
 		accepted.Missing = nil
+		accepted.superseded = nil
 		accepted.uncompared = false
 		s.load.file.Store(&accepted)
 	}

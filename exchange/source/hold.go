@@ -88,13 +88,13 @@ func (m *mapping) hold(size loadSize) error {
 	accepted := last.ByOwner && last.Rows == size.rows
 	emptied := m.emptiedField(last.values, size.values)
 	partial := m.partialExport(size, last)
-	superseded := last.files.superseded(size.file())
+	file := size.file()
 	switch {
 	case errors.Is(found.breach, errMeaning):
 		return found.breach
-	case superseded != nil:
+	case file != nil && file.superseded != nil:
 		return meaningHold(exchange.Messagef("%v: deliver the current export, or to go back to this one, "+
-			"run xinqiao source accept %s --rows %d", superseded, m.Item, size.rows))
+			"run xinqiao source accept %s --rows %d", file.superseded, m.Item, size.rows))
 	case found.meaning != nil:
 		return meaningHold(found.meaning)
 	case found.breach != nil:
@@ -116,7 +116,7 @@ func (m *mapping) hold(size loadSize) error {
 	case emptied != "":
 		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
 			emptied, m.Item, size.rows)
-	case size.file() != nil && size.file().uncompared:
+	case file != nil && file.uncompared:
 		return heldf("the rows of the previous export are no longer known, so a loss would not be noticed"+remedy,
 			m.Item, size.rows)
 	}
@@ -141,8 +141,9 @@ func (m *mapping) compare(size loadSize, reference *profile.Profile) *difference
 func (m *mapping) admit(size loadSize) error {
 	m.latest.Store(&size)
 	c := m.counts
-	held := m.hold(size)
 	last, _ := c.get(m.Item)
+	size.placeFile(last.files)
+	held := m.hold(size)
 	var err error
 	if held == nil {
 		err = c.raise(m.Item, last, size)

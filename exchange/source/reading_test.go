@@ -395,7 +395,7 @@ func TestMatchFindsPeopleOnlyByTheirOwnName(t *testing.T) {
 		{"号码,姓名,女方身份证号,女方姓名,登记员姓名", ""},
 		{"号码,姓名,女方身份证号,爱人,登记员姓名", ", other_names: {女方身份证号: 爱人}"},
 	} {
-		h := newMatchHolder(t, exchange.Synthetic, "other_subjects: [女方身份证号]"+c.options)
+		h := newMatchHolder(t, exchange.Synthetic, "max_unidentified_percent: 50, other_subjects: [女方身份证号]"+c.options)
 		h.export(c.header + "\n" + idX + ",甲," + idA + ",乙,王登记\n" + numbered(0) + ",丙,,丁,王登记\n")
 		h.wantPresence(idA, "乙", exchange.PresenceFound)
 		h.wantPresence(idA, "王登记", exchange.PresenceOtherName)
@@ -406,7 +406,7 @@ func TestMatchFindsPeopleOnlyByTheirOwnName(t *testing.T) {
 
 func TestMatchIsUnsureOfANameWithoutANumber(t *testing.T) {
 	t.Parallel()
-	h := newMatchHolder(t, exchange.Synthetic, "")
+	h := newMatchHolder(t, exchange.Synthetic, "max_unidentified_percent: 1")
 	h.export("号码,姓名,面积\n" + otherHomes(150, "") + ",甲·乙,1\n")
 	h.wantPresence(idA, "甲 • 乙", exchange.PresenceUnsure)
 	h.wantPresence(idA, "丙", exchange.PresenceAbsent)

@@ -42,7 +42,7 @@ func TestDifferencesAreNamedAndAccepted(t *testing.T) {
 		{plain, "房产表（单位：元）\n" + strings.TrimSuffix(plain, "\n"), ""},
 		{districtHomes(100), strings.ReplaceAll(districtHomes(99), "西区", "新区"), ""},
 	} {
-		h.openExport(c.before, "")
+		h.openExport(c.before, "max_nobodys_percent: 1") // the line with the error
 		h.wantTotal(idNone, noHome, "true")
 		h.export(c.after)
 		if c.cause != "" {

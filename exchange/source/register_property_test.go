@@ -72,7 +72,7 @@ func save(h *holder, r *rand.Rand, rows [][]string) string {
 func TestNobodyInARegisterGetsNoRecord(t *testing.T) {
 	t.Parallel()
 	h := newHolder(t)
-	h.must(h.attachExport(exchange.Real, "text", "max_unidentified_percent: 100"))
+	h.must(h.attachExport(exchange.Real, "text", "max_nobodys_percent: 100"))
 	const distant = "980101197001010013" // is like nobody else, and shows that the column is not rounded
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 0))

@@ -198,6 +198,7 @@ func TestRegisterValues(t *testing.T) {
 func TestBadOptionsAreNamed(t *testing.T) {
 	t.Parallel()
 	for _, option := range []string{"zone: Beijing", "date_order: ymd", "max_unidentified_percent: 101",
+		"max_nobodys_percent: -1",
 		"codes: {w: {1: a}}", "codes: {v: {1: soon}}", "allow_emtpy: true"} {
 		key, _, _ := strings.Cut(option, ":")
 		err := newHolder(t).attachExport(exchange.Real, "date", option)
@@ -213,10 +214,9 @@ func TestNoRecordNeedsIdentifiedRows(t *testing.T) {
 	for _, c := range []struct{ name, options, rows, want string }{
 		{"empty", "", "", held},
 		{"declared empty", "allow_empty: true", "", noRecord},
-		{"at the limit", "", rows(99) + ",已婚\n", noRecord},
-		{"above the limit", "", rows(98) + ",已婚\n", incomplete},
-		{"no tolerance", "max_unidentified_percent: 0", rows(998) + "无,已婚\n", incomplete},
-		{"more tolerance", "max_unidentified_percent: 50", rows(1) + ",已婚\n", noRecord},
+		{"at the limit", "max_nobodys_percent: 1", rows(99) + ",已婚\n", noRecord},
+		{"above the limit", "max_nobodys_percent: 1", rows(98) + ",已婚\n", incomplete},
+		{"no tolerance", "", rows(998) + "无,已婚\n", incomplete},
 		{"swapped columns", "", "已婚," + idOther + "\n", incomplete},
 		{"one swapped row", "", rows(998) + "已婚," + idA + "\n", quarantined},
 	} {

@@ -35,7 +35,7 @@ func TestRowsThatAreNoRecords(t *testing.T) {
 		{"$X,B1,50,$A", "not_subjects: [共有人]", noHome, "true"},
 	} {
 		rows := strings.NewReplacer("$A", idA, "$X", idX).Replace(c.rows)
-		h.openExport("号码,证号,面积,共有人\n"+rows+"\n"+otherHomes(150, ","), c.options)
+		h.openExport("号码,证号,面积,共有人\n"+rows+"\n"+otherHomes(150, ","), "max_nobodys_percent: 1, "+c.options)
 		if got := h.ask(idA, c.predicate); got != c.want || h.Reports()[0].Reliable() != (h.err == nil) {
 			t.Errorf("%q: got %s (%v), %+v", c, got, h.err, h.Reports()[0].Findings)
 		}

@@ -70,9 +70,9 @@ func drawRegister(seed uint64) *drawnRegister {
 // options declares the co-owners' column. Unidentified rows are all tolerated, so that they hide nothing.
 func (d *drawnRegister) options(column string) string {
 	if d.undeclared {
-		return "max_unidentified_percent: 100"
+		return "max_nobodys_percent: 100"
 	}
-	return "max_unidentified_percent: 100, other_subjects: [" + column + "]"
+	return "max_nobodys_percent: 100, other_subjects: [" + column + "]"
 }
 
 // checkTruthOrError asks every kind of total about everybody, of a whole source and then of a partly loaded one. open

@@ -196,7 +196,7 @@ func TestWhichExportAnotherHostServes(t *testing.T) {
 		"current activate":               "current",
 		"new activate":                   "",
 		"activate copy":                  "",
-		"old activate old":               "old",
+		"old activate old":               "",
 		"old activate new":               "new",
 	} {
 		t.Run(script, func(t *testing.T) {
@@ -237,18 +237,20 @@ func TestOneHostRecordsEachChangeOnce(t *testing.T) {
 	m := d.serving("a", "b")
 	m.activate()
 	m.serves("b")
-	m.deliver("a") // while it is stopped
+	m.deliver("c") // while it is stopped
 	m.activate()
-	m.serves("a")
-	m.write("b", earlier, earlier)
+	m.serves("c")
+	m.deliver("a") // the ledger knows that it was replaced, even if the reference does not
+	m.serves("")
+	m.write("d", earlier, earlier)
 	d.outage = errors.New("no quorum")
 	m.serves("")
 	d.outage = nil
-	m.serves("b")
+	m.serves("d")
 	m.contract[0]++
 	check(t, m.recorder.Accept(t.Context(), item, 0, "owner"))
-	m.deliver("b")
-	m.serves("b")
+	m.deliver("d")
+	m.serves("d")
 	m.hasRecorded("delivery 1[], delivery 2[], delivery 3[], delivery 4[], contract 4[], acceptance 4[owner], " +
 		"delivery 7[]")
 	if facts, _ := m.recorder.facts(t.Context()); len(facts) != 1 {

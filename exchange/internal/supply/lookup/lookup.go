@@ -10,7 +10,7 @@ import (
 )
 
 // ErrName marks a source's denial that depends on the subject's name in the request, or on its absence.
-var ErrName = errors.New("the source finds records by name")
+var ErrName = errors.New("the result depends on the subject's name")
 
 // ErrHeld marks a source's refusal to certify an absence or a total while its data may be incomplete.
 var ErrHeld = errors.New("the source's data is held")

@@ -103,7 +103,7 @@ func snapshot(t *testing.T, r Request) map[string]string {
 
 func TestAdd(t *testing.T) {
 	r := newRequest(t, testRegister)
-	exported := time.Date(2020, 1, 2, 0, 0, 0, 0, time.UTC)
+	exported := time.Now().AddDate(0, 0, -3).Truncate(time.Hour)
 	check(t, os.Chtimes(r.File, exported, exported))
 	r.Answers["statute"] = []string{"某法 第一条: #1"}
 	for i, basis := range policy.Bases() { // later items join the first one's source and file
