@@ -95,6 +95,7 @@ vault: /var/lib/xinqiao/vault
 #           sql: >-
 #             SELECT holder_id AS subject_id, status AS marital_status, spouse AS spouse_name
 #             FROM marriage_register WHERE holder_id = $1
+#           stored_rows: true   # no value is computed from other rows; otherwise set state or never_reloaded
 
 # Case handlers (经办人), and supervisors (负责人) who approve access to minors' data. The list takes effect once two
 # administrators have signed it with `xinqiao roster sign`. The ledger stores only salted digests.

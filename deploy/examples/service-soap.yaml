@@ -26,5 +26,6 @@ sources:
           subject: $/Envelope/Body/queryResponse/idCard
           fields: {registered_on: /date, event: /@type, spouse_name: /spouse, registry: /office}
           optional: [registry]
+          never_pages: true   # one response has all entries
           codes:
             event: {IA: marriage, IB: divorce}

@@ -23,6 +23,7 @@ sources:
           about: person
           path: "/IC0001/income?year={param.year}&idCard={subject}&kind=综合所得\
             &appKey=APP-KEY&requestTime={request.milliseconds}&sign={signature.query}"
+          never_pages: true   # one response has all rows
           record: /datas
           subject: /idCard
           fields: {year: /year, taxable_income: /income}

@@ -1,15 +1,17 @@
 package source
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/dialect"
 )
 
-// A Check is the result of one test of whether a database shows the node all of its current data.
+// A Check is the result of one test of whether a database or service shows the node all of its current data.
 type Check struct {
-	// Name is lag, row_security, masking, row_limit, warnings or totals.
+	// Name is lag, row_security, masking, row_limit, warnings, totals or paging.
 	Name   string      `json:"name"`
 	Result CheckResult `json:"result"`
 	// Withholds says which responses the item does not give until the check is settled.
@@ -41,6 +43,22 @@ const (
 	WithholdsAll      Withholding = "all"
 )
 
+func newCheck(name string, f dialect.Finding, withholds dialect.Scope) Check {
+	c := Check{Name: name, Grant: f.Grant,
+		Result:    [...]CheckResult{CheckUnknown, CheckFine, CheckNotFine}[f.Result],
+		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[withholds]}
+	c.DetailKeys = append(c.DetailKeys, c.headline(cmp.Or(f.Cause, exchange.Messagef("the check has not run yet"))))
+	if c.Result != CheckFine {
+		c.DetailKeys = append(c.DetailKeys, c.consequence(), f.Remedy)
+	}
+	if f.Grant != "" {
+		c.DetailKeys = append(c.DetailKeys, exchange.Messagef("Or have the database's administrator run this, "+
+			"and then run xinqiao source reload: %s", f.Grant))
+	}
+	c.Detail = c.Message().Error()
+	return c
+}
+
 // Message returns Detail as one translatable message.
 func (c Check) Message() *exchange.Message {
 	if len(c.DetailKeys) == 0 {
@@ -53,9 +71,9 @@ func (c Check) Message() *exchange.Message {
 	return message
 }
 
-// Notice tells an officer that the check needs attention. Unlike Detail, it has nothing that the database has said.
+// Notice tells an officer that the check needs attention. Unlike Detail, it has nothing that the source has said.
 func (c Check) Notice() *exchange.Message {
-	return exchange.Messagef("The database's check for %v needs attention. %v. "+
+	return exchange.Messagef("The source's check for %v needs attention. %v. "+
 		"Ask the node's operator to run xinqiao source check.", checkTitle(c.Name), c.consequence())
 }
 
@@ -72,7 +90,9 @@ func checkTitle(name string) *exchange.Message {
 	case "warnings":
 		return exchange.Messagef("server warnings")
 	case "totals":
-		return exchange.Messagef("emptied tables")
+		return exchange.Messagef("reloaded tables")
+	case "paging":
+		return exchange.Messagef("paging")
 	}
 	return exchange.Messagef("%s", strings.ReplaceAll(name, "_", " ")) // from a later release
 }

@@ -59,6 +59,9 @@ type Query struct {
 	// StoredRows declares that SQL returns rows as they are stored: no value depends on other rows, as a total does.
 	// Such a row is also served while the table is incomplete.
 	StoredRows bool `yaml:"stored_rows,omitempty"`
+	// NeverReloaded declares that no job empties the query's tables and loads them again. The node cannot recognise a
+	// total, so an item without this, StoredRows or State gives no response.
+	NeverReloaded bool `yaml:"never_reloaded,omitempty"`
 	// RowSecurity is "intended" if the rows that row-level security hides from the node are no part of the item.
 	RowSecurity string `yaml:"row_security,omitempty"`
 	// Masking is "intended" if the item is meant to have the values as the database masks them.
@@ -68,6 +71,9 @@ type Query struct {
 
 	Options *Options `yaml:",inline"`
 }
+
+// CoversReloads reports whether the settings rule out a total over a table that is half loaded.
+func (q Query) CoversReloads() bool { return q.State != "" || q.StoredRows || q.NeverReloaded }
 
 // subjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
 // two identifiers for equal, must not show another's record.

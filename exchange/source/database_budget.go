@@ -52,5 +52,6 @@ func (q *query) unfinished(s *scan) error {
 	if s.slow && q.State != "" {
 		return nil
 	}
-	return heldf("the database is too slow to check in time whether other subjects have changed since the last scan")
+	return heldf("the database is too slow to check in time whether other subjects have changed since the last scan: " +
+		"add an index for the lookup, raise the source's within, or give the item a state query")
 }

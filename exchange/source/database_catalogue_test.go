@@ -7,6 +7,7 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"net/url"
+	"strings"
 	"testing"
 
 	"xinqiao/exchange/source/internal/dialect"
@@ -116,6 +117,32 @@ func checkOtherCatalogues(t *testing.T, db *sql.DB) {
 			if got := fmt.Sprint([]string{"unknown", "fine", "not fine"}[f.Result], " ", f.Grant); got != want {
 				t.Errorf("%s: got %q (%v), want %q", name, got, f.Cause, want)
 			}
+		}
+		_ = tx.Rollback()
+	}
+	checkOracleViews(t, db, oracle)
+}
+
+func checkOracleViews(t *testing.T, db *sql.DB, oracle driver.Connector) {
+	const (
+		daily   = oracleCatalogue + "INSERT INTO all_objects VALUES ('R', 'DAILY', 'MATERIALIZED VIEW');"
+		granted = daily + oracleGrants + "CREATE TABLE dba_mviews AS SELECT 'DAILY' AS mview_name;"
+	)
+	for _, c := range []struct{ catalogue, from, want string }{
+		{daily, "plain", "not a replica"}, {daily, "daily", "DAILY is a materialised view"},
+		{daily, "homes", "DBA_MVIEWS"}, {granted, "homes", "not a replica"},
+		{granted + "INSERT INTO dba_mviews VALUES ('BASE')", "homes", "BASE is a materialised view"},
+	} {
+		tx, err := db.BeginTx(t.Context(), nil)
+		if err == nil {
+			_, err = tx.Exec(c.catalogue + "; SAVEPOINT filled")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		lag := dialect.Inspect(oracle.Driver(), askIn(tx), "SELECT id FROM "+c.from)[dialect.Lag]
+		if got := fmt.Sprint(lag.Cause, lag.Grant); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", c.from, got, c.want)
 		}
 		_ = tx.Rollback()
 	}

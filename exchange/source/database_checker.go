@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -33,7 +34,7 @@ type checker struct {
 
 func (t *tables) newChecker(q Query, item *mapping) *checker {
 	c := &checker{query: q, item: item, rules: newRules(t.config, q)}
-	c.found[dialect.Totals].Result = dialect.Fine
+	c.found[dialect.Totals] = reloadFinding(q)
 	c.found[dialect.Warnings] = noWarnings()
 	t.checkers[item.Item] = c
 	return c
@@ -83,7 +84,7 @@ func (t *tables) inspect(parent context.Context, c *checker) error {
 	if t.isMariaDB() {
 		found = c.mariadb.inspect(ask)
 	} else {
-		found = dialect.Inspect(t.db.Driver(), ask, c.inspectedText())
+		found = dialect.Inspect(t.db.Driver(), ask, c.inspectedText(), c.selects()...)
 	}
 	if unreachable != nil && ctx.Err() == nil || parent.Err() != nil {
 		return cmp.Or(unreachable, parent.Err())
@@ -109,6 +110,11 @@ func (c *checker) inspectedText() string {
 		text += " " + string(f.Name)
 	}
 	return text
+}
+
+// selects returns the item's lookup and scan, as far as it has them.
+func (c *checker) selects() []string {
+	return slices.DeleteFunc([]string{c.query.SQL, c.query.Scan}, func(s string) bool { return s == "" || s == noScan })
 }
 
 // findings returns the current findings, with the owner's declarations applied. A transaction passes its own age,
@@ -173,12 +179,27 @@ type refusedQuery struct {
 
 func (r refusedQuery) Unwrap() error { return r.error }
 
+// reloadFinding says whether an item's settings rule out a total over a table that is half loaded. Comparisons cannot,
+// because the load may have stopped before the first scan, or lack only a few rows.
+func reloadFinding(q Query) dialect.Finding {
+	if q.CoversReloads() {
+		return dialect.Finding{Result: dialect.Fine}
+	}
+	return dialect.Finding{
+		Cause: exchange.Messagef("any value may be a total over a table that a job has only partly reloaded"),
+		Remedy: exchange.Messagef(`Beside the item's sql or scan, add a state query, or "stored_rows: true" if no ` +
+			`value is computed from other rows, or "never_reloaded: true" if its tables are never emptied and loaded ` +
+			`again (item add --declare stored-rows or never-reloaded)`)}
+}
+
 // checkTotals notes whether anything would show that the table behind a lookup has been emptied. s is the scan in
 // force, if there is one.
 func (q *query) checkTotals(s *scan) {
+	if q.State != "" || !q.CoversReloads() { // reloadFinding stands
+		return
+	}
 	f := dialect.Finding{Result: dialect.Fine}
 	switch {
-	case q.State != "":
 	case s == nil && q.unscannable():
 		f = dialect.Finding{Cause: exchange.Messagef("the item has neither a scan that works nor a state query, " +
 			`so an emptied table would give "no record" or a total of zero`)}

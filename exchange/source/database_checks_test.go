@@ -19,7 +19,7 @@ const homeByID = allHomes + " WHERE id = ?"
 // declare opens the source with declarations beside url_file.
 func (s staged) declare(declarations, lookup, options string) {
 	s.t.Helper()
-	s.open("{within: 10s, database: {url_file: %q, %s, queries: {%s: {about: person, sql: %q, %s}}}}",
+	s.open("{within: 10s, database: {url_file: %q, %s, queries: {%s: {about: person, sql: %q, never_reloaded: true, %s}}}}",
 		s.url, declarations, marriage, strings.ReplaceAll(lookup, "?", s.db.identity), options)
 }
 
@@ -45,7 +45,8 @@ func (s staged) wantAnswers(value, absence string) {
 	s.want(idNone, "cert", absence)
 }
 
-// checkOrdinaryPrimary needs nothing but SELECT.
+// checkOrdinaryPrimary needs nothing but SELECT and, in the MySQL family, the right to read the status of
+// replication.
 func (s staged) checkOrdinaryPrimary() {
 	s.item.Rows = nil
 	s.query(homeByID, allHomes, "")
@@ -62,14 +63,119 @@ func (s staged) checkUnscannedTotal() {
 		"FROM register.owners p WHERE id IN (?)"
 	s.db.exec("CREATE TABLE register.owners AS SELECT * FROM register.staged; GRANT SELECT ON register.owners TO exchange")
 	s.item.Rows = nil
-	s.query(total, "", "")
-	s.wantCheck("totals unknown all")
-	s.want(idA, "area", held)
+	for _, open := range []func(lookup, scan, options string){s.queryUndeclared, s.query} {
+		open(total, "", "")
+		s.wantCheck("totals unknown all")
+		s.want(idA, "area", held)
+	}
 	s.query(total, "", "state: SELECT count(*) AS row_count FROM register.staged")
 	s.wantCheck("")
 	s.want(idA, "area", "1")
 	s.load()
 	s.want(idA, "area", held)
+}
+
+// checkHalfLoadedTotal has a yearly income, whose table a job loads month by month.
+func (s staged) checkHalfLoadedTotal() {
+	const (
+		income = "SELECT * FROM (SELECT id AS subject_id, 'A1' AS cert, sum(amount) AS area FROM register.months, " +
+			"register.staged GROUP BY id) q"
+		lookup = income + " WHERE subject_id = ?"
+	)
+	load := func(months int) {
+		s.db.exec("DELETE FROM register.months; INSERT INTO register.months VALUES (1061)" +
+			strings.Repeat(", (1061)", months-1))
+	}
+	s.db.exec("CREATE TABLE register.months (amount int); GRANT SELECT ON register.months TO exchange")
+	s.item.Rows = nil
+	s.counts = &source.RowCounts{}
+	load(12)
+	s.queryUndeclared(lookup, income, "")
+	if c := s.wantCheck("totals unknown all"); !strings.Contains(c.Detail, "never_reloaded: true") {
+		s.t.Error(c.Detail)
+	}
+	s.wantAnswers(held, held)
+	s.queryUndeclared(lookup, income, "state: SELECT count(*) = 12 AS ready FROM register.months")
+	s.want(idA, "area", "12732")
+	load(7)
+	s.want(idA, "area", held)
+
+	// The owner's declaration does not count against totals that fall together.
+	for _, months := range []int{7, 11} {
+		load(12)
+		s.query(lookup, income, "")
+		s.want(idA, "area", "12732")
+		load(months)
+		s.want(idA, "area", held)
+		s.query(lookup, income, "")
+		s.want(idA, "area", held)
+	}
+	load(13)
+	s.query(lookup, income, "")
+	s.want(idA, "area", "13793")
+	load(1)
+	s.query(lookup, income, "")
+	s.must(s.Accept(s.t.Context(), marriage, 100))
+	s.want(idA, "area", "1061")
+}
+
+// checkHiddenReplication has a server that accepts writes and shows no sign of replication, as a replica does that has
+// stopped and restarted.
+func (r liveRegister) checkHiddenReplication(t *testing.T, privilege string) {
+	s := r.staged(t)
+	s.item.Rows = nil
+	s.load(hundredHomes()...)
+	s.db.exec("REVOKE " + privilege + " ON *.* FROM exchange")
+	s.query(homeByID, "", "")
+	s.wantAnswers(held, held)
+	check := s.wantCheck("lag unknown all")
+	s.declare("replica: no", homeByID, "")
+	s.wantAnswers("A1", noRecord)
+	s.db.exec(check.Grant)
+	s.query(homeByID, "", "")
+	s.wantAnswers("A1", noRecord)
+}
+
+// checkMaterialisedViews has a view whose refresh job has stopped.
+func (r liveRegister) checkMaterialisedViews(t *testing.T) {
+	s := r.staged(t)
+	s.item.Rows = nil
+	s.load(hundredHomes()...)
+	s.db.exec(`CREATE SCHEMA report; CREATE MATERIALIZED VIEW report.staged AS ` + allHomes + `;
+		CREATE MATERIALIZED VIEW area AS SELECT 1; CREATE VIEW above AS SELECT * FROM report.staged;
+		CREATE FUNCTION reported() RETURNS SETOF above LANGUAGE plpgsql AS 'BEGIN RETURN QUERY TABLE above; END';
+		CREATE FOREIGN DATA WRAPPER far; CREATE SERVER far FOREIGN DATA WRAPPER far;
+		CREATE FOREIGN TABLE remote (id text) SERVER far;
+		GRANT USAGE ON SCHEMA report TO exchange; GRANT SELECT ON report.staged, above TO exchange`)
+	defer s.db.exec("DROP SCHEMA report CASCADE")
+	s.query(homeByID+";", allHomes, "") // its table and a column only have the names of materialised views
+	s.wantCheck("")
+	s.wantAnswers("A1", noRecord)
+	s.db.exec("DROP MATERIALIZED VIEW area")
+	for _, c := range [][2]string{
+		{"SELECT * FROM report.staged WHERE subject_id = ?", ""},
+		{"SELECT * FROM above WHERE subject_id = ?", ""},
+		{"SELECT * FROM reported() WHERE subject_id = ?", ""},
+		{"SELECT a.* FROM register.staged JOIN above a ON id = subject_id WHERE id = ?", ""},
+		{homeByID + " AND id IN (SELECT subject_id FROM above)", ""},
+		{homeByID, "SELECT * FROM above"},
+	} {
+		s.declare("replica: no", c[0], fmt.Sprintf("scan: %q", c[1]))
+		if check := s.wantCheck("lag unknown all"); !strings.Contains(check.Detail, "staged is a materialised view") {
+			t.Errorf("%s: %s", c, check.Detail)
+		}
+		s.wantAnswers(held, held)
+	}
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.wantAnswers("A1", noRecord)
+	s.item.Rows = newHomes(t).item.Rows
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.wantTotal(idNone, noHome, "true")
+	if s.asOf.IsZero() || s.asOf.Year() > 2020 {
+		t.Errorf("as of %v", s.asOf)
+	}
+	s.query(homeByID+" /* remote */", "", "") // a name is enough, and this table cannot be read
+	s.wantCheck("lag unknown all, row_security unknown absences, masking unknown all")
 }
 
 // checkConditionWarnings has conditions that drop the row of idX with a warning.
@@ -127,7 +233,7 @@ func (r liveRegister) checkConditionWarnings(t *testing.T) {
 		t.Errorf("a sample whose only row was dropped: %v", err)
 	}
 	s.item = matchItem()
-	s.open("database: {url_file: %q, queries: {%s: {about: roll, scan: %q}}}", s.url, marriage,
+	s.open("database: {url_file: %q, queries: {%s: {about: roll, scan: %q, stored_rows: true}}}", s.url, marriage,
 		strings.Replace(valid, "cert, area", "cert AS name", 1))
 	s.wantMatchError(source.ErrHeld)
 }
@@ -145,8 +251,8 @@ func (r liveRegister) checkFloats(t *testing.T) {
 			"INSERT INTO " + table + " VALUES ('" + idA + "', " + c.value + ")")
 		s.query("SELECT id AS subject_id, 'A1' AS cert, amount AS area FROM "+table+" WHERE id = ?", "", "")
 		s.want(idA, "area", c.value)
-		r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q}}}", s.url, marriage,
-			"SELECT 990102 AS division, id, 'A' AS name, amount FROM "+table), areaTable())
+		r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q, stored_rows: true}}}", s.url,
+			marriage, "SELECT 990102 AS division, id, 'A' AS name, amount FROM "+table), areaTable())
 		r.wantTable(areaTable(), "990100", fileHeader+"990102,"+idA+",A,"+c.value+",\n1 0 0")
 	}
 }
@@ -194,8 +300,9 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 	s.db.exec("CREATE TABLE register.replicated AS SELECT 1")
 	awaitRow("SELECT * FROM register.replicated")
 	r.useURL(replica.url("exchange", replica))
+	copied.exec("REVOKE REPLICATION CLIENT ON *.* FROM exchange")
 
-	// While it replicates, any account can tell. Once it has stopped, one that accepts writes is only suspected.
+	// While it replicates, any account can tell. Once it has stopped, nothing tells it from a primary.
 	s.declare("replica: no", homeByID, "")
 	s.wantCheck("lag unknown all")
 	copied.exec("STOP REPLICA")
@@ -276,8 +383,8 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 	s.wantAnswers("A1", noRecord)
 
 	item := areaTable()
-	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q}}}", s.url, marriage,
-		"SELECT 990102 AS division, id, cert AS name, area AS amount FROM register.staged"), item)
+	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q, stored_rows: true}}}", s.url,
+		marriage, "SELECT 990102 AS division, id, cert AS name, area AS amount FROM register.staged"), item)
 	r.wantTable(item, "990100", string(exchange.CodeSource))
 	s.db.exec("DELETE FROM pg_shseclabel")
 	if r.must(r.Poll(t.Context())); len(r.Reports()[0].OpenChecks()) > 0 { // which reads no row
@@ -299,7 +406,8 @@ func (r liveRegister) checkWithoutReadOnly(t *testing.T) {
 	s := r.staged(t)
 	s.item.Rows = nil
 	s.load(hundredHomes()...)
-	s.db.exec("CREATE USER plain IDENTIFIED BY 'secret'; GRANT SELECT ON register.* TO plain")
+	s.db.exec("CREATE USER plain IDENTIFIED BY 'secret'; GRANT SELECT ON register.* TO plain; " +
+		"GRANT SLAVE MONITOR ON *.* TO plain")
 	address := rewriteQueries(t, "127.0.0.1:"+r.db.port, strings.NewReplacer(
 		"START TRANSACTION READ ONLY", "SIGNAL SQLSTATE '42000' SET MYSQL_ERRNO = 1235",
 		"sql_select_limit = 18446744073709551615", "sql_select_limit = 50"))

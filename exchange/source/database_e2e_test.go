@@ -124,7 +124,7 @@ func (r *register) attach(address string, item exchange.Item, query string) *sou
 	}
 	d, err := attach(r.t, r.k, source.Config{Within: within, Database: &source.Database{URLFile: url,
 		Queries: map[exchange.Item]source.Query{
-			item: {About: exchange.Person, SQL: query, Options: chosenSubject()}}}}, r.at)
+			item: {About: exchange.Person, SQL: query, NeverReloaded: true, Options: chosenSubject()}}}}, r.at)
 	if err != nil {
 		r.t.Fatal(err)
 	}

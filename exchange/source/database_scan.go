@@ -105,6 +105,9 @@ func (s *scan) add(q *query, r row) error {
 		s.addSpelling(id, stored)
 		for field, value := range r.values {
 			s.tallies[field].add(stored, value, q.item.isZero(field, value))
+			if !q.StoredRows && q.item.isAmount(field) {
+				s.tallies[field].addAmount(id.Key, value)
+			}
 		}
 		if len(s.sample) < sampleSize { // reservoir sampling
 			s.sample = append(s.sample, sampled{spelling: stored})

@@ -126,11 +126,10 @@ func (r liveRegister) checkTruncation(t *testing.T) {
 func (r liveRegister) checkStoppedReplica(t *testing.T) {
 	s := r.staged(t)
 	s.load(hundredHomes()...)
-	s.query(allHomes+" WHERE id = ?", "", "")
+	s.db.exec("REVOKE SLAVE MONITOR ON *.* FROM exchange")
 	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port) // it is never started
-	if s.Probe(t.Context()) == nil {
-		t.Error("the probe passes")
-	}
+	s.query(allHomes+" WHERE id = ?", "", "")
+	s.wantCheck("lag unknown all")
 	s.wantFailure("SLAVE MONITOR")
 	s.db.exec("START SLAVE; STOP SLAVE; RESET SLAVE ALL") // a promotion, which this account cannot see
 	s.declare("replica: false", homeByID, "")

@@ -55,7 +55,8 @@ func (r liveRegister) query(sql, scan string) {
 func (r liveRegister) queryWithState(sql, scan, state string) {
 	r.t.Helper()
 	r.must(r.attach(fmt.Sprintf(
-		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, state: %q}}}}",
+		"{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, state: %q, "+
+			"never_reloaded: true}}}}",
 		filepath.Join(r.dir, "url"), marriage, sql, scan, state), exchange.Synthetic,
 		[]exchange.CatalogueField{{Name: "name", Type: "text"}, {Name: "sex", Type: "code"},
 			{Name: "day", Title: "登记日期", Type: "date"}, {Name: "at", Title: "登记时间", Type: "text"},
@@ -126,6 +127,7 @@ func TestPostgreSQLTypes(t *testing.T) {
 	r.checkWholeData(t)
 	r.checkRowSecurity(t)
 	r.checkPostgreSQLCatalogue(t)
+	r.checkMaterialisedViews(t)
 	checkOtherCatalogues(t, r.db.owner)
 	r.checkSlowLookups(t)
 	r.checkStandby(t)
@@ -170,6 +172,7 @@ func TestMariaDBTypes(t *testing.T) {
 	t.Parallel()
 	r := newLiveRegister(t, mariadb(t), mariadbColumns)
 	checkMariaDBTypes(t, r)
+	r.checkHiddenReplication(t, "SLAVE MONITOR")
 	r.checkWithoutReadOnly(t)
 	r.checkStoppedReplica(t)
 }
@@ -184,6 +187,7 @@ func TestMySQLTypes(t *testing.T) {
 	replica := newServer(t, p)
 	r := liveRegisterOn(t, primary, mariadbColumns)
 	checkMariaDBTypes(t, r)
+	r.checkHiddenReplication(t, "REPLICATION CLIENT")
 	r.checkMySQLReplica(t, replica)
 }
 
@@ -257,7 +261,7 @@ func (r liveRegister) checkTable() {
 		"GRANT SELECT ON register.areas TO exchange; " +
 		"INSERT INTO register.areas VALUES (990102, '" + idA + "', 'A', 1.5), (990200, '" + idX + "', 'B', NULL)")
 	item := areaTable()
-	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, "+
+	r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, stored_rows: true, "+
 		"scan: 'SELECT amount, name, id, d AS \"DIVISION\" FROM register.areas'}}}", filepath.Join(r.dir, "url"),
 		marriage), item)
 	r.wantTable(item, "990100", fileHeader+"990102,"+idA+",A,1.5,\n1 0 0")
@@ -274,7 +278,8 @@ func (r liveRegister) checkList() {
 		r.db.exec("INSERT INTO register.paid VALUES ('" + strings.Join(row, "', '") + "')")
 	}
 	const scan = "SELECT id AS subject_id, period AS month, amount FROM register.paid"
-	c := r.config("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q}}}}",
+	c := r.config("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, "+
+		"never_reloaded: true}}}}",
 		filepath.Join(r.dir, "url"), marriage, scan+" WHERE id = "+r.db.identity, scan)
 	r.attachList(c, payments())
 	r.checkPayments()

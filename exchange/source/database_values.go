@@ -7,6 +7,7 @@ import (
 	"hash/maphash"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +22,10 @@ const (
 	trackedValues  = 3 // of each field; all others form one more group
 	randomControls = 8
 	controlBudget  = 250 * time.Millisecond
+	// A field's mean is kept for each of meanGroups groups of subjects. It has fallen if it is below fallenShare of
+	// what it was, which is less than a month missing from a year, and more than an hour's ordinary updates.
+	meanGroups  = 16
+	fallenShare = 0.98
 )
 
 // A fingerprint stands for a row's values: one byte that counts its zeros, then a keyed hash.
@@ -73,6 +78,23 @@ type valueCounts struct {
 	Varied int `json:"varied"` // rows without the most common of the tracked values
 	// Words is set for a field that has only one or two words, as CASE WHEN EXISTS gives. It leaves out a rare one.
 	Words [2]wordCount `json:"words,omitzero"`
+	// Means is set for an amount. It has the mean size of its values in each group of subjects.
+	Means [meanGroups]float32 `json:"means,omitzero"`
+}
+
+// fell reports whether an amount has fallen for most subjects at once, as a total does while its table is reloaded.
+func (c valueCounts) fell(now valueCounts) bool {
+	compared, fallen := 0, 0
+	for i, was := range c.Means {
+		if was == 0 || now.Means[i] == 0 { // values that are gone are counted elsewhere
+			continue
+		}
+		compared++
+		if now.Means[i] < was*fallenShare {
+			fallen++
+		}
+	}
+	return fallen > fewRows && fallen*4 >= compared*3
 }
 
 type wordCount struct {
@@ -109,7 +131,7 @@ func (m *mapping) emptiedField(before, now map[exchange.Field]valueCounts) excha
 		shrunk := changed > fewRows && float64(changed)*100 > m.maxShrink*float64(was.Filled)
 		allZero := lost > 0 && is.Filled == 0 && is.Zero > was.Zero
 		allEqual := was.Varied > fewRows && is.Varied == 0 && f.Type != "date" // a reload may stamp every row
-		if measured && (shrunk || (allZero || allEqual) && !m.allowEmpty) {
+		if measured && (shrunk || was.fell(is) || (allZero || allEqual) && !m.allowEmpty) {
 			return f.Name
 		}
 	}
@@ -124,6 +146,18 @@ type fieldTally struct {
 		rows        int
 		first, last string // subjects, as stored
 	}
+	amounts [meanGroups]struct{ sum, rows float64 }
+}
+
+// addAmount counts a value in its subject's group, which is the same in every scan.
+func (t *fieldTally) addAmount(key, value string) {
+	amount, err := strconv.ParseFloat(value, 32)
+	if err != nil || math.IsNaN(amount) || math.IsInf(amount, 0) {
+		return
+	}
+	group := &t.amounts[crc32.ChecksumIEEE([]byte(key))%meanGroups]
+	group.sum += math.Abs(amount)
+	group.rows++
 }
 
 func (t *fieldTally) add(subject, value string, zero bool) {
@@ -161,6 +195,9 @@ func (t *fieldTally) counts() valueCounts {
 		if isWord && g.rows > fewRows && t.groups[2].rows == 0 {
 			t.Words[i] = wordCount{crc32.ChecksumIEEE([]byte(g.value)), g.rows}
 		}
+	}
+	for i, group := range t.amounts {
+		t.Means[i] = float32(group.sum / max(group.rows, 1))
 	}
 	return t.valueCounts
 }

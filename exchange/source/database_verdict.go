@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -93,19 +92,10 @@ func (r rule) withholds(f dialect.Finding) dialect.Scope {
 
 // describe turns a settled finding into what the operator reads.
 func (r rule) describe(topic dialect.Topic, f dialect.Finding) Check {
-	c := Check{Name: r.name, Grant: f.Grant,
-		Result:    [...]CheckResult{CheckUnknown, CheckFine, CheckNotFine}[f.Result],
-		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[r.withholds(f)]}
-	c.DetailKeys = append(c.DetailKeys, c.headline(cmp.Or(f.Cause, exchange.Messagef("the check has not run yet"))))
-	if c.Result != CheckFine {
-		c.DetailKeys = append(c.DetailKeys, c.consequence(), ownRemedy(topic, f))
+	if f.Result != dialect.Fine && f.Remedy == nil {
+		f.Remedy = ownRemedy(topic, f)
 	}
-	if f.Grant != "" {
-		c.DetailKeys = append(c.DetailKeys, exchange.Messagef("Or have the database's administrator run this, "+
-			"and then run xinqiao source reload: %s", f.Grant))
-	}
-	c.Detail = c.Message().Error()
-	return c
+	return newCheck(r.name, f, r.withholds(f))
 }
 
 // ownRemedy says how the item's owner can settle a check without the database's administrator.

@@ -30,8 +30,14 @@ func (r liveRegister) staged(t *testing.T) staged {
 	return staged{newHomes(t), &db, filepath.Join(r.dir, "url")}
 }
 
-// query opens the source. The lookup has ? for the identifier.
+// query opens the source. The lookup has ? for the identifier. The owner's declaration is false, so that only the
+// node's own comparisons stand between a reload and a wrong answer.
 func (s staged) query(lookup, scan, options string) {
+	s.t.Helper()
+	s.queryUndeclared(lookup, scan, "never_reloaded: true, "+options)
+}
+
+func (s staged) queryUndeclared(lookup, scan, options string) {
 	s.t.Helper()
 	s.open("{within: 10s, database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, %s}}}}",
 		s.url, marriage, strings.ReplaceAll(lookup, "?", s.db.identity), scan, options)
@@ -79,6 +85,7 @@ func (r liveRegister) checkWholeData(t *testing.T) {
 		"single rows":      staged.checkSingleRows,
 		"ordinary primary": staged.checkOrdinaryPrimary,
 		"unscanned total":  staged.checkUnscannedTotal,
+		"half loaded":      staged.checkHalfLoadedTotal,
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := r.staged(t)

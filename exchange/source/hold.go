@@ -105,7 +105,7 @@ func (m *mapping) hold(size loadSize) error {
 	case found.loss != nil:
 		return heldError{found.loss}
 	case emptied != "":
-		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
+		return heldf("field %s has fallen or lost its values, as a total over missing rows would"+remedy,
 			emptied, m.Item, size.rows)
 	}
 	return nil

@@ -65,6 +65,7 @@ func (x *exporter) wantStoredValues(float, settings string) {
 
 func (x *exporter) testMariaDB() {
 	_, _, run := x.startMySQLFamily(mariadb(x.t))
+	run("GRANT SLAVE MONITOR ON *.* TO reader")
 	own := x.settings
 	x.settings = strings.Replace(own, "=true", "=true&tinyInt1isBit=true", 1)
 	x.wantStoredValues("plain", "")
@@ -77,8 +78,7 @@ func (x *exporter) testMariaDB() {
 	x.fail("SELECT CAST('abc' AS CHAR(1))", "", "truncated")
 	x.fail("SELECT STR_TO_DATE(day, '%Y/%m/%d') AS d FROM days", "", "warning 1411")
 
-	run("CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = 1") // never started
-	// A promoted primary looks the same to this account.
+	run("REVOKE SLAVE MONITOR ON *.* FROM reader") // a replica that has stopped looks the same to this account
 	x.failChecks("SELECT 1", "", "GRANT SLAVE MONITOR ON *.* TO 'reader'@'%'")
 	run("SET GLOBAL read_only = 1")
 	x.deliverWith("SELECT 1", "replica = no")
@@ -91,6 +91,7 @@ func (x *exporter) testMySQL() {
 		return append(serve(s), "--replicate-same-server-id", "--log-replica-updates=OFF")
 	}
 	s, db, run := x.startMySQLFamily(p)
+	run("GRANT REPLICATION CLIENT ON *.* TO reader")
 	x.wantStoredValues("plain", "")
 	x.fail("SELECT n FROM days WHERE n > 3 AND DATE(day) > '2020-01-01'", "allow_empty = true\nwarnings = harmless",
 		"warning 1292")
@@ -101,9 +102,9 @@ func (x *exporter) testMySQL() {
 	x.deliverWith(dates, "warnings = harmless")
 	x.wantText(`"2017-05-20"`)
 
-	run("SET GLOBAL read_only = 1")
+	run("REVOKE REPLICATION CLIENT ON *.* FROM reader")
 	const grant = "GRANT REPLICATION CLIENT ON *.* TO 'reader'@'%'"
-	x.fail("SELECT 1", "", "is a replica, and its lag cannot be read: run "+grant)
+	x.failChecks("SELECT 1", "", "run "+grant)
 	run(grant + `; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_USER = 'root',
 		GET_SOURCE_PUBLIC_KEY = 1, SOURCE_PORT = ` + s.port)
 	x.fail("SELECT 1", "replica = no", "not replicating")
@@ -128,7 +129,8 @@ func (x *exporter) testStandby(primary *server, db *sql.DB) {
 	s := newServer(x.t, p)
 	standby := s.start()
 	x.settings = strings.Replace(x.settings, primary.port, s.port, 1)
-	_, err := db.Exec("CREATE TABLE replayed (); GRANT SELECT ON replayed TO reader")
+	_, err := db.Exec("CREATE TABLE replayed (); CREATE MATERIALIZED VIEW daily AS SELECT 1 AS n; " +
+		"CREATE VIEW above AS TABLE daily; GRANT SELECT ON replayed, above TO reader")
 	x.must(err)
 	wait.For(x.t, "the standby has the table", func() error {
 		_, err := standby.Exec("SELECT FROM replayed")
@@ -137,7 +139,8 @@ func (x *exporter) testStandby(primary *server, db *sql.DB) {
 	_, err = standby.Exec("SELECT pg_wal_replay_pause()")
 	x.must(err)
 	paused := time.Now()
-	x.deliver("SELECT count(*) FROM replayed")
+	x.fail("SELECT n FROM above", "replica = no", "daily is a materialised view")
+	x.deliver("SELECT count(*) AS daily FROM replayed")
 	if asOf := x.exportTime(); asOf.After(paused) || asOf.Before(paused.Add(-time.Minute)) {
 		x.t.Errorf("as of %v, want a time just before %v", asOf, paused)
 	}

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange/source/internal/dialect"
 )
 
-// readReplicaLag asks for the status of replication, which needs a privilege. Without it, detectReplica decides.
+// readReplicaLag asks for the status of replication, which needs a privilege. Without it, the lag is unknown.
 func (tx transaction) readReplicaLag(ctx context.Context, server serverRole) (dialect.Age, error) {
 	var refusals error
 	// MariaDB, new MySQL and old MySQL each have their own statement.
@@ -35,7 +35,7 @@ func (tx transaction) readReplicaLag(ctx context.Context, server serverRole) (di
 	if strings.Contains(refusals.Error(), "SLAVE MONITOR") { // since MariaDB 10.5.9
 		privilege = "SLAVE MONITOR"
 	}
-	return tx.detectReplica(ctx, server, privilege)
+	return tx.hiddenLag(ctx, privilege)
 }
 
 // channelLag returns the lag of the replication channel that is furthest behind.
@@ -83,62 +83,28 @@ func (tx transaction) channelLag(ctx context.Context, names []string, channels [
 	return dialect.Behind(lag + silence), nil
 }
 
-// What any account can find out about replication. No product has all of these, and only MariaDB runs the comments.
-const (
-	currentAccount = "SELECT CURRENT_USER()"
-	sharedStorage  = "SELECT @@innodb_read_only"
-	// configured says that replication is set up, or has made the last change. Both remain true after a promotion.
-	configured = `SELECT 0 /*M! OR @@gtid_slave_pos <> '' AND @@gtid_slave_pos = @@gtid_current_pos
-		OR EXISTS (SELECT 1 FROM information_schema.global_status
-		WHERE variable_name IN ('SLAVE_HEARTBEAT_PERIOD', 'SLAVES_RUNNING') AND variable_value > 0) */`
-	// applying selects a number only while the server applies a primary's log. It has to guess the name of that log.
-	applying = `SELECT COALESCE(MASTER_POS_WAIT('binlog.000001', 4, 1), MASTER_POS_WAIT('mysql-bin.000001', 4, 1),
-		MASTER_POS_WAIT('mysqld-bin.000001', 4, 1), MASTER_POS_WAIT('mariadb-bin.000001', 4, 1),
-		MASTER_POS_WAIT(CONCAT(SUBSTRING_INDEX(@@log_bin_basename, '/', -1), '.000001'), 4, 1))`
-	// commanded says that somebody has set up, started or stopped replication since the server started.
-	commanded = `SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_change_master', 'Com_change_replication_source',
-		'Com_slave_start', 'Com_replica_start', 'Com_slave_stop', 'Com_replica_stop') AND Value <> '0'`
-	startedStopped = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('skip_slave_start', 'skip_replica_start')
-		AND Value = 'ON'`
-	foreignTransactions = `SELECT GTID_SUBTRACT(@@global.gtid_executed,
-		CONCAT(@@server_uuid, ':1-9223372036854775806'))`
-)
+// applying selects a number only while the server applies a primary's log. Any account may run it, but it has to guess
+// the name of that log.
+const applying = `SELECT COALESCE(MASTER_POS_WAIT('binlog.000001', 4, 1), MASTER_POS_WAIT('mysql-bin.000001', 4, 1),
+	MASTER_POS_WAIT('mysqld-bin.000001', 4, 1), MASTER_POS_WAIT('mariadb-bin.000001', 4, 1),
+	MASTER_POS_WAIT(CONCAT(SUBSTRING_INDEX(@@log_bin_basename, '/', -1), '.000001'), 4, 1))`
 
-// detectReplica needs no privilege. It takes a server for a primary only if that accepts writes and has shown no sign
-// of replication.
-func (tx transaction) detectReplica(ctx context.Context, server serverRole, privilege string) (dialect.Age, error) {
-	said := map[string]string{}
-	for _, statement := range []string{currentAccount, sharedStorage, configured, applying, commanded, startedStopped,
-		foreignTransactions} {
-		cell, err := tx.firstCell(ctx, statement)
-		if err != nil && (!isRefusal(err) || statement == configured) {
-			return dialect.Age{}, err
-		}
-		said[statement] = cell
+// hiddenLag is the age of a server whose status the account may not read. Nothing shows that it is a primary: a replica
+// accepts writes by default, and one that has stopped and restarted has no sign of replication left.
+func (tx transaction) hiddenLag(ctx context.Context, privilege string) (dialect.Age, error) {
+	account, err := tx.firstCell(ctx, "SELECT CURRENT_USER()")
+	if err != nil && !isRefusal(err) {
+		return dialect.Age{}, err
 	}
-	suspects := &tx.checker.mariadb.suspects
-	if said[applying]+said[commanded]+said[startedStopped]+said[foreignTransactions] != "" {
-		suspects.Store(server.id, true) // a restart of the server would wipe most signs
+	position, err := tx.firstCell(ctx, applying)
+	if err != nil && !isRefusal(err) {
+		return dialect.Age{}, err
 	}
-	_, suspected := suspects.Load(server.id)
-
-	age := dialect.HiddenLag("GRANT " + privilege + " ON *.* TO " + quoteAccount(said[currentAccount]) + ";")
-	age.Certain = said[applying] != ""
-	age.AffectsAll = said[configured] == "1"
-	switch {
-	case age.Certain:
-	case said[configured] == "1":
-		age.Cause = exchange.Messagef("the database is a replica or was promoted from one, " +
-			"and the node's account cannot read the status of replication")
-	case server.readOnly || said[sharedStorage] == "1":
-		age.Cause = exchange.Messagef("the database is read-only, so the node assumes that it is a replica, " +
-			"and the node's account cannot read its lag")
-	case suspected:
-		age.Cause = exchange.Messagef("the database shows signs that it is a replica or has been one, " +
-			"and the node's account cannot read the status of replication")
-	default:
-		age.Finding = dialect.Finding{Result: dialect.Fine,
-			Cause: exchange.Messagef("the database accepts writes, and shows no sign of replication")}
+	age := dialect.HiddenLag("GRANT " + privilege + " ON *.* TO " + quoteAccount(account) + ";")
+	if position == "" {
+		age.Certain = false
+		age.Cause = exchange.Messagef("the node's account cannot read the status of replication, " +
+			"so the database may be a replica that has stopped")
 	}
 	return age, nil
 }

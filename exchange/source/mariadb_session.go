@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -17,7 +16,6 @@ import (
 type mariadbMemory struct {
 	role     atomic.Pointer[serverRole] // of the last server that has no lag to measure
 	caughtUp atomic.Pointer[time.Time]  // when a replica's own figure for its lag was last reliable
-	suspects sync.Map                   // the IDs of the servers that have shown signs of replication
 	listed   atomic.Int64               // how many warnings of a statement the server lists; zero if unknown
 }
 

@@ -54,7 +54,7 @@ type Report struct {
 	Profile *Profile `json:"profile,omitempty"`
 	// Uncompared is true if a check without keys could not open the item's reference profile.
 	Uncompared bool `json:"uncompared,omitempty"`
-	// Checks say whether a database shows the node all of its current data.
+	// Checks say whether a database or service shows the node all of its current data.
 	Checks []Check `json:"checks,omitempty"`
 	// Findings holds the first 10,000 of each kind, ordered by line.
 	Findings []Finding `json:"findings,omitempty"`

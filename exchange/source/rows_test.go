@@ -201,8 +201,8 @@ func TestListFromService(t *testing.T) {
 	t.Cleanup(srv.Close)
 	h, s := newHolder(t), service(t, srv.Listener.Addr().String())
 	s.Items[marriage] = source.Question{About: exchange.Person, Path: "/paid/{subject}", Record: "/data",
-		Subject: "/id",
-		Fields:  map[exchange.Field]string{"month": "/month", "amount": "/amount"}}
+		Subject: "/id", NeverPages: true,
+		Fields: map[exchange.Field]string{"month": "/month", "amount": "/amount"}}
 	h.attachList(source.Config{Service: s}, payments())
 	h.checkPayments()
 	h.wantRows(payments(), husband().ID, firstQuarter, "error") // an empty array is not the service's "no record"

@@ -12,6 +12,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -100,7 +101,7 @@ func mariadb(t testing.TB) product {
 		},
 		long: "longtext",
 		role: "CREATE USER exchange IDENTIFIED BY 'secret' REQUIRE SSL; GRANT SELECT ON register.* TO exchange; " +
-			"CREATE USER owner IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO owner",
+			"GRANT SLAVE MONITOR ON *.* TO exchange; CREATE USER owner IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO owner",
 		lock: [2]string{"LOCK TABLES register.marriage WRITE", "UNLOCK TABLES"},
 		key:  key, fail: syscall.SIGKILL, close: syscall.SIGTERM}
 }
@@ -113,6 +114,7 @@ func mysql8(t testing.TB) product {
 		t.Skip("mysql is not installed in /opt/mysql")
 	}
 	p := mariadb(t)
+	p.role = strings.Replace(p.role, "SLAVE MONITOR", "REPLICATION CLIENT", 1)
 	like := p.serve
 	p.prepare = func(s *server) []string {
 		return []string{program, "--no-defaults", "--initialize-insecure", "--datadir=" + s.file("data"),

@@ -85,6 +85,8 @@ type Question struct {
 	// Embed holds the JSON or XML templates of {embed.NAME}, for a document inside a value.
 	Embed  map[string]string `yaml:"embed,omitempty"`
 	Paging *Paging           `yaml:"paging,omitempty"`
+	// NeverPages declares that one response has all rows of a subject. A list needs this or Paging.
+	NeverPages bool `yaml:"never_pages,omitempty"`
 
 	// None and Found replace the service's.
 	None  map[string]Literal `yaml:"none,omitempty"`
@@ -163,6 +165,8 @@ type endpoint struct {
 
 	askedRows   int          // see pageSize
 	longestPage atomic.Int64 // in rows, of all lookups
+	// unpaged is the last check that a response has failed, for want of Paging.
+	unpaged atomic.Pointer[Check]
 }
 
 func (s *Service) open(o Office, items []*mapping) (finder, error) {
@@ -297,10 +301,12 @@ func (w *web) findAll(ctx context.Context, item exchange.CatalogueItem, id strin
 	rows, asOf, err := w.lookUp(ctx, e, id)
 	found.asOf = asOf
 	found.read = err == nil || errors.Is(err, ErrNoRecord)
+	if len(rows) > 1 && !item.NeedsLists() && e.item.contract.filters == nil {
+		return found, ErrAmbiguous
+	}
+	found.held = e.checkPagingStated(len(rows))
 	if errors.Is(err, ErrNoRecord) {
 		return found, nil
-	} else if len(rows) > 1 && !item.NeedsLists() && e.item.contract.filters == nil {
-		return found, ErrAmbiguous
 	}
 	for i := 0; err == nil && i < len(rows); i++ {
 		var r record

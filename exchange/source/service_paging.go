@@ -34,6 +34,8 @@ const (
 func (e *endpoint) checkPaging() error {
 	p, uses := e.Paging, e.request.uses
 	switch {
+	case p != nil && e.NeverPages:
+		return errors.New("set either paging or never_pages")
 	case p == nil && !e.request.pages():
 		return nil
 	case p == nil || p.Total == "" && len(p.Last) == 0:
@@ -132,7 +134,7 @@ func (p *pager) add(r response) (done bool, err error) {
 		}
 	}
 	if p.rows = append(p.rows, rows...); p.Paging == nil {
-		return true, nil
+		return true, p.checkSinglePage(r, len(rows))
 	}
 	if n := int64(len(rows)); n > p.longestPage.Load() {
 		p.longestPage.Store(n)
@@ -233,7 +235,7 @@ func (p *pager) isLast(r response) (bool, error) {
 // checkNone refuses a first page that meets none while it announces rows or a further page.
 func (p *pager) checkNone(r response) error {
 	if p.Paging == nil {
-		return nil
+		return p.checkSinglePage(r, 0)
 	}
 	total := textAt(r.body, p.Paging.Total)
 	last := document.Condition(texts(p.Paging.Last))

@@ -66,7 +66,7 @@ func (e *endpoint) warning() string {
 
 func (w *web) report(item exchange.Item) Report {
 	e := w.items[item]
-	r := Report{Warning: e.warning()}
+	r := Report{Warning: e.warning(), Checks: e.checks()}
 	if doubts := e.doubts(); doubts != nil {
 		r.Profile = &Profile{Declared: e.item.contract.declared, Doubts: doubts}
 	}

@@ -36,6 +36,7 @@ type response struct {
 	status int
 	body   document.Value
 	size   int
+	header http.Header // nil for a saved response
 }
 
 var charsetParam = regexp.MustCompile(`(?i)charset\s*=\s*["']?([\w-]+)`)
@@ -63,6 +64,7 @@ func (w *web) do(req *http.Request) (response, error) {
 		return response{}, cmp.Or(failure, withoutURL(err))
 	}
 	r, err := parseResponse(res.StatusCode, raw, w.charsetOf(res))
+	r.header = res.Header
 	return r, cmp.Or(failure, err)
 }
 
@@ -93,7 +95,7 @@ func parseResponse(status int, raw []byte, charset string) (response, error) {
 	if err != nil {
 		return response{}, badAnswer(status, err.Error())
 	}
-	return response{status, body, len(raw)}, nil
+	return response{status: status, body: body, size: len(raw)}, nil
 }
 
 func badAnswer(status int, cause string) error {

@@ -161,6 +161,9 @@ func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 			err = ErrNoRecord
 		}
 	}
+	if err == nil || errors.Is(err, ErrNoRecord) {
+		err = cmp.Or(e.checkPagingStated(len(rows)), err)
+	}
 	switch {
 	case err == nil:
 		t.Outcome = TrialRecord

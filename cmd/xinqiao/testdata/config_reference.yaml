@@ -718,6 +718,10 @@ sections:
         default: {en: "`false`", zh: "`false`"}
         en: Declares that no column is a total, so a single row is also served while other rows are missing.
         zh: 声明各列都不是汇总值，因此其他行缺失时也提供单条记录。
+      - key: queries.*.never_reloaded
+        default: {en: "`false`", zh: "`false`"}
+        en: Declares that the query's tables are never emptied and loaded again. An item needs this, `stored_rows` or `state`.
+        zh: 声明查询的各表从不清空后重新装载。每个目录项须设置此项、`stored_rows` 或 `state`。
       - key: queries.*.row_security
         default: *none
         en: With `intended`, row-level security may hide rows. Otherwise such a query fails.
@@ -942,6 +946,10 @@ sections:
         default: *none
         en: Path to the next `{page.cursor}`.
         zh: 下一页 `{page.cursor}` 的路径。
+      - key: items.*.never_pages
+        default: {en: "`false`", zh: "`false`"}
+        en: Declares that one response has all rows of a subject. A list needs this or `paging`.
+        zh: 声明一个响应包含当事人的全部行。列表须设置此项或 `paging`。
       - key: items.*.none
         default: {en: "the service's", zh: 同服务的设置}
         en: "`none` for this item."

@@ -36,13 +36,15 @@ final class Database {
         try {
             setUp();
             Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-            Instant asOf = now.minus(new Replica(session, settings).lag(family));
+            Replica replica = new Replica(session, settings);
+            Instant asOf = now.minus(replica.lag(family));
             Policies policies = new Policies(session, settings, family);
             policies.check();
             begin(policies);
             List<Column> columns = copyRows(driver, file);
             new Warnings(session, settings).check(family, running);
             checkRowLimits();
+            replica.refuseMaterialisedViews(family);
             policies.refuseMasked(columns);
             if (session.doubted) {
                 throw new Failure("nothing is delivered, because a check cannot be made: settle the warnings above");

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Finds out how far a database is behind its primary. It must run before the query takes its snapshot. */
+/** Finds out how far a database is behind its primary. */
 final class Replica {
     private static final String PRIMARY = "query the primary";
     /** MariaDB, new MySQL and old MySQL each have their own. */
@@ -18,7 +18,10 @@ final class Replica {
         this.settings = settings;
     }
 
-    /** Fails for a replica whose data cannot be dated, and raises a doubt if the database may be one. */
+    /**
+     * Fails for a replica whose data cannot be dated, and raises a doubt if the database may be one. It must run before
+     * the query takes its snapshot.
+     */
     Duration lag(Family family) throws Failure {
         switch (family) {
             case H2:
@@ -35,6 +38,21 @@ final class Replica {
                 return byRole("SELECT CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS varchar)", PRIMARY);
             default:
                 return unknown(PRIMARY);
+        }
+    }
+
+    /** Fails if the query has read a materialised view. It must run after the query, whose locks show what it read. */
+    void refuseMaterialisedViews(Family family) throws Failure {
+        if (family != Family.POSTGRESQL) {
+            return;
+        }
+        List<Map<String, String>> views = session.rows("SELECT relname FROM pg_class WHERE relkind = 'm' "
+                + "AND oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid())");
+        if (views == null) {
+            unknown("let the account read pg_locks");
+        } else if (!views.isEmpty()) {
+            throw new Failure(views.get(0).get("relname") + " is a materialised view, and the exporter cannot tell "
+                    + "when it was refreshed: query the tables behind it");
         }
     }
 
@@ -109,39 +127,22 @@ final class Replica {
         return lag;
     }
 
-    /** Any account can see that a server is read-only, replicates (MariaDB), or has had a primary since its start. */
+    /** Nothing shows that a server is a primary: a replica accepts writes, and a restart wipes its other signs. */
     private Duration mysqlWithoutPrivilege() throws Failure {
         String privilege = session.value("SELECT version()").contains("MariaDB") ? "SLAVE MONITOR"
                 : "REPLICATION CLIENT";
         String account = session.value("SELECT current_user()").replaceFirst("(.*)@(.*)", "'$1'@'$2'");
         String grant = "run GRANT " + privilege + " ON *.* TO " + account;
-        String readOnly = session.value("SELECT @@read_only");
-        List<Map<String, String>> status = session.rows("SHOW GLOBAL STATUS");
-        if (status == null || status.isEmpty() || readOnly.isEmpty()) {
-            return unknown(grant);
-        }
-        boolean writable = readOnly.matches("0|OFF");
+        String running = "SELECT variable_value FROM information_schema.global_status "
+                + "WHERE variable_name = 'SLAVES_RUNNING'";
         // MASTER_POS_WAIT gives a number only while the server applies a primary's log, whose name must be guessed.
-        boolean replicates = isPositive(status, "Slaves_running") || !session.value("SELECT COALESCE("
+        boolean replicates = session.value(running).matches(".*[1-9].*") || !session.value("SELECT COALESCE("
                 + "MASTER_POS_WAIT('binlog.000001', 4, 1), MASTER_POS_WAIT('mysql-bin.000001', 4, 1), MASTER_POS_WAIT("
                 + "CONCAT(SUBSTRING_INDEX(@@log_bin_basename, '/', -1), '.000001'), 4, 1))").isEmpty();
-        // These remain after a replica is promoted.
-        boolean hadPrimary = isPositive(status,
-                "Slave_heartbeat_period|Com_(change_(master|replication_source)|(replica|slave)_st(art|op))")
-                || session.value("SELECT @@skip_slave_start").matches("1|ON")
-                || !session.value("SELECT GTID_SUBTRACT(@@global.gtid_executed, "
-                + "CONCAT(@@server_uuid, ':1-9223372036854775806'))").isEmpty();
         if (replicates) {
             throw undated(grant);
-        } else if (!writable && !settings.noReplica) { // after a restart, nothing else shows a stopped replica
-            throw undated(grant + ", or set replica = no if it is a read-only primary");
         }
-        return hadPrimary ? unknown(grant) : Duration.ZERO;
-    }
-
-    private static boolean isPositive(List<Map<String, String>> status, String names) {
-        return status.stream().anyMatch(
-                row -> row.get("Variable_name").matches(names) && row.get("Value").matches(".*[1-9].*"));
+        return unknown(grant);
     }
 
     private Duration unknown(String remedy) {

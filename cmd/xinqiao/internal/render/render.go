@@ -117,7 +117,7 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 			fmt.Fprintf(w, l.Text("  %s: %s\n"), note[0], cli.Visible(note[1]))
 		}
 	}
-	databaseChecks(l, w, r.Checks)
+	sourceChecks(l, w, r.Checks)
 	shown, omitted := map[source.FindingKind]int{}, false
 	for _, f := range r.Findings {
 		if shown[f.Kind]++; shown[f.Kind] > findingsShown {
@@ -133,10 +133,10 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 	}
 }
 
-// databaseChecks prints each check's result, and below it what to do.
-func databaseChecks(l *cli.Locale, w io.Writer, checks []source.Check) {
+// sourceChecks prints each check's result, and below it what to do.
+func sourceChecks(l *cli.Locale, w io.Writer, checks []source.Check) {
 	if len(checks) > 0 {
-		fmt.Fprintln(w, l.Text("  checks of the database:"))
+		fmt.Fprintln(w, l.Text("  checks of the source:"))
 	}
 	for _, c := range checks {
 		indent := "    "

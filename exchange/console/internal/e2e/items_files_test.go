@@ -133,15 +133,29 @@ func (w workbench) databaseItem() {
 	b.wants("未填写或有误")
 	b.click("#next")
 	b.lacks(id, "812.5")
+	confirm := func(reloads string) {
+		b.click("#next")
+		if b.has("#questions input:checked") {
+			w.t.Error("an answer is preselected")
+		}
+		w.tick("重新装载", reloads)
+		w.answer("", "不知道")
+		b.click("#next")
+	}
 	w.shareColumns("2")
-	w.confirmReading()
+	confirm("都不是")
 	w.declareItem("低保名册")
 	item := w.publishItem(`relief public.低保 "名册`)
-	b.wants("未发现影响查询的问题")
+	b.open("/console/")
+	b.wants("“低保名册”的数据源有检查项未解决")
+	b.click(`#tasks a[href$="` + string(item) + `"]`)
+	b.wants("表的重新装载")
 	b.click("#revise")
 	w.shareColumns("3")
-	w.confirmReading()
-	w.signRevision("items-revision-database", "提供“人数”")
+	confirm("各表从不")
+	w.signRevision("items-revision-database", "提供“人数”", "各表从不清空后重新装载")
+	b.open("/console/items/view/" + string(item))
+	b.wants("未发现影响查询的问题")
 
 	b.open("/console/items/new")
 	b.click("#connect")

@@ -73,6 +73,10 @@ func (c *pages) itemTasks(r *web.Request) (tasks []web.Task, err error) {
 		revised := slices.ContainsFunc(waiting, func(u uploadView) bool {
 			return u.Item == item.Item && u.Revision != nil && u.Stage == "half"
 		})
+		if item.Unchecked && !revised {
+			tasks = append(tasks, web.Task{Kind: r.T("items.task"), Title: r.T("items.task.unchecked", title),
+				Address: address})
+		}
 		open := len(item.Report.Questions) + len(item.Report.Profile.Doubts)
 		if open > 0 && !revised { // otherwise the revision is the task
 			tasks = append(tasks, web.Task{Kind: r.T("items.contract"), Title: r.T("items.task.questions", title, open),

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -45,4 +46,31 @@ func (s Shape) add(path string, v Value) {
 	s.Texts[path] = text
 }
 
-func escapeStep(name string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(name) }
+// Around yields the paths and texts of the single values outside a path, without those in lists.
+func (v Value) Around(path string) iter.Seq2[string, string] {
+	return func(yield func(string, string) bool) { v.around("", steps(path), true, yield) }
+}
+
+// around reports whether to go on. If onPath is set, rest leads from v to the value that is left out.
+func (v Value) around(at string, rest []string, onPath bool, yield func(string, string) bool) bool {
+	if onPath && len(rest) == 0 {
+		return true
+	}
+	if onPath {
+		v, _ = v.Open() // a text that is no document has no fields
+	}
+	if text, single := v.Text(); single && !yield(at, trim(text)) {
+		return false
+	}
+	for name, field := range v.fields() {
+		leads := onPath && name == v.fieldName(rest[0])
+		if !(Value{field, v.charset}).around(at+"/"+escapeStep(name), rest[min(1, len(rest)):], leads, yield) {
+			return false
+		}
+	}
+	return true
+}
+
+func escapeStep(name string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1")
+}

@@ -26,9 +26,11 @@ type Overview struct {
 type Item struct {
 	*exchange.CatalogueItem
 	Report   Report
-	Export   bool    // it is read from a file
-	Database bool    // it is read from a database
-	Recall   *Recall // that waits for its second signature
+	Export   bool // it is read from a file
+	Database bool // it is read from a database
+	// Unchecked is true if a check of its database or service needs attention. The report's notes name it.
+	Unchecked bool
+	Recall    *Recall // that waits for its second signature
 }
 
 // A Report is a source.Report for officers.

@@ -15,9 +15,11 @@ import (
 type Ask func(statement string) ([][]string, error)
 
 // Inspect reads the system catalogue of a database other than MySQL, to find what may affect a query. After a failed
-// statement, ask must still run the next one.
-func Inspect(d driver.Driver, ask Ask, query string) Findings {
-	c := &catalogue{ask: ask, own: namesIn(query)}
+// statement, ask must still run the next one. shown has the names of all that a response can show, and selects are the
+// item's lookup and scan.
+func Inspect(d driver.Driver, ask Ask, shown string, selects ...string) Findings {
+	c := &catalogue{ask: ask, own: namesIn(shown + " " + strings.Join(selects, " ")), shown: namesIn(shown),
+		selects: selects}
 	if adapted, ok := d.(connector); ok {
 		return adapted.dialect.inspect(c)
 	}
@@ -25,13 +27,15 @@ func Inspect(d driver.Driver, ask Ask, query string) Findings {
 }
 
 // catalogue runs statements about the objects that a query reads. It knows them only by name, so it may take an object
-// in another schema for one of them. A statement may have two lists of names:
+// in another schema for one of them. A statement may have these lists of names:
 //
-//	{own}    the names in the query
+//	{shown}  the names of what a response can show
+//	{own}    the names in the query and its scan
 //	{names}  those, and the names behind its views, functions and synonyms
 type catalogue struct {
-	ask Ask
-	own []string
+	ask        Ask
+	own, shown []string
+	selects    []string
 	// definitions selects what the objects in {names} read, as names or as SQL text.
 	definitions string
 	prefix      string // of a string literal
@@ -77,6 +81,7 @@ func firstValue(ask Ask, statement string) string {
 
 func (c *catalogue) rows(statement string) ([][]string, error) {
 	statement = strings.ReplaceAll(statement, "{own}", c.literals(c.own))
+	statement = strings.ReplaceAll(statement, "{shown}", c.literals(c.shown))
 	if !strings.Contains(statement, "{names}") {
 		return c.ask(statement)
 	}

@@ -7,12 +7,12 @@ type Topic int
 
 // The topics.
 const (
-	Lag         Topic = iota // it is a replica with older data
+	Lag         Topic = iota // it is a replica or a materialised view with older data
 	RowSecurity              // a policy hides rows
 	Masking                  // a policy changes values
 	RowLimit                 // a setting cuts the result short
 	Warnings                 // a conversion drops a row or changes a value
-	Totals                   // a total is computed from a table that has been emptied
+	Totals                   // a total is computed from a table that is being reloaded
 	topics
 )
 
@@ -42,6 +42,8 @@ type Finding struct {
 	Cause  *exchange.Message
 	// Grant is the SQL with which the database's administrator can settle it, if there is any.
 	Grant string
+	// Remedy says what the item's owner can do, if that is not the usual for the topic.
+	Remedy *exchange.Message
 	// AffectsAll is true if not even a row that is found can be relied on, whatever the topic usually affects.
 	AffectsAll bool
 	// Certain is true if the server has contradicted whatever the item's owner may declare.
@@ -108,6 +110,8 @@ func Lifted() Finding {
 
 func unsupported(string) Finding { return Unsupported() }
 
+func primary(string) Finding { return Primary().Finding }
+
 func exempt(string) Finding {
 	return Finding{Result: Fine, Cause: exchange.Messagef("the node's account is exempt")}
 }
@@ -130,4 +134,12 @@ func hiddenPolicies(string) Finding {
 
 func opaque(name string) Finding {
 	return Finding{Cause: exchange.Messagef("the node cannot see the tables behind %s", name)}
+}
+
+// materialised is the finding about a view that is as old as its last refresh.
+func materialised(view string) Finding {
+	return Finding{Certain: true,
+		Cause: exchange.Messagef("%s is a materialised view, and the node cannot tell when it was refreshed", view),
+		Remedy: exchange.Messagef("Give the item a state query that returns the time of the last refresh as as_of, " +
+			"or query the tables behind the view")}
 }

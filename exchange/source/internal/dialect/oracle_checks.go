@@ -49,6 +49,7 @@ func (oracle) inspect(c *catalogue) (found Findings) {
 		return step{statement: "SELECT 1 FROM session_privs WHERE privilege = '" + privilege + "'", finding: exempt}
 	}
 	const objects = "SELECT object_name FROM all_objects WHERE owner <> 'SYS' AND object_name IN ({own})"
+	const indirect = "object_type IN ('VIEW', 'SYNONYM', 'FUNCTION', 'PACKAGE')"
 	links := step{statement: `SELECT db_link FROM all_db_links WHERE REGEXP_SUBSTR(db_link, '[^.]+') IN ({own})
 		UNION SELECT synonym_name FROM all_synonyms WHERE synonym_name IN ({own}) AND db_link IS NOT NULL`,
 		finding: opaque}
@@ -66,9 +67,8 @@ func (oracle) inspect(c *catalogue) (found Findings) {
 		views = append(views, "DBA_XS_APPLIED_POLICIES")
 		policies += " UNION SELECT object FROM dba_xs_applied_policies WHERE object IN ({names}) AND status = 'ENABLED'"
 	} else { // ALL_POLICIES is complete for the tables that the account reads directly
-		steps = append(steps, step{statement: objects + ` AND NOT EXISTS (` + objects + ` AND object_type IN
-			('VIEW', 'SYNONYM', 'FUNCTION', 'PACKAGE') UNION SELECT object_name FROM all_policies
-			WHERE object_name IN ({own}))`, finding: noPolicy})
+		steps = append(steps, step{statement: objects + ` AND NOT EXISTS (` + objects + ` AND ` + indirect + `
+			UNION SELECT object_name FROM all_policies WHERE object_name IN ({own}))`, finding: noPolicy})
 	}
 	steps = append(steps, step{policies, rowPolicy, oracleGrant(account, views...)}, remote, visible)
 	found[RowSecurity] = c.decide(steps...)
@@ -82,7 +82,16 @@ func (oracle) inspect(c *catalogue) (found Findings) {
 		step{redacted + " AND 1 = 0", hiddenPolicies, oracleGrant(account, "DBA_DEPENDENCIES", "REDACTION_COLUMNS")},
 		step{redacted, possiblePolicy, "GRANT EXEMPT REDACTION POLICY TO " + account + ";"},
 		remote, visible)
-	found[Lag] = Primary().Finding // each transaction asks
+	// Each transaction asks about the server itself.
+	found[Lag] = c.decide(links,
+		step{statement: objects + " AND object_type = 'MATERIALIZED VIEW'", finding: materialised},
+		step{statement: "SELECT 1 FROM dual WHERE NOT EXISTS (" + objects + " AND " + indirect + ")", finding: primary},
+		step{"SELECT mview_name FROM dba_mviews WHERE mview_name IN ({names})", materialised,
+			oracleGrant(account, "DBA_DEPENDENCIES", "DBA_MVIEWS")},
+		remote, step{statement: "SELECT 1 FROM dual", finding: primary})
+	if found[Lag].Certain {
+		found[Lag].Grant = "" // the account has it
+	}
 	found[RowLimit] = Unsupported()
 	found[Warnings] = failsInstead()
 	return found

@@ -1,6 +1,10 @@
 package dialect
 
-import "xinqiao/exchange"
+import (
+	"strings"
+
+	"xinqiao/exchange"
+)
 
 // A standby is dated by what it has replayed. That it has replayed all that it received says nothing, because the rest
 // may still be on its way.
@@ -37,12 +41,17 @@ func inspectPostgreSQL(c *catalogue) (found Findings) {
 	}
 	const named = "SELECT relname FROM pg_class WHERE relname IN ({names})"
 	foreign := step{statement: named + " AND relkind = 'f'", finding: opaque}
-	primary := func(string) Finding { return Primary().Finding }
 
 	found[Lag] = c.decide(
 		step{statement: lacks("pg_subscription_rel"), finding: primary},
 		step{statement: named + " AND oid IN (SELECT srrelid FROM pg_subscription_rel)", finding: subscribed},
 		step{statement: "SELECT 1", finding: primary})
+	if found[Lag].Result == Fine {
+		found[Lag] = c.decide(foreign, step{statement: "SELECT 1", finding: primary})
+	}
+	if view := c.materialisedView(); view.Result != Fine && !found[Lag].Certain {
+		found[Lag] = view
+	}
 	found[RowSecurity] = c.decide(
 		foreign,
 		step{statement: "SELECT 1 FROM pg_settings WHERE name = 'row_security'", finding: refusesPolicies},
@@ -54,6 +63,7 @@ func inspectPostgreSQL(c *catalogue) (found Findings) {
 		step{statement: `SELECT provider FROM pg_shseclabel WHERE provider <> 'selinux'
 			AND objoid IN (SELECT oid FROM pg_roles WHERE rolname = current_user)`, finding: possiblePolicy},
 		step{statement: "SELECT extname FROM pg_extension WHERE extname = 'sys_anon'", finding: possiblePolicy},
+		foreign,
 		step{statement: lacks("gs_masking_policy"), finding: noPolicy},
 		step{statement: "SELECT 1 FROM pg_settings WHERE name = 'enable_security_policy' AND setting = 'off'",
 			finding: noPolicy},
@@ -62,6 +72,36 @@ func inspectPostgreSQL(c *catalogue) (found Findings) {
 	found[RowLimit] = Unsupported()
 	found[Warnings] = failsInstead()
 	return found
+}
+
+// materialisedView finds out whether the item reads a materialised view. One that has a name from its queries may
+// only share that with a column, or with a table in another schema. So the server parses the queries, which locks
+// exactly the relations that they read, except for those behind a function.
+func (c *catalogue) materialisedView() Finding {
+	byName := c.decide(
+		step{statement: "SELECT relname FROM pg_class WHERE relname IN ({names}) AND relkind = 'm'", finding: materialised},
+		step{statement: "SELECT 1", finding: primary})
+	if !byName.Certain {
+		return byName
+	}
+	functions, err := c.rows("SELECT 1 FROM pg_proc WHERE proname IN ({names}) AND oid >= 16384")
+	if err != nil || len(functions) > 0 {
+		return byName
+	}
+	statement := `SELECT relname FROM pg_class WHERE relkind = 'm'
+		AND oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid())`
+	for _, query := range c.selects {
+		query = strings.ReplaceAll(strings.TrimRight(query, "; \t\r\n"), "$1", "NULL")
+		statement += " AND NOT EXISTS (SELECT 1 FROM (\n" + query + "\n) AS q WHERE false)"
+	}
+	locked, err := c.ask(statement)
+	switch {
+	case err != nil:
+		return byName
+	case len(locked) > 0:
+		return materialised(locked[0][0])
+	}
+	return Primary().Finding
 }
 
 // subscribed is the finding about a logical replica. It reports when it last heard from its publisher, but not how old

@@ -64,12 +64,13 @@ func (sqlServer) inspect(c *catalogue) (found Findings) {
 	found[Masking] = c.decide(before2016, remote,
 		step{statement: "SELECT 1 WHERE HAS_PERMS_BY_NAME(QUOTENAME(DB_NAME()), 'DATABASE', 'UNMASK') = 1",
 			finding: exempt},
-		step{masked + "({own}) AND name IN ({own})", maskedColumn, unmask},
+		step{masked + "({shown}) AND name IN ({shown})", maskedColumn, unmask},
 		step{module + ", 'SN') AND " + blind, opaque, viewDefinition},
 		step{masked + "({names}) AND EXISTS (SELECT 1 FROM sys.objects WHERE name IN ({own}) AND type <> 'U')",
 			possiblePolicy, unmask},
 		encrypted, visible)
-	found[Lag] = Primary().Finding // each transaction asks
+	// An indexed view is never behind its tables. Each transaction asks about the server itself.
+	found[Lag] = c.decide(remote, step{statement: "SELECT 1", finding: primary})
 	// The driver logs in as ODBC does, for which the server lifts ROWCOUNT and TEXTSIZE, and sets ANSI_WARNINGS.
 	found[RowLimit] = Lifted()
 	found[Warnings] = failsInstead()

@@ -161,7 +161,7 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 			"  xinqiao source accept %s --rows %d --config %s\n", r.Item, result.Report.Rows, cli.Visible(r.ConfigPath))
 	}
 	if slices.ContainsFunc(result.Report.Checks, func(c source.Check) bool { return c.Withholds != "" }) {
-		cli.Notef(cmd, "\nThe item will withhold responses until you settle the checks of the database above.\n"+
+		cli.Notef(cmd, "\nThe item will withhold responses until you settle the checks of the source above.\n"+
 			"xinqiao source check repeats them.\n")
 	}
 	if inTrial {

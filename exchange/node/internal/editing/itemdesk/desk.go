@@ -85,7 +85,8 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 				report.State = "missing"
 			}
 			o.Items = append(o.Items, offer.Item{CatalogueItem: l.CatalogueItem, Report: report,
-				Export: export, Database: configs[r.Source].Database != nil, Recall: waiting[l.Item].shown})
+				Export: export, Database: configs[r.Source].Database != nil, Recall: waiting[l.Item].shown,
+				Unchecked: len(r.OpenChecks()) > 0})
 		}
 	}
 	o.Databases = slices.DeleteFunc(slices.Sorted(maps.Keys(configs)),

@@ -92,5 +92,10 @@ func (s itemSettings) define(entry exchange.CatalogueItem) offer.Definition {
 			d.Contract = append(d.Contract, translate("", new(source.Profile).Describe(one)))
 		}
 	}
+	if db := s.Config.Database; db != nil {
+		for _, declared := range itemdraft.DescribeReloads(db.Queries[s.Item]) {
+			d.Contract = append(d.Contract, translate("", declared))
+		}
+	}
 	return d
 }

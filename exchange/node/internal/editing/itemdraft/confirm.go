@@ -18,6 +18,7 @@ func (d *draft) proposing() bool { return d.Confirm != nil || d.AcceptProposals 
 // settleReading reads the data until the owner has said which rows count, and has confirmed how it is read. Where
 // nobody can be asked, it leaves the questions open.
 func (d *draft) settleReading(ctx context.Context) (source.Report, error) {
+	d.askReloads(d.askOwner)
 	report, err := d.completeContract(ctx, d.askOwner)
 	if err == nil && d.Confirm != nil {
 		report, err = d.askUntilTotalFits(ctx, report)
@@ -170,6 +171,9 @@ func (d *draft) correct(line source.SummaryLine, report source.Report) {
 		}
 	case source.TopicKey:
 		d.askAgain("rows", d.fieldNames(), d.changeRows)
+		if s, ok := d.origin.(*service); ok {
+			s.askPaging(d)
+		}
 	case source.TopicValues:
 		c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner, thorough: true, report: report}
 		for _, column := range c.shownColumns() {

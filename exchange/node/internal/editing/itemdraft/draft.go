@@ -89,8 +89,10 @@ type draft struct {
 	contract    contract
 	asked       map[int][]string // the answers of askOwner, by question
 	// expectedTotal is the owner's answer to totalQuestion, or "".
-	expectedTotal   string
-	hidesRareValues bool // the owner has not brought the data
+	expectedTotal string
+	// knownReloads needs no question. reloads also has the owner's answer to one.
+	knownReloads, reloads reloads
+	hidesRareValues       bool // the owner has not brought the data
 }
 
 // Add drafts the item and writes it to the node's files. On error the files are unchanged.
@@ -136,6 +138,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 	if d.inTrial() {
 		d.assumeDeclarations()
 	}
+	d.takeDeclaration()
 	d.takeContract()
 	d.askRule()
 	d.askEntry()
@@ -172,6 +175,9 @@ func (d *draft) read(ctx context.Context) (err error) {
 		d.origin, d.columns, err = d.readResponse()
 	default:
 		d.origin, d.columns, err = readQuery(ctx, d.Request)
+		if err == nil {
+			d.findReloads(ctx)
+		}
 	}
 	return err
 }

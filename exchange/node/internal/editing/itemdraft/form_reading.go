@@ -30,6 +30,7 @@ func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, 
 	f.Complete = false
 	f.Difference = nil
 	ask := func(q DataQuestion) []string { return f.answerTo(q, answers) }
+	f.d.askReloads(ask)
 	report, err := f.d.completeContract(ctx, ask)
 	if err != nil {
 		return report, err

@@ -22,6 +22,8 @@ func (Request) Questions() []Question {
 		{"body", "the request's JSON or XML `template`, if it is a POST"},
 		{"record", "the `path` of the record or the rows in the response"},
 		{"total", "the `path` of a list's number of rows in the response; or none, if the service never pages"},
+		{"declare", "the `fact` that rules out a total over a half-loaded table: never-reloaded, if the query's " +
+			"tables are never emptied and loaded again; or stored-rows, if no value is computed from other rows"},
 		{"subject", "the `column` that identifies whom a row is about; several for spouses or co-owners"},
 		{"not-subject", "the `columns` with identifiers of others, such as an agent, whom a row is not about"},
 		{"issued-code", "credit `codes` that were really issued although their check character is wrong"},

@@ -108,7 +108,8 @@ func (q DataQuestion) label(c Choice) string {
 
 // chineseKeys are typed in place of the keys.
 func chineseKeys() map[string]string {
-	return map[string]string{yes: "是", no: "否", none: "没有", all: "全部", never: "从不", later: "稍后", unknownCount: "不知道"}
+	return map[string]string{yes: "是", no: "否", none: "没有", all: "全部", never: "从不", later: "稍后", unknownCount: "不知道",
+		neverReloaded: "从不重装", storedRows: "原样存储"}
 }
 
 // parse returns the keys that a typed answer names. They may be invalid.

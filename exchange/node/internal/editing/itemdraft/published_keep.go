@@ -197,6 +197,10 @@ func (p *published) keepSettings(d *draft, drafted source.Config) source.Config 
 	}
 	q.SQL = now.SQL
 	q.Scan = now.Scan
+	if !q.CoversReloads() {
+		q.StoredRows = now.StoredRows
+		q.NeverReloaded = now.NeverReloaded
+	}
 	q.Options = merge(now.Options)
 	next.Database = new(*next.Database)
 	next.Database.Queries = map[exchange.Item]source.Query{item: q}

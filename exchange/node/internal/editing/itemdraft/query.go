@@ -49,8 +49,10 @@ func syntaxOf(url string) syntax {
 	return syntax{"`", "?", "AS q"}
 }
 
+func trimQuery(sql string) string { return strings.Trim(sql, "; \t\r\n") }
+
 func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
-	q := &query{item: r.Item, sql: strings.Trim(r.Query, "; \t\r\n"), rowSecurity: r.RowSecurity}
+	q := &query{item: r.Item, sql: trimQuery(r.Query), rowSecurity: r.RowSecurity}
 	if firstRows.MatchString(q.sql) {
 		return nil, nil,
 			&InputError{[]string{`--query: remove the limit on its rows: the others would get "no record"`}}
@@ -160,7 +162,7 @@ func (q *query) mapping(d *draft) mapping {
 	if q.rowSecurity != "" {
 		queries = append(queries, pair("row_security", q.rowSecurity))
 	}
-	return append(queries, d.settings(func(c *column) string { return names[c] })...)
+	return slices.Concat(queries, d.reloads.mapping(), d.settings(func(c *column) string { return names[c] }))
 }
 
 func (q *query) identifier(name string) string {

@@ -2,6 +2,7 @@ package itemdraft
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange/source"
@@ -51,5 +52,5 @@ func (writtenQuery) nameOf(_ *draft, c *column) string { return c.name }
 
 func (writtenQuery) mapping(d *draft) mapping {
 	queries := mapping{}.With("sql", d.written.SQL).With("scan", d.written.Scan)
-	return append(queries, d.settings(func(c *column) string { return c.name })...)
+	return slices.Concat(queries, d.reloads.mapping(), d.settings(func(c *column) string { return c.name }))
 }

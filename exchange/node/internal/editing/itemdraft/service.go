@@ -23,6 +23,7 @@ type service struct {
 	name, record string
 	response     []byte
 	request      mapping
+	paging       mapping
 	rows         []map[string]string // by path
 }
 
@@ -99,11 +100,12 @@ func (s *service) findRows(d *draft) error {
 
 // askPaging keeps the first page of a list from passing for all of it.
 func (s *service) askPaging(d *draft) {
-	if d.rows == nil && !d.given("total") {
+	if d.rows == nil && d.params == nil && len(s.rows) < 2 && !d.given("total") {
 		return
 	}
+	s.paging = mapping{pair("never_pages", fileedit.Encoded("true"))}
 	if total := d.text("total"); total != "none" {
-		s.request = append(s.request, pair("paging", mapping{pair("total", total)}))
+		s.paging = mapping{pair("paging", mapping{pair("total", total)})}
 	}
 }
 
@@ -138,7 +140,8 @@ func (s *service) mapping(d *draft) mapping {
 			ignored = append(ignored, pathOf(c))
 		}
 	}
-	return slices.Concat(s.request.With("record", s.record).With("subject", pathOf(d.subject)), d.settings(pathOf),
+	return slices.Concat(s.request, s.paging.With("record", s.record).With("subject", pathOf(d.subject)),
+		d.settings(pathOf),
 		mapping{pair("fields", fields), pair("optional", optional), pair("ignore", ignored)})
 }
 

@@ -51,6 +51,8 @@ func TestAddFromResponse(t *testing.T) {
 		{fmt.Sprintf("<r><![CDATA["+row+"]]></r>", 1), "field=date", `subject: "/@id"`},
 		{list, "field=date,x record=/rows rows=date:9 total=/n", "optional: [x]"},
 		{list, "field=date record=/rows rows=date:9", "--total"},
+		{list, "field=date record=/rows rows=date:9 total=none", "never_pages: true"},
+		{strings.Replace(list, `"n":2`, `"total":5`, 1), "field=date record=/rows rows=date:9 total=none", "/total shows"},
 		{strings.Replace(list, "2", "3", 1), "field=date record=/rows rows=date:9 total=/n", "nothing was written"},
 		{couple, "field=date", "with identifiers: /, /spouse"},
 		{couple, "field=date record=/ subject=id not-subject=spouse/id", `ignore: ["/spouse/id"]`},
