@@ -42,6 +42,7 @@ sources:
       items:
         civil/marriage-history:
           about: person
+          never_pages: true
           path: /search
           form: {id: "{subject}"}
           record: /r/row

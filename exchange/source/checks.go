@@ -11,7 +11,7 @@ import (
 
 // A Check is the result of one test of whether a database or service shows the node all of its current data.
 type Check struct {
-	// Name is lag, row_security, masking, row_limit, warnings, totals or paging.
+	// Name is lag, row_security, masking, row_limit, warnings, totals, identifiers or paging.
 	Name   string      `json:"name"`
 	Result CheckResult `json:"result"`
 	// Withholds says which responses the item does not give until the check is settled.
@@ -91,6 +91,8 @@ func checkTitle(name string) *exchange.Message {
 		return exchange.Messagef("server warnings")
 	case "totals":
 		return exchange.Messagef("reloaded tables")
+	case "identifiers":
+		return exchange.Messagef("spelling of identifiers")
 	case "paging":
 		return exchange.Messagef("paging")
 	}

@@ -51,7 +51,8 @@ type Query struct {
 	SQL string `yaml:"sql"`
 	// Scan is a SELECT without parameters that returns the same columns, and any others, for all rows. It counts the
 	// rows and finds the identifiers that SQL would miss. Left out, it is derived from SQL if that is simple enough.
-	// With State it can be "none". An item about rolls has Scan and no SQL.
+	// With State it can be "none", which declares that there are no such identifiers.
+	// An item about rolls has Scan and no SQL.
 	Scan string `yaml:"scan,omitempty"`
 	// State is an optional SELECT of one row that describes the last load, in one or more of the columns ready,
 	// as_of and row_count.

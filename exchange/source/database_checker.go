@@ -210,3 +210,16 @@ func (q *query) checkTotals(s *scan) {
 	}
 	q.checker.note(dialect.Totals, f)
 }
+
+// spellingChecks fails an item whose state query stands in for a scan that cannot be derived. That query shows an
+// emptied table, but not a row whose identifier the lookup misses.
+func (q *query) spellingChecks() []Check {
+	if q.State == "" || q.checker.query.Scan == noScan || !q.deniesRows.Load() || q.scanned.Load() != nil ||
+		!q.unscannable() {
+		return nil
+	}
+	return []Check{newCheck("identifiers", dialect.Finding{
+		Cause: exchange.Messagef("without a scan query, damaged or unusually spelled identifiers are not found"),
+		Remedy: exchange.Messagef(`Give the item a scan query or, if every identifier is stored in its standard form, ` +
+			`add "scan: none" beside its sql`)}, dialect.Absences)}
+}

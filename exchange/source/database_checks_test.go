@@ -68,8 +68,13 @@ func (s staged) checkUnscannedTotal() {
 		s.wantCheck("totals unknown all")
 		s.want(idA, "area", held)
 	}
-	s.query(total, "", "state: SELECT count(*) AS row_count FROM register.staged")
+	const state = "state: SELECT count(*) AS row_count FROM register.staged"
+	s.query(total, "", state)
+	s.wantCheck("identifiers unknown absences")
+	s.wantAnswers("A1", held)
+	s.query(total, "none", state)
 	s.wantCheck("")
+	s.wantAnswers("A1", noRecord)
 	s.want(idA, "area", "1")
 	s.load()
 	s.want(idA, "area", held)

@@ -202,5 +202,6 @@ func (t *tables) report(item exchange.Item) Report {
 	if q.derived && status.err != nil {
 		r.Warning = fmt.Sprintf("the scan that is derived from sql fails; set scan or state: %v", status.err)
 	}
+	r.Checks = q.spellingChecks()
 	return r.withHold(status.held)
 }

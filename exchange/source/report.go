@@ -215,7 +215,7 @@ func (l *live) report(name exchange.Item) (r Report) {
 		r.Error = probed.Error()
 	}
 	if db, ok := l.system.(*tables); ok {
-		r.Checks = db.checkers[name].report(probed)
+		r.Checks = append(db.checkers[name].report(probed), r.Checks...)
 	}
 	return r
 }

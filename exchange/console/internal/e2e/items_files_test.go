@@ -154,8 +154,6 @@ func (w workbench) databaseItem() {
 	w.shareColumns("3")
 	confirm("各表从不")
 	w.signRevision("items-revision-database", "提供“人数”", "各表从不清空后重新装载")
-	b.open("/console/items/view/" + string(item))
-	b.wants("未发现影响查询的问题")
 
 	b.open("/console/items/new")
 	b.click("#connect")
