@@ -38,7 +38,8 @@ func benchmarkLookup(b *testing.B, p product) {
 	}
 	h.must(os.WriteFile(url, []byte(s.url("exchange", s)), 0o600))
 	h.indexDir = b.TempDir()
-	h.must(h.attach(fmt.Sprintf("database: {url_file: %q, queries: {%s: {about: person, sql: %q, scan: %q, stored_rows: true}}}",
+	h.must(h.attach(fmt.Sprintf("database: {url_file: %q, queries: {%s: {about: person, "+
+		"sql: %q, scan: %q, stored_rows: true}}}",
 		url, marriage, scan+" WHERE id = "+p.identity, scan), exchange.Real, exchange.CatalogueField{Name: "v", Type: "text"}))
 	start := time.Now()
 	h.must(h.Probe(b.Context()))

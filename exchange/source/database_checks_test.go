@@ -19,7 +19,8 @@ const homeByID = allHomes + " WHERE id = ?"
 // declare opens the source with declarations beside url_file.
 func (s staged) declare(declarations, lookup, options string) {
 	s.t.Helper()
-	s.open("{within: 10s, database: {url_file: %q, %s, queries: {%s: {about: person, sql: %q, never_reloaded: true, %s}}}}",
+	s.open("{within: 10s, database: {url_file: %q, %s, queries: {%s: {about: person, sql: %q, "+
+		"never_reloaded: true, %s}}}}",
 		s.url, declarations, marriage, strings.ReplaceAll(lookup, "?", s.db.identity), options)
 }
 
@@ -256,8 +257,8 @@ func (r liveRegister) checkFloats(t *testing.T) {
 			"INSERT INTO " + table + " VALUES ('" + idA + "', " + c.value + ")")
 		s.query("SELECT id AS subject_id, 'A1' AS cert, amount AS area FROM "+table+" WHERE id = ?", "", "")
 		s.want(idA, "area", c.value)
-		r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q, stored_rows: true}}}", s.url,
-			marriage, "SELECT 990102 AS division, id, 'A' AS name, amount FROM "+table), areaTable())
+		r.attachList(r.config("database: {url_file: %q, queries: {%s: {about: area, scan: %q, stored_rows: true}}}",
+			s.url, marriage, "SELECT 990102 AS division, id, 'A' AS name, amount FROM "+table), areaTable())
 		r.wantTable(areaTable(), "990100", fileHeader+"990102,"+idA+",A,"+c.value+",\n1 0 0")
 	}
 }

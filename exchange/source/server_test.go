@@ -101,7 +101,8 @@ func mariadb(t testing.TB) product {
 		},
 		long: "longtext",
 		role: "CREATE USER exchange IDENTIFIED BY 'secret' REQUIRE SSL; GRANT SELECT ON register.* TO exchange; " +
-			"GRANT SLAVE MONITOR ON *.* TO exchange; CREATE USER owner IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO owner",
+			"GRANT SLAVE MONITOR ON *.* TO exchange; " +
+			"CREATE USER owner IDENTIFIED BY 'secret'; GRANT ALL ON *.* TO owner",
 		lock: [2]string{"LOCK TABLES register.marriage WRITE", "UNLOCK TABLES"},
 		key:  key, fail: syscall.SIGKILL, close: syscall.SIGTERM}
 }

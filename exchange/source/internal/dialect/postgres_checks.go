@@ -79,7 +79,8 @@ func inspectPostgreSQL(c *catalogue) (found Findings) {
 // exactly the relations that they read, except for those behind a function.
 func (c *catalogue) materialisedView() Finding {
 	byName := c.decide(
-		step{statement: "SELECT relname FROM pg_class WHERE relname IN ({names}) AND relkind = 'm'", finding: materialised},
+		step{statement: "SELECT relname FROM pg_class WHERE relname IN ({names}) AND relkind = 'm'",
+			finding: materialised},
 		step{statement: "SELECT 1", finding: primary})
 	if !byName.Certain {
 		return byName

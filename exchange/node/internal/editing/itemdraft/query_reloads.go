@@ -47,7 +47,8 @@ func reloadQuestion() DataQuestion {
 			"Which of these is true of this item's data?"),
 		Others: []Choice{
 			{Key: neverReloaded, Text: exchange.Messagef("its tables are never emptied and loaded again")},
-			{Key: storedRows, Text: exchange.Messagef("every value is stored as it is, and none is computed from other rows")},
+			{Key: storedRows,
+				Text: exchange.Messagef("every value is stored as it is, and none is computed from other rows")},
 			{Key: later, Text: exchange.Messagef("neither, or I do not know; the item gives no answer until the " +
 				"node's operator adds a state query")}}}
 }
