@@ -114,7 +114,7 @@ func (m *mapping) hold(size loadSize) error {
 	case found.loss != nil:
 		return heldError{found.loss}
 	case emptied != "":
-		return heldf("field %s has lost its values, as a total over missing rows would"+remedy,
+		return heldf("field %s has fallen or lost its values, as a total over missing rows would"+remedy,
 			emptied, m.Item, size.rows)
 	case file != nil && file.uncompared:
 		return heldf("the rows of the previous export are no longer known, so a loss would not be noticed"+remedy,

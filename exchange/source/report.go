@@ -58,7 +58,7 @@ type Report struct {
 	Uncompared bool `json:"uncompared,omitempty"`
 	// Uncovered describes the periods and the kinds of subject for which the data has no rows at all.
 	Uncovered []*exchange.Message `json:"uncovered,omitempty"`
-	// Checks say whether a database shows the node all of its current data.
+	// Checks say whether a database or service shows the node all of its current data.
 	Checks []Check `json:"checks,omitempty"`
 	// Findings holds the first 10,000 of each kind, ordered by line.
 	Findings []Finding `json:"findings,omitempty"`
@@ -220,7 +220,7 @@ func (l *live) report(name exchange.Item) (r Report) {
 		r.Error = probed.Error()
 	}
 	if db, ok := l.system.(*tables); ok {
-		r.Checks = db.checkers[name].report(probed)
+		r.Checks = append(db.checkers[name].report(probed), r.Checks...)
 	}
 	return r
 }
