@@ -57,6 +57,12 @@ func (d Decision) Permit() (Permit, bool) {
 	return d.permit, true
 }
 
+// Inspection returns the permit with which a holder reads its own item to check it. It has no views, so it lets nothing
+// be disclosed.
+func Inspection(holder exchange.Dept, item exchange.Item, params exchange.Params) Permit {
+	return Permit{valid: true, holder: holder, requester: holder, item: item, params: maps.Clone(params)}
+}
+
 // Valid reports whether the permit permits anything.
 func (p Permit) Valid() bool { return p.valid }
 

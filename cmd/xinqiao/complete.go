@@ -96,7 +96,7 @@ func closedArgs() map[string][]offered {
 	nothing := anyOf[string]()
 	return map[string][]offered{
 		"emergency review": {nothing, anyOf("justified", "unjustified", "lifted")}, "correction answer": {nothing,
-			anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid)},
+			anyOf(exchange.CorrectionDone, exchange.CorrectionKept, exchange.CorrectionVoid, "confirmed")},
 		"call": {anyOf("GET", "POST", "DELETE")}, "member set": {departments}, "member withdraw": {departments},
 		"catalogue review": {departments},
 		"catalogue list":   {departments}, "catalogue show": {items}, "catalogue schema": {items},

@@ -49,9 +49,9 @@ func readerFor(q *sourceQuery) reader {
 	case q.item.Table != nil:
 		return tableReader{q}
 	case q.item.Rows != nil:
-		return listReader{q}
+		return withholdingReader{q, listReader{q}}
 	}
-	return recordReader{q}
+	return withholdingReader{q, recordReader{q}}
 }
 
 // sourceQuery is a permitted request, as the readers see it.

@@ -190,7 +190,7 @@ func New(cfg Config) *Broker {
 	b.recovery = recovery.New(p, recovery.Config{Adopt: b.consents.Adopt, Stored: b.detailRecovered,
 		Revisit: func(ctx context.Context, first uint64) error { return b.corrections.Revisit(ctx, first) },
 		Tables:  b.deliveries})
-	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery)
+	b.corrections = correction.New(p, cfg.Peer, cfg.Answers, b.recovery, inspector{b}.rows)
 	b.notices.CheckHold = b.recovery.CheckHold
 	b.notices.Unblocked = b.consents.Unblocked
 	b.revalidator = revalidator{ledger: cfg.Ledger, reader: p.Reader, engine: cfg.Engine}

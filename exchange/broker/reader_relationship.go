@@ -2,12 +2,14 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -50,15 +52,18 @@ func (r relationshipReader) related(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	register := base.Relationships[at]
+	var held error
 	for _, field := range register.Fields { // one at a time, so that the father's damaged cell does not stop the mother
 		switch listed, err := r.matches(ctx, field, register.Born); {
+		case errors.Is(err, lookup.ErrHeld):
+			held = err
 		case err != nil:
 			return false, err
 		case listed:
 			return r.consents.MayAct(ctx, r.req.Subject, actor, nil)
 		}
 	}
-	return false, nil
+	return false, held
 }
 
 // matches reports whether one row equals the request in those of the fields that it compares.

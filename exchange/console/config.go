@@ -38,6 +38,7 @@ type (
 	Roster      = sharing.Roster
 	Items       = sharing.Items
 	Recalls     = sharing.Recalls
+	Withheld    = sharing.Withheld
 	Counter     = counter.Counter
 	Inquiries   = counter.Inquiries
 	Complaints  = citizen.Complaints
@@ -112,6 +113,7 @@ type Config struct {
 	Topics     Topics
 	Items      Items
 	Recalls    Recalls
+	Withheld   Withheld
 }
 
 func (c *Config) check() error {

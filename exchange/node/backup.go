@@ -47,6 +47,12 @@ const ReasonRestoreHold = maintain.ReasonRestoreHold
 // ReasonRestoreAwaits means that a restored node still lacks the access details of another member.
 const ReasonRestoreAwaits = maintain.ReasonRestoreAwaits
 
+// The reasons for findings about withheld responses.
+const (
+	ReasonUncorrected = maintain.ReasonUncorrected
+	ReasonRefusedRows = maintain.ReasonRefusedRows
+)
+
 // The reasons for findings about the vault and the signed list of systems.
 const (
 	ReasonVault          = maintain.ReasonVault

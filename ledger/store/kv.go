@@ -93,6 +93,9 @@ const (
 	KindVault          = "vault"          // the newest version of each record in the vault
 	KindTimestamp      = "timestamp"      // an outside authority's time-stamps of checkpoints
 	KindSigned         = "signed"         // answers as their holders signed them
+	KindDisputed       = "disputed"       // fields that were reported as corrected, and have not changed
+	KindUndisputed     = "undisputed"     // corrections that withhold nothing any more
+	KindRefusedRow     = "refusedrow"     // rows that a licence import has not issued
 )
 
 // Kinds lists them.
@@ -112,7 +115,7 @@ var kinds = []string{KindOutbox, KindBody, KindRequest, KindAnswer, KindAuthorit
 	KindDelivery, KindDeliveryIndex, KindDeliveryLast, KindBodyKey,
 	KindTimer, KindOverdue, KindUncertified, KindInquiryLate, KindRecall, KindRestore, KindStandby,
 	KindMatch, KindMatchDue, KindAdmission, KindMatchFile, KindBlock, KindVault, KindTimestamp,
-	KindSigned}
+	KindSigned, KindDisputed, KindUndisputed, KindRefusedRow}
 
 // Limits of a record, in bytes.
 const (

@@ -98,6 +98,7 @@ func (t Table) form(columns map[int]exchange.CatalogueField, row table.Row) (
 	exchange.LicenceForm, *admin.Refused) {
 	form := exchange.LicenceForm{Item: t.Item.Item, Type: t.Kind}
 	if row.Err != nil {
+		t.identify(&form, columns, row.Cells)
 		return form, &admin.Refused{Code: exchange.CodeField, Msg: row.Err.Error(), Hint: "correct the row"}
 	}
 	var pointers, causes, remedies []string
@@ -120,6 +121,32 @@ func (t Table) form(columns map[int]exchange.CatalogueField, row table.Row) (
 	}
 	return form, &admin.Refused{Code: exchange.CodeField, Pointer: pointers[0], Msg: strings.Join(causes, "; "),
 		Hint: strings.Join(slices.Compact(remedies), "; ")}
+}
+
+var anotherRow = regexp.MustCompile(`\n|[0-9][0-9A-Z]{16}[0-9A-Za-z]`)
+
+// identify reads whose row it is from cells that may have shifted. It leaves the subject empty if another cell may
+// contain somebody else's row.
+func (t Table) identify(form *exchange.LicenceForm, columns map[int]exchange.CatalogueField, cells []string) {
+	var ambiguous bool
+	for i, cell := range cells {
+		text := normalize.Text(cell)
+		switch _, bad := exchange.ParseECertID(text); {
+		case bad == nil:
+			form.Replaces = text
+		case columns[i].Name == "subject":
+			form.Subject = t.subject(text)
+		case anotherRow.MatchString(cell):
+			ambiguous = true
+		}
+		if columns[i].Name == "serial" {
+			form.Serial = text
+		}
+	}
+	if ambiguous {
+		form.Subject = exchange.Subject{}
+		form.Replaces = ""
+	}
 }
 
 // set stores one cell in the form. Errors are of type *normalize.Error.

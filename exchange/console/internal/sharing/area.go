@@ -26,6 +26,7 @@ type Deps struct {
 	Staff     *staff.Directory
 	Items     Items
 	Recalls   Recalls
+	Withheld  Withheld
 	CanSign   bool
 }
 
@@ -73,6 +74,12 @@ func Area(d Deps) *web.Area {
 		a.Handle("GET /console/recalls/{id}", readers, c.recallPage)
 		a.Handle("POST /console/recalls/{id}", web.Approvers, c.confirmRecall)
 		a.Tasks(readers, c.recallTasks)
+	}
+	if d.Withheld != nil {
+		a.Handle("GET "+withheldAddress, web.Approvers, c.withheldPage)
+		a.Handle("POST "+withheldAddress+"/{id}/confirm", web.RoleOwner, c.confirmValue)
+		a.Handle("POST "+withheldAddress+"/{id}/dismiss", web.RoleOwner, c.dismissRow)
+		a.Tasks(web.Approvers, c.withheldTasks)
 	}
 	if d.Health != nil && d.Traffic != nil {
 		a.Link(web.Organisation, "members.title", "/console/members", web.AnyAdministrator)

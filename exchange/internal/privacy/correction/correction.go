@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -15,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/internal/privacy/correction/disputed"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
@@ -40,13 +42,15 @@ type Service struct {
 	unsent      jobs.Queue[struct{}]          // corrections with messages to deliver
 	bySubject   records.Unencrypted[struct{}] // people's own requests, by subjectPrefix and correction ID
 	tracker     tracker
+	disputed    *disputed.Fields
+	reopened    atomic.Bool // see Disputed
 }
 
 // New returns a Service and declares its tables.
-func New(p *party.Party, peer Peer, answers AnswerSearch, recovery Recovery) *Service {
+func New(p *party.Party, peer Peer, answers AnswerSearch, recovery Recovery, source disputed.Source) *Service {
 	unsent := records.NewPlain(p.DB, "unsaid", records.Empty(), records.UntilDone, records.Deleted)
 	return &Service{
-		party: p, peer: peer, answers: answers, recovery: recovery,
+		party: p, peer: peer, answers: answers, recovery: recovery, disputed: disputed.New(p, source),
 		corrections: records.NewTable[correction](p.DB, "correction", records.UntilDisposed, records.Deleted),
 		bySubject:   records.NewPlain(p.DB, "owncorrection", records.Empty(), records.UntilDisposed, records.Deleted),
 		unsent:      jobs.NewQueue(unsent, p.Clock, jobs.Options[struct{}]{Shuffle: true, Quiet: party.IsTransient}),
@@ -97,6 +101,8 @@ type correction struct {
 	// Awaited and Removed are the members whose answers a restored holder lacked as of Searched.
 	Awaited []exchange.Dept `cbor:"12,keyasint,omitempty"`
 	Removed []exchange.Dept `cbor:"13,keyasint,omitempty"`
+	// Wrong is what the holder's source had when the request arrived, if it could be read.
+	Wrong *disputed.Snapshot `cbor:"14,keyasint,omitempty"`
 }
 
 type rested struct {
@@ -276,6 +282,11 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 			return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/state", Op: "broker.AnswerCorrection",
 				Msg:  "void is the ruling for a correction without a detail, and only for that",
 				Hint: "see GET /api/v1/corrections for the corrections received"}
+		}
+		if r.State == exchange.CorrectionDone { // first, so that the value is not signed after the ruling's time
+			if err := s.withhold(ctx, id, c); err != nil {
+				return err
+			}
 		}
 		c.Holder, c.Requester = stands.Holder, stands.Requester
 		c.Ruled = &Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: s.party.Clock().UnixMilli(), Reason: r.Reason}

@@ -1,6 +1,7 @@
 package correction
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -379,11 +380,15 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message, b
 	if err != nil {
 		return err
 	}
-	return s.changeCorrection(w.ID, func(c *correction) error {
+	if !w.State.Rules() {
+		between.Wrong = s.snapshot(ctx, body, w)
+	}
+	err = s.changeCorrection(w.ID, func(c *correction) error {
 		c.Holder, c.Requester = between.Holder, between.Requester
 		if w.State.Rules() {
 			c.Ruled = &w
 		} else if c.Ruled == nil { // a detail that comes after the answer changes nothing
+			c.Wrong = cmp.Or(c.Wrong, between.Wrong)
 			c.Filed = &w
 			c.Own = between.Own
 			c.IndexKey = between.IndexKey
@@ -393,4 +398,8 @@ func (s *Service) takeWord(ctx context.Context, between correction, w Message, b
 		}
 		return nil
 	}, events...)
+	if err != nil {
+		return err
+	}
+	return s.reopen(w.ID)
 }

@@ -5,9 +5,9 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-// Owner declares the lifecycle of the corrections.
-func (s *Service) Owner() lifecycle.Owner {
-	return lifecycle.Owner{
+// Owners declares the lifecycle of the corrections and the withheld fields.
+func (s *Service) Owners() []lifecycle.Owner {
+	return []lifecycle.Owner{{
 		Kinds:   []string{"correction", "owncorrection", "unsaid"},
 		Restore: lifecycle.Recovered,
 		Name:    lang.Text{EN: "Corrections", ZH: "更正"},
@@ -19,7 +19,7 @@ func (s *Service) Owner() lifecycle.Owner {
 				"可以重新提出。本部门在备份之后收到的更正不再列出。"},
 		Erase:   s.erase,
 		Dispose: s.erase,
-	}
+	}, s.disputed.Owner()}
 }
 
 func (s *Service) erase(a lifecycle.Access) error { return s.Erase(a.Entry.Author, a.Entry.ID) }

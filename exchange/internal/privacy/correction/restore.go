@@ -50,7 +50,10 @@ func (s *Service) reclaim(ctx context.Context, id ledger.ID, away map[exchange.D
 	case err != nil || stands.Holder != s.party.Self:
 		return err
 	case known && corrected:
-		return s.note(id, func(c *correction) { c.adoptRuling(stands.Correction) })
+		if err := s.note(id, func(c *correction) { c.adoptRuling(stands.Correction) }); err != nil {
+			return err
+		}
+		return s.reopen(id)
 	case !known && (corrected || stands.State == exchange.CorrectionAsked):
 		return s.askForRequest(ctx, id, stands.Correction, away)
 	}

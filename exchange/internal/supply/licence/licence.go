@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/schema"
@@ -140,7 +141,8 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 	if err != nil {
 		return none, err
 	}
-	if !known || l.Form != form {
+	isNew := !known || l.Form != form
+	if isNew {
 		if err := r.admitLicence(f, seals); err != nil {
 			return none, err
 		}
@@ -173,6 +175,11 @@ func (r *Registry) issue(ctx context.Context, system string, f exchange.LicenceF
 		return none, nil
 	}
 	if l, err = r.settle(ctx, key); err != nil {
+		return none, err
+	}
+	state, _ := l.stateAt(r.party.Clock())
+	sole := item.Rows == nil && state != exchange.LicenceExpired
+	if err := r.refused.Resolve(refused.Issued{Form: f, New: isNew, Sole: sole}); err != nil {
 		return none, err
 	}
 	r.party.Log.Info("licence issued", "system", system, "item", string(f.Item), "material", ledger.ID(l.Material).String())

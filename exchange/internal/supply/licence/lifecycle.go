@@ -12,7 +12,8 @@ import (
 // Owner declares the lifecycle of the register. A hold is named itemHold followed by its item, or issuingHold.
 func (r *Registry) Owner(itemHold, issuingHold string) lifecycle.Owner {
 	return lifecycle.Owner{
-		Kinds:   []string{"licence", "licencename", "unsettled", "end", "askedfor", "file", "upload", "uploaded"},
+		Kinds: []string{"licence", "licencename", "unsettled", "end", "askedfor", "file", "upload", "uploaded",
+			"refusedrow"},
 		Restore: lifecycle.Held,
 		Name:    lang.Text{EN: "Licences and their attachments", ZH: "证照及其附件"},
 		After: lang.Text{

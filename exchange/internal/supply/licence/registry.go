@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/seal"
+	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/exchange/material"
 )
 
@@ -35,6 +36,7 @@ type Registry struct {
 	keepFiles time.Duration
 	mayIssue  func() error // fails while a restore has put issuing on hold
 	statuses  batcher
+	refused   *refused.Rows
 	sealRoots seal.Roots
 	seals     memo.Table[exchange.Part, *exchange.SealReport]
 
@@ -52,7 +54,7 @@ type Registry struct {
 func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	r := &Registry{
-		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue,
+		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue, refused: refused.New(p),
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.UntilDone, records.Kept),

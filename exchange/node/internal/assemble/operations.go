@@ -35,6 +35,13 @@ func NoInput[Out any](run func(context.Context) (Out, error)) handler[admin.None
 	return func(ctx context.Context, _ admin.Principal, _ admin.None) (Out, error) { return run(ctx) }
 }
 
+// noOutput adapts a function that needs no caller and has no result.
+func noOutput[In any](run func(context.Context, In) error) handler[In, admin.None] {
+	return func(ctx context.Context, _ admin.Principal, in In) (admin.None, error) {
+		return admin.None{}, run(ctx, in)
+	}
+}
+
 // perShard adapts a function that writes a file for one shard.
 func perShard(
 	write func(context.Context, uint64, io.Writer) error,

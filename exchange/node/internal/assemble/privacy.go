@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/correction/recall"
+	"xinqiao/exchange/node/internal/host"
 )
 
 // Privacy is consents, notices, corrections, recalls, disposal and erasure.
@@ -20,12 +21,15 @@ type Privacy struct {
 func NewPrivacy(b Base, core Core) Privacy {
 	recalls := recall.New(b.Broker.Party(), b.Query.Reader(exchange.BySystem))
 	disposals := broker.DisposalsOf(b.Broker)
+	corrections := broker.CorrectionsOf(b.Broker)
 	return Privacy{Recalls: recalls, Part: Part{
 		Owners: []lifecycle.Owner{recalls.Owner()},
 		Jobs: []Job{b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop, disposals.Run,
+			corrections.ReviewLoop,
 			func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) },
 			func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) }},
-		Early: []Early{{b.Broker.EraseLoop, "it carries out only what the ledger says"}},
+		Early:       []Early{{b.Broker.EraseLoop, "it carries out only what the ledger says"}},
+		Subscribers: []host.Subscriber{{Entry: corrections.Entry}},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls
 			f.API.CourtOrders = b.Broker.Consents()

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/supply/watch"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/node/internal/sources"
 )
 
@@ -72,6 +73,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 			admin.ListLoads().Handle(f.Admin, caughtUp(b, anyCaller(src.Loads.List)))
 			admin.License().Handle(f.Admin, b.Service.License)
 			admin.ImportLicences().Handle(f.Admin, anyCaller(b.Service.LicenseAll))
+			mountWithheld(b, f)
 			admin.Attach().Handle(f.Admin, anyCaller(b.Service.Attach))
 			admin.ListExpiring().Handle(f.Admin,
 				func(ctx context.Context, by admin.Principal, _ admin.None) (admin.LapsingList, error) {
@@ -79,4 +81,18 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 				})
 		},
 	}}, nil
+}
+
+// mountWithheld adds the front ends of the corrected fields and refused licence rows.
+func mountWithheld(b Base, f *Frontends) {
+	withheld := service.Withheld{Broker: b.Broker}
+	f.Console.Withheld = withheld
+	admin.ListWithheld().Handle(f.Admin, NoInput(withheld.List))
+	admin.ShowWithheld().Handle(f.Admin, caughtUp(b,
+		func(ctx context.Context, by admin.Principal, _ admin.None) ([]exchange.Withheld, error) {
+			return withheld.Show(ctx, exchange.ByUser, by.Name)
+		}))
+	admin.ConfirmValue().Handle(f.Admin, caughtUp(b, noOutput(withheld.Confirm)))
+	admin.DismissRows().Handle(f.Admin, noOutput(withheld.Dismiss))
+	admin.ReportImport().Handle(f.Admin, noOutput(withheld.ReportImport))
 }

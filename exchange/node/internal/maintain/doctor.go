@@ -124,6 +124,7 @@ func Reasons() []Reason {
 		ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
+		ReasonUncorrected, ReasonRefusedRows,
 		ReasonTooOld, ReasonUpgradeMode, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
@@ -214,6 +215,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.awaitedMembers(ctx)
 	d.pendingWithdrawals(ctx)
 	d.vault(ctx)
+	d.withheld(ctx)
 	d.signedSystems(ctx)
 	d.published(ctx)
 	d.memberChanges(ctx)

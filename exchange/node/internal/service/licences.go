@@ -1,11 +1,14 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"sync"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/supply/licence"
+	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/exchange/node/internal/cluster"
 )
 
@@ -70,7 +73,13 @@ func (s *Service) LicenseAll(ctx context.Context, in admin.LicenceRows) ([]admin
 		})
 	}
 	all.Wait()
-	return rows, ctx.Err()
+	var unissued []refused.Row
+	for i, row := range rows {
+		if row.Refused != nil && !in.Check {
+			unissued = append(unissued, refused.Row{Form: in.Forms[i], Cause: row.Refused.Msg})
+		}
+	}
+	return rows, cmp.Or(ctx.Err(), licence.ImportsOf(s.broker.Licences()).Record(ctx, unissued...))
 }
 
 func (s *Service) licenseRow(ctx context.Context, f exchange.LicenceForm, check bool) admin.LicenceRow {

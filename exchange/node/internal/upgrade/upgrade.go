@@ -93,7 +93,7 @@ const operations = `
 	` /rules /roster /roster/tags /suspensions /systems/reload /sources/reload` + // what will apply afterwards
 	` /backup /vault/repair /archive /archive/shard /archive/evidence /archive/hashes` + // keeping the data safe
 	` /standby/status /standby/switch /standby/promote` + // choosing the host that votes
-	` /status /systems /systems/signed /sources /vault/check /blocks/unanswered` // diagnosis
+	` /status /systems /systems/signed /sources /vault/check /withheld /blocks/unanswered` // diagnosis
 
 // CheckOperation refuses, in upgrade mode, every admin operation that is not needed to leave the mode.
 func (m *Mode) CheckOperation(path string) error {

@@ -3,6 +3,7 @@ package citizen
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,23 +30,43 @@ received the value is notified.`,
 }
 
 func newCorrectionList() *cobra.Command {
-	var late bool
+	var late, withheld bool
 	cmd := cli.New(&cobra.Command{
 		Use:   "list --config FILE",
 		Short: "List correction requests, deadlines and affected cases",
 		Long: `List all departments' correction requests, with case, item and field where this department is a
 party. If the state is corrected, the case used a wrong value: request the data again. Use xinqiao
-correction show for the subject and value.`,
+correction show for the subject and value.
+
+With --withheld, list the fields that this department has reported as corrected, but that have not
+changed in its source. That list names the subjects, so the read is recorded in the ledger first.`,
 		Example: "  xinqiao correction list --config node.yaml\n  xinqiao correction list --standing standing.json --late",
-		RunE: cli.With(listCorrections, func(cmd *cobra.Command, list []exchange.Correction, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if withheld {
+				return listWithheld(cmd)
+			}
+			list, err := listCorrections(cmd)
+			if err != nil {
+				return err
+			}
 			shown := cli.Filter(list, func(c exchange.Correction) bool {
 				return !late || c.Late > 0 && c.State == exchange.CorrectionAsked
 			})
 			return printCorrections(cmd, shown, shown...)
-		}),
+		},
 	}, snapshot.Flags)
 	cmd.Flags().BoolVar(&late, "late", false, "list only overdue requests")
+	cmd.Flags().BoolVar(&withheld, "withheld", false, "list the corrected fields that are withheld")
 	return cmd
+}
+
+func listWithheld(cmd *cobra.Command) error {
+	list, err := cli.Call(cmd, admin.ShowWithheld(), admin.None{})
+	if err != nil {
+		return err
+	}
+	fields, _ := render.SplitWithheld(list)
+	return cli.Show(cmd, fields, func(w io.Writer) { render.WithheldFields(cmd, w, fields) })
 }
 
 // listCorrections lists them: as the ledger has them in a standing, and with what a running node
@@ -169,15 +190,21 @@ The read is recorded in the ledger first.`,
 func newCorrectionAnswer() *cobra.Command {
 	var ruling exchange.CorrectionRuling
 	cmd := cli.New(&cobra.Command{
-		Use:   "answer CORRECTION corrected|kept|void --config FILE",
+		Use:   "answer CORRECTION corrected|kept|void|confirmed --config FILE",
 		Short: "Respond to a correction request",
 		Long: `Report that the record was fixed (corrected), that the value is right (kept, with --reason), or
 that the request does not identify an error (void). Fix the record first, because the node then
 notifies every affected department to request it again. Only the requester sees the reason; do not
-quote values that it has not received.`,
+quote values that it has not received.
+
+After corrected, the field is withheld for that subject until its value changes in the source. If
+the present value is right, answer the same correction again with confirmed.`,
 		Example: "  xinqiao correction answer 0193f0c2a4b87c1e9d5a6b7c8d9e0f10 corrected --config node.yaml",
 		Args:    cli.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if args[1] == "confirmed" {
+				return confirmValue(cmd, args[0])
+			}
 			ruling.State = exchange.CorrectionState(args[1])
 			if err := ruling.Check(); err != nil {
 				return cli.InvalidInput(cmd, err)
@@ -186,9 +213,21 @@ quote values that it has not received.`,
 			if err != nil {
 				return err
 			}
+			withheld, _ := cli.Call(cmd, admin.ListWithheld(), admin.None{}) // the answer stands without this note
+			if slices.ContainsFunc(withheld, func(w exchange.Withheld) bool { return w.ID == c.ID }) {
+				cli.Notef(cmd, "The field is withheld for this subject until it changes in the source.\n")
+			}
 			return printCorrections(cmd, c, c)
 		},
 	}, cli.NodeFlags)
 	cmd.Flags().StringVar(&ruling.Reason, "reason", "", "reason for keeping the value")
 	return cmd
+}
+
+func confirmValue(cmd *cobra.Command, correction string) error {
+	if _, err := cli.Call(cmd, admin.ConfirmValue(), correction); err != nil {
+		return err
+	}
+	cli.Notef(cmd, "This correction no longer withholds the field.\n")
+	return nil
 }

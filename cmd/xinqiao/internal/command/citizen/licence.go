@@ -25,6 +25,7 @@ func newLicenceCommand() *cobra.Command {
 		Long: `Manage electronic licences (电子证照). The issuing department maintains their status for all
 departments. An item is issued as a licence if its catalogue entry has the field ecert_id.`,
 	}, newLicenceIssue(), newLicenceImport(), newLicenceShow(), newLicenceLapsing(), newLicenceRepair(),
+		newLicenceRefused(),
 		newLicenceChange("suspend", exchange.LicenceSuspended, "Suspend a licence"),
 		newLicenceChange("resume", exchange.LicenceValid, "Reinstate a suspended licence"),
 		newLicenceChange("revoke", exchange.LicenceRevoked, "Revoke a licence permanently"))

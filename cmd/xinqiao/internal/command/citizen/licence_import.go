@@ -3,6 +3,7 @@ package citizen
 import (
 	"errors"
 	"io"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -63,19 +64,35 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return cli.Errorf("%s: %w", path, err)
 	}
-	if err := licencetable.Import(rows, time.Now(),
-		func(batch []licencetable.Row) error { return f.issue(cmd, batch) }); err != nil {
+	if err := f.send(cmd, filepath.Base(path), rows); err != nil {
 		return cli.Hint(err, "import the same table again; licences already issued are unaffected")
 	}
 	refused := len(cli.Filter(rows, func(row licencetable.Row) bool { return row.Refused != nil }))
 	if err := f.print(cmd, rows); err != nil {
 		return err
 	}
+	if refused > 0 && !f.check {
+		cli.Notef(cmd, "Refused rows withhold \"no record\" until they are imported or dismissed: xinqiao licence refused\n")
+	}
 	if refused > 0 {
 		return cli.Hint(cli.Errorf("%d of %d rows are refused", refused, len(rows)),
 			"fix those rows, then import the same table again")
 	}
 	return nil
+}
+
+// send imports the rows. Unless they are only checked, the node also learns which were refused.
+func (f *licenceImport) send(cmd *cobra.Command, table string, rows []licencetable.Row) error {
+	run := func() error {
+		return licencetable.Import(rows, time.Now(), func(batch []licencetable.Row) error { return f.issue(cmd, batch) })
+	}
+	if f.check {
+		return run()
+	}
+	return licencetable.Reported(exchange.Item(f.item), table, rows, run, func(r admin.ImportReport) error {
+		_, err := cli.Call(cmd, admin.ReportImport(), r)
+		return err
+	})
 }
 
 // issue has the node issue the rows that read.

@@ -56,8 +56,13 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			if err != nil {
 				return err
 			}
-			if err := showSourceReports(cmd, reports); err != nil {
+			withheld, _ := admin.ListWithheld().Call(cmd.Context(), admin.NewClient(cfg.Data), admin.None{}) // if it runs
+			if err := showSourceReports(cmd, reports, withheld...); err != nil {
 				return err
+			}
+			if _, rows := render.SplitWithheld(withheld); len(rows) > 0 {
+				return cli.Hint(cli.Errorf("refused licence rows and unfinished imports: %d", len(rows)),
+					"repair and import them, or see and dismiss them with xinqiao licence refused")
 			}
 			unreliable := len(cli.Filter(reports, func(r source.Report) bool { return !r.Reliable() }))
 			if unreliable > 0 {
@@ -114,18 +119,31 @@ the change is real, accept the present load. xinqiao doctor shows its number of 
 	return cmd
 }
 
-func showSourceReports(cmd *cobra.Command, reports []source.Report) error {
+func showSourceReports(cmd *cobra.Command, reports []source.Report, withheld ...exchange.Withheld) error {
 	l := cli.LocaleOf(cmd)
 	for i := range reports {
 		dropKeys(cmd, &reports[i])
 	}
-	return cli.Show(cmd, map[string]any{"items": reports}, func(w io.Writer) {
+	out := map[string]any{"items": reports}
+	if len(withheld) > 0 {
+		out["withheld"] = withheld
+	}
+	fields, rows := render.SplitWithheld(withheld)
+	return cli.Show(cmd, out, func(w io.Writer) {
 		if len(reports) == 0 {
 			fmt.Fprintln(w, l.Text("no sources are configured"))
 		}
 		for _, r := range reports {
 			render.SourceReport(l, cli.RunnableWriter(cmd, w), r)
 			render.SourceProfile(l, cli.RunnableWriter(cmd, w), r.Profile)
+		}
+		if len(fields) > 0 {
+			cli.Printf(cmd, w, "\nFields that were reported as corrected, and are withheld until they change:\n")
+			render.WithheldFields(cmd, w, fields)
+		}
+		if len(rows) > 0 {
+			cli.Printf(cmd, w, "\nRows that licence imports have left unissued:\n")
+			render.RefusedRows(cmd, w, rows)
 		}
 	})
 }
