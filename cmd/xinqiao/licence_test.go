@@ -94,7 +94,27 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	if rows := run(cli.ExitFailed, "--check"); len(rows) != 5 || rows[0].Refused != nil || rows[0].Licence != nil {
 		t.Errorf("checked: %+v", rows)
 	}
+	unissued := func(flags ...string) (kinds string, ids []string) {
+		t.Helper()
+		code, out := exits(t, "xinqiao", append([]string{"licence", "refused", "-o", "json",
+			"--config", c.Site(demo.Minzheng).Config}, flags...)...)
+		var list []exchange.Withheld
+		if err := json.Unmarshal([]byte(out), &list); err != nil || code != 0 {
+			t.Fatalf("exit code %d, %v: %s", code, err, out)
+		}
+		for _, w := range list {
+			kinds += fmt.Sprint(w.Line, ":", w.Kind, " ")
+			ids = append(ids, w.ID)
+		}
+		return kinds, ids
+	}
+	if kinds, _ := unissued(); kinds != "" {
+		t.Errorf("a check has left %s", kinds)
+	}
 	rows := run(cli.ExitFailed)
+	if kinds, _ := unissued(); kinds != "3:row 4:row 5:unidentified 6:row " {
+		t.Errorf("the import has left %s", kinds)
+	}
 	if len(rows) != 5 || rows[0].Licence == nil ||
 		!rows[0].Licence.ValidTo.Equal(time.Date(year, 12, 31, 16, 0, 0, 0, time.UTC)) {
 		t.Fatalf("imported: %+v", rows)
@@ -111,6 +131,9 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	if again := run(0); len(again) != 2 || again[0].Licence.ID != rows[0].Licence.ID || again[1].Licence == nil {
 		t.Errorf("imported again: %+v", again)
 	}
+	if kinds, _ := unissued(); kinds != "3:row 5:unidentified 6:row " {
+		t.Errorf("the second import has left %s", kinds)
+	}
 
 	// Conflicts with issued licences and within the file: the check and the import refuse the same rows.
 	const rest = ",,某某,1,1450\n"
@@ -124,5 +147,9 @@ func importsLicences(t *testing.T, c nodetest.Processes) {
 	for _, serial := range []string{"W9", "W10"} { // the second would be refused if the first check had issued
 		writeFile(t, name, good+"990102197301010011,"+serial+rest)
 		run(0, "--check")
+	}
+	_, ids := unissued()
+	if kinds, _ := unissued("--dismiss", strings.Join(ids, ",")); kinds != "" {
+		t.Errorf("after dismissing all: %s", kinds)
 	}
 }

@@ -91,6 +91,7 @@ func TestCorrection(t *testing.T) {
 		for range 2 { // a system that got no answer says it again
 			c = must[exchange.Correction](t)(b.AnswerCorrection(t.Context(), "register", c.ID, exchange.CorrectionRuling{State: exchange.CorrectionDone}))
 		}
+		w.ok(w.disputed().Confirm(t.Context(), c.ID))
 		later := w.asks(asker, "ZJ-3") // has the right value
 		w.spoken()
 		if got := w.corrections(holder); len(got) != 1 || got[0].State != exchange.CorrectionDone || got[0].Others != 2 || got[0].Untold != 0 {

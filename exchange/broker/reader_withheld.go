@@ -20,8 +20,8 @@ import (
 func CorrectionsOf(b *Broker) *correction.Service { return b.corrections }
 
 // withholdingReader releases nothing that the holder has reason to doubt: a field that it has reported as corrected,
-// or the lack of a licence whose row an import has refused. The requester gets the error of any held source, so it
-// learns of neither.
+// or the licences of a subject for whom one is still to be issued or changed. The requester gets the error of any held
+// source, so it learns of neither.
 type withholdingReader struct {
 	*sourceQuery
 	next reader
@@ -36,7 +36,7 @@ func (r withholdingReader) read(ctx context.Context) (result, error) {
 	var doubt refused.Doubt
 	if licence.IsItem(r.item) {
 		var err error
-		if doubt, err = licence.ImportsOf(r.licences).About(r.item.Item, r.req.Subject); err != nil {
+		if doubt, err = licence.DoubtAbout(r.licences, r.item.Item, r.req.Subject); err != nil {
 			return result{}, sourceError(err)
 		}
 	}
@@ -46,7 +46,7 @@ func (r withholdingReader) read(ctx context.Context) (result, error) {
 			return out, err
 		}
 	}
-	return result{}, sourceError(fmt.Errorf("%w: a licence import has left a row unissued", lookup.ErrHeld))
+	return result{}, sourceError(fmt.Errorf("%w: a licence is still to be issued or changed", lookup.ErrHeld))
 }
 
 // deniesLicence reports whether the result says that the subject has no valid licence.

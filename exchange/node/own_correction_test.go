@@ -3,6 +3,10 @@ package node_test
 import (
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -57,6 +61,34 @@ func (c correcting) answer(t *testing.T, x citizen.Correction, reason string) {
 		ruling = exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: reason}
 	}
 	got(c.Clients[x.Holder].AnswerCorrection(t.Context(), x.ID, ruling))(t)
+}
+
+func (c correcting) confirmValue(t *testing.T, x citizen.Correction) {
+	t.Helper()
+	got(admin.ConfirmValue().Call(t.Context(), c.Admin(t, x.Holder), x.ID))(t)
+}
+
+// confirmsInConsole has the holder's owner follow the task on Today, and confirm the present value.
+func (c correcting) confirmsInConsole(t *testing.T, x citizen.Correction, who exchange.Subject) {
+	site, read := c.Site(x.Holder), pageOf(t)
+	browser := &http.Client{Transport: c.HTTP.Transport, Jar: got(cookiejar.New(nil))(t)}
+	_, code, _ := strings.Cut(got(site.LogIn(t.Context(), c.HTTP, exchange.OwnerAdmin))(t), "code=")
+	task := "/console/withheld?id=" + x.ID
+	if today := read(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}})); !strings.Contains(today, task) {
+		t.Errorf("Today lacks the task:\n%s", today)
+	}
+	page := read(browser.Get(site.URL + task))
+	if !strings.Contains(page, who.ID) {
+		t.Errorf("the page lacks the subject:\n%s", page)
+	}
+	form := url.Values{}
+	for _, m := range regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`).FindAllStringSubmatch(page, -1) {
+		form.Set(m[1], m[2])
+	}
+	page = read(browser.PostForm(site.URL+"/console/withheld/"+x.ID+"/confirm", form))
+	if list := got(admin.ListWithheld().Call(t.Context(), c.Admin(t, x.Holder), admin.None{}))(t); len(list) > 0 {
+		t.Errorf("still withheld: %+v\n%s", list, page)
+	}
 }
 
 func (c correcting) keptValue(t *testing.T) {
@@ -120,6 +152,11 @@ func (c correcting) recipients(t *testing.T) {
 		c.fetch(t, who, ownMarriage())
 		filed := got(c.file(t, who, ownMarriage(), field))(t)
 		c.answer(t, filed, "")
+		if _, err := c.Clients[demo.Zhujian].Once().Ask(t.Context(), client.NewKey(), q); err == nil ||
+			exchange.AsError(err).Code != exchange.CodeSource {
+			t.Errorf("the unchanged %q is not withheld: %v", field, err)
+		}
+		c.confirmsInConsole(t, filed, q.Subject)
 		wait.Until(t, "the recipient is told", func() bool {
 			told := c.seenBy(t, demo.Zhujian, earlier.ID)
 			return told.State == exchange.CorrectionDone && told.Field == field && told.FiledBy == ""

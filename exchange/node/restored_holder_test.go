@@ -50,6 +50,7 @@ func (r *representing) restoredHolder(t *testing.T) {
 		t.Errorf("the elder's list is %+v", accesses)
 	}
 	c.answer(t, again, "")
+	c.confirmValue(t, again)
 	wantWeijian(t, "the correction", c.seenBy(t, demo.Gongan, again.ID).Missing)
 	period.To = r.Now()
 	signed := r.SignRecall(t, demo.Gongan, period, exchange.OwnerAdmin, exchange.SecurityAdmin)

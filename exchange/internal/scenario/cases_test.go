@@ -508,6 +508,7 @@ func (c counter) correction(t *testing.T) {
 	if m := c.wantCertified(t, other, 0, demo.HouseholdRecord); m[0].Retraction != verify.Corrected {
 		t.Errorf("the certificate hides the correction: %+v", m)
 	}
+	must(admin.ConfirmValue().Call(t.Context(), c.Admin(t, demo.Gongan), filed.ID))(t)
 	retry := cases.Update{Retry: []cases.Ref{{Party: "applicant", Need: "household"}}}
 	must(c.UpdateCase(t.Context(), got.ID, retry))(t)
 	if again := must(c.UpdateCase(t.Context(), got.ID, retry))(t); !again.Ready || len(accessesIn(t, c.Cluster,

@@ -47,6 +47,7 @@ type Registry struct {
 	files     records.Timed[placed]          // when to delete a file from the vault
 	uploading records.Timed[upload]          // uploads in progress
 	uploaded  records.Timed[upload]          // completed uploads
+	queued    records.Unencrypted[struct{}]  // the table of unsettled
 	unsettled jobs.Queue[struct{}]           // licences with changes to commit to the vault or the ledger
 }
 
@@ -62,6 +63,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),
 		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),
 		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),
+		queued:    unsettled,
 		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
 	}
 	r.statuses = batcher{write: r.writeStatus, size: p.Ledger.Size, clock: p.Clock}

@@ -58,7 +58,7 @@ func (w Withheld) Show(ctx context.Context, sight exchange.Sight, by string) ([]
 		return nil, err
 	}
 	read := exchange.Viewing{Action: "show", Entries: len(list), Sight: sight, By: by,
-		For: map[string]string{"source": "withheld"}}
+		For: map[string]string{"correction": "withheld", "licence": "refused"}}
 	if err := w.Broker.View(ctx, read, ""); err != nil {
 		return nil, err
 	}
