@@ -76,10 +76,11 @@ func Area(d Deps) *web.Area {
 		a.Tasks(readers, c.recallTasks)
 	}
 	if d.Withheld != nil {
-		a.Handle("GET "+withheldAddress, web.Approvers, c.withheldPage)
-		a.Handle("POST "+withheldAddress+"/{id}/confirm", web.RoleOwner, c.confirmValue)
-		a.Handle("POST "+withheldAddress+"/{id}/dismiss", web.RoleOwner, c.dismissRow)
-		a.Tasks(web.Approvers, c.withheldTasks)
+		w := withheldPages{c}
+		a.Handle("GET "+withheldAddress, web.Approvers, w.withheldPage)
+		a.Handle("POST "+withheldAddress+"/{id}/confirm", web.RoleOwner, w.confirmValue)
+		a.Handle("POST "+withheldAddress+"/{id}/dismiss", web.RoleOwner, w.dismissRow)
+		a.Tasks(web.Approvers, w.withheldTasks)
 	}
 	if d.Health != nil && d.Traffic != nil {
 		a.Link(web.Organisation, "members.title", "/console/members", web.AnyAdministrator)

@@ -19,6 +19,8 @@ type Withheld interface {
 
 const withheldAddress = "/console/withheld"
 
+type withheldPages struct{ *pages }
+
 type withheldView struct {
 	Rows      []withheldRow
 	Pager     web.Pager
@@ -31,7 +33,7 @@ type withheldRow struct {
 }
 
 // withheldTitle says what is withheld, and why. It names no subject.
-func (c *pages) withheldTitle(r *web.Request, w exchange.Withheld) string {
+func (c withheldPages) withheldTitle(r *web.Request, w exchange.Withheld) string {
 	item := c.itemName(r, w.Item)
 	switch {
 	case w.Kind != exchange.WithheldCorrection:
@@ -44,7 +46,7 @@ func (c *pages) withheldTitle(r *web.Request, w exchange.Withheld) string {
 	return r.T("withheld.field", item, string(w.Field))
 }
 
-func (c *pages) withheldPage(r *web.Request) error {
+func (c withheldPages) withheldPage(r *web.Request) error {
 	list, err := c.Withheld.Show(r.Context(), exchange.ByOfficer, r.Officer)
 	if id := r.Query("id"); id != "" {
 		list = slices.DeleteFunc(list, func(w exchange.Withheld) bool { return w.ID != id })
@@ -60,17 +62,17 @@ func (c *pages) withheldPage(r *web.Request) error {
 	return r.Render("withheld", v, err)
 }
 
-func (c *pages) confirmValue(r *web.Request) error {
+func (c withheldPages) confirmValue(r *web.Request) error {
 	return r.Done(withheldAddress, c.Withheld.Confirm(r.Context(), r.PathValue("id")))
 }
 
-func (c *pages) dismissRow(r *web.Request) error {
+func (c withheldPages) dismissRow(r *web.Request) error {
 	return r.Done(withheldAddress, c.Withheld.Dismiss(r.Context(), []string{r.PathValue("id")}))
 }
 
 // withheldTasks has a task for each corrected field. An import can refuse thousands of rows, so those of one item and
 // kind share a task.
-func (c *pages) withheldTasks(r *web.Request) (tasks []web.Task, err error) {
+func (c withheldPages) withheldTasks(r *web.Request) (tasks []web.Task, err error) {
 	list, err := c.Withheld.List(r.Context())
 	listed := map[[2]string]bool{}
 	for _, w := range list {
