@@ -74,7 +74,8 @@ func (c correcting) confirmsInConsole(t *testing.T, x citizen.Correction, who ex
 	browser := &http.Client{Transport: c.HTTP.Transport, Jar: got(cookiejar.New(nil))(t)}
 	_, code, _ := strings.Cut(got(site.LogIn(t.Context(), c.HTTP, exchange.OwnerAdmin))(t), "code=")
 	task := "/console/withheld?id=" + x.ID
-	if today := read(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}})); !strings.Contains(today, task) {
+	today := read(browser.PostForm(site.URL+"/console/login", url.Values{"code": {code}}))
+	if !strings.Contains(today, task) {
 		t.Errorf("Today lacks the task:\n%s", today)
 	}
 	page := read(browser.Get(site.URL + task))

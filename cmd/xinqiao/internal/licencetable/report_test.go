@@ -28,7 +28,8 @@ func TestReportsOfAnImport(t *testing.T) {
 		sent += fmt.Sprint(r.Finished, ";")
 		return nil
 	}
-	if err := Reported("", "", rows, func() error { return errors.New("interrupted") }, send); err == nil || sent != "false;" {
+	err = Reported("", "", rows, func() error { return errors.New("interrupted") }, send)
+	if err == nil || sent != "false;" {
 		t.Errorf("an interrupted import reports %q, %v", sent, err)
 	}
 	sent = ""

@@ -72,7 +72,8 @@ func (f *licenceImport) run(cmd *cobra.Command, path string) error {
 		return err
 	}
 	if refused > 0 && !f.check {
-		cli.Notef(cmd, "Refused rows withhold \"no record\" until they are imported or dismissed: xinqiao licence refused\n")
+		cli.Notef(cmd,
+			"Refused rows withhold \"no record\" until they are imported or dismissed: xinqiao licence refused\n")
 	}
 	if refused > 0 {
 		return cli.Hint(cli.Errorf("%d of %d rows are refused", refused, len(rows)),

@@ -56,7 +56,8 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 			if err != nil {
 				return err
 			}
-			withheld, _ := admin.ListWithheld().Call(cmd.Context(), admin.NewClient(cfg.Data), admin.None{}) // if it runs
+			// Only a running node has the keys to them.
+			withheld, _ := admin.ListWithheld().Call(cmd.Context(), admin.NewClient(cfg.Data), admin.None{})
 			if err := showSourceReports(cmd, reports, withheld...); err != nil {
 				return err
 			}

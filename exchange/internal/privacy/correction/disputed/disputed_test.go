@@ -21,7 +21,8 @@ func readingOf(field exchange.Field, rows string) reading {
 	r := reading{item: contributions()}
 	for text := range strings.FieldsSeq(rows) {
 		month, amount, _ := strings.Cut(text, "=")
-		row := material.Row{Fields: []material.FieldValue{{Field: "month", Value: month}, {Field: "amount", Value: amount}}}
+		row := material.Row{Fields: []material.FieldValue{{Field: "month", Value: month},
+			{Field: "amount", Value: amount}}}
 		value, _ := row.Value(field)
 		r.rows = append(r.rows, row)
 		r.Cells = append(r.Cells, cell{gm.Emmansun().Sum([]byte(month)), gm.Emmansun().Sum([]byte(value))})
