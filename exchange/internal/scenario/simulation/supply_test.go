@@ -152,6 +152,16 @@ func (s *simulation) issueLicence(holder string, form exchange.LicenceForm) stri
 	if rows[1].Licence == nil {
 		check(fmt.Errorf("the import refuses a licence: %+v", rows[1].Refused))
 	}
+	var refused []string
+	for _, w := range must(call(s.town, holder, admin.ListWithheld, admin.None{})) {
+		if w.Kind == exchange.WithheldRow {
+			refused = append(refused, w.ID)
+		}
+	}
+	if refused == nil {
+		s.violate(truthful, "the node has forgotten a refused row", rows)
+	}
+	must(call(s.town, holder, admin.DismissRows, refused))
 	return rows[1].Licence.ID
 }
 
