@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/seal"
+	"xinqiao/exchange/internal/supply/licence/refused"
 	"xinqiao/exchange/material"
 )
 
@@ -35,6 +36,7 @@ type Registry struct {
 	keepFiles time.Duration
 	mayIssue  func() error // fails while a restore has put issuing on hold
 	statuses  batcher
+	refused   *refused.Rows
 	sealRoots seal.Roots
 	seals     memo.Table[exchange.Part, *exchange.SealReport]
 
@@ -45,6 +47,7 @@ type Registry struct {
 	files     records.Timed[placed]          // when to delete a file from the vault
 	uploading records.Timed[upload]          // uploads in progress
 	uploaded  records.Timed[upload]          // completed uploads
+	queued    records.Unencrypted[struct{}]  // the table of unsettled
 	unsettled jobs.Queue[struct{}]           // licences with changes to commit to the vault or the ledger
 }
 
@@ -52,7 +55,7 @@ type Registry struct {
 func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayIssue func() error) *Registry {
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	r := &Registry{
-		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue,
+		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue, refused: refused.New(p),
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.UntilDone, records.Kept),
@@ -60,6 +63,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 		files:     records.NewTimed[placed](p.DB, "file", records.UntilExpired, records.Kept),
 		uploading: records.NewTimed[upload](p.DB, "upload", records.UntilExpired, records.Kept),
 		uploaded:  records.NewTimed[upload](p.DB, "uploaded", records.UntilExpired, records.Kept),
+		queued:    unsettled,
 		unsettled: jobs.NewQueue(unsettled, p.Clock, jobs.Options[struct{}]{Quiet: party.IsTransient}),
 	}
 	r.statuses = batcher{write: r.writeStatus, size: p.Ledger.Size, clock: p.Clock}

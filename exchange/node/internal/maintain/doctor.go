@@ -126,6 +126,7 @@ func Reasons() []Reason {
 		ReasonEndpointUnchecked,
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
+		ReasonUncorrected, ReasonRefusedRows,
 		ReasonTooOld, ReasonUpgradeMode, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
@@ -216,6 +217,7 @@ func Doctor(ctx context.Context, path string, o host.Options) []Finding {
 	d.awaitedMembers(ctx)
 	d.pendingWithdrawals(ctx)
 	d.vault(ctx)
+	d.withheld(ctx)
 	d.signedSystems(ctx)
 	d.published(ctx)
 	d.memberChanges(ctx)
