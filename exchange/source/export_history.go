@@ -2,6 +2,7 @@ package source
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"time"
 
@@ -111,7 +112,7 @@ func (m *mapping) lostRun(size loadSize) error {
 }
 
 // errLostRow is the doubt about a subject of lostRun.
-var errLostRow = heldf("a row of the subject has disappeared together with its neighbours")
+var errLostRow = fmt.Errorf("%w: a row of the subject has disappeared together with its neighbours", ErrHeld)
 
 // lostRow returns errLostRow if the subject with these keys had a row in a lost run.
 func (s loadSize) lostRow(keys []string) error {

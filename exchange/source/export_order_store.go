@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -68,12 +69,38 @@ func (s *orderStore) open(name string) (roworder.Record, *os.File) {
 // keepOnly deletes an item's other records.
 func (s *orderStore) keepOnly(item exchange.Item, names ...string) error {
 	tag, err := s.tag(item)
-	if err != nil || s.readOnly {
+	if err != nil {
 		return err
+	}
+	return s.remove(func(itemTag, name string) bool { return itemTag == tag && !slices.Contains(names, name) })
+}
+
+// Prune deletes the records of all items that d does not read from an export. Call it after WithKeys.
+func (c *RowCounts) Prune(d *Department) error {
+	wanted := map[string]bool{}
+	for _, l := range d.live {
+		if _, isExport := l.system.(directory); !isExport {
+			continue
+		}
+		for item := range l.items {
+			tag, err := c.orders.tag(item)
+			if err != nil {
+				return err
+			}
+			wanted[tag] = true
+		}
+	}
+	return c.orders.remove(func(itemTag, _ string) bool { return !wanted[itemTag] })
+}
+
+func (s *orderStore) remove(unwanted func(itemTag, name string) bool) error {
+	if s.readOnly {
+		return nil
 	}
 	entries, err := os.ReadDir(s.root)
 	for _, e := range entries {
-		if own, _ := filepath.Match(orderPrefix+tag+"-*", e.Name()); own && !slices.Contains(names, e.Name()) {
+		tags, isRecord := strings.CutPrefix(e.Name(), orderPrefix)
+		if itemTag, _, _ := strings.Cut(tags, "-"); isRecord && unwanted(itemTag, e.Name()) {
 			err = errors.Join(err, s.dir.Remove(filepath.Join(s.root, e.Name())))
 		}
 	}

@@ -1096,7 +1096,7 @@ sections:
         en: Sheets that are no part of the register.
         zh: 不属于本数据的工作表。
       - key: contract.max_age_days
-        default: *none
+        default: {en: "[by update frequency](../integrate/completeness.md#old-data)", zh: "[按更新频率](../integrate/completeness.zh-CN.md#过旧的数据)"}
         en: Older data is not served.
         zh: 超过该天数的数据不再提供。
       - key: contract.columns
@@ -1168,9 +1168,13 @@ sections:
         en: Let a source without rows return "no record".
         zh: 允许没有任何数据行的数据源返回“无记录”。
       - key: max_unidentified_percent
-        default: {en: "`1`", zh: "`1`"}
-        en: Percentage of rows without a usable identifier above which a denial replaces "no record".
-        zh: 缺少可用身份号码的行超过此百分比时，不再返回“无记录”，改为拒绝。
+        default: {en: "`0`", zh: "`0`"}
+        en: Accepted percentage of [rows without a usable number](../integrate/completeness.md#rows-without-a-number). Only requests with another name get "no record".
+        zh: 认可的[没有可用号码的行](../integrate/completeness.zh-CN.md#没有号码的行)所占百分比。只有附带其他姓名的请求才会得到“无记录”。
+      - key: max_nobodys_percent
+        default: {en: "`0`", zh: "`0`"}
+        en: Percentage of such rows that the owner declares to be nobody's. Requests then need no name.
+        zh: 业务负责人声明与任何当事人都无关的此类行所占百分比。此时请求不必附带姓名。
       - key: documents
         default: *none
         en: How the source identifies people without a citizen number. Without it, requests about them are denied.

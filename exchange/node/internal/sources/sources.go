@@ -292,7 +292,7 @@ func (s *Set) Use(next *source.Department) error {
 	}
 	s.mu.Unlock()
 	if next != nil {
-		defer s.indexes.Prune(next)
+		defer s.prune(next)
 	}
 	if before == nil {
 		return nil
@@ -300,6 +300,14 @@ func (s *Set) Use(next *source.Department) error {
 	before.retire()
 	before.questions.Wait()
 	return before.Close()
+}
+
+// prune deletes what is kept about the exports that are no longer read.
+func (s *Set) prune(inUse *source.Department) {
+	s.indexes.Prune(inUse)
+	if err := s.counts.Prune(inUse); err != nil {
+		s.host.Log.Warn("failed to delete the record of an export's rows", "err", err)
+	}
 }
 
 // issuer returns what this department issues materials with: the certificate in force
