@@ -43,8 +43,8 @@ type timestamp struct {
 // Date returns a date or timestamp as 2006-01-02, or "" for a zero date or a marker for no value. A timestamp with a
 // zone gives its day in f.Zone.
 func (f Format) Date(raw string) (string, error) {
-	if canonicalDate(raw) {
-		return raw, nil
+	if day := PlainDate(raw); day != "" {
+		return day, nil
 	}
 	s := fold(Text(raw))
 	if noValue(s) || strings.Trim(s, "0-/.: ") == "" {
@@ -193,6 +193,28 @@ func minutesEast(zone string) int {
 		return -minutes
 	}
 	return minutes
+}
+
+// PlainDate is Format.Date for only the commonest forms, such as 2006-01-02, 2006/1/2 and 20060102, which need no
+// pattern. It returns "" for any other cell.
+func PlainDate(s string) string {
+	if canonicalDate(s) {
+		return s
+	}
+	if len(s) < len("20060102") || s[:2] != "19" && s[:2] != "20" {
+		return ""
+	}
+	month, day := s[4:6], s[6:]
+	if separator := s[4:5]; strings.Contains("-/.", separator) {
+		month, day, _ = strings.Cut(s[5:], separator)
+	}
+	if len(month) > 2 || len(day) > 2 {
+		return ""
+	}
+	if s = s[:4] + "-" + "00"[len(month):] + month + "-" + "00"[len(day):] + day; !canonicalDate(s) {
+		return ""
+	}
+	return s
 }
 
 func canonicalDate(s string) bool {

@@ -22,7 +22,7 @@ func Text(s string) string {
 
 // Trim removes leading and trailing white space and invisible characters.
 func Trim(s string) string {
-	if n := len(s); n > 0 && (graphicASCII(s[0]) || startsHan(s[0])) &&
+	if n := len(s); n == 0 || (graphicASCII(s[0]) || startsHan(s[0])) &&
 		(graphicASCII(s[n-1]) || n > 2 && startsHan(s[n-3]) && !utf8.RuneStart(s[n-2]) && !utf8.RuneStart(s[n-1])) {
 		return s // as nearly every cell of a load
 	}

@@ -35,14 +35,18 @@ func (d Deadline) Force(cell, day string) Force {
 	if len(cell) > longestCell {
 		return UnknownForce
 	}
-	cell = endOfPeriod(cell)
+	if normalize.PlainDate(cell) == "" { // the patterns are slow
+		cell = endOfPeriod(cell)
+	}
 	end, err := d.format.Date(cell)
-	if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); err != nil && m != nil {
-		month := "0" + strings.Join(m[2:], "")
-		end = m[1] + "-" + month[len(month)-2:]
-		day = day[:len("2006-01")]
-	} else if err != nil && !normalize.IsNoEnd(cell) && !isEmpty(cell) {
-		return UnknownForce
+	if err != nil {
+		if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); m != nil {
+			month := "0" + strings.Join(m[2:], "")
+			end = m[1] + "-" + month[len(month)-2:]
+			day = day[:len("2006-01")]
+		} else if !normalize.IsNoEnd(cell) && !isEmpty(cell) {
+			return UnknownForce
+		}
 	}
 	standsForNone := end < "1901" || end == "1970-01-01" || end == "1969-12-31" // as programs write it
 	if standsForNone || end > day || end == day && d.lastDay {

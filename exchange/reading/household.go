@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // These match the result of headword. They are in the order in which they are trusted.
@@ -126,7 +125,7 @@ func (r *Rule) Spreads(v Verdict) bool {
 }
 
 func mayEndKin(remark string) bool {
-	return strings.ContainsFunc(remark, isEndCharacter) && kinWord.MatchString(remark)
+	return endCharacters.occursIn(remark) && kinWord.MatchString(remark)
 }
 
 // Reaches reports whether a term that spreads concerns another row, whose own cell in this column is blank or not. A

@@ -31,7 +31,6 @@ var (
 
 	// maritalWord shows that a column titled 状况 or "status" is about a marriage.
 	maritalWord = regexp.MustCompile(`^(?:[已未]婚|(?:un)?married)$`)
-	latinWord   = regexp.MustCompile(`^[A-Za-z][A-Za-z -]*$`)
 	kinWord     = regexp.MustCompile(kinWords)
 	// elsewhere matches a remark in which a word such as 注销 may be negated, or be about somebody or something else.
 	elsewhere      = regexp.MustCompile(kinWords + `|[未不拟卡]|恢复|抵押|质押|查封|预告|异议|[原旧]证`)
@@ -49,9 +48,9 @@ var (
 // soundsLikeStatus reports whether a value of a describing column shows a sign of ending its row.
 func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
-		return hasEndingWord(cell) || announcement.MatchString(cell)
+		return hasEndingWord(cell) || strings.Contains(cell, "下") && announcement.MatchString(cell)
 	}
-	if !strings.ContainsFunc(cell, isStatusCharacter) && !latinWord.MatchString(cell) {
+	if !statusCharacters.occursIn(cell) && !isLatinWord(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
@@ -60,26 +59,47 @@ func soundsLikeStatus(cell string) bool {
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	if len(cell) > longestCell || !strings.ContainsFunc(cell, isEndCharacter) {
+	if len(cell) > longestCell || !endCharacters.occursIn(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
 	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
 }
 
-// isEndCharacter is true of a character of all that hasEndingWord finds. It spares most cells the slow patterns.
-func isEndCharacter(r rune) bool {
-	switch r {
-	case '销', '废', '删', '效', '止', '消', '退', '停', '禁', '迁', '离', '辞', '除', '亡', '世', '故', '逝', '殁', '已', '刑', '狱', '搬':
-		return true
+// These have a character of all the Chinese that hasEndingWord and soundsLikeStatus find.
+var (
+	endCharacters    = newCharacterSet("销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬")
+	statusCharacters = newCharacterSet(statusEndingWord.String() + statusForm.String())
+)
+
+// A characterSet spares the cells without any of its characters the slow patterns. It has none of ASCII.
+type characterSet [1 << 16]bool
+
+func newCharacterSet(text string) *characterSet {
+	var set characterSet
+	for _, r := range text {
+		set[r] = r > unicode.MaxASCII
+	}
+	return &set
+}
+
+func (set *characterSet) occursIn(cell string) bool {
+	for _, r := range cell {
+		if int(r) < len(set) && set[r] {
+			return true
+		}
 	}
 	return false
 }
 
-// isStatusCharacter is the same for the Chinese that soundsLikeStatus finds.
-func isStatusCharacter(r rune) bool {
-	return r > unicode.MaxASCII &&
-		(strings.ContainsRune(statusEndingWord.String(), r) || strings.ContainsRune(statusForm.String(), r))
+// isLatinWord reports whether a cell has only ASCII letters, with spaces and hyphens after the first.
+func isLatinWord(cell string) bool {
+	for i, r := range cell {
+		if letter := r | ' '; (letter < 'a' || letter > 'z') && (i == 0 || r != ' ' && r != '-') {
+			return false
+		}
+	}
+	return cell != ""
 }
 
 // noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".

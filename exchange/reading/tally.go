@@ -32,9 +32,11 @@ type Tally struct {
 	day          string
 	cells        map[string]*Term // by cell, because the patterns are too slow for every row
 	terms        map[string]*Term
-	many         bool // there are more different cells than that
-	placeholders int  // cells in place of a blank
-	dates, ahead int  // in a column whose title does not say what its dates mean
+	lastCell     string
+	lastTerm     *Term // of that cell
+	many         bool  // there are more different cells than that
+	placeholders int   // cells in place of a blank
+	dates, ahead int   // in a column whose title does not say what its dates mean
 }
 
 // A Term is a Verdict with the rows that it covers.
@@ -61,7 +63,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	if (t.class >= datesTitle || t.Kind == Fact) && startsLikeDate(cell) {
 		t.addDate(cell)
 	}
-	term := t.cells[cell]
+	term := t.termFor(cell)
 	if term != nil {
 		term.Rows++
 		return term.Verdict
@@ -77,6 +79,15 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	}
 	term.Rows++
 	return term.Verdict
+}
+
+// termFor returns the term of a remembered cell, or nil. Most cells of a status or a remark repeat the one above.
+func (t *Tally) termFor(cell string) *Term {
+	if t.lastTerm == nil || cell != t.lastCell {
+		t.lastCell = cell
+		t.lastTerm = t.cells[cell]
+	}
+	return t.lastTerm
 }
 
 // termOf returns nil for a term that is not kept. Those that do not count have room of their own.
