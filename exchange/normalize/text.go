@@ -44,6 +44,9 @@ var brackets = strings.NewReplacer("[", "〔", "]", "〕", "【", "〔", "】", 
 
 // unguard removes ="…", and an apostrophe before a digit. Both keep a spreadsheet from reading text as a number.
 func unguard(s string) string {
+	if s == "" || s[0] != '=' && s[0] != '\'' {
+		return s
+	}
 	if len(s) >= 3 && strings.HasPrefix(s, `="`) && strings.IndexByte(s[2:], '"') == len(s)-3 {
 		return Trim(s[2 : len(s)-1])
 	}

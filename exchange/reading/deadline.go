@@ -35,9 +35,7 @@ func (d Deadline) Force(cell, day string) Force {
 	if len(cell) > longestCell {
 		return UnknownForce
 	}
-	if normalize.PlainDate(cell) == "" { // the patterns are slow
-		cell = endOfPeriod(cell)
-	}
+	cell = endOfPeriod(cell)
 	end, err := d.format.Date(cell)
 	if err != nil {
 		if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); m != nil {
@@ -57,6 +55,9 @@ func (d Deadline) Force(cell, day string) Force {
 
 // endOfPeriod returns the second part of a period such as 2021.7.1-2026.6.30 or 2026.1-12, or else the cell.
 func endOfPeriod(cell string) string {
+	if cell == "" || normalize.PlainDate(cell) != "" { // the patterns are slow
+		return cell
+	}
 	if m := monthRange.FindStringSubmatch(cell); m != nil {
 		return m[1] + "年" + m[2] + "月"
 	}

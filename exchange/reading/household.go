@@ -60,7 +60,7 @@ func (h *Households) Next(cells []string) string {
 		cell = cells[h.at]
 	}
 	switch {
-	case (h.by == nil || h.by == serialName) && h.continues(cells, cell):
+	case h.mayContinue() && h.continues(cells, cell):
 	case h.by == nil:
 		if h.size >= 0 || h.address >= 0 {
 			h.begin()
@@ -109,6 +109,14 @@ func (h *Households) continues(cells []string, serial string) bool {
 func (h *Households) Covers(term string) bool {
 	return !h.byAddress || wholeHousehold.MatchString(term)
 }
+
+// AlwaysCovers reports whether Covers is true, whatever rows follow.
+func (h *Households) AlwaysCovers(term string) bool {
+	return !h.mayContinue() || wholeHousehold.MatchString(term)
+}
+
+// mayContinue reports whether no column names the households, so that their sizes and addresses must show them.
+func (h *Households) mayContinue() bool { return h.by == nil || h.by == serialName }
 
 func (h *Households) begin() {
 	h.count++

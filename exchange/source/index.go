@@ -216,6 +216,10 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	if x.owners[0].State == normalize.Valid {
 		subject = x.group(x.owners[0].Key)
 	}
+	if x.survey.outdated {
+		x.survey.judgeRow(r, subject)
+		return nil
+	}
 	for _, t := range x.periods {
 		t.add(r.values)
 	}

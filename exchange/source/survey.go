@@ -19,6 +19,8 @@ type survey struct {
 	item  *mapping
 	asOf  time.Time // the time of the data
 	known hindsight // with which the rows are judged
+	// outdated is set once lookBack is certain to return errReadAgain. The remaining rows then need only judgeRow.
+	outdated bool
 
 	// From the first row on:
 	builder  *profile.Builder
@@ -139,11 +141,17 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 			return judgement{status: undeclared}, err
 		}
 	}
+	judged = s.judgeRow(r, subject)
+	s.builder.Add(subject, s.cells[:s.width])
+	return judged, nil
+}
+
+// judgeRow is add without the profile, for a row after the first.
+func (s *survey) judgeRow(r row, subject string) (judged judgement) {
 	cells := s.cells[:s.width]
 	for i := range cells {
 		cells[i] = normalize.Text(r.cells[i])
 	}
-	s.builder.Add(subject, cells)
 	s.enter(r.sheet)
 	copy(s.cells[s.width:], []string{s.outside.Mark(r.mark, cells, s.known.notes), r.sheet, s.outside.Section})
 	if s.foreign != "" {
@@ -156,7 +164,7 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 			judged.worsen(judgement{statusFor(v.Force, c.Title()), unknownStatus, c.name})
 		}
 		if s.families.current != "" && (at < s.width || c.name == reading.MarkColumn) && c.Spreads(v) {
-			s.families.note(familySign{at, v, s.families.subject})
+			s.noteSign(familySign{at, v, s.families.subject})
 		}
 	}
 	judged.worsen(s.judgeByFamily(judged.status))
@@ -166,7 +174,7 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 	if judged.status == undeclared {
 		s.undecided++
 	}
-	return judged, nil
+	return judged
 }
 
 // takeHeading reports whether a row is a heading such as 本年度减员, and no record.

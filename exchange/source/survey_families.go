@@ -38,22 +38,44 @@ func (f *families) next(cells []string, subject string) {
 
 // leave forgets the signs of a household of one.
 func (f *families) leave() {
-	if !f.several && f.Households != nil && !f.Scattered() {
+	if f.Households != nil && !f.mayHaveOthers() {
 		delete(f.signs, f.current)
 	}
 	f.several = false
 }
 
-func (f *families) note(sign familySign) {
+// mayHaveOthers reports whether the current household has had several subjects, or may have rows elsewhere.
+func (f *families) mayHaveOthers() bool { return f.several || f.Scattered() }
+
+// note reports whether it has added the sign.
+func (f *families) note(sign familySign) bool {
 	const maxSigns = 64
 	if f.signs == nil {
 		f.signs = map[string][]familySign{}
 	}
-	if signs := f.signs[f.current]; len(signs) < maxSigns && !slices.Contains(signs, sign) {
-		sign.subject = strings.Clone(sign.subject)
-		sign.verdict.Term = strings.Clone(sign.verdict.Term)
-		f.signs[strings.Clone(f.current)] = append(signs, sign)
+	signs := f.signs[f.current]
+	if len(signs) >= maxSigns || slices.Contains(signs, sign) {
+		return false
 	}
+	sign.subject = strings.Clone(sign.subject)
+	sign.verdict.Term = strings.Clone(sign.verdict.Term)
+	f.signs[strings.Clone(f.current)] = append(signs, sign)
+	return true
+}
+
+// noteSign takes a sign in the current row. One that lookBack will keep, whatever rows follow, may outdate the pass.
+func (s *survey) noteSign(sign familySign) {
+	f := &s.families
+	if f.note(sign) && !s.outdated {
+		kept := f.mayHaveOthers() && s.reachesSome(sign) && f.AlwaysCovers(sign.verdict.Term)
+		s.outdated = kept && !slices.Contains(s.known.families[f.current], sign)
+	}
+}
+
+// reachesSome reports whether a sign could concern one of the rows so far.
+func (s *survey) reachesSome(sign familySign) bool {
+	c := s.columns[sign.column]
+	return c.Reaches(sign.verdict.Term, c.Blank > 0)
 }
 
 // judgeByFamily returns what the other rows of its household mean for the current row, which has its own status.

@@ -61,8 +61,7 @@ func (s *survey) lookBack(layout profile.Layout) error {
 	h.families = s.families.signs
 	for key, signs := range h.families {
 		h.families[key] = slices.DeleteFunc(signs, func(sign familySign) bool {
-			c := s.columns[sign.column]
-			return !c.Reaches(sign.verdict.Term, c.Blank > 0) || !s.families.Covers(sign.verdict.Term)
+			return !s.reachesSome(sign) || !s.families.Covers(sign.verdict.Term)
 		})
 	}
 	maps.DeleteFunc(h.families, func(_ string, signs []familySign) bool { return len(signs) == 0 })
