@@ -14,6 +14,7 @@ const (
 	subjectSample = 128
 	maxValueBytes = 96 // a longer value is no code
 	maxGroups     = 256
+	fewGroups     = 8
 	// shownRows bounds the rows for an unused column's dominant value and magnitude, which are shown but not compared.
 	shownRows = 100_000
 	// After those rows, a minor column is measured for one subject in sampleRate.
@@ -44,7 +45,7 @@ type counter struct {
 	personal  bool
 	minor     bool         // only groups with 1 % of all rows are compared
 	decades   [32]int      // from 1e-16
-	first     []namedGroup // searching a few is faster than Groups
+	few       []namedGroup // all groups while there are at most fewGroups, which are faster to search than Groups
 }
 
 type namedGroup struct {
@@ -133,7 +134,7 @@ func (c *counter) addGroup(cell string, subject uint32, rows int) {
 
 // find returns or adds a group. It gives up the column's groups when there are too many.
 func (c *counter) find(name string) *Group {
-	for _, g := range c.first {
+	for _, g := range c.few {
 		if g.name[len(g.name)-1] == name[len(name)-1] && g.name == name {
 			return g.Group
 		}
@@ -143,8 +144,9 @@ func (c *counter) find(name string) *Group {
 	}
 	added := namedGroup{strings.Clone(name), &Group{}}
 	c.Groups[added.name] = added.Group
-	if len(c.first) < 8 {
-		c.first = append(c.first, added)
+	c.few = append(c.few, added)
+	if len(c.Groups) > fewGroups {
+		c.few = nil
 	}
 	if len(c.Groups) > c.maxGroups {
 		c.Groups = nil

@@ -13,10 +13,12 @@ func (s *sample) add(h uint32, size int) {
 }
 
 func (s *sample) insert(h uint32, size int) {
-	if i, found := slices.BinarySearch(*s, h); !found {
-		*s = slices.Insert(*s, i, h)
-		*s = (*s)[:min(len(*s), size)]
+	if slices.Contains(*s, h) { // faster than a binary search, whose branches cannot be predicted
+		return
 	}
+	at, _ := slices.BinarySearch(*s, h)
+	*s = slices.Insert(*s, at, h)
+	*s = (*s)[:min(len(*s), size)]
 }
 
 func (s sample) shared(other sample) (n int) {
