@@ -125,6 +125,9 @@ func (r *Rule) ForceOfPassed() Force {
 	return r.forces[Passed]
 }
 
+// isPlainlyHarmless reports whether only a cell that mayShowEnd can keep its row from counting.
+func (r *Rule) isPlainlyHarmless() bool { return r.Kind == Harmless && len(r.forces) == 0 }
+
 func (r *Rule) learn(terms []string, force Force) {
 	for _, term := range terms {
 		r.forces[strings.ToLower(normalize.Text(term))] = force

@@ -104,13 +104,22 @@ func isLatinWord(cell string) bool {
 
 // noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".
 func noteBehind(cell string) string {
-	if len(cell) > longestCell || !strings.HasSuffix(cell, "）") && !strings.HasSuffix(cell, ")") {
+	if len(cell) > longestCell || !endsInBracket(cell) {
 		return ""
 	}
 	if m := bracketNote.FindStringSubmatch(cell); m != nil {
 		return m[1]
 	}
 	return ""
+}
+
+func endsInBracket(cell string) bool {
+	return strings.HasSuffix(cell, "）") || strings.HasSuffix(cell, ")")
+}
+
+// mayShowEnd is false only if hasEndingWord, noteBehind and isSetOff find nothing. It needs no pattern.
+func mayShowEnd(cell string) bool {
+	return !isFigures(cell) && (endCharacters.occursIn(cell) || endsInBracket(cell) || isSetOff(cell))
 }
 
 // isSetOff reports whether a name is in brackets or after 故, as those of the dead are written.

@@ -116,7 +116,7 @@ func (t *Table) Judge(cells []string, mark string, line int) Force {
 		switch {
 		case at >= width:
 			cell = outside[at-width]
-		case column.isMereFigures(cells[at]): // as most cells of a roll
+		case column.isPlainlyHarmless() && isFigures(cells[at]): // as most cells of a roll
 			continue
 		default:
 			cell = normalize.Text(cells[at])
@@ -137,12 +137,8 @@ func (t *Table) Judge(cells []string, mark string, line int) Force {
 	return UnknownForce
 }
 
-// isMereFigures reports whether a cell cannot end its row, because it has only digits and the signs - . / in a
-// harmless column without answers.
-func (r *Rule) isMereFigures(cell string) bool {
-	if r.Kind != Harmless || len(r.forces) > 0 {
-		return false
-	}
+// isFigures reports whether a cell has only digits and the signs - . /
+func isFigures(cell string) bool {
 	for i := range len(cell) {
 		if cell[i] < '-' || cell[i] > '9' {
 			return false

@@ -63,7 +63,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	if (t.class >= datesTitle || t.Kind == Fact) && startsLikeDate(cell) {
 		t.addDate(cell)
 	}
-	if t.many && t.isMereFigures(cell) { // nobody is asked about so many values, so their terms need no counts
+	if t.many && t.isPlainlyHarmless() && !mayShowEnd(cell) { // nobody is asked about them, so they need no counts
 		return Verdict{InForce, cell}
 	}
 	term := t.termFor(cell)
@@ -122,7 +122,7 @@ func (t *Tally) addDate(cell string) {
 	}
 }
 
-// Terms returns what the cells have said, the commonest first. Of many harmless figures, only the first are counted.
+// Terms returns what the cells have said, the commonest first. Of many harmless values, only the first are counted.
 func (t *Tally) Terms() (terms []Term) {
 	for _, term := range t.terms {
 		terms = append(terms, *term)

@@ -154,14 +154,28 @@ func (c *counter) find(name string) *Group {
 	return added.Group
 }
 
-func (c *counter) addNumber(cell string) {
-	if c.Role == Amount {
+// numberIn returns the value of a cell that is measured as a number.
+func (c *counter) numberIn(cell string) (v float64, ok bool) {
+	switch {
+	case c.Role == Date:
+		return 0, false
+	case len(cell) < 10 && countDigits(cell) == len(cell): // most are, and ParseFloat is slow
+		n, _ := strconv.Atoi(cell)
+		return float64(n), true
+	case c.Role == Amount:
 		cell, _ = normalize.Number(cell) // a bad cell is empty, and is reported elsewhere
+	case !isPlainNumber(cell):
+		return 0, false
 	}
-	if c.Role != Amount && (c.Role == Date || !isPlainNumber(cell)) {
+	v, _ = strconv.ParseFloat(cell, 64)
+	return v, true
+}
+
+func (c *counter) addNumber(cell string) {
+	v, ok := c.numberIn(cell)
+	if !ok {
 		return
 	}
-	v, _ := strconv.ParseFloat(cell, 64)
 	if v == 0 {
 		c.Shape.Zero++
 		return
