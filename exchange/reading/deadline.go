@@ -37,12 +37,14 @@ func (d Deadline) Force(cell, day string) Force {
 	}
 	cell = endOfPeriod(cell)
 	end, err := d.format.Date(cell)
-	if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); err != nil && m != nil {
-		month := "0" + strings.Join(m[2:], "")
-		end = m[1] + "-" + month[len(month)-2:]
-		day = day[:len("2006-01")]
-	} else if err != nil && !normalize.IsNoEnd(cell) && !isEmpty(cell) {
-		return UnknownForce
+	if err != nil {
+		if m := monthForm.FindStringSubmatch(normalize.Fold(cell)); m != nil {
+			month := "0" + strings.Join(m[2:], "")
+			end = m[1] + "-" + month[len(month)-2:]
+			day = day[:len("2006-01")]
+		} else if !normalize.IsNoEnd(cell) && !isEmpty(cell) {
+			return UnknownForce
+		}
 	}
 	standsForNone := end < "1901" || end == "1970-01-01" || end == "1969-12-31" // as programs write it
 	if standsForNone || end > day || end == day && d.lastDay {
@@ -53,6 +55,9 @@ func (d Deadline) Force(cell, day string) Force {
 
 // endOfPeriod returns the second part of a period such as 2021.7.1-2026.6.30 or 2026.1-12, or else the cell.
 func endOfPeriod(cell string) string {
+	if cell == "" || normalize.PlainDate(cell) != "" { // the patterns are slow
+		return cell
+	}
 	if m := monthRange.FindStringSubmatch(cell); m != nil {
 		return m[1] + "年" + m[2] + "月"
 	}
