@@ -181,6 +181,9 @@ func TestTableIsPreparedInTheBackgroundAndExpires(t *testing.T) {
 		t.Errorf("a caller that does not wait: %v", err)
 	}
 	part, m, err := h.fetchTable(t.Context(), item, "990100")
+	for errors.Is(err, source.ErrPreparing) { // the work goes on, and each request waits for it for some seconds
+		part, m, err = h.fetchTable(t.Context(), item, "990100")
+	}
 	h.must(err)
 	var file []byte
 	for n := range part.Count() {

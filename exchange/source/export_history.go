@@ -44,7 +44,8 @@ func (h exportHistory) superseded(f *fileLoad) *exchange.Message {
 		return exchange.Messagef("a later export has already replaced this one")
 	case f.Day < last.Day:
 		return exchange.Messagef("this export is of %s, and the one in force of %s", f.Day, last.Day)
-	case f.Day == last.Day && f.Modified.Before(last.Modified):
+	case f.Day == last.Day && f.Modified.Before(last.Modified) && !f.Modified.Equal(last.Modified.Truncate(time.Minute)):
+		// The time of an upload has only minutes.
 		return exchange.Messagef("this export was written before the one in force")
 	}
 	return nil

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -145,7 +146,7 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 
 // parse indexes the rows with their mapped cells. Its errors quote no cell.
 func (x *export) parse(ctx context.Context, file *pinnedFile, order *rowOrder) (*index, error) {
-	asOf := file.modified
+	var asOf time.Time
 	return withHindsight(func() (*index, error) {
 		index, err := x.parseOnce(ctx, file, order, asOf)
 		if err != nil || index.holdsOn(file.modified) {
@@ -157,7 +158,7 @@ func (x *export) parse(ctx context.Context, file *pinnedFile, order *rowOrder) (
 	})
 }
 
-// parseOnce judges the rows' end dates at asOf.
+// parseOnce judges the rows' end dates at asOf or, if that is zero, at the time that the start of the file shows.
 func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrder, asOf time.Time) (*index, error) {
 	if err := order.restart(); err != nil {
 		return nil, err
@@ -167,9 +168,9 @@ func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrde
 		return nil, err
 	}
 	defer index.endBuild()
-	index.survey.asOf = asOf
 	index.order = order
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
+	rows.begin = func(stated time.Time) { index.survey.asOf = cmp.Or(asOf, earlierTime(file.modified, stated)) }
 	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -17,6 +18,7 @@ type exportReader struct {
 	*export
 	file     *pinnedFile
 	subjects []string
+	begin    func(stated time.Time) // if set, is called before the first row with the time that is stated up to there
 
 	main           string            // the first sheet, if it has a name
 	header         []column          // of the first sheet
@@ -77,6 +79,10 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 	times := newTimeColumn(rows.header, e.item.format)
 	err = rows.each(func(r row) error {
 		times.add(r)
+		if e.begin != nil {
+			e.begin(times.stated(rows.Layout().Notes))
+			e.begin = nil
+		}
 		count++
 		lastLine = r.line
 		r.line += e.lines
