@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
@@ -35,6 +36,18 @@ func TestSearchByNameIsAWarning(t *testing.T) {
 	t.Parallel()
 	found := sourceFindings(source.Report{Source: "s", Item: "a/b", Warning: source.WrongNameWarning})
 	if len(found) != 1 || found[0].State != FindingWarn || found[0].Reason != ReasonSourceByName {
+		t.Errorf("%+v", found)
+	}
+}
+
+func TestAgeingDataIsAWarningBeforeTheUpgradeToo(t *testing.T) {
+	t.Parallel()
+	asOf := time.Date(2026, 11, 1, 4, 0, 0, 0, exchange.Zone())
+	loaded := []source.Report{{Source: "s", Item: "a/b", Scanned: true}}
+	upgradeFindings(loaded, []source.Report{{Item: "a/b", AsOf: asOf, Expires: asOf.AddDate(0, 0, 21)}})
+	found := sourceFindings(loaded[0])
+	if f := found[len(found)-1]; f.State != FindingWarn || f.Reason != ReasonSourceAgeing ||
+		f.Value != "a/b: the data is of 2026-11-01, and is served only until 2026-11-22" {
 		t.Errorf("%+v", found)
 	}
 }

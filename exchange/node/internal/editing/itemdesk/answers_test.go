@@ -142,3 +142,16 @@ func TestLaterAloneNeedsNoSignature(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAnswerAcceptsAShareOfRowsWithoutANumber(t *testing.T) {
+	question := source.Proposal{Value: "0.74", Yes: source.SetMaxNobodys, No: source.SetMaxUnidentified}
+	for answer, want := range map[string]string{"yes": "[{ max_nobodys_percent [0.74]}]",
+		"no": "[{ max_unidentified_percent [0.74]}]"} {
+		settings := settingsWith(t, "null")
+		err := settings.answer(&source.Profile{Proposals: []source.Proposal{question}},
+			url.Values{fmt.Sprint("meaning-", questionNumber(question)): {answer}})
+		if got := fmt.Sprint(settings.options().Shares()); err != nil || got != want {
+			t.Errorf("%s: %s, %v", answer, got, err)
+		}
+	}
+}

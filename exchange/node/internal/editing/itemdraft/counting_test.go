@@ -308,3 +308,27 @@ func TestRevisionConfirmsNoOtherGuess(t *testing.T) {
 	w.answer("1,2?", "不予保障", "later")
 	wantCounts(t, w.report, "0 count, 7 do not, 6 undecided")
 }
+
+func TestOwnerDecidesAboutRowsWithoutANumber(t *testing.T) {
+	register := peopleTable("姓名,身份证号,金额", "1", "2", "3") + "测试,无,4\n"
+	for reply, want := range map[string]string{"yes": "max_nobodys_percent: 28", "no": "max_unidentified_percent: 28",
+		"later": ""} {
+		r := trialRequest(t, register, "field 3")
+		for _, report := range answerBoth(t, r, reply, "unknown") {
+			if (report.Incomplete == "") != (want != "") || (len(report.Profile.Questions()) == 0) != (want != "") {
+				t.Errorf("%s: %q, %v", reply, report.Incomplete, report.Profile.OpenQuestions())
+			}
+		}
+		if config := snapshot(t, r)["node.yaml"]; !strings.Contains(config, want) {
+			t.Errorf("%s: %s", reply, config)
+		}
+	}
+	for flag, settles := range map[string]bool{"max-nobodys-percent 25": true, "max-nobodys-percent 24": false,
+		"max-unidentified-percent 25": false} { // in a script, the item takes no name
+		r := trialRequest(t, register, "field rent=3", flag)
+		result, err := r.Add(t.Context())
+		if err != nil || (result.Report.Incomplete == "") != settles {
+			t.Errorf("%s: %q, %v", flag, result.Report.Incomplete, err)
+		}
+	}
+}
