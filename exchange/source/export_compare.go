@@ -29,7 +29,8 @@ func (c fileComparison) hasRecord() bool {
 // run stores the record of the export's rows, and finds those that are missing.
 func (c fileComparison) run(size loadSize) (*fileLoad, error) {
 	m := c.export.item
-	f := &fileLoad{Hash: c.hash, Day: m.dayOf(earlierTime(c.modified, size.load.stated)), Modified: c.modified}
+	f := &fileLoad{Hash: c.hash, Content: size.load.Content, Modified: c.modified,
+		Day: m.dayOf(earlierTime(c.modified, size.load.stated)), Dated: !size.load.stated.IsZero()}
 	if c.order == nil {
 		return f, nil
 	}

@@ -12,13 +12,15 @@ import (
 )
 
 // maxReplaced bounds the replaced exports that a reference has. The ledger has all.
-const maxReplaced = 4096
+const maxReplaced = 2048
 
 // A fileLoad is what the comparison with an item's earlier exports needs of one. It is immutable, and stored as JSON
 // under these field names.
 type fileLoad struct {
 	Hash     gm.Digest
+	Content  uint64 // see profile.Profile
 	Day      string // of the data
+	Dated    bool   // the file states that day
 	Modified time.Time
 	Order    string           // names the record of its rows; empty if there is none
 	Missing  roworder.Missing `json:",omitempty"` // the rows that have disappeared in runs, by now
@@ -30,8 +32,8 @@ type fileLoad struct {
 // exportHistory is the part of a reference that is about the files themselves.
 type exportHistory struct {
 	InForce  fileLoad
-	Whole    gm.Digest // of the last export in force that lacked no run. Delivering it again is a repair.
-	Replaced []uint64  `json:",omitempty"`
+	Whole    fileLoad // the last export in force that lacked no run. Delivering it again is a repair.
+	Replaced []uint64 `json:",omitempty"` // the shortHash and the Content of each
 }
 
 func shortHash(hash gm.Digest) uint64 { return binary.BigEndian.Uint64(hash[:]) }
@@ -39,8 +41,8 @@ func shortHash(hash gm.Digest) uint64 { return binary.BigEndian.Uint64(hash[:]) 
 // superseded returns why a load would bring back older data, or nil.
 func (h exportHistory) superseded(f *fileLoad) *exchange.Message {
 	switch last := h.InForce; {
-	case f.Hash == last.Hash || f.Hash == h.Whole:
-	case slices.Contains(h.Replaced, shortHash(f.Hash)):
+	case f.Hash == last.Hash || f.Hash == h.Whole.Hash:
+	case slices.Contains(h.Replaced, shortHash(f.Hash)), h.returnsTo(f):
 		return exchange.Messagef("a later export has already replaced this one")
 	case f.Day < last.Day:
 		return exchange.Messagef("this export is of %s, and the one in force of %s", f.Day, last.Day)
@@ -51,14 +53,21 @@ func (h exportHistory) superseded(f *fileLoad) *exchange.Message {
 	return nil
 }
 
+// returnsTo reports whether f has the rows of a replaced export in another file, as after saving that one again. A file
+// that states a later day shows that the register has really changed back.
+func (h exportHistory) returnsTo(f *fileLoad) bool {
+	isCurrent := f.Content == h.InForce.Content || f.Content == h.Whole.Content || f.Dated && f.Day > h.InForce.Day
+	return !isCurrent && slices.Contains(h.Replaced, f.Content)
+}
+
 // with returns the history after a load that has passed or was accepted. f may be nil.
 func (h exportHistory) with(f *fileLoad) exportHistory {
 	if f == nil {
 		return h
 	}
 	if last := h.InForce.Hash; last != f.Hash && last != (gm.Digest{}) {
-		kept := h.Replaced[max(len(h.Replaced)+1-maxReplaced, 0):]
-		h.Replaced = append(slices.Clone(kept), shortHash(last))
+		kept := h.Replaced[max(len(h.Replaced)+2-2*maxReplaced, 0):]
+		h.Replaced = append(slices.Clone(kept), shortHash(last), h.InForce.Content)
 	}
 	next := *f
 	next.Modified = f.Modified.UTC() // as JSON will give it back
@@ -68,7 +77,7 @@ func (h exportHistory) with(f *fileLoad) exportHistory {
 	}
 	h.InForce = next
 	if len(f.Missing) == 0 {
-		h.Whole = f.Hash
+		h.Whole = next
 	}
 	return h
 }

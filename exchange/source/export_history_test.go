@@ -41,6 +41,7 @@ func TestOlderAndReplacedExportsAreHeld(t *testing.T) {
 	deliver(version("71"), 0, held)
 	restart()
 	h.wantHold("already replaced")
+	deliver(strings.ReplaceAll(version("71"), "\n", "\r\n"), 0, held)
 	deliver(version("70"), 8, held)
 	deliver("房产表（截至2026年11月1日）\n"+version("70"), 0, held)
 	deliver(version("72"), 7, "72")
@@ -55,6 +56,7 @@ func TestOlderAndReplacedExportsAreHeld(t *testing.T) {
 	restart()
 	h.want(idA, "area", "71")
 	deliver(version("74"), 6, held)
+	deliver("房产表（截至2026年11月20日）\n"+version("74"), 0, "74")
 }
 
 func TestLostRunWithholdsOnlyItsSubjects(t *testing.T) {
@@ -80,16 +82,16 @@ func TestLostRunWithholdsOnlyItsSubjects(t *testing.T) {
 	h.export(whole)
 	want("false")
 
-	h.export(cut + "\n")
+	h.export(cut + idA + ",A,79\n")
 	want(held)
-	h.export(cut + "共101条\n")
+	h.export(cut + idA + ",A,79\n共102条\n")
 	want("true")
 
-	h.export(whole + "\n")
+	h.export(whole + idX + ",X,80\n")
 	want("false")
-	h.export(cut + "\n\n")
+	h.export(cut + idX + ",X,80\n")
 	want(held)
-	h.must(h.Accept(t.Context(), marriage, 101))
+	h.must(h.Accept(t.Context(), marriage, 102))
 	want("true")
 	restart()
 	want("true")
@@ -179,9 +181,9 @@ func TestMaximumAgeFollowsTheCatalogue(t *testing.T) {
 
 func TestRowsWithoutANumberAreComparedByName(t *testing.T) {
 	t.Parallel()
-	const rows = "1,,测 甲乙,80\n2,无,测丙、测丁（已迁出）,80\n3,,欧**,80\n4,,,\n5,测戊,80\n"
+	const rows = "1,,测 甲乙,80\n2,无,测丙、测丁（已迁出）,80\n3,,欧**,80\n4,,,\n5,测戊,80\n6,99010219880808003,测庚,80\n"
 	register := "序号,号码,证号,面积\n" + rows
-	for i := range 16 {
+	for i := range 15 {
 		register += string(rune('a'+i)) + "," + numbered(i) + ",F,80\n"
 	}
 	for _, c := range []struct {
@@ -203,10 +205,10 @@ func TestRowsWithoutANumberAreComparedByName(t *testing.T) {
 		start()
 		isAbsent := func(name string) bool {
 			ctx := lookup.WithName(context.Background(), name)
-			_, err := h.Fetch(ctx, permitField(t, "zhujian", "minzheng", marriage, "area"), person(idA))
+			_, err := h.Fetch(ctx, permitField(t, "zhujian", "minzheng", marriage, "area"), person(idNone))
 			return errors.Is(err, source.ErrNoRecord)
 		}
-		for _, name := range []string{"测甲乙", "测丁", "欧阳一", "测戊"} {
+		for _, name := range []string{"测甲乙", "测丁", "欧阳一", "测戊", "测庚"} {
 			if c.nameField != "" && isAbsent(name) {
 				t.Errorf("%+v: %s has no record", c, name)
 			}

@@ -71,7 +71,9 @@ func measure(rows, nonRecords int, state loadState) loadSize {
 	}
 	matches := func(n int) bool { return rows-nonRecords <= n && n <= rows }
 	if len(stated) == 0 || matches(most) || matches(sum) {
-		return loadSize{rows: rows, stated: rows, counted: len(stated) > 0 || state.layout.Completeness.Counted}
+		// The counts of single pages still add up if the last pages are lost.
+		counted := len(stated) > 0 && matches(most) || state.layout.Completeness.Counted
+		return loadSize{rows: rows, stated: rows, counted: counted}
 	}
 	return loadSize{rows: rows, stated: most}
 }

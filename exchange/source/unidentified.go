@@ -19,8 +19,8 @@ import (
 type unidentifiedRows struct {
 	Rows  int
 	Lines []int           // the first few
-	Names map[uint64]bool // by nameHash
-	// Nobodys is true if the owner has declared that many rows to be nobody's.
+	Names map[uint64]bool // by nameHash; also those beside a mistyped number
+	// Nobodys is true if there are no such rows, or the owner has declared that many to be nobody's.
 	Nobodys bool
 }
 
@@ -29,6 +29,9 @@ func (x *index) noteUnidentified(r row) {
 	var names []string
 	lacksNumber := false
 	for i, id := range x.owners {
+		if id.State == normalize.Damaged && !id.Rounded() && !strings.Contains(id.Key, "*") {
+			x.unidentified.addNames(x.names.of(x, r, i)) // the quarantine allows for only one typing error
+		}
 		if identifies(id) {
 			continue
 		}
@@ -59,6 +62,10 @@ func (u *unidentifiedRows) add(line int, cells []string) {
 	if len(u.Lines) < linesShown {
 		u.Lines = append(u.Lines, line)
 	}
+	u.addNames(cells)
+}
+
+func (u *unidentifiedRows) addNames(cells []string) {
 	if u.Names == nil {
 		u.Names = map[uint64]bool{}
 	}
@@ -99,7 +106,7 @@ func nameHash(name string) uint64 {
 // check returns a denial if one of the rows could be about somebody with this name, which may be empty.
 func (u *unidentifiedRows) check(name string) error {
 	switch {
-	case u.Rows == 0, name == "" && u.Nobodys:
+	case u.Nobodys && (name == "" || len(u.Names) == 0):
 	case name == "":
 		return nameDenial(exchange.DenyIncomplete, "some rows have no usable number, and the request states no name")
 	case u.Names[nameHash(name)], u.Names[nameHash(withSurnameOf(name))]:

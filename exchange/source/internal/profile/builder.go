@@ -86,9 +86,15 @@ func (b *Builder) Add(subject string, cells []string) {
 		p.Last.Subject = hash(subject)
 		p.Subjects.add(p.Last.Subject, subjectSample)
 	}
+	row := uint64(p.Last.Subject)
 	for i := range b.counters {
-		b.counters[i].add(cells[i], p.Last.Subject)
+		c := &b.counters[i]
+		c.add(cells[i], p.Last.Subject)
+		if c.Role > Subject || c.Status || c.Varies { // a column that ends rows varies
+			row += uint64(hash(cells[i])) << 16
+		}
 	}
+	p.Content += row * (row ^ row>>29 | 1)
 	if n := len(b.last); n > 0 {
 		b.shortest = min(b.shortest, len(b.last[n-1]))
 		b.longest = max(b.longest, len(b.last[n-1]))

@@ -33,6 +33,8 @@ type Profile struct {
 	Columns    []Column
 	Subjects   sample
 	Last       lastRow
+	// Content is a hash of the subjects with their fields and statuses, whatever their order and the file's format.
+	Content uint64 `json:",omitempty"`
 	Layout
 }
 
