@@ -48,8 +48,9 @@ func mayBeTiers(upper, lower Row) bool {
 		return false
 	}
 	titles := countLabels(upper.Cells)
-	return upper.Err == nil && lower.Err == nil && !hasIdentifier(upper.Cells) && !hasIdentifier(lower.Cells) &&
-		titles == len(filledKeys(upper.Cells)) && (titles > 1 || fold(upper.Cells[0]) == "") && !isFooter(upper.Cells)
+	return upper.Err == nil && lower.Err == nil && (titles > 1 || fold(upper.Cells[0]) == "") &&
+		titles == len(filledKeys(upper.Cells)) && !hasIdentifier(upper.Cells) && !hasIdentifier(lower.Cells) &&
+		!isFooter(upper.Cells)
 }
 
 // findGroups returns the upper title of each column that has two titles. Unless the lower row would pass for the
