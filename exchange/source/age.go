@@ -33,8 +33,9 @@ func (m *mapping) checkAge(asOf, now time.Time) error {
 	if asOf.IsZero() || daysBetween(asOf, now) <= m.maxAgeDays() {
 		return nil
 	}
-	return meaningHold(exchange.Messagef("the data is of %s, and may be at most %g days old: "+
-		"deliver newer data, or set max_age_days in the item's contract", calendarDay(asOf), m.maxAgeDays()))
+	return meaningHold(exchange.Messagef("the data is of %s, and nothing is answered from data older than %g days: "+
+		"deliver newer data, correct the date in the file's title or notes, or set max_age_days in the item's contract",
+		calendarDay(asOf), m.maxAgeDays()))
 }
 
 // withAge adds to a report that its data is too old or, from half of its maximum age on, when it will be.

@@ -71,5 +71,6 @@ func (c fileComparison) findMissing(last fileLoad, name string, now roworder.Rec
 	if now == nil {
 		now = stored
 	}
-	return roworder.Comparison{Before: before, Now: now, Rows: rows, Missing: last.Missing}.Run()
+	return roworder.Comparison{Before: before, Now: now, Rows: rows, IsList: c.export.item.NeedsLists(),
+		Missing: last.Missing}.Run()
 }

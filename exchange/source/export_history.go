@@ -71,10 +71,6 @@ func (h exportHistory) with(f *fileLoad) exportHistory {
 	}
 	next := *f
 	next.Modified = f.Modified.UTC() // as JSON will give it back
-	if next.Hash == h.InForce.Hash && next.Modified.Before(h.InForce.Modified) {
-		next.Day = h.InForce.Day
-		next.Modified = h.InForce.Modified
-	}
 	h.InForce = next
 	if len(f.Missing) == 0 {
 		h.Whole = next

@@ -3,6 +3,7 @@ package source
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/diskmap"
@@ -57,7 +58,8 @@ func (o *rowOrder) add(r row, s *survey, e roworder.Entry) {
 	if o.writer == nil {
 		o.writer = roworder.NewWriter(o.spool, o.findDates(r))
 	}
-	e.Together = r.line == o.line || s.families.current != "" && s.families.current == o.household
+	isNumbered := strings.ContainsAny(o.household, "0123456789") // unlike 集体户
+	e.Together = r.line == o.line || isNumbered && s.families.current == o.household
 	o.line = r.line
 	o.household = s.families.current
 	for i, at := range o.dates {

@@ -76,11 +76,11 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 	}
 	e.header = rows.header
 	var count, lastLine int
-	times := newTimeColumn(rows.header, e.item.format)
+	times := newTimeColumn(rows.header)
 	err = rows.each(func(r row) error {
 		times.add(r)
 		if e.begin != nil {
-			e.begin(times.stated(rows.Layout().Notes))
+			e.begin(times.stated(rows))
 			e.begin = nil
 		}
 		count++
@@ -101,7 +101,7 @@ func (e *exportReader) readSheet(name string, visit func(row) error) error {
 	e.unread = rows.UnreadSheets()
 	e.skipped += rows.Skipped()
 	e.state.rows = append(e.state.rows, rows.StatedRows()...)
-	e.addStated(name, times.stated(rows.Layout().Notes))
+	e.addStated(name, times.stated(rows))
 	e.addLayout(rows.Layout(), atRowLimit(count) || atRowLimit(lastLine-1))
 	return nil
 }

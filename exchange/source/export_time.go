@@ -9,37 +9,40 @@ import (
 	"xinqiao/exchange/reading"
 )
 
-// A timeColumn follows the column of a sheet that says when the data was taken.
+// A timeColumn collects the dates in the column of a sheet that says when the data was taken.
 type timeColumn struct {
-	at     int // -1 if there is none
-	title  string
-	format normalize.Format
-	cell   string // the last one
-	latest string // the date
+	at    int // -1 if there is none
+	dates map[string]bool
 }
 
-func newTimeColumn(header []column, format normalize.Format) timeColumn {
-	c := timeColumn{format: format}
-	c.at = slices.IndexFunc(header, func(c column) bool { return reading.IsDataTimeTitle(c.name) })
-	if c.at >= 0 {
-		c.title = header[c.at].name
-	}
-	return c
+func newTimeColumn(header []column) timeColumn {
+	at := slices.IndexFunc(header, func(c column) bool { return reading.IsDataTimeTitle(c.name) })
+	return timeColumn{at, map[string]bool{}}
 }
 
-func (c *timeColumn) add(r row) {
-	if c.at < 0 || r.malformed || r.cells[c.at] == c.cell {
+// maxStatedDates bounds a timeColumn. One with more dates is about its rows.
+const maxStatedDates = 2000
+
+func (c timeColumn) add(r row) {
+	if c.at < 0 || r.malformed || len(c.dates) > maxStatedDates {
 		return
 	}
-	c.cell = r.cells[c.at]
-	date, _ := c.format.Date(c.cell) // any other cell states nothing
-	c.latest = max(c.latest, date)
+	if date, _, _ := strings.Cut(normalize.Text(r.cells[c.at]), " "); !c.dates[date] {
+		c.dates[strings.Clone(date)] = true
+	}
 }
 
-// stated returns the time that the column or the sheet's notes state, or the zero time.
-func (c *timeColumn) stated(notes []string) time.Time {
-	inColumn := reading.StatedTime([]string{c.title + ":" + c.latest}, c.format.Zone)
-	return earlierTime(inColumn, reading.StatedTime(notes, c.format.Zone))
+// stated returns the time that the sheet states so far, or the zero time.
+func (c timeColumn) stated(sheet *exportRows) time.Time {
+	var cells []string
+	if len(c.dates) <= maxStatedDates {
+		for date := range c.dates {
+			cells = append(cells, sheet.header[c.at].name+":"+date)
+		}
+	}
+	zone := sheet.item.format.Zone
+	notes := append(sheet.Layout().Notes, sheet.SheetName())
+	return earlierTime(reading.StatedTime(cells, zone), reading.StatedTime(notes, zone))
 }
 
 // addStated takes the time that one sheet states. A workbook is as old as its oldest district, and as new as its last

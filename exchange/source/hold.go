@@ -95,8 +95,8 @@ func (m *mapping) hold(size loadSize) error {
 	case errors.Is(found.breach, errMeaning):
 		return found.breach
 	case file != nil && file.superseded != nil:
-		return meaningHold(exchange.Messagef("%v: deliver the current export, or to go back to this one, "+
-			"run xinqiao source accept %s --rows %d", file.superseded, m.Item, size.rows))
+		return meaningHold(exchange.Messagef("%v, so nothing is answered from it: deliver the current export, "+
+			"or to go back to this one, run xinqiao source accept %s --rows %d", file.superseded, m.Item, size.rows))
 	case found.meaning != nil:
 		return meaningHold(found.meaning)
 	case found.breach != nil:

@@ -143,12 +143,12 @@ func (u *unidentifiedRows) settle(m *mapping, r *Report) {
 }
 
 func unidentifiedQuestion(q Proposal) *exchange.Message {
-	otherwise := exchange.Messagef(`If not, the item gives no "no record" until their numbers are filled in.`)
+	otherwise := exchange.Messagef(`If no, the item gives no "no record" until their numbers are filled in.`)
 	if q.ByName {
-		otherwise = exchange.Messagef(`If not, only a request that states a name which is on none of them ` +
-			`gets "no record".`)
+		otherwise = exchange.Messagef(`If no, a request gets "no record" only if it states a name that is on none ` +
+			`of them.`)
 	}
-	return exchange.Messagef("Some rows have no usable number (rows: %d, on lines %s). Are they about nobody who has "+
-		"such a number, as test data is? %v Your answer also covers later loads with up to %s%% of such rows.",
-		q.Rows, q.Lines, otherwise, q.Value)
+	return exchange.Messagef("Some rows have no usable number (rows: %d, on lines %s). Can they be ignored, because "+
+		"they are test data or about people who have no such number? %v "+
+		"Your answer also covers later loads with up to %s%% of such rows.", q.Rows, q.Lines, otherwise, q.Value)
 }

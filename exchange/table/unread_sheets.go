@@ -2,9 +2,19 @@ package table
 
 import (
 	"io"
+	"slices"
 
 	"xinqiao/exchange"
 )
+
+// SheetName returns the name of the sheet that is read, or "" if the file is no workbook.
+func (r *Reader) SheetName() string {
+	if r.book == nil {
+		return ""
+	}
+	at := slices.IndexFunc(r.book.sheets, func(s *sheet) bool { return !slices.Contains(r.book.unread, s) })
+	return r.book.sheets[at].name
+}
 
 // UnreadSheets returns the names of a workbook's sheets that are not read. Without Options.Sheet, none of them has
 // identifiers, or Open would have failed.

@@ -26,6 +26,7 @@ func (m Missing) Has(subject string) bool {
 type Comparison struct {
 	Before, Now Record
 	Rows        int     // roughly, of each
+	IsList      bool    // a subject may have rows for several periods
 	Missing     Missing // the rows that Before already lacks
 }
 
@@ -62,7 +63,11 @@ func (c Comparison) Run() (Missing, error) {
 		return nil, err
 	}
 	inRuns, err := c.rowsOf(runs, lost)
-	missing := append(lost.missing, inRuns...)
+	var awaited Missing
+	if err == nil && c.IsList {
+		awaited, err = c.unfinishedPeriod()
+	}
+	missing := slices.Concat(lost.missing, inRuns, awaited)
 	slices.Sort(missing)
 	return missing, err
 }
@@ -150,7 +155,7 @@ func (c Comparison) rowsOf(runs []span, lost losses) (missing Missing, err error
 				unexplained++
 			}
 		}
-		if unexplained > fewRows {
+		if unexplained > fewRows || unexplained == len(rows) {
 			missing = append(missing, rows...)
 		}
 	}

@@ -82,44 +82,50 @@ func TestRuns(t *testing.T) {
 		before, now []Entry
 		least, most int
 	}{
-		"the end":                         {people, people[:791], 79, 79},
-		"the last four":                   {people, people[:866], 4, 4},
-		"the last three":                  {people, people[:867], 0, 0},
-		"the start":                       {people, people[30:], 30, 30},
-		"the middle":                      {people, without(people, 400, 407), 7, 7},
-		"perhaps a household":             {people, without(people, 400, 406), 0, 0},
-		"a run with a survivor":           {people, without(without(people, 411, 413), 400, 410), 12, 12},
-		"a run in a new order":            {people, shuffled(without(people, 400, 420)), 20, 20},
-		"a run among departures":          {people, scattered(without(people, 400, 420), 5), 20, 24},
-		"departures":                      {people, scattered(people, 9), 0, 0},
-		"departures and a new order":      {people, shuffled(scattered(people, 9)), 0, 0},
-		"two households":                  {families, without(families, 400, 410), 0, 0},
-		"three households":                {families, without(families, 400, 415), 15, 15},
-		"the last household":              {families, families[:865], 0, 0},
-		"most of the last household":      {families, families[:866], 4, 4},
-		"one number for everybody":        {register(870, 1000), without(people, 400, 460), 60, 60},
-		"the last person's months":        {byPerson, byPerson[:468], 0, 0},
-		"some of them":                    {byPerson, byPerson[:475], 5, 5},
-		"the oldest month":                {payments(1, 24), payments(2, 24), 0, 0},
-		"the oldest month for a new one":  {payments(1, 24), payments(2, 25), 0, 0},
-		"the two oldest months":           {payments(1, 24), payments(3, 24), 80, 80},
-		"the newest month":                {payments(1, 24), payments(1, 23), 40, 40},
-		"the oldest month and the end":    {payments(1, 24), payments(2, 24)[:900], 20, 20},
-		"another month, whole":            {payments(1, 1), payments(2, 2), 0, 0},
-		"another month, cut off":          {payments(1, 1), payments(2, 2)[:35], 5, 5},
-		"January, newest first":           {year, year[:668], 0, 0},
-		"part of January":                 {year, year[:700], 30, 30},
-		"more than January":               {year, year[:650], 80, 80},
-		"four days for four new ones":     {year, slices.Concat(arrivals, year[:722]), 0, 0},
-		"the end, with a new date in all": {year, dated(year[:700], december.AddDate(0, 0, 1), 2), 30, 30},
-		"rows that did not count":         {cancelled, people[:800], 0, 0},
-		"rows that no longer count":       {people, cancelled, 0, 0},
-		"the present rows of a history":   {history, history[:870], 20, 20},
+		"the end":                    {people, people[:791], 79, 79},
+		"the last four":              {people, people[:866], 4, 4},
+		"the last three":             {people, people[:867], 0, 0},
+		"the start":                  {people, people[30:], 30, 30},
+		"the middle":                 {people, without(people, 400, 407), 7, 7},
+		"perhaps a household":        {people, without(people, 400, 406), 0, 0},
+		"a run with a survivor":      {people, without(without(people, 411, 413), 400, 410), 12, 12},
+		"a run in a new order":       {people, shuffled(without(people, 400, 420)), 20, 20},
+		"a run among departures":     {people, scattered(without(people, 400, 420), 5), 20, 24},
+		"departures":                 {people, scattered(people, 9), 0, 0},
+		"departures and a new order": {people, shuffled(scattered(people, 9)), 0, 0},
+		"two households":             {families, without(families, 400, 410), 0, 0},
+		"three households":           {families, without(families, 400, 415), 15, 15},
+		"two of the last household":  {families, families[:868], 2, 2},
+		"one of it":                  {families, families[:869], 0, 0},
+		"a new month, cut off":       {payments(1, 12), payments(2, 13)[:470], 10, 10},
+		"a further month, cut off":   {payments(1, 12), payments(1, 13)[:485], 35, 35},
+		"a further month without the last household": {payments(1, 12), payments(1, 13)[:515], 0, 0},
+		"a further month without some":               {payments(1, 12), without(payments(1, 13), 490, 500), 0, 0},
+		"the last household":                         {families, families[:865], 0, 0},
+		"most of the last household":                 {families, families[:866], 4, 4},
+		"one number for everybody":                   {register(870, 1000), without(people, 400, 460), 60, 60},
+		"the last person's months":                   {byPerson, byPerson[:468], 0, 0},
+		"some of them":                               {byPerson, byPerson[:475], 5, 5},
+		"the oldest month":                           {payments(1, 24), payments(2, 24), 0, 0},
+		"the oldest month for a new one":             {payments(1, 24), payments(2, 25), 0, 0},
+		"the two oldest months":                      {payments(1, 24), payments(3, 24), 80, 80},
+		"the newest month":                           {payments(1, 24), payments(1, 23), 40, 40},
+		"the oldest month and the end":               {payments(1, 24), payments(2, 24)[:900], 20, 20},
+		"another month, whole":                       {payments(1, 1), payments(2, 2), 0, 0},
+		"another month, cut off":                     {payments(1, 1), payments(2, 2)[:35], 5, 5},
+		"January, newest first":                      {year, year[:668], 0, 0},
+		"part of January":                            {year, year[:700], 30, 30},
+		"more than January":                          {year, year[:650], 80, 80},
+		"four days for four new ones":                {year, slices.Concat(arrivals, year[:722]), 0, 0},
+		"the end, with a new date in all":            {year, dated(year[:700], december.AddDate(0, 0, 1), 2), 30, 30},
+		"rows that did not count":                    {cancelled, people[:800], 0, 0},
+		"rows that no longer count":                  {people, cancelled, 0, 0},
+		"the present rows of a history":              {history, history[:870], 20, 20},
 		"new serial numbers": {edited(people, func(i int, e *Entry) { e.Key = fmt.Sprint(i) }),
 			edited(people[1:], func(i int, e *Entry) { e.Key = fmt.Sprint(i) }), 0, 0},
 	} {
 		for _, rows := range []int{0, 2 * partRows} {
-			missing, err := Comparison{Before: record(t, c.before), Now: record(t, c.now), Rows: rows}.Run()
+			missing, err := Comparison{Before: record(t, c.before), Now: record(t, c.now), Rows: rows, IsList: true}.Run()
 			if err != nil || len(missing) < c.least || len(missing) > c.most {
 				t.Errorf("%s: %d rows are missing (%v), want %d to %d", name, len(missing), err, c.least, c.most)
 			}
@@ -145,7 +151,7 @@ func FuzzRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, stored []byte, date string) {
 		before := func() io.Reader { return bytes.NewReader(stored) }
 		now := record(t, []Entry{{Dates: [MaxDates]string{date}}})
-		if missing, _ := (Comparison{Before: before, Now: now}).Run(); len(missing) > len(stored)/rowBytes {
+		if missing, _ := (Comparison{Before: before, Now: now, IsList: true}).Run(); len(missing) > len(stored)/rowBytes {
 			t.Errorf("%d rows are missing of %d bytes", len(missing), len(stored))
 		}
 	})

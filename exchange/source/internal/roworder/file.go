@@ -32,6 +32,8 @@ const (
 
 func (r Row) subject() Row { return r >> (keyBits + flagBits) }
 
+func (r Row) key() Row { return r & ((1<<keyBits - 1) << flagBits) }
+
 // identity is the same wherever the row stands.
 func (r Row) identity() Row { return r &^ continues }
 
@@ -73,7 +75,7 @@ func NewWriter(out io.Writer, dateColumns []string) *Writer {
 
 // Add appends an entry.
 func (w *Writer) Add(e *Entry) {
-	const maxMembers = 20 // a column with one value for more people does not number households
+	const maxMembers = 10 // a column with one value for more people does not number households
 	r := subjectOf(e.Subject)<<(keyBits+flagBits) | hash(e.Key)>>(64-keyBits)<<flagBits
 	switch {
 	case r.subject() == w.last.subject() && e.Subject != "":

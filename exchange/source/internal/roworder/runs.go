@@ -1,7 +1,7 @@
 package roworder
 
 const (
-	// fewRows are never a run.
+	// fewRows are no run, unless they are the last and are known not to be one household.
 	fewRows = 3
 	// A run has at least this many households. Where the file does not show households, each subject counts as one, and
 	// a run must be longer than a family.
@@ -22,6 +22,7 @@ type stretch struct {
 	span
 	rows, households int
 	atEnd            bool
+	divides          bool // it begins within a household
 }
 
 // layout is where the lost rows stood.
@@ -35,7 +36,6 @@ func readLayout(before Record, lost losses) (l layout, err error) {
 	var previous Row
 	open := false    // the last stretch may go on
 	counted := false // it has a row of the current household
-	divides := false // it begins within a household
 	s := before.scan()
 	for s.next() {
 		l.rows++
@@ -48,10 +48,9 @@ func readLayout(before Record, lost losses) (l layout, err error) {
 			continue
 		}
 		if !open {
-			l.stretches = append(l.stretches, stretch{span: span{first: s.position}})
+			l.stretches = append(l.stretches, stretch{span: span{first: s.position}, divides: sameHousehold})
 			open = true
 			counted = false
-			divides = sameHousehold
 		}
 		current := &l.stretches[len(l.stretches)-1]
 		current.last = s.position
@@ -64,7 +63,7 @@ func readLayout(before Record, lost losses) (l layout, err error) {
 	if open {
 		last := &l.stretches[len(l.stretches)-1]
 		last.atEnd = true
-		if divides { // a household leaves together, but a file is cut off anywhere
+		if last.divides { // a household leaves together, but a file is cut off anywhere
 			last.households = max(last.households, minAtEnd)
 		}
 	}
@@ -107,7 +106,10 @@ func findRuns(before Record, lost losses) (runs []span, err error) {
 			isRun = false
 		}
 		place.last = s.last
-		long := s.rows > fewRows && (s.households >= within || s.atEnd && s.households >= atEnd)
+		long := s.rows > fewRows && s.households >= within
+		if s.atEnd && s.households >= atEnd {
+			long = s.rows > fewRows || s.rows >= minAtEnd && (l.hasHouseholds || s.divides)
+		}
 		if isRun {
 			runs[len(runs)-1] = place
 		} else if long {
