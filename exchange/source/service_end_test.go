@@ -14,6 +14,7 @@ import (
 func TestServiceFailureWithStatus200(t *testing.T) {
 	t.Parallel()
 	const emptyList = `none: {/data: "[]"}, found: {/code: 0, /data/0/kind: a}`
+	const onlyEmpty = `none: {/data: "[]"}`
 	for _, c := range []struct{ keys, response, want string }{
 		{emptyList, `{"code":0,"data":[]}`, "no_record"},
 		{emptyList, `{"code":500,"data":[]}`, "failed"},
@@ -21,10 +22,44 @@ func TestServiceFailureWithStatus200(t *testing.T) {
 		{`none: {/n: 0}, found: {/ok: true}`, `{"ok":false,"n":0}`, "failed"},
 		{`none: {/code: 404}, found: {/code: 0, /ok: true}`, `{"code":404,"ok":false}`, "no_record"},
 		{`none: {/msg: unknown}, found: {/code: 0}`, `{"code":1,"msg":"unknown"}`, "no_record"},
+		{onlyEmpty, `{"code":500,"data":[]}`, "failed"},
+		{onlyEmpty, `{"code":0,"data":[]}`, "failed"},
+		{onlyEmpty, `{"head":{"fhm":"E1"},"data":[]}`, "failed"},
+		{onlyEmpty, `{"errors":[{"message":"busy"}],"data":[]}`, "failed"},
+		{onlyEmpty + `, found: {/data/0/kind: a}`, `{"success":false,"data":[]}`, "failed"},
+		{`none: {/data: "[]", /more: "false"}`, `{"code":500,"more":false,"data":[]}`, "failed"},
+		{`none: {/n: 0}`, `{"code":500,"n":0}`, "failed"},
+		{`none: {/total: 0}`, `{"msg":"busy","total":0}`, "failed"},
+		{`record: /r/data, none: {/r/data: ""}`, `<r status="500"><data/></r>`, "failed"},
+		{`record: /r/data, none: {/r/data: ""}`, `<r xmlns="urn:a" xmlns:b="urn:b"><data/></r>`, "no_record"},
+		{onlyEmpty, `{"data":[]}`, "no_record"},
+		{onlyEmpty, `{"total":0,"pageNo":1,"requestId":"a","timestamp":1,"error":null,"data":[]}`, "no_record"},
+		{onlyEmpty + `, ignore: ["$/host"]`, `{"host":"a","data":[]}`, "no_record"},
+		{`none: {/code: 0, /data: "[]"}`, `{"code":0,"success":true,"msg":"ok","data":[]}`, "no_record"},
+		{`none: {/fhm: 0, /data: "[]"}`, `{"fhm":0,"fhxx":"成功","data":[]}`, "no_record"},
+		{onlyEmpty + `, found: {/fhm: S}`, `{"fhm":"S","status":"ok","data":[]}`, "no_record"},
 	} {
 		got := newMapped(t, responding(200, "", c.response), "", c.keys).result(source.TrialRequest{})
 		if !strings.HasPrefix(got, c.want) {
 			t.Errorf("%v: got %s", c, got)
+		}
+	}
+}
+
+// TestProbeFindsUnnamedCode covers doctor, which shows the report's error.
+func TestProbeFindsUnnamedCode(t *testing.T) {
+	t.Parallel()
+	for _, status := range []int{http.StatusOK, http.StatusNotFound} {
+		m := newMapped(t, responding(status, "", `{"code":0,"data":[]}`), "", `none: {/data: "[]"}`)
+		var d source.Department
+		if err := d.Attach("s", m.sources["s"], source.Office{Items: []exchange.CatalogueItem{m.item}, Clock: now}); err != nil {
+			t.Fatal(err)
+		}
+		if err := d.Probe(t.Context()); err == nil || !strings.Contains(d.Reports()[0].Error, "/code") {
+			t.Errorf("status %d: %v: %+v", status, err, d.Reports())
+		}
+		if err := d.Close(); err != nil {
+			t.Error(err)
 		}
 	}
 }

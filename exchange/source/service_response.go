@@ -9,8 +9,6 @@ import (
 	"io"
 	"net/http"
 	"regexp"
-	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/document"
@@ -130,31 +128,6 @@ func (c conditions) classify(r response) error {
 		return ErrNoRecord
 	case r.status != http.StatusOK || len(c.found) > 0 && !c.found.Matches(r.body):
 		return badAnswer(r.status, "it matches neither none nor found: compare the request with the service's")
-	}
-	return nil
-}
-
-// checkSuccess refuses a response that meets none only because it is empty, as failures are too, and that lacks a
-// success code under found.
-func (e *endpoint) checkSuccess(r response) error {
-	if r.status != http.StatusOK {
-		return nil
-	}
-	for path, value := range e.none {
-		success, isCode := e.found[path]
-		empty := slices.Contains([]string{"", "[]", "{}", "null", "0", document.Absent}, value)
-		if isCode && value != success || !isCode && !empty && !strings.EqualFold(value, "true") {
-			return nil // the service has a code or a message of its own for "no record"
-		}
-	}
-	for path, success := range e.found {
-		_, present, _ := r.body.Get(path)
-		ofRecord := strings.HasPrefix(path+"/", e.Record+"/") && (e.Record != "" || !present)
-		isCount := e.Paging != nil && path == e.Paging.Total
-		if !ofRecord && !isCount && !(document.Condition{path: success}).Matches(r.body, e.Record) {
-			return badAnswer(r.status, "it is empty, but "+path+" is not as under found: "+
-				`if that value means "no record", add it to none`)
-		}
 	}
 	return nil
 }
