@@ -150,3 +150,12 @@ func IsOperation(title string) bool { return operationTitle.MatchString(headword
 
 // IsEvent is also true of a title such as 业务类型. A row that such a column ends may end the subject's other rows too.
 func IsEvent(title string) bool { return IsOperation(title) || eventTitle.MatchString(headword(title)) }
+
+// validityTitle matches the further titles that only a licence's or a permit's end has.
+var validityTitle = regexp.MustCompile(`^有效(?:日期|时间|年限)$|^expir`)
+
+// IsEndDate reports whether a title is that of the date on which a row ends.
+func IsEndDate(title string) bool {
+	kind, _ := classify(title)
+	return kind == EndDate || validityTitle.MatchString(headword(title))
+}

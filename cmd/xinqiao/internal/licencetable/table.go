@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/table"
 )
 
@@ -38,7 +40,13 @@ func (t Table) Read(cmd *cobra.Command, data []byte) (rows []Row, err error) {
 	if err != nil {
 		return nil, err
 	}
+	ends := endColumns(columns)
 	err = tableinput.ForEachRow(cmd, r, func(in table.Row) error {
+		if at := unusedEnd(columns, ends, in); at >= 0 {
+			return cli.Hintf(cli.Errorf("line %d: column %q has an end date, but without validTo the licence "+
+				"would never expire", in.Line, r.Columns()[at]),
+				"copy the dates to a column validTo; write 长期 there for a licence that does not expire")
+		}
 		row := Row{Line: in.Line}
 		row.Form, row.Refused = t.form(columns, in)
 		rows = append(rows, row)
@@ -79,6 +87,31 @@ func (t Table) columns(r *table.Reader) (map[int]exchange.CatalogueField, error)
 	return columns, nil
 }
 
+// endColumns returns the positions of the item's fields that seem to say when a licence ends.
+func endColumns(columns map[int]exchange.CatalogueField) (ends []int) {
+	for _, i := range slices.Sorted(maps.Keys(columns)) {
+		if f := columns[i]; f.Type != "" && (reading.IsEndDate(f.Title) || reading.IsEndDate(string(f.Name))) {
+			ends = append(ends, i)
+		}
+	}
+	return ends
+}
+
+// unusedEnd returns the one of ends in which a row without validTo states an end, or -1.
+func unusedEnd(columns map[int]exchange.CatalogueField, ends []int, row table.Row) int {
+	unused := -1
+	for i, cell := range row.Cells {
+		switch cell = normalize.Text(cell); {
+		case cell == "":
+		case columns[i].Name == "validTo", row.Err != nil: // such a row is refused, and its cells may have shifted
+			return -1
+		case slices.Contains(ends, i) && !normalize.IsNoEnd(cell):
+			unused = i
+		}
+	}
+	return unused
+}
+
 func (t Table) refuseColumn(name string, known []string) error {
 	for _, field := range t.Item.Fields {
 		switch header := normalize.Trim(name); {
@@ -90,8 +123,11 @@ func (t Table) refuseColumn(name string, known []string) error {
 				"remove it, or use xinqiao licence issue --file %s=PATH", string(field.Name))
 		}
 	}
-	return cli.Hintf(cli.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item),
-		"remove it, or rename it to one of %s", strings.Join(known, ", "))
+	unknown := cli.Errorf("column %q is not a field of %s, or appears twice", name, t.Item.Item)
+	if reading.IsEndDate(name) {
+		return cli.Hintf(unknown, "if it says when the licences end, rename column %q to validTo", name)
+	}
+	return cli.Hintf(unknown, "remove it, or rename it to one of %s", strings.Join(known, ", "))
 }
 
 func (t Table) form(columns map[int]exchange.CatalogueField, row table.Row) (
