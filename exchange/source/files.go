@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -111,12 +112,21 @@ func (s *shelf) look(ctx context.Context, v *volume) error {
 	if err != nil {
 		return err
 	}
-	v.part, v.hashes, err = describe(s.engine, r)
+	content := bufio.NewReader(r)
+	if _, err := content.Peek(1); endedEarly(err) {
+		return errors.Join(errUnfinished, r.Close())
+	} else if err != nil {
+		return errors.Join(err, r.Close())
+	}
+	v.part, v.hashes, err = describe(s.engine, content)
 	if err = errors.Join(err, r.Close()); err != nil {
 		return err
 	}
+	file := chunks.NewReader(v.part.Size, func(n int) ([]byte, error) { return s.cut(ctx, v, n) })
+	if err := checkEnd(file, v.part.Size, v.part.Type); err != nil {
+		return err
+	}
 	if v.part.Type == "application/ofd" {
-		file := chunks.NewReader(v.part.Size, func(n int) ([]byte, error) { return s.cut(ctx, v, n) })
 		return checkArchive(file, v.part.Size)
 	}
 	return nil

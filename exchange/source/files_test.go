@@ -121,6 +121,13 @@ func TestFiles(t *testing.T) {
 				return p, nil
 			}
 			scan := append([]byte("%PDF-1.7\n"), bytes.Repeat([]byte("scan "), exchange.PieceSize/2)...)
+			for _, begun := range [][]byte{nil, scan} {
+				a.put("wife.pdf", begun)
+				if _, err := ask("wife.pdf"); !errors.Is(err, source.ErrHeld) {
+					t.Errorf("the first %d bytes of a file: %v", len(begun), err)
+				}
+			}
+			scan = append(scan, "\n%%EOF\n"...)
 			a.put("wife.pdf", scan)
 			p, err := ask("wife.pdf")
 			if err != nil {

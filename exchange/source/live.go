@@ -246,6 +246,7 @@ func (l *live) fields(
 	var fields []material.FieldValue
 	for _, f := range item.Fields {
 		var cause error
+		asked := slices.ContainsFunc(views, func(v exchange.View) bool { return v.Field == f.Name })
 		value, bad := item.convert(f, r.values[f.Name])
 		if bad != nil {
 			cause = fmt.Errorf("%w: %w", ErrMapping, bad)
@@ -253,13 +254,15 @@ func (l *live) fields(
 			var err error
 			if value, err = l.files.describe(ctx, value); errors.Is(err, ErrNoRecord) || errors.Is(err, ErrPart) {
 				cause = fmt.Errorf("%w: the file: %v", ErrAnswer, err) // not %w: the subject does have a record
+			} else if errors.Is(err, ErrHeld) && !asked {
+				continue
 			} else if err != nil {
 				return nil, fmt.Errorf("%w: %w", lookup.ErrFoundRecord, err)
 			}
 		}
 		if cause == nil {
 			fields = append(fields, material.FieldValue{Field: f.Name, Value: value})
-		} else if slices.ContainsFunc(views, func(v exchange.View) bool { return v.Field == f.Name }) {
+		} else if asked {
 			return nil, r.badValue(f.Name, cause)
 		}
 	}
