@@ -64,7 +64,7 @@ func (x *exporter) wantStoredValues(float, settings string) {
 }
 
 func (x *exporter) testMariaDB() {
-	_, _, run := x.startMySQLFamily(mariadb(x.t))
+	s, db, run := x.startMySQLFamily(mariadbWithLog(x.t))
 	run("GRANT SLAVE MONITOR ON *.* TO reader")
 	own := x.settings
 	x.settings = strings.Replace(own, "=true", "=true&tinyInt1isBit=true", 1)
@@ -82,6 +82,9 @@ func (x *exporter) testMariaDB() {
 	x.failChecks("SELECT 1", "", "GRANT SLAVE MONITOR ON *.* TO 'reader'@'%'")
 	run("SET GLOBAL read_only = 1")
 	x.deliverWith("SELECT 1", "replica = no")
+	run("GRANT SLAVE MONITOR ON *.* TO reader")
+	replicateFromItself(x.t, s, db)
+	x.fail("SELECT 1", "replica = no", "its lag cannot be read: query the primary")
 }
 
 func (x *exporter) testMySQL() {
@@ -112,6 +115,13 @@ func (x *exporter) testMySQL() {
 	wait.For(x.t, "replication runs", func() error {
 		return db.QueryRow("SELECT 1 FROM performance_schema.threads " +
 			"WHERE processlist_state = 'Waiting for source to send event'").Scan(new(int))
+	})
+	const received = "GRANT SELECT ON performance_schema.replication_connection_status TO 'reader'@'%'"
+	x.fail("SELECT 1", "replica = no", received)
+	run(received + "; STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0.1; START REPLICA")
+	wait.For(x.t, "a heartbeat arrives", func() error {
+		return db.QueryRow("SELECT 1 FROM performance_schema.replication_connection_status " +
+			"WHERE count_received_heartbeats > 0").Scan(new(int))
 	})
 	x.deliver("SELECT 1")
 	if age := time.Since(x.exportTime()); age < time.Minute || age > 5*time.Minute {
@@ -154,11 +164,46 @@ func (x *exporter) testOtherProducts() {
 			"url = " + product + "|jdbc:h2:mem:\n"
 	}
 	x.settings = as("Oracle")
-	x.failChecks(query, "", "replica = no", "GRANT SELECT ON SYS.DBA_POLICIES TO reader", "SYS.REDACTION_POLICIES")
+	x.failChecks(query, "", "replica = no", "GRANT SELECT ON SYS.DBA_POLICIES TO reader", "SYS.REDACTION_POLICIES",
+		"ALL_OBJECTS")
+	const declared = "replica = no\nrow_security = absent\nmasking = absent"
+	const daily = ";INIT=CREATE VIEW all_objects AS SELECT 'DAILY' object_name, 'MATERIALIZED VIEW' object_type\n"
+	x.settings = strings.TrimSpace(as("DM DBMS")) + daily
+	x.fail("SELECT * FROM (SELECT 1 AS n) daily", declared, "DAILY is a materialised view")
+	x.deliverWith("SELECT 1 AS daily_total", declared)
 	x.settings = as("Informix Dynamic Server")
 	x.failChecks(query, "replica = no", "row_security = absent", "masking = absent")
 	x.settings = as("Microsoft SQL Server")
 	x.fail(query, "", "column salary is masked: leave it out, or run GRANT UNMASK TO reader")
 	x.deliverWith(query, "strict = true\nreplica = no\nrow_security = absent\nmasking = absent")
 	x.wantText("共5条")
+}
+
+// testReloads exports a total while a job loads its table again.
+func (x *exporter) testReloads(db *sql.DB) {
+	_, err := db.Exec("CREATE TABLE pay AS SELECT 7427 AS n; CREATE TABLE job AS SELECT false AS done; " +
+		"GRANT SELECT ON pay, job TO reader")
+	x.must(err)
+	total := selectValue("(SELECT sum(n) FROM pay)")
+	state := func(query string) {
+		x.must(os.WriteFile(filepath.Join(x.files, "state.sql"), []byte(query), 0o600))
+		x.reloads = "state_file = state.sql"
+	}
+	x.reloads = "stored_rows = false"
+	x.failChecks(total, "", "never_reloaded = true")
+	for query, want := range map[string]string{
+		"SELECT done AS ready FROM job":                  "has not finished",
+		"SELECT true AS ready WHERE false":               "one row with the column ready",
+		"SELECT true AS ready, clock_timestamp() AS job": "loaded again",
+	} {
+		state(query)
+		x.fail(total, "", want)
+	}
+	_, err = db.Exec("INSERT INTO pay VALUES (5305); UPDATE job SET done = true")
+	x.must(err)
+	state("SELECT done AS ready, 7 AS batch FROM job")
+	x.deliver(total)
+	x.wantText(`"12732"`)
+	x.reloads = "stored_rows = true"
+	x.deliver("SELECT n FROM pay")
 }

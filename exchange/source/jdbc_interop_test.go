@@ -33,6 +33,7 @@ const (
 type exporter struct {
 	*holder
 	jar, files, settings string
+	reloads              string   // the setting that covers a table which is being loaded
 	wrapper              []string // the command that starts the JVM
 }
 
@@ -65,7 +66,8 @@ func TestJDBCExporter(t *testing.T) {
 		"url = jdbc:postgresql://127.0.0.1:" + s.port + "/postgres?sslmode=disable\n"
 	run := func(name, settings string, test func(*exporter)) {
 		t.Run(name, func(t *testing.T) {
-			test(&exporter{holder: newHolder(t), jar: jar, files: t.TempDir(), settings: settings})
+			test(&exporter{holder: newHolder(t), jar: jar, files: t.TempDir(), settings: settings,
+				reloads: "never_reloaded = true"})
 		})
 	}
 	run("values from PostgreSQL", pg, (*exporter).testValues)
@@ -74,6 +76,7 @@ func TestJDBCExporter(t *testing.T) {
 	run("MariaDB", "", (*exporter).testMariaDB)
 	run("MySQL", "", (*exporter).testMySQL)
 	run("a PostgreSQL standby", pg, func(x *exporter) { x.testStandby(s, db) })
+	run("reloads", pg, func(x *exporter) { x.testReloads(db) })
 	run("other products", "", (*exporter).testOtherProducts)
 	run("refusals", pg, (*exporter).testRefusals)
 	run("wrong driver", "url = jdbc:h2:mem:\n", (*exporter).testWrongDriver)
@@ -87,8 +90,8 @@ func TestJDBCExporter(t *testing.T) {
 func (x *exporter) command(query, settings string) *exec.Cmd {
 	query, err := simplifiedchinese.GB18030.NewEncoder().String("-- 导出; it's daily\n" + query + "; -- end\n")
 	x.must(err)
-	settings = "\ufeff" + x.settings + settings + "\npassword_file = password # 口令\nquery_file = q.sql\noutput = " +
-		filepath.Join(x.dir, "r.csv")
+	settings = "\ufeff" + x.settings + settings + "\n" + x.reloads +
+		"\npassword_file = password # 口令\nquery_file = q.sql\noutput = " + filepath.Join(x.dir, "r.csv")
 	for name, text := range map[string]string{"q.sql": query, "password": jdbcPassword + "\n", "conf": settings} {
 		x.must(os.WriteFile(filepath.Join(x.files, name), []byte(strings.ReplaceAll(text, "\n", "\r\n")), 0o600))
 	}

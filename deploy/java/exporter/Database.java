@@ -41,11 +41,15 @@ final class Database {
             Policies policies = new Policies(session, settings, family);
             policies.check();
             begin(policies);
+            Reloads reloads = new Reloads(session, settings);
+            reloads.checkBefore();
             List<Column> columns = copyRows(driver, file);
             new Warnings(session, settings).check(family, running);
             checkRowLimits();
             replica.refuseMaterialisedViews(family);
             policies.refuseMasked(columns);
+            attempt(session.connection::rollback);
+            reloads.checkAfter();
             if (session.doubted) {
                 throw new Failure("nothing is delivered, because a check cannot be made: settle the warnings above");
             }

@@ -9,6 +9,11 @@ final class Replica {
     private static final String PRIMARY = "query the primary";
     /** MariaDB, new MySQL and old MySQL each have their own. */
     private static final String[] STATUS = {"SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"};
+    private static final String RECEIVED = "performance_schema.replication_connection_status";
+    private static final String LOCKED_VIEWS = "SELECT relname AS name FROM pg_class WHERE relkind = 'm' "
+            + "AND oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid())";
+    private static final String VISIBLE_VIEWS =
+            "SELECT object_name AS name FROM all_objects WHERE object_type = 'MATERIALIZED VIEW'";
 
     private final Session session;
     private final Settings settings;
@@ -41,18 +46,25 @@ final class Replica {
         }
     }
 
-    /** Fails if the query has read a materialised view. It must run after the query, whose locks show what it read. */
+    /**
+     * Fails if the query has read a materialised view. It must run after the query, whose locks show in PostgreSQL
+     * what it read. Elsewhere, only the query's text does.
+     */
     void refuseMaterialisedViews(Family family) throws Failure {
-        if (family != Family.POSTGRESQL) {
+        boolean byLocks = family == Family.POSTGRESQL;
+        if (!byLocks && family != Family.ORACLE && family != Family.DAMENG) {
             return;
         }
-        List<Map<String, String>> views = session.rows("SELECT relname FROM pg_class WHERE relkind = 'm' "
-                + "AND oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid())");
+        List<Map<String, String>> views = session.rows(byLocks ? LOCKED_VIEWS : VISIBLE_VIEWS);
         if (views == null) {
-            unknown("let the account read pg_locks");
-        } else if (!views.isEmpty()) {
-            throw new Failure(views.get(0).get("relname") + " is a materialised view, and the exporter cannot tell "
-                    + "when it was refreshed: query the tables behind it");
+            unknown("let the account read " + (byLocks ? "pg_locks" : "ALL_OBJECTS"));
+            return;
+        }
+        for (Map<String, String> view : views) {
+            if (byLocks || Query.mentions(settings.query, view.get("name"))) {
+                throw new Failure(view.get("name") + " is a materialised view, and the exporter cannot tell "
+                        + "when it was refreshed: query the tables behind it");
+            }
         }
     }
 
@@ -106,12 +118,7 @@ final class Replica {
     }
 
     private Duration slowest(List<Map<String, String>> channels) throws Failure {
-        // A replica reports no lag whenever it has applied what it received, even if a slow link holds back the rest.
-        // With a further grant, MySQL says when the last transaction or heartbeat that it received was sent.
-        String received = session.value("SELECT MAX(UNIX_TIMESTAMP() - NULLIF(GREATEST(UNIX_TIMESTAMP("
-                + "LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP)), 0)) "
-                + "FROM performance_schema.replication_connection_status");
-        Duration lag = received.isEmpty() ? Duration.ZERO : seconds(received);
+        Duration lag = Duration.ZERO;
         for (Map<String, String> channel : channels) {
             String behind = channel.getOrDefault("Seconds_Behind_Source", channel.get("Seconds_Behind_Master"));
             // For so long, a replica does not notice that its primary is gone.
@@ -121,18 +128,35 @@ final class Replica {
                 throw new Failure("the database is a replica that is not replicating, so the age of its data is "
                         + "unknown: start replication, or " + PRIMARY);
             }
-            Duration total = seconds(behind).plus(seconds(silence));
-            lag = total.compareTo(lag) > 0 ? total : lag;
+            lag = longer(lag, seconds(behind).plus(seconds(silence)));
         }
-        return lag;
+        // A replica reports no lag whenever it has applied what it received, even if a slow link holds back the rest.
+        // MySQL can say when the last transaction or heartbeat that it received was sent. MariaDB cannot.
+        if (channels.get(0).containsKey("Connection_name")) {
+            throw undated(PRIMARY);
+        }
+        String received = session.value("SELECT UNIX_TIMESTAMP() - NULLIF(MIN(GREATEST(UNIX_TIMESTAMP("
+                + "LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP))), 0) "
+                + "FROM " + RECEIVED);
+        if (received.isEmpty()) {
+            boolean granted = session.rows("SELECT 1 FROM " + RECEIVED) != null;
+            throw undated((granted ? "wait for a heartbeat" : mysqlGrant("SELECT ON " + RECEIVED)) + ", or " + PRIMARY);
+        }
+        return longer(lag, seconds(received));
+    }
+
+    private static Duration longer(Duration a, Duration b) { return a.compareTo(b) > 0 ? a : b; }
+
+    private String mysqlGrant(String privilege) {
+        String account = session.value("SELECT current_user()").replaceFirst("(.*)@(.*)", "'$1'@'$2'");
+        return "run GRANT " + privilege + " TO " + account;
     }
 
     /** Nothing shows that a server is a primary: a replica accepts writes, and a restart wipes its other signs. */
     private Duration mysqlWithoutPrivilege() throws Failure {
         String privilege = session.value("SELECT version()").contains("MariaDB") ? "SLAVE MONITOR"
                 : "REPLICATION CLIENT";
-        String account = session.value("SELECT current_user()").replaceFirst("(.*)@(.*)", "'$1'@'$2'");
-        String grant = "run GRANT " + privilege + " ON *.* TO " + account;
+        String grant = mysqlGrant(privilege + " ON *.*");
         String running = "SELECT variable_value FROM information_schema.global_status "
                 + "WHERE variable_name = 'SLAVES_RUNNING'";
         // MASTER_POS_WAIT gives a number only while the server applies a primary's log, whose name must be guessed.

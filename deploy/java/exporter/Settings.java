@@ -21,7 +21,7 @@ import java.util.Map;
 final class Settings {
     private static final List<String> KEYS = Arrays.asList("driver_jar", "driver_class", "url", "user", "password_file",
             "query_file", "output", "timeout_seconds", "fetch_rows", "allow_empty", "row_security", "masking",
-            "replica", "row_limit", "warnings");
+            "replica", "row_limit", "warnings", "state_file", "stored_rows", "never_reloaded");
     /** A key that settings files may have, and that changes nothing. */
     private static final String IGNORED_KEY = "strict";
 
@@ -31,6 +31,7 @@ final class Settings {
     final String user;
     final String password;
     final String query;
+    final String stateQuery; // or null
     final Path output;
     final int timeoutSeconds;
     final int fetchRows;
@@ -41,6 +42,8 @@ final class Settings {
     final boolean noReplica;
     final boolean noRowLimit;
     final boolean harmlessWarnings;
+    final boolean storedRows;
+    final boolean neverReloaded;
 
     private final Map<String, String> values = new HashMap<>();
 
@@ -61,11 +64,14 @@ final class Settings {
         user = values.get("user");
         password = !values.containsKey("password_file") ? ""
                 : read(beside(file, required("password_file")), "password_file").replaceAll("^\ufeff|[\r\n]+$", "");
-        query = Query.single(read(beside(file, required("query_file")), "query_file"));
+        query = statement(file, "query_file");
+        stateQuery = values.containsKey("state_file") ? statement(file, "state_file") : null;
         output = beside(file, required("output"));
         timeoutSeconds = number("timeout_seconds", "3600");
         fetchRows = number("fetch_rows", "500");
-        allowEmpty = optional("allow_empty", "false", "true|false", "true or false").equals("true");
+        allowEmpty = flag("allow_empty");
+        storedRows = flag("stored_rows");
+        neverReloaded = flag("never_reloaded");
         rowSecurity = optional("row_security", "", "|intended|absent", "intended, absent, or left out");
         noMasking = !optional("masking", "", "|absent", "absent, or left out").isEmpty();
         noReplica = !optional("replica", "", "|no", "no, or left out").isEmpty();
@@ -103,6 +109,14 @@ final class Settings {
     }
 
     private String required(String key) throws Failure { return optional(key, "", ".+", "set"); }
+
+    private boolean flag(String key) throws Failure {
+        return optional(key, "false", "true|false", "true or false").equals("true");
+    }
+
+    private String statement(Path file, String key) throws Failure {
+        return Query.single(read(beside(file, required(key)), key), key);
+    }
 
     private int number(String key, String fallback) throws Failure {
         return Integer.parseInt(optional(key, fallback, "[1-9][0-9]{0,5}", "a number from 1 to 999999"));
