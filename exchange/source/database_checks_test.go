@@ -339,11 +339,13 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 			t.Errorf("as of %v at %v", s.asOf, s.clock.read())
 		}
 	}
-	wantLag(time.Minute) // replica_net_timeout
+	s.declare("replica: no", homeByID, "")
+	s.wantTotal(idA, noHome, held)
+	copied.exec(s.wantCheck("lag unknown all").Grant) // the reported lag says nothing about the link
+	wantLag(time.Minute)                              // replica_net_timeout
 
 	// The replica reports no lag for a transaction that reached it an hour late.
-	copied.exec("GRANT SELECT ON performance_schema.replication_connection_status TO exchange; " +
-		"STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0; START REPLICA")
+	copied.exec("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0; START REPLICA")
 	s.db.exec("SET original_commit_timestamp = (UNIX_TIMESTAMP() - 3600) * 1000000; " +
 		"UPDATE register.staged SET co = 'late' WHERE cert = 'A1'")
 	awaitRow("SELECT 1 FROM register.staged WHERE co = 'late'")

@@ -148,6 +148,43 @@ func (r liveRegister) checkStoppedReplica(t *testing.T) {
 	s.wantTotal(idA, noHome, "false")
 }
 
+// mariadbWithLog is a server that can replicate from itself, which saves a second one.
+func mariadbWithLog(t testing.TB) product {
+	p := mariadb(t)
+	serve := p.serve
+	p.serve = func(s *server) []string {
+		return append(serve(s), "--log-bin=own", "--server-id=1", "--replicate-same-server-id")
+	}
+	return p
+}
+
+func replicateFromItself(t testing.TB, s *server, db *sql.DB) {
+	t.Helper()
+	_, err := db.Exec("RESET MASTER; CHANGE MASTER TO master_host = '127.0.0.1', master_user = 'root', " +
+		"master_use_gtid = no, master_port = " + s.port + "; START SLAVE")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wait.For(t, "replication runs", func() error {
+		return db.QueryRow("SELECT 1 FROM information_schema.processlist " +
+			"WHERE state = 'Waiting for master to send event'").Scan(new(int))
+	})
+}
+
+// checkMariaDBReplica has a replica that reports no lag, as it also does behind a slow link.
+func (r liveRegister) checkMariaDBReplica(t *testing.T) {
+	s := r.staged(t)
+	s.load(hundredHomes()...)
+	replicateFromItself(t, s.db.server, s.db.owner)
+	s.declare("replica: no", homeByID, "")
+	s.wantTotal(idA, noHome, held)
+	if check := s.wantCheck("lag unknown all"); check.Grant != "" || !strings.Contains(check.Detail, "how late") {
+		t.Errorf("%+v", check)
+	}
+	s.query(homeByID, "", "state: SELECT '"+s.clock.read().AddDate(0, 0, -1).Format(time.DateOnly)+"' AS as_of")
+	s.wantTotal(idA, noHome, "false")
+}
+
 func (r liveRegister) checkStandby(t *testing.T) {
 	s := r.staged(t)
 	s.load(hundredHomes()...)

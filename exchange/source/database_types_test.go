@@ -170,11 +170,12 @@ const mariadbColumns = "(id char(20), name char(10), sex tinyint, day date, at d
 
 func TestMariaDBTypes(t *testing.T) {
 	t.Parallel()
-	r := newLiveRegister(t, mariadb(t), mariadbColumns)
+	r := newLiveRegister(t, mariadbWithLog(t), mariadbColumns)
 	checkMariaDBTypes(t, r)
 	r.checkHiddenReplication(t, "SLAVE MONITOR")
 	r.checkWithoutReadOnly(t)
 	r.checkStoppedReplica(t)
+	r.checkMariaDBReplica(t)
 }
 
 func TestMySQLTypes(t *testing.T) {

@@ -41,7 +41,6 @@ func (tx transaction) readReplicaLag(ctx context.Context, server serverRole) (di
 // channelLag returns the lag of the replication channel that is furthest behind.
 func (tx transaction) channelLag(ctx context.Context, names []string, channels [][]string) (dialect.Age, error) {
 	var lag float64
-	midTransaction := false
 	for _, channel := range channels {
 		cell := func(name string) string { // MySQL 8 says Source for Master
 			at := max(slices.Index(names, name), slices.Index(names, strings.Replace(name, "Master", "Source", 1)))
@@ -55,7 +54,6 @@ func (tx transaction) channelLag(ctx context.Context, names []string, channels [
 			return dialect.NotReplicating(), nil
 		}
 		lag = max(lag, seconds)
-		midTransaction = midTransaction || seconds == 0 && cell("Exec_Master_Log_Pos") != cell("Read_Master_Log_Pos")
 	}
 	var silence float64 // for so long a replica does not notice that its primary is gone
 	if err := tx.QueryRowContext(ctx, "SELECT @@slave_net_timeout").Scan(&silence); err != nil {
@@ -63,25 +61,30 @@ func (tx transaction) channelLag(ctx context.Context, names []string, channels [
 	}
 
 	// A replica reports no lag whenever it has applied what it received, even if a slow link holds back the rest.
-	// MySQL can say when the last transaction or heartbeat that it received was sent.
-	received, err := tx.firstCell(ctx, `SELECT MAX(UNIX_TIMESTAMP() - NULLIF(GREATEST(
-		UNIX_TIMESTAMP(LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP)), 0))
-		FROM performance_schema.replication_connection_status`)
+	// MySQL can say when the last transaction or heartbeat that it received was sent. MariaDB cannot.
+	age := dialect.HiddenDelay(lag + silence)
+	if slices.Contains(names, "Connection_name") {
+		return age, nil
+	}
+	const status = "performance_schema.replication_connection_status"
+	received, err := tx.firstCell(ctx, `SELECT UNIX_TIMESTAMP() - NULLIF(MIN(GREATEST(
+		UNIX_TIMESTAMP(LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP))), 0)
+		FROM `+status)
+	if errorNumber(err) == tableAccessDenied {
+		var account string
+		account, err = tx.firstCell(ctx, "SELECT CURRENT_USER()")
+		age.Grant = "GRANT SELECT ON " + status + " TO " + quoteAccount(account) + ";"
+	}
 	if err != nil && !isRefusal(err) {
 		return dialect.Age{}, err
 	}
 	if seconds, err := strconv.ParseFloat(received, 64); err == nil {
 		return dialect.Behind(max(lag, seconds) + silence), nil
 	}
-	// Otherwise, a transaction that has arrived only in part shows that the figure may be too low.
-	caughtUp := &tx.checker.mariadb.caughtUp
-	if last := caughtUp.Load(); midTransaction && last != nil {
-		lag = max(lag, tx.began.Sub(*last).Seconds())
-	} else if lag == 0 && !midTransaction {
-		caughtUp.Store(&tx.began)
-	}
-	return dialect.Behind(lag + silence), nil
+	return age, nil
 }
+
+const tableAccessDenied = 1142
 
 // applying selects a number only while the server applies a primary's log. Any account may run it, but it has to guess
 // the name of that log.

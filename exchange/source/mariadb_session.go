@@ -14,9 +14,8 @@ import (
 
 // mariadbMemory has what an item's lookups need not ask a MariaDB or MySQL server again.
 type mariadbMemory struct {
-	role     atomic.Pointer[serverRole] // of the last server that has no lag to measure
-	caughtUp atomic.Pointer[time.Time]  // when a replica's own figure for its lag was last reliable
-	listed   atomic.Int64               // how many warnings of a statement the server lists; zero if unknown
+	role   atomic.Pointer[serverRole] // of the last server that has no lag to measure
+	listed atomic.Int64               // how many warnings of a statement the server lists; zero if unknown
 }
 
 type serverRole struct {

@@ -85,6 +85,12 @@ func HiddenLag(grant string) Age {
 	return Age{Finding: Finding{Cause: cause, Grant: grant, Certain: true}}
 }
 
+// HiddenDelay is the Age of a replica whose reported lag leaves out the changes that are still on their way to it.
+func HiddenDelay(reported float64) Age {
+	cause := exchange.Messagef("the database is a replica, and the node cannot see how late changes reach it")
+	return Age{Finding{Cause: cause, Certain: true}, true, reported}
+}
+
 // ReadOnly is the Age of a read-only server that names no primary.
 func ReadOnly() Age {
 	cause := exchange.Messagef("the database is read-only and reports no lag, so it may be a copy of another one")
