@@ -113,7 +113,12 @@ func (w workbench) postgres(sql string) (address string, log func() string) {
 
 func (w workbench) databaseItem() {
 	b, cfg, id := w.b, w.Config(w.t, demo.Minzheng), strangers(w.t, 1)[0].ID
-	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额, 2 AS 人数`)
+	var elders []string
+	for _, person := range strangers(w.t, 120) {
+		elders = append(elders, person.ID)
+	}
+	address, log := w.postgres(`CREATE VIEW "低保 ""名册" AS SELECT '` + id + `'::text AS sfzh, 812.5 AS 金额, 2 AS 人数;
+		CREATE VIEW 高龄 AS SELECT unnest('{` + strings.Join(elders, ",") + `,NULL}'::text[]) AS sfzh, 100 AS 金额`)
 	urlFile := writeTemp(w.t, "db.url", []byte("postgres://reader@"+address+"/postgres?sslmode=disable"))
 	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
 	from, to := "\nsources:\n", "\nsources:\n  relief: {database: {url_file: "+urlFile+", queries: {}}}\n"
@@ -154,6 +159,20 @@ func (w workbench) databaseItem() {
 	w.shareColumns("3")
 	confirm("各表从不")
 	w.signRevision("items-revision-database", "提供“人数”", "各表从不清空后重新装载")
+
+	b.open("/console/items/new")
+	b.click("#connect")
+	b.fill("#table", "public.高龄")
+	b.click("#next")
+	w.shareColumns("2")
+	b.click("#next")
+	w.tick("重新装载", "各表从不")
+	w.answer("号码", "是")
+	w.answer("", "不知道")
+	b.click("#next")
+	w.declareItem("高龄名册")
+	b.click("#publish")
+	b.wants("各表从不清空后重新装载", "不属于任何人") // what the signer of a new item is shown
 
 	b.open("/console/items/new")
 	b.click("#connect")

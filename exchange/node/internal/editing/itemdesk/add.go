@@ -99,7 +99,11 @@ func (w *draft) check(ctx context.Context, answers url.Values) error {
 	if err != nil {
 		return err
 	}
-	w.Reports = []offer.Report{describe(report, w.Database == "")}
+	shown := describe(report, w.Database == "")
+	for _, term := range w.form.TermsBesideContract() {
+		shown.Profile.Contract = append(shown.Profile.Contract, translate("", term))
+	}
+	w.Reports = []offer.Report{shown}
 	if ofReading && answers.Has("next") {
 		err = w.form.Unanswered()
 		w.Confirmed = err == nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/source"
 )
@@ -22,6 +23,17 @@ func meaningField(number int) string { return fmt.Sprint("meaning-", number) }
 
 // IsReadingField reports whether a form's field belongs to the step in which the officer says what the data means.
 func IsReadingField(name string) bool { return strings.HasPrefix(name, "meaning-") }
+
+// TermsBesideContract describes the answers that a report's profile lacks: the accepted shares of rows without a
+// number, and the declaration about reloads.
+func (f *Form) TermsBesideContract() (terms []*exchange.Message) {
+	for _, t := range f.d.contract {
+		if isShare(t.Setting) && len(t.Values) > 0 {
+			terms = append(terms, new(source.Profile).Describe(t))
+		}
+	}
+	return append(terms, f.d.reloads.describe()...)
+}
 
 // readAll reads the data with the officer's answers, as far as they go.
 func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, error) {

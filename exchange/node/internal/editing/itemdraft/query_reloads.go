@@ -54,9 +54,11 @@ func reloadQuestion() DataQuestion {
 }
 
 // DescribeReloads returns what the owner has declared about an item's tables, in the words of the question.
-func DescribeReloads(q source.Query) (declared []*exchange.Message) {
+func DescribeReloads(q source.Query) []*exchange.Message { return reloadsOf(q).describe() }
+
+func (r reloads) describe() (declared []*exchange.Message) {
 	for _, answer := range reloadQuestion().Others {
-		if answer.Key == reloadsOf(q).declared {
+		if answer.Key == r.declared {
 			declared = append(declared, answer.Text)
 		}
 	}
