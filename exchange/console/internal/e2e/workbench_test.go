@@ -60,6 +60,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("item refusals", workbench.itemRefusals)
 	w.job("item from a database", workbench.databaseItem)
 	w.job("item recall", workbench.recallItem)
+	w.job("withheld", releaseWithheld)
 	w.job("forms", refuseEveryForm)
 	w.job("match", matchRoll)
 	// This comes last: it moves the clock and stops a node.
