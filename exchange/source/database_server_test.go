@@ -3,6 +3,7 @@
 package source_test
 
 import (
+	"database/sql"
 	"errors"
 	"fmt"
 	"strings"

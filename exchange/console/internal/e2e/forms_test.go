@@ -28,7 +28,7 @@ import (
 )
 
 // nothingToType lists the templates whose form has only buttons, and at most a tick to confirm.
-var nothingToType = []string{"batch", "confirm", "disclosure", "items_withdraw", "recall"}
+var nothingToType = []string{"batch", "confirm", "disclosure", "items_withdraw", "recall", "withheld"}
 
 // A mistake makes the server refuse a form.
 type mistake struct {

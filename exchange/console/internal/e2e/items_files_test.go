@@ -172,7 +172,7 @@ func (w workbench) databaseItem() {
 	b.click("#next")
 	w.declareItem("高龄名册")
 	b.click("#publish")
-	b.wants("各表从不清空后重新装载", "不属于任何人") // what the signer of a new item is shown
+	b.wants("各表从不清空后重新装载", "这些行与任何当事人都无关") // what the signer of a new item is shown
 
 	b.open("/console/items/new")
 	b.click("#connect")

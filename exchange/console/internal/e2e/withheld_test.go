@@ -32,7 +32,7 @@ func releaseWithheld(w workbench) {
 	const tasks = `#tasks a[href^="/console/withheld?`
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
 	b.open("/console/withheld")
-	if b.has("main form[method=post] button.primary") {
+	if b.has("main button.primary") {
 		w.t.Error("somebody other than the owner is offered a decision")
 	}
 	w.as(demo.Minzheng, exchange.OwnerAdmin)
@@ -50,8 +50,10 @@ func releaseWithheld(w workbench) {
 		b.click(tasks + task.query + `="]`)
 		b.wants(task.shown...)
 		b.inspectBoth(task.name)
-		b.fill("main input[type=checkbox]", "")
 		b.click("main button.primary")
+		b.wants("您确认已核对")
+		b.inspect(task.name + "-confirm")
+		b.click("#confirmed")
 		b.lacks(task.shown[0])
 		b.inspect(task.name + "-decided")
 	}

@@ -1,6 +1,7 @@
 package sharing
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -43,7 +44,17 @@ func (c withheldPages) withheldTitle(r *web.Request, w exchange.Withheld) string
 	case w.Field == "":
 		return r.T("withheld.missing", item)
 	}
-	return r.T("withheld.field", item, string(w.Field))
+	return r.T("withheld.field", item, c.fieldTitle(r, w))
+}
+
+func (c withheldPages) fieldTitle(r *web.Request, w exchange.Withheld) (title string) {
+	names, _ := c.Directory(r) // without it, the field's name is shown
+	for _, item := range names.Catalogue {
+		if f, has := item.Field(w.Field); has && item.Item == w.Item && item.Holder == r.Self {
+			title = r.Either(f.Title, f.TitleEN)
+		}
+	}
+	return cmp.Or(title, string(w.Field))
 }
 
 func (c withheldPages) withheldPage(r *web.Request) error {
