@@ -52,7 +52,8 @@ func TestProbeFindsUnnamedCode(t *testing.T) {
 	for _, status := range []int{http.StatusOK, http.StatusNotFound} {
 		m := newMapped(t, responding(status, "", `{"code":0,"data":[]}`), "", `none: {/data: "[]"}`)
 		var d source.Department
-		if err := d.Attach("s", m.sources["s"], source.Office{Items: []exchange.CatalogueItem{m.item}, Clock: now}); err != nil {
+		office := source.Office{Items: []exchange.CatalogueItem{m.item}, Clock: now}
+		if err := d.Attach("s", m.sources["s"], office); err != nil {
 			t.Fatal(err)
 		}
 		if err := d.Probe(t.Context()); err == nil || !strings.Contains(d.Reports()[0].Error, "/code") {

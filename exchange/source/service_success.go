@@ -80,8 +80,8 @@ const (
 var (
 	statusField = regexp.MustCompile(`(?i)(?:code|status|state|success|/ok|/ret|/errno|/errors?)$`)
 	// neutralField matches what services repeat of a request, or say about the response itself.
-	neutralField = regexp.MustCompile(`(?i)(?:/@?(?:(?:request|req|trace|msg|log)?[_-]?id|id_?(?:card|no)|sfzh|page\w*|` +
-		`current|limit|offset|version|sign|signature|nonce)|time|timestamp|date|count|total|size)$`)
+	neutralField = regexp.MustCompile(`(?i)(?:/@?(?:(?:request|req|trace|msg|log)?[_-]?id|id_?(?:card|no)|sfzh|` +
+		`page\w*|current|limit|offset|version|sign|signature|nonce)|time|timestamp|date|count|total|size)$`)
 )
 
 func (e *endpoint) rankField(field string) statusLikelihood {

@@ -28,7 +28,7 @@ final class Reloads {
     /** Runs after that transaction, because not every table has snapshots, and TRUNCATE ignores them. */
     void checkAfter() throws Failure {
         if (before != null && !before.equals(finishedLoad())) {
-            throw new Failure("the result of state_file has changed, so the tables were loaded again during the export");
+            throw new Failure("the result of state_file has changed: the tables were loaded again during the export");
         }
     }
 
