@@ -22,7 +22,7 @@ func Text(s string) string {
 
 // Trim removes leading and trailing white space and invisible characters.
 func Trim(s string) string {
-	if n := len(s); n > 0 && (graphicASCII(s[0]) || startsHan(s[0])) &&
+	if n := len(s); n == 0 || (graphicASCII(s[0]) || startsHan(s[0])) &&
 		(graphicASCII(s[n-1]) || n > 2 && startsHan(s[n-3]) && !utf8.RuneStart(s[n-2]) && !utf8.RuneStart(s[n-1])) {
 		return s // as nearly every cell of a load
 	}
@@ -44,6 +44,9 @@ var brackets = strings.NewReplacer("[", "〔", "]", "〕", "【", "〔", "】", 
 
 // unguard removes ="…", and an apostrophe before a digit. Both keep a spreadsheet from reading text as a number.
 func unguard(s string) string {
+	if s == "" || s[0] != '=' && s[0] != '\'' {
+		return s
+	}
 	if len(s) >= 3 && strings.HasPrefix(s, `="`) && strings.IndexByte(s[2:], '"') == len(s)-3 {
 		return Trim(s[2 : len(s)-1])
 	}

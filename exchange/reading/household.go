@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // These match the result of headword. They are in the order in which they are trusted.
@@ -61,7 +60,7 @@ func (h *Households) Next(cells []string) string {
 		cell = cells[h.at]
 	}
 	switch {
-	case (h.by == nil || h.by == serialName) && h.continues(cells, cell):
+	case h.mayContinue() && h.continues(cells, cell):
 	case h.by == nil:
 		if h.size >= 0 || h.address >= 0 {
 			h.begin()
@@ -111,6 +110,14 @@ func (h *Households) Covers(term string) bool {
 	return !h.byAddress || wholeHousehold.MatchString(term)
 }
 
+// AlwaysCovers reports whether Covers is true, whatever rows follow.
+func (h *Households) AlwaysCovers(term string) bool {
+	return !h.mayContinue() || wholeHousehold.MatchString(term)
+}
+
+// mayContinue reports whether no column names the households, so that their sizes and addresses must show them.
+func (h *Households) mayContinue() bool { return h.by == nil || h.by == serialName }
+
 func (h *Households) begin() {
 	h.count++
 	h.current = strconv.Itoa(h.count)
@@ -126,7 +133,7 @@ func (r *Rule) Spreads(v Verdict) bool {
 }
 
 func mayEndKin(remark string) bool {
-	return strings.ContainsFunc(remark, isEndCharacter) && kinWord.MatchString(remark)
+	return endCharacters.occursIn(remark) && kinWord.MatchString(remark)
 }
 
 // Reaches reports whether a term that spreads concerns another row, whose own cell in this column is blank or not. A

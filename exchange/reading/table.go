@@ -116,7 +116,7 @@ func (t *Table) Judge(cells []string, mark string, line int) Force {
 		switch {
 		case at >= width:
 			cell = outside[at-width]
-		case column.Kind == Harmless && len(column.forces) == 0 && isFigures(cells[at]): // as most cells of a roll
+		case column.isPlainlyHarmless() && isFigures(cells[at]): // as most cells of a roll
 			continue
 		default:
 			cell = normalize.Text(cells[at])
