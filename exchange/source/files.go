@@ -114,7 +114,7 @@ func (s *shelf) look(ctx context.Context, v *volume) error {
 	}
 	content := bufio.NewReader(r)
 	if _, err := content.Peek(1); endedEarly(err) {
-		return errors.Join(errUnfinished, r.Close())
+		return errors.Join(unfinishedError(), r.Close())
 	} else if err != nil {
 		return errors.Join(err, r.Close())
 	}

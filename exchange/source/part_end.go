@@ -6,10 +6,12 @@ import (
 	"io"
 )
 
-// errUnfinished is retryable, because the file may still be being copied.
-var errUnfinished = heldf("a file lacks its end: it is still being copied, or was cut off")
+// unfinishedError is retryable, because the file may still be being copied.
+func unfinishedError() error {
+	return heldf("a file lacks its end: it is still being copied, or was cut off")
+}
 
-// checkEnd returns errUnfinished unless a file has the mark with which its type ends. Anything may follow the mark:
+// checkEnd returns ErrHeld unless a file has the mark with which its type ends. Anything may follow the mark:
 // scanners and cameras append padding and data of their own.
 func checkEnd(file io.ReaderAt, size int64, media string) (err error) {
 	var from int64
@@ -31,7 +33,7 @@ func checkEnd(file io.ReaderAt, size int64, media string) (err error) {
 	}
 	last, err := lastMark(file, from, size, marks)
 	if err == nil && last != marks[0] {
-		return errUnfinished
+		return unfinishedError()
 	}
 	return err
 }
