@@ -30,9 +30,13 @@ func (w *town) mountExports(host string) {
 	check(os.Symlink(w.exportsDir(host), link))
 }
 
+// copyExport dates the file by the nodes' clock, as an upload is dated: an older export never replaces a newer one.
 func (w *town) copyExport(host string, it item, text string) {
 	path := filepath.Join(w.exportsDir(host), it.fileName()+".csv")
-	writeFile(path, []byte(text))
+	draft := filepath.Join(w.outside, "export.csv") // the node may read the file at any moment
+	writeFile(draft, []byte(text))
+	check(os.Chtimes(draft, w.Now(), w.Now()))
+	check(os.Rename(draft, path))
 	writeFile(path+".sm3", []byte(hashOf(text)))
 }
 

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -134,7 +135,7 @@ func (w *town) addStandby(dept string) {
 	w.paired = dept
 	w.standby = string(site.Dept)
 	w.mountExports(w.standby)
-	check(os.CopyFS(w.exportsDir(w.standby), os.DirFS(w.exportsDir(dept))))
+	check(exec.Command("cp", "-a", w.exportsDir(dept)+"/.", w.exportsDir(w.standby)).Run()) // with their times
 	w.start(w.standby)
 	w.awaitReady()
 }
