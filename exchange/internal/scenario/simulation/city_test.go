@@ -105,7 +105,7 @@ func newModel() model {
 		exports: map[item]string{}, grants: map[item]string{}, matched: map[item]int{},
 		reviewed: map[uint64]bool{}, needTitle: "Job (edition 0)", deferred: map[uint64]int{},
 		families: map[person]*family{}, unconfirmed: map[person]int{}, disputed: map[record]bool{},
-		corrected:  map[record]bool{},
+		corrected: map[record]bool{}, withheld: map[record]*prohibition{},
 		recovering: map[string]bool{}, excluded: map[item]int{}, erased: map[uint64]bool{},
 	}
 	for i, child := range children() {

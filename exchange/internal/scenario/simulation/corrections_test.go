@@ -38,7 +38,8 @@ func (s *simulation) fileCorrection(st step) {
 	s.askNow(st)
 	portal := s.portalOf(st.person)
 	got := s.checkFetched(st.record(), s.fetch(portal, st.person, st.item.recordForm()))
-	c := &correction{record: st.record(), state: "asked", found: got.Found, stored: s.step,
+	c := &correction{record: st.record(), state: "asked", found: got.Found, stored: s.step, access: got.Access,
+		wrong:    s.valuesOf(st.record(), "valid"),
 		proposed: s.newValue(st.record(), "replaced")} // until the holder agrees
 	form := map[string]string{"access": fmt.Sprint(got.Access), "value": c.proposed.text, "text": "This is wrong."}
 	if c.found {
@@ -87,9 +88,12 @@ func (s *simulation) answerCorrection(st step) {
 		s.violate(recorded, "the holder lacks the proposed value", *c)
 	}
 	ruling := exchange.CorrectionRuling{State: exchange.CorrectionDone}
-	if s.turn(st)%3 == 2 {
+	switch s.turn(st) % 4 {
+	case 0, 1: // the source stays as it is
+		s.corrected[c.record] = true
+	case 3:
 		ruling = exchange.CorrectionRuling{State: exchange.CorrectionKept, Reason: "not " + c.proposed.text}
-	} else {
+	default:
 		s.deliverChange(c.record)
 		s.corrected[c.record] = true
 	}
@@ -99,8 +103,12 @@ func (s *simulation) answerCorrection(st step) {
 	c.state = string(ruling.State)
 	c.reason = ruling.Reason
 	s.checkFollowed(c)
-	if ruling.State == exchange.CorrectionDone {
-		s.awaitNotifications(c)
+	if ruling.State != exchange.CorrectionDone {
+		return
+	}
+	s.awaitNotifications(c)
+	if s.isUnchanged(c) {
+		s.leaveUncorrected(st, c)
 	}
 }
 

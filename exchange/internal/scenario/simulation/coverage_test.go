@@ -37,6 +37,8 @@ func rareRoutes() []rareRoute {
 			[]string{"prepare a match", "sign a match", "read the hits", "prepare a match", "cancel a match"}},
 		{"/signatures/.*/cancel", []string{"inquiry: no witness"}},
 		{"ReviewEmergency", []string{"emergency", "pass time"}},
+		{"ConfirmValue|/withheld/.*/confirm", []string{"file a correction", "answer a correction"}},
+		{"ReportImport|/withheld/.*/dismiss", []string{"issue"}},
 		{"/acting/end", []string{"act in the portal"}},
 		{"/deferral", []string{"register an order", "read on an order", "defer the notices"}},
 		{"/api/v1/cases/", []string{"submit a case", "update a case", "extend a case", "end a case"}},

@@ -126,12 +126,17 @@ func (s *simulation) aboutRegister(st step, n int) step {
 	st.item = itemsOf(registerItem)[n%2]
 	s.repair(requester)
 	s.repair(st.item.holder)
-	for _, name := range clerks() {
+	st.clerk = s.permittedClerk(st)
+	return st
+}
+
+func (s *simulation) permittedClerk(st step) string {
+	for _, name := range slices.Backward(clerks()) {
 		if s.checkOperator(name, st.item) == nil {
-			st.clerk = name
+			return name
 		}
 	}
-	return st
+	return st.clerk
 }
 
 func (s *simulation) askNow(st step) { s.ask(st, s.register(st, "duty", shortLife)) }

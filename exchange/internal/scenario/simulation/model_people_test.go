@@ -43,8 +43,15 @@ type correction struct {
 	record
 	id, state, reason string
 	found             bool
+	wrong             []*value // those in force when it was filed
 	proposed          *value
+	access            uint64 // the fetch that it disputes
 	stored            int
+}
+
+// isUnchanged reports whether the source still has what a correction disputes.
+func (m *model) isUnchanged(c *correction) bool {
+	return slices.Equal(c.wrong, m.valuesOf(c.record, "valid"))
 }
 
 // maxUnconfirmed is how often the portal tells one person "not confirmed" in a day.

@@ -197,9 +197,10 @@ type model struct {
 	families    map[person]*family // by child
 	unconfirmed map[person]int
 	disputed    map[record]bool
-	corrected   map[record]bool // whose holder has accepted a correction
-	refused     map[person]bool // who have refused to consent
-	disowned    map[record]bool // whose holder has recorded a "no", and does not ask about them for a while
+	corrected   map[record]bool         // whose holder has accepted a correction
+	withheld    map[record]*prohibition // why nobody may be served them
+	refused     map[person]bool         // who have refused to consent
+	disowned    map[record]bool         // whose holder has recorded a "no", and does not ask about them for a while
 	blocks      []*block
 	acts        []act
 	proofs      []*proof

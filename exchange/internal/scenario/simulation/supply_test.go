@@ -81,9 +81,14 @@ func (s *simulation) checkWatches() {
 	}
 }
 
-// issue issues a licence or keeps a deposit.
+// issue issues a licence or keeps a deposit. Every other new licence is a row that an import refuses.
 func (s *simulation) issue(st step) {
-	s.issueOf(st, record{oneOf(s.rand, itemsOf(licenceItem, depositItem)...), st.person})
+	st.item = oneOf(s.rand, itemsOf(licenceItem, depositItem)...)
+	if st.item.kind == licenceItem && len(s.valuesOf(st.record(), "valid", "suspended")) == 0 && s.turn(st)%2 == 0 {
+		s.refuseRow(st)
+		return
+	}
+	s.issueOf(st, st.record())
 }
 
 func (s *simulation) issueOf(st step, r record) *value {
@@ -96,14 +101,18 @@ func (s *simulation) issueOf(st step, r record) *value {
 	return v
 }
 
+func (v *value) licenceForm() exchange.LicenceForm {
+	return exchange.LicenceForm{Item: exchange.Item(v.item.name), Subject: v.person.subject(),
+		Type: v.item.catalogueEntry().Provider + "001", Serial: v.text[3:],
+		Fields: []exchange.LicenceField{{Field: "value", Value: v.text}}}
+}
+
 func (s *simulation) store(v *value, attempts int) {
 	system := s.system(v.item.holder)
 	name := exchange.Item(v.item.name)
-	fields := []exchange.LicenceField{{Field: "value", Value: v.text}}
 	if v.item.kind == licenceItem {
 		for range attempts {
-			v.id = s.issueLicence(v.item.holder, exchange.LicenceForm{Item: name, Subject: v.person.subject(),
-				Type: v.item.catalogueEntry().Provider + "001", Serial: v.text[3:], Fields: fields})
+			v.id = s.issueLicence(v.item.holder, v.licenceForm())
 		}
 	} else {
 		file := s.sendScan(v)
@@ -111,7 +120,7 @@ func (s *simulation) store(v *value, attempts int) {
 			v.keepUntil = s.Now().AddDate(1, 0, 0)
 		}
 		form := exchange.DepositForm{Item: name, Subject: v.person.subject(), Provenance: exchange.Submitted,
-			Fields:    append(fields, exchange.LicenceField{Field: "scan", Value: file}),
+			Fields:    []exchange.LicenceField{{Field: "value", Value: v.text}, {Field: "scan", Value: file}},
 			KeepUntil: v.keepUntil,
 			Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{hashOf(v.text)},
 				Officers: witnesses()}}
