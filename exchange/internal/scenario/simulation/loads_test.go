@@ -30,9 +30,13 @@ func (w *town) mountExports(host string) {
 	check(os.Symlink(w.exportsDir(host), link))
 }
 
+// copyExport dates the file by the nodes' clock, as an upload is dated: an older export never replaces a newer one.
 func (w *town) copyExport(host string, it item, text string) {
 	path := filepath.Join(w.exportsDir(host), it.fileName()+".csv")
-	writeFile(path, []byte(text))
+	draft := filepath.Join(w.outside, "export.csv") // the node may read the file at any moment
+	writeFile(draft, []byte(text))
+	check(os.Chtimes(draft, w.Now(), w.Now()))
+	check(os.Rename(draft, path))
 	writeFile(path+".sm3", []byte(hashOf(text)))
 }
 
@@ -122,12 +126,17 @@ func (s *simulation) aboutRegister(st step, n int) step {
 	st.item = itemsOf(registerItem)[n%2]
 	s.repair(requester)
 	s.repair(st.item.holder)
-	for _, name := range clerks() {
+	st.clerk = s.permittedClerk(st)
+	return st
+}
+
+func (s *simulation) permittedClerk(st step) string {
+	for _, name := range slices.Backward(clerks()) {
 		if s.checkOperator(name, st.item) == nil {
-			st.clerk = name
+			return name
 		}
 	}
-	return st
+	return st.clerk
 }
 
 func (s *simulation) askNow(st step) { s.ask(st, s.register(st, "duty", shortLife)) }
