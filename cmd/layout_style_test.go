@@ -263,11 +263,13 @@ func callee(call *ast.CallExpr) string {
 func fixed(e ast.Expr, name *ast.Ident) bool {
 	switch e := e.(type) {
 	case *ast.CallExpr:
+		if f, local := e.Fun.(*ast.Ident); local { // a table that is computed
+			return f.Name == "newCharacterSet"
+		}
 		if strings.HasPrefix(callee(e), "sync.OnceValue") {
 			return strings.HasPrefix(name.Name, "embedded")
 		}
-		return slices.Contains([]string{"errors.New", "fmt.Errorf", "regexp.MustCompile", "strings.NewReplacer",
-			"newCharacterSet"}, callee(e))
+		return slices.Contains([]string{"errors.New", "fmt.Errorf", "regexp.MustCompile", "strings.NewReplacer"}, callee(e))
 	case *ast.CompositeLit:
 		return !name.IsExported()
 	case *ast.UnaryExpr: // an error value with fields, known by its address
