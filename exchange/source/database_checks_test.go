@@ -16,6 +16,9 @@ import (
 
 const homeByID = allHomes + " WHERE id = ?"
 
+// oldState dates the data years back, and allows for that age.
+const oldState = "state: SELECT '2020-01-01' AS as_of, contract: {max_age_days: 100000}"
+
 // declare opens the source with declarations beside url_file.
 func (s staged) declare(declarations, lookup, options string) {
 	s.t.Helper()
@@ -172,10 +175,10 @@ func (r liveRegister) checkMaterialisedViews(t *testing.T) {
 		}
 		s.wantAnswers(held, held)
 	}
-	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", oldState)
 	s.wantAnswers("A1", noRecord)
 	s.item.Rows = newHomes(t).item.Rows
-	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", oldState)
 	s.wantTotal(idNone, noHome, "true")
 	if s.asOf.IsZero() || s.asOf.Year() > 2020 {
 		t.Errorf("as of %v", s.asOf)
@@ -324,7 +327,7 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 	if want := "GRANT REPLICATION CLIENT ON *.* TO 'exchange'@'%';"; check.Grant != want {
 		t.Fatalf("the grant is %q", check.Grant)
 	}
-	s.query(homeByID, "", "state: SELECT '2020-01-01' AS as_of")
+	s.query(homeByID, "", oldState)
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)
 
@@ -377,7 +380,7 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 	s.wantAnswers(held, held)
 	s.declare("replica: no", deep, "")
 	s.wantAnswers(held, held)
-	s.query(deep, "", "state: SELECT '2020-01-01' AS as_of")
+	s.query(deep, "", oldState)
 	s.wantAnswers("A1", noRecord)
 	s.db.exec("DROP SUBSCRIPTION copied")
 

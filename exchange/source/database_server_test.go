@@ -137,7 +137,7 @@ func (r liveRegister) checkStoppedReplica(t *testing.T) {
 	s.wantTotal(idA, noHome, "false")
 	s.db.exec("CHANGE MASTER TO master_host = '127.0.0.1', master_port = " + s.db.port)
 	s.db.exec("GRANT SLAVE MONITOR ON *.* TO exchange")
-	s.query(allHomes+" WHERE id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.query(allHomes+" WHERE id = ?", "", oldState)
 	s.wantTotal(idA, noHome, "false")
 	s.db.exec("RESET SLAVE ALL")
 	s.query(allHomes+" WHERE id = ?", "", "")
