@@ -342,13 +342,21 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 			t.Errorf("as of %v at %v", s.asOf, s.clock.read())
 		}
 	}
+	awaitPositions(t, copied.owner, true)
+	wantLag(time.Minute) // replica_net_timeout; an idle replica needs no other grant
+
+	// A replica that is never at rest needs the second grant.
+	copied.exec("STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; START REPLICA")
+	s.db.exec("UPDATE register.staged SET co = 'delayed' WHERE cert = 'A1'")
+	awaitPositions(t, copied.owner, false)
 	s.declare("replica: no", homeByID, "")
 	s.wantTotal(idA, noHome, held)
-	copied.exec(s.wantCheck("lag unknown all").Grant) // the reported lag says nothing about the link
-	wantLag(time.Minute)                              // replica_net_timeout
+	copied.exec(s.wantCheck("lag unknown all").Grant)
+	wantLag(time.Minute)
 
 	// The replica reports no lag for a transaction that reached it an hour late.
-	copied.exec("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0; START REPLICA")
+	copied.exec("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0, SOURCE_DELAY = 0; " +
+		"START REPLICA")
 	s.db.exec("SET original_commit_timestamp = (UNIX_TIMESTAMP() - 3600) * 1000000; " +
 		"UPDATE register.staged SET co = 'late' WHERE cert = 'A1'")
 	awaitRow("SELECT 1 FROM register.staged WHERE co = 'late'")

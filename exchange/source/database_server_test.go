@@ -159,24 +159,64 @@ func mariadbWithLog(t testing.TB) product {
 	return p
 }
 
+// replicateFromItself uses a link that holds back the end of a largeWrite.
 func replicateFromItself(t testing.TB, s *server, db *sql.DB) {
 	t.Helper()
 	_, err := db.Exec("RESET MASTER; CHANGE MASTER TO master_host = '127.0.0.1', master_user = 'root', " +
-		"master_use_gtid = no, master_port = " + s.port + "; START SLAVE")
+		"master_use_gtid = no, master_port = " + limitedLink(t, s.port) + "; START SLAVE")
 	if err != nil {
 		t.Fatal(err)
 	}
-	wait.For(t, "replication runs", func() error {
-		return db.QueryRow("SELECT 1 FROM information_schema.processlist " +
-			"WHERE state = 'Waiting for master to send event'").Scan(new(int))
+	awaitPositions(t, db, true)
+}
+
+// awaitPositions waits until a replica has applied all that it has received, or until it has not.
+func awaitPositions(t testing.TB, db *sql.DB, equal bool) {
+	t.Helper()
+	wait.For(t, "the replica's positions", func() error {
+		rows, err := db.Query("SHOW REPLICA STATUS")
+		if err != nil {
+			return err
+		}
+		defer rows.Close()
+		names, _ := rows.Columns()
+		var read, executed int
+		cells := make([]any, len(names))
+		for i, name := range names {
+			switch cells[i] = new(any); strings.Replace(name, "Source", "Master", 1) {
+			case "Read_Master_Log_Pos":
+				cells[i] = &read
+			case "Exec_Master_Log_Pos":
+				cells[i] = &executed
+			}
+		}
+		if !rows.Next() || rows.Scan(cells...) != nil || read <= 4 || (read == executed) != equal {
+			return fmt.Errorf("read %d, executed %d", read, executed)
+		}
+		return nil
 	})
 }
 
-// checkMariaDBReplica has a replica that reports no lag, as it also does behind a slow link.
+// checkMariaDBReplica has a replica that is idle at first, and then behind a slow link.
 func (r liveRegister) checkMariaDBReplica(t *testing.T) {
 	s := r.staged(t)
 	s.load(hundredHomes()...)
 	replicateFromItself(t, s.db.server, s.db.owner)
+	s.query(homeByID, "", "")
+	s.wantCheck("")
+	const silence = time.Minute // slave_net_timeout
+	s.wantTotal(idA, noHome, "false")
+	if age := s.clock.read().Sub(s.asOf); age < silence || age > 3*silence {
+		t.Errorf("the data of an idle replica is %v old", age)
+	}
+
+	written := time.Now()
+	s.db.exec(largeWrite("register"))
+	awaitPositions(t, s.db.owner, false)
+	least := silence + time.Since(written)
+	if s.wantTotal(idA, noHome, "false"); s.asOf.IsZero() || s.clock.read().Sub(s.asOf) < least {
+		t.Errorf("as of %v, which is after the last rest", s.asOf)
+	}
 	s.declare("replica: no", homeByID, "")
 	s.wantTotal(idA, noHome, held)
 	if check := s.wantCheck("lag unknown all"); check.Grant != "" || !strings.Contains(check.Detail, "how late") {

@@ -84,7 +84,18 @@ func (x *exporter) testMariaDB() {
 	x.deliverWith("SELECT 1", "replica = no")
 	run("GRANT SLAVE MONITOR ON *.* TO reader")
 	replicateFromItself(x.t, s, db)
-	x.fail("SELECT 1", "replica = no", "its lag cannot be read: query the primary")
+	x.wantReplicaExport()
+	run(largeWrite("d"))
+	awaitPositions(x.t, db, false)
+	x.fail("SELECT 1", "replica = no", "export at a quieter time, or query the primary")
+}
+
+func (x *exporter) wantReplicaExport() {
+	x.t.Helper()
+	x.deliver("SELECT 1")
+	if age := time.Since(x.exportTime()); age < time.Minute || age > 5*time.Minute {
+		x.t.Errorf("the export is %v old, want replica_net_timeout and a little more", age)
+	}
 }
 
 func (x *exporter) testMySQL() {
@@ -116,6 +127,9 @@ func (x *exporter) testMySQL() {
 		return db.QueryRow("SELECT 1 FROM performance_schema.threads " +
 			"WHERE processlist_state = 'Waiting for source to send event'").Scan(new(int))
 	})
+	x.wantReplicaExport()
+	run("STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; START REPLICA; DELETE FROM d.t")
+	awaitPositions(x.t, db, false)
 	const received = "GRANT SELECT ON performance_schema.replication_connection_status TO 'reader'@'%'"
 	x.fail("SELECT 1", "replica = no", received)
 	run(received + "; STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0.1; START REPLICA")
@@ -123,10 +137,7 @@ func (x *exporter) testMySQL() {
 		return db.QueryRow("SELECT 1 FROM performance_schema.replication_connection_status " +
 			"WHERE count_received_heartbeats > 0").Scan(new(int))
 	})
-	x.deliver("SELECT 1")
-	if age := time.Since(x.exportTime()); age < time.Minute || age > 5*time.Minute {
-		x.t.Errorf("the export is %v old, want replica_net_timeout and a little more", age)
-	}
+	x.wantReplicaExport()
 }
 
 func (x *exporter) testStandby(primary *server, db *sql.DB) {

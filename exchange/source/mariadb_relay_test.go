@@ -53,3 +53,36 @@ func relayPackets(client net.Conn, address string, changes *strings.Replacer) {
 		}
 	}
 }
+
+const linkLimit = 100_000
+
+// largeWrite is a transaction that does not fit through a limitedLink.
+func largeWrite(schema string) string {
+	return "CREATE TABLE " + schema + ".large AS SELECT LENGTH('" + strings.Repeat("x", 2*linkLimit) + "') AS n"
+}
+
+// limitedLink relays one connection to a local port, and holds back all that the server sends after linkLimit bytes.
+func limitedLink(t testing.TB, serverPort string) (port string) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		client, err := l.Accept()
+		if err != nil {
+			return
+		}
+		defer client.Close()
+		server, err := net.Dial("tcp", "127.0.0.1:"+serverPort)
+		if err != nil {
+			return
+		}
+		defer server.Close()
+		go func() { _, _ = io.CopyN(client, server, linkLimit) }()
+		_, _ = io.Copy(server, client)
+	}()
+	_, port, _ = net.SplitHostPort(l.Addr().String())
+	return port
+}

@@ -16,6 +16,7 @@ import (
 type mariadbMemory struct {
 	role   atomic.Pointer[serverRole] // of the last server that has no lag to measure
 	listed atomic.Int64               // how many warnings of a statement the server lists; zero if unknown
+	rests  restWatch
 }
 
 type serverRole struct {

@@ -10,6 +10,9 @@ final class Replica {
     /** MariaDB, new MySQL and old MySQL each have their own. */
     private static final String[] STATUS = {"SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"};
     private static final String RECEIVED = "performance_schema.replication_connection_status";
+    /** A link with a backlog delivers something within this time. */
+    private static final int REST_MILLIS = 250;
+    private static final int REST_READINGS = 20;
     private static final String LOCKED_VIEWS = "SELECT relname AS name FROM pg_class WHERE relkind = 'm' "
             + "AND oid IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid())";
     private static final String VISIBLE_VIEWS =
@@ -111,16 +114,16 @@ final class Replica {
             if (channels != null && channels.isEmpty()) { // a group's secondary has no channel either
                 return session.value("SELECT @@read_only").matches("0|OFF") ? Duration.ZERO : unknown(PRIMARY);
             } else if (channels != null) {
-                return slowest(channels);
+                return slowest(statement, channels);
             }
         }
         return mysqlWithoutPrivilege();
     }
 
-    private Duration slowest(List<Map<String, String>> channels) throws Failure {
+    private Duration slowest(String statement, List<Map<String, String>> channels) throws Failure {
         Duration lag = Duration.ZERO;
         for (Map<String, String> channel : channels) {
-            String behind = channel.getOrDefault("Seconds_Behind_Source", channel.get("Seconds_Behind_Master"));
+            String behind = cell(channel, "Seconds_Behind_Master");
             // For so long, a replica does not notice that its primary is gone.
             String silence = session.value("SELECT @@slave_net_timeout");
             silence = silence.isEmpty() ? session.value("SELECT @@replica_net_timeout") : silence;
@@ -131,18 +134,67 @@ final class Replica {
             lag = longer(lag, seconds(behind).plus(seconds(silence)));
         }
         // A replica reports no lag whenever it has applied what it received, even if a slow link holds back the rest.
-        // MySQL can say when the last transaction or heartbeat that it received was sent. MariaDB cannot.
-        if (channels.get(0).containsKey("Connection_name")) {
-            throw undated(PRIMARY);
+        // MySQL can say when the last transaction or heartbeat that it received was sent. Otherwise, only a rest shows
+        // that nothing was held back.
+        String remedy = PRIMARY;
+        if (!channels.get(0).containsKey("Connection_name")) {
+            String received = session.value("SELECT UNIX_TIMESTAMP() - NULLIF(MIN(GREATEST(UNIX_TIMESTAMP("
+                    + "LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP))"
+                    + "), 0) FROM " + RECEIVED);
+            if (!received.isEmpty()) {
+                return longer(lag, seconds(received));
+            }
+            if (session.rows("SELECT 1 FROM " + RECEIVED) == null) {
+                remedy = mysqlGrant("SELECT ON " + RECEIVED) + ", or " + PRIMARY;
+            }
         }
-        String received = session.value("SELECT UNIX_TIMESTAMP() - NULLIF(MIN(GREATEST(UNIX_TIMESTAMP("
-                + "LAST_HEARTBEAT_TIMESTAMP), UNIX_TIMESTAMP(LAST_QUEUED_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP))), 0) "
-                + "FROM " + RECEIVED);
-        if (received.isEmpty()) {
-            boolean granted = session.rows("SELECT 1 FROM " + RECEIVED) != null;
-            throw undated((granted ? "wait for a heartbeat" : mysqlGrant("SELECT ON " + RECEIVED)) + ", or " + PRIMARY);
+        if (!comesToRest(statement)) {
+            throw new Failure("the database is a replica that was never at rest, so changes may reach it late: "
+                    + "export at a quieter time, or " + remedy);
         }
-        return longer(lag, seconds(received));
+        return lag;
+    }
+
+    /** Tells whether the replica catches up: it applies all that it has received, and nothing more arrives. */
+    private boolean comesToRest(String statement) {
+        String earlier = "";
+        for (int i = 0; i < REST_READINGS; i++) {
+            String position = restingPosition(session.rows(statement));
+            if (!position.isEmpty() && position.equals(earlier)) {
+                return true;
+            }
+            earlier = position;
+            try {
+                Thread.sleep(REST_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** Returns "" unless each channel is connected and has applied all that it has received. */
+    private static String restingPosition(List<Map<String, String>> channels) {
+        if (channels == null) {
+            return "";
+        }
+        StringBuilder position = new StringBuilder();
+        for (Map<String, String> c : channels) {
+            String read = cell(c, "Master_Log_File") + ":" + cell(c, "Read_Master_Log_Pos");
+            String executed = cell(c, "Relay_Master_Log_File") + ":" + cell(c, "Exec_Master_Log_Pos");
+            boolean current = "Yes".equals(cell(c, "Slave_IO_Running")) && "0".equals(cell(c, "Seconds_Behind_Master"));
+            if (!current || !read.equals(executed) || read.startsWith(":")) {
+                return "";
+            }
+            position.append(read).append(' ');
+        }
+        return position.toString();
+    }
+
+    /** MySQL 8 has renamed the columns. */
+    private static String cell(Map<String, String> channel, String name) {
+        return channel.getOrDefault(name.replace("Master", "Source").replace("Slave", "Replica"), channel.get(name));
     }
 
     private static Duration longer(Duration a, Duration b) { return a.compareTo(b) > 0 ? a : b; }
