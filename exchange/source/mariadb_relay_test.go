@@ -13,14 +13,20 @@ import (
 
 func writeURL(file, url string) error { return os.WriteFile(file, []byte(url), 0o600) }
 
-// rewriteQueries relays MySQL's protocol without TLS, and changes the text of the client's queries.
-func rewriteQueries(t *testing.T, server string, changes *strings.Replacer) (address string) {
+func listenForRelay(t testing.TB) net.Listener {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = l.Close() })
+	return l
+}
+
+// rewriteQueries relays MySQL's protocol without TLS, and changes the text of the client's queries.
+func rewriteQueries(t *testing.T, server string, changes *strings.Replacer) (address string) {
+	t.Helper()
+	l := listenForRelay(t)
 	go func() {
 		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
 			go relayPackets(client, server, changes)
@@ -64,11 +70,7 @@ func largeWrite(schema string) string {
 // limitedLink relays one connection to a local port, and holds back all that the server sends after linkLimit bytes.
 func limitedLink(t testing.TB, serverPort string) (port string) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.Close() })
+	l := listenForRelay(t)
 	go func() {
 		client, err := l.Accept()
 		if err != nil {
