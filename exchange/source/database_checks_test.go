@@ -16,6 +16,9 @@ import (
 
 const homeByID = allHomes + " WHERE id = ?"
 
+// oldState dates the data years back, and allows for that age.
+const oldState = "state: SELECT '2020-01-01' AS as_of, contract: {max_age_days: 100000}"
+
 // declare opens the source with declarations beside url_file.
 func (s staged) declare(declarations, lookup, options string) {
 	s.t.Helper()
@@ -172,10 +175,10 @@ func (r liveRegister) checkMaterialisedViews(t *testing.T) {
 		}
 		s.wantAnswers(held, held)
 	}
-	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", oldState)
 	s.wantAnswers("A1", noRecord)
 	s.item.Rows = newHomes(t).item.Rows
-	s.query("SELECT * FROM above WHERE subject_id = ?", "", "state: SELECT '2020-01-01' AS as_of")
+	s.query("SELECT * FROM above WHERE subject_id = ?", "", oldState)
 	s.wantTotal(idNone, noHome, "true")
 	if s.asOf.IsZero() || s.asOf.Year() > 2020 {
 		t.Errorf("as of %v", s.asOf)
@@ -324,7 +327,7 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 	if want := "GRANT REPLICATION CLIENT ON *.* TO 'exchange'@'%';"; check.Grant != want {
 		t.Fatalf("the grant is %q", check.Grant)
 	}
-	s.query(homeByID, "", "state: SELECT '2020-01-01' AS as_of")
+	s.query(homeByID, "", oldState)
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)
 
@@ -339,13 +342,21 @@ func (r liveRegister) checkMySQLReplica(t *testing.T, replica *server) {
 			t.Errorf("as of %v at %v", s.asOf, s.clock.read())
 		}
 	}
+	awaitPositions(t, copied.owner, true)
+	wantLag(time.Minute) // replica_net_timeout; an idle replica needs no other grant
+
+	// A replica that is never at rest needs the second grant.
+	copied.exec("STOP REPLICA SQL_THREAD; CHANGE REPLICATION SOURCE TO SOURCE_DELAY = 3600; START REPLICA")
+	s.db.exec("UPDATE register.staged SET co = 'delayed' WHERE cert = 'A1'")
+	awaitPositions(t, copied.owner, false)
 	s.declare("replica: no", homeByID, "")
 	s.wantTotal(idA, noHome, held)
-	copied.exec(s.wantCheck("lag unknown all").Grant) // the reported lag says nothing about the link
-	wantLag(time.Minute)                              // replica_net_timeout
+	copied.exec(s.wantCheck("lag unknown all").Grant)
+	wantLag(time.Minute)
 
 	// The replica reports no lag for a transaction that reached it an hour late.
-	copied.exec("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0; START REPLICA")
+	copied.exec("STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HEARTBEAT_PERIOD = 0, SOURCE_DELAY = 0; " +
+		"START REPLICA")
 	s.db.exec("SET original_commit_timestamp = (UNIX_TIMESTAMP() - 3600) * 1000000; " +
 		"UPDATE register.staged SET co = 'late' WHERE cert = 'A1'")
 	awaitRow("SELECT 1 FROM register.staged WHERE co = 'late'")
@@ -377,7 +388,7 @@ func (r liveRegister) checkPostgreSQLCatalogue(t *testing.T) {
 	s.wantAnswers(held, held)
 	s.declare("replica: no", deep, "")
 	s.wantAnswers(held, held)
-	s.query(deep, "", "state: SELECT '2020-01-01' AS as_of")
+	s.query(deep, "", oldState)
 	s.wantAnswers("A1", noRecord)
 	s.db.exec("DROP SUBSCRIPTION copied")
 
