@@ -58,8 +58,8 @@ func (o *rowOrder) add(r row, s *survey, e roworder.Entry) {
 	if o.writer == nil {
 		o.writer = roworder.NewWriter(o.spool, o.findDates(r))
 	}
-	isNumbered := strings.ContainsAny(o.household, "0123456789") // unlike 集体户
-	e.Together = r.line == o.line || isNumbered && s.families.current == o.household
+	// A household has a number, unlike 集体户.
+	e.Together = r.line == o.line || s.families.current == o.household && strings.ContainsAny(o.household, "0123456789")
 	o.line = r.line
 	o.household = s.families.current
 	for i, at := range o.dates {

@@ -54,7 +54,7 @@ func (c Comparison) Run() (Missing, error) {
 	var lost losses
 	parts := Row(c.Rows/partRows + 1)
 	for part := range parts {
-		if err := c.addLosses(&lost, func(r Row) bool { return r.subject()%parts == part }); err != nil {
+		if err := c.addLosses(&lost, func(r Row) bool { return parts == 1 || r.subject()%parts == part }); err != nil {
 			return nil, err
 		}
 	}
@@ -110,27 +110,43 @@ func (c Comparison) addLosses(lost *losses, inPart func(Row) bool) error {
 	return before.err
 }
 
-// balance reads both records in step, so that it stays small while their orders are similar.
+// balance reads both records in step, so that it stays small and is seldom used while their orders are similar.
 func (c Comparison) balance(inPart func(Row) bool) (balance, error) {
 	rows := balance{}
 	before := c.Before.scan()
 	now := c.Now.scan()
-	for more := true; more; {
-		more = false
-		if before.next() {
-			more = true
-			if inPart(before.row) {
-				rows.add(before.row.identity(), 1)
-			}
+	was, is := before.nextOf(inPart), now.nextOf(inPart)
+	for was != endOfRecord || is != endOfRecord {
+		if was == is {
+			was, is = before.nextOf(inPart), now.nextOf(inPart)
+			continue
 		}
-		if now.next() {
-			more = true
-			if inPart(now.row) {
-				rows.add(now.row.identity(), -1)
-			}
+		// A reader whose row the other has passed is behind, and goes on alone.
+		beforeBehind := rows[was] < 0 || is == endOfRecord
+		nowBehind := rows[is] > 0 || was == endOfRecord
+		if beforeBehind || !nowBehind {
+			rows.add(was, 1)
+			was = before.nextOf(inPart)
+		}
+		if nowBehind || !beforeBehind {
+			rows.add(is, -1)
+			is = now.nextOf(inPart)
 		}
 	}
 	return rows, errors.Join(before.err, now.err)
+}
+
+// endOfRecord is no row's identity.
+const endOfRecord = continues
+
+// nextOf returns the identity of the next row of a part.
+func (s *scanner) nextOf(inPart func(Row) bool) Row {
+	for s.next() {
+		if inPart(s.row) {
+			return s.row.identity()
+		}
+	}
+	return endOfRecord
 }
 
 // rowsOf returns the lost rows in the runs, except in those that are a period which has rolled off.

@@ -33,13 +33,20 @@ func parseDay(cell string) day {
 			break
 		}
 		parts[i] = value
-		cell = strings.TrimLeft(cell[digits:], "-/.年月")
+		cell = trimSeparator(cell[digits:])
 	}
 	year, month, date := parts[0]-1900, parts[1]-1, parts[2]
 	if year < 0 || year >= 1<<16/yearDays || month < 0 || month >= 12 || date < 1 || date > monthDays {
 		return 0
 	}
 	return day(year*yearDays + month*monthDays + date)
+}
+
+func trimSeparator(s string) string {
+	if s != "" && (s[0] == '-' || s[0] == '/' || s[0] == '.') {
+		return s[1:]
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(s, "年"), "月")
 }
 
 // IsDate reports whether a cell can be read as a date, a month or a year.
