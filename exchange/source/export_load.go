@@ -146,6 +146,7 @@ func (x *export) openVerified(ctx context.Context, hash gm.Digest) (
 
 // parse indexes the rows with their mapped cells. Its errors quote no cell.
 func (x *export) parse(ctx context.Context, file *pinnedFile, order *rowOrder) (*index, error) {
+	x.item.forgetFamilies()
 	var asOf time.Time
 	return withHindsight(func() (*index, error) {
 		index, err := x.parseOnce(ctx, file, order, asOf)

@@ -101,6 +101,7 @@ type column struct {
 const (
 	progressRows   = 50_000
 	longIDLength   = 18
+	shortIDLength  = 15
 	remedyReexport = "correct the identifier in the register, and export the column as text"
 )
 

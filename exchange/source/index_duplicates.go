@@ -19,7 +19,7 @@ type duplicates struct {
 	notes                  []groupNote
 	hasOwnRow, hasDeletion bool
 	group                  []byte
-	firstKey               []byte               // the normalize.ID.Key of its first row
+	firstKey               []byte               // the entry.key of its first row
 	first                  spelling             // of firstKey
 	spellings              map[string]*spelling // by key; nil while there is only the first
 	lines                  []int                // the lowest, to find the row that exceeds rows.max
@@ -112,7 +112,7 @@ func (d *duplicates) endGroup() {
 			exchange.Messagef("the subject has more than %d rows", limit),
 			"raise rows.max in the catalogue, or declare a parameter that selects fewer"))
 	}
-	if short := d.spellings[string(d.group)]; short != nil && x.sawShort && !x.item.allowsSeveralRows() {
+	if short := d.spellings[""]; short != nil && x.sawShort && !x.item.allowsSeveralRows() {
 		for _, long := range d.spellings {
 			if long != short {
 				d.twins.add(d.sameSubject(long.firstLine, short.firstLine))

@@ -45,16 +45,29 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 
 // put adds an entry to its identifier's group. The encoding sorts by list key, then by line.
 func (x *index) put(kind entryKind, listKey string, line int, key string, values ...string) error {
-	b := binary.BigEndian.AppendUint64(diskmap.Append(x.encoded[:0], listKey), uint64(line))
-	b = diskmap.Append(append(b, byte(kind)), key)
+	group := x.group(key)
+	b := binary.BigEndian.AppendUint32(diskmap.Append(x.encoded[:0], listKey), uint32(line))
+	b = diskmap.Append(append(b, byte(kind)), spellingIn(group, key))
 	for _, value := range values {
 		b = diskmap.Append(b, value)
 	}
 	x.encoded = b
-	return x.builder.Add(x.group(key), b)
+	return x.builder.Add(group, b)
 }
 
-// entry is what put has stored. The value of a note is its column.
+// spellingIn tells an identifier from the others of its group. It is brief, because most of an index's time goes into
+// encrypting it.
+func spellingIn(group, id string) string {
+	switch {
+	case id == group:
+		return ""
+	case len(id) == longIDLength && len(group) == shortIDLength && id[6:8] == "19":
+		return id[longIDLength-1:] // the check character
+	}
+	return id
+}
+
+// entry is what put has stored. Its key is a result of spellingIn, and the value of a note is its column.
 type entry struct {
 	kind                 entryKind
 	line                 int
@@ -63,8 +76,8 @@ type entry struct {
 
 func decodeEntry(stored []byte) entry {
 	listKey, rest := diskmap.Cut(stored)
-	key, values := diskmap.Cut(rest[9:])
-	return entry{entryKind(rest[8]), int(binary.BigEndian.Uint64(rest)), listKey, key, values}
+	key, values := diskmap.Cut(rest[5:])
+	return entry{entryKind(rest[4]), int(binary.BigEndian.Uint32(rest)), listKey, key, values}
 }
 
 func (e entry) isNote() bool { return e.kind >= mentioned }
@@ -112,9 +125,10 @@ func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string, name s
 		return nil, nil, err
 	}
 	byKey, ambiguous := make([][]indexed, len(keys)), false
-	err = x.rows.Find(keys[len(keys)-1], func(stored []byte) {
+	group := keys[len(keys)-1]
+	err = x.rows.Find(group, func(stored []byte) {
 		e := decodeEntry(stored)
-		switch i := slices.Index(keys, string(e.key)); {
+		switch i := slices.IndexFunc(keys, func(id string) bool { return spellingIn(group, id) == string(e.key) }); {
 		case i < 0: // another subject with the same short form
 		case e.isNote():
 			f := e.finding()

@@ -153,12 +153,15 @@ func (s *survey) judgeRow(r row, subject string) (judged judgement) {
 		cells[i] = normalize.Text(r.cells[i])
 	}
 	s.enter(r.sheet)
-	copy(s.cells[s.width:], []string{s.outside.Mark(r.mark, cells, s.known.notes), r.sheet, s.outside.Section})
+	s.cells[s.width] = s.outside.Mark(r.mark, cells, s.known.notes)
+	s.cells[s.width+1] = r.sheet
+	s.cells[s.width+2] = s.outside.Section
 	if s.foreign != "" {
 		judged = judgement{undeclared, foreignSubject, s.foreign}
 	}
 	s.families.next(cells, subject)
-	for at, c := range s.columns {
+	for at := range s.columns {
+		c := &s.columns[at]
 		v := c.Add(s.cells[at], r.line)
 		if v.Force != reading.InForce {
 			judged.worsen(judgement{statusFor(v.Force, c.Title()), unknownStatus, c.name})

@@ -34,6 +34,14 @@ func withHindsight[T any](pass func() (T, error)) (result T, err error) {
 
 func (m *mapping) lastHindsight() hindsight { return *cmp.Or(m.hindsight.Load(), &hindsight{}) }
 
+// forgetFamilies prepares for a load in which some household has probably changed. Its first pass then ends early,
+// instead of being wasted in full.
+func (m *mapping) forgetFamilies() {
+	h := m.lastHindsight()
+	h.families = nil
+	m.hindsight.Store(&h)
+}
+
 func (h hindsight) apply(column string, rule reading.Rule) reading.Rule {
 	if kind, changed := h.kinds[column]; changed {
 		return rule.Proven(kind)

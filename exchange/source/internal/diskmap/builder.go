@@ -100,23 +100,16 @@ func (b *Builder) sortSlots() {
 	}
 }
 
-// drain passes on the records of the current run, ordered by the hash of the key and then by their bytes.
-func (b *Builder) drain(emit func(hash uint64, record []byte) error) error {
+// spill writes the current run, ordered by the hash of the key and then by the records' bytes.
+func (b *Builder) spill() error {
 	b.sortSlots()
 	for _, s := range b.slots {
-		if err := emit(s.hash, b.records[s.start:s.end]); err != nil {
+		if err := b.runs.add(b.records[s.start:s.end]); err != nil {
 			return err
 		}
 	}
 	b.records, b.slots = b.records[:0], b.slots[:0]
-	return nil
-}
-
-func (b *Builder) spill() error {
-	err := b.drain(func(_ uint64, record []byte) error { return b.runs.add(record) })
-	if err == nil {
-		err = b.runs.endPage()
-	}
+	err := b.runs.endPage()
 	b.ends = append(b.ends, len(b.runs.ends))
 	return err
 }
@@ -134,13 +127,8 @@ func (b *Builder) Build(ctx context.Context, keep func(key, value []byte) bool) 
 		}
 		return m.pages.add(record)
 	}
-	var err error
-	if len(b.ends) == 0 {
-		err = b.drain(emit)
-	} else if err = b.spill(); err == nil {
-		b.records, b.slots = nil, nil
-		err = b.merge(ctx, emit)
-	}
+	b.sortSlots() // the last run stays in memory
+	err := b.merge(ctx, emit)
 	if err == nil {
 		err = m.pages.finish()
 	}
@@ -162,13 +150,21 @@ func (b *Builder) Close() error {
 
 // cursor is a position in a run.
 type cursor struct {
-	page, end int // the next page to read, and the one after the run
+	page, end int    // the next page to read, and the one after the run
+	slots     []slot // the rest of the run that is in memory
 	buf, rest []byte
 	record    []byte // nil at the end
 	hash      uint64
 }
 
 func (b *Builder) advance(ctx context.Context, c *cursor) (err error) {
+	if len(c.slots) > 0 {
+		next := c.slots[0]
+		c.slots = c.slots[1:]
+		c.record = b.records[next.start:next.end]
+		c.hash = next.hash
+		return nil
+	}
 	if len(c.rest) == 0 {
 		if c.record = nil; c.page == c.end || ctx.Err() != nil {
 			return ctx.Err()
@@ -185,14 +181,18 @@ func (b *Builder) advance(ctx context.Context, c *cursor) (err error) {
 }
 
 func (b *Builder) merge(ctx context.Context, emit func(hash uint64, record []byte) error) error {
-	var open cursors
+	runs := []*cursor{{slots: b.slots}}
 	start := 0
 	for _, end := range b.ends {
-		c := &cursor{page: start, end: end}
+		runs = append(runs, &cursor{page: start, end: end})
+		start = end
+	}
+	var open cursors
+	for _, c := range runs {
 		if err := b.advance(ctx, c); err != nil {
 			return err
 		}
-		if start = end; c.record != nil {
+		if c.record != nil {
 			heap.Push(&open, c)
 		}
 	}
@@ -213,7 +213,7 @@ func (b *Builder) merge(ctx context.Context, emit func(hash uint64, record []byt
 	return nil
 }
 
-// cursors implements heap.Interface in the order of drain.
+// cursors implements heap.Interface in the order of spill.
 type cursors []*cursor
 
 func (h cursors) Len() int      { return len(h) }
