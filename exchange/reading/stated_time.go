@@ -56,7 +56,8 @@ func StatedTime(notes []string, zone *time.Location) time.Time {
 			before, after := text[:at[0]], text[at[1]:]
 			isDay := last.Sub(first) < 25*time.Hour
 			switch {
-			case first.IsZero(), otherUse.MatchString(before + "\x00" + after), isRemark && !aboutData.MatchString(before):
+			case first.IsZero(), otherUse.MatchString(before + "\x00" + after):
+			case isRemark && !aboutData.MatchString(before):
 			case cutOffLabel.MatchString(before):
 				cutOff = later(cutOff, last)
 			case madeLabel.MatchString(before) && isDay:

@@ -118,7 +118,8 @@ func TestLostRunInAMatchAndATable(t *testing.T) {
 	h.wantPresence(idNone, "甲", exchange.PresenceAbsent)
 
 	table := func(rows int) string {
-		return tableHeader + "990102," + strings.ReplaceAll(strings.TrimSpace(otherHomes(rows, "")), "\n", "\n990102,") + "\n"
+		homes := strings.TrimSpace(otherHomes(rows, ""))
+		return tableHeader + "990102," + strings.ReplaceAll(homes, "\n", "\n990102,") + "\n"
 	}
 	h.item = areaTable()
 	h.counts = source.OpenRowCounts(t.TempDir(), nil).WithKeys(h.keys)

@@ -72,7 +72,7 @@ func (c Comparison) Run() (Missing, error) {
 	return missing, err
 }
 
-// balance has, for each row, how many more times Before has it than Now. Rows that both have equally often are left out.
+// balance has, for each row, how many more times Before has it than Now. It has no zeros.
 type balance map[Row]int32
 
 func (b balance) add(r Row, n int32) {

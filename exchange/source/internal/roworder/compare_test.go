@@ -125,7 +125,8 @@ func TestRuns(t *testing.T) {
 			edited(people[1:], func(i int, e *Entry) { e.Key = fmt.Sprint(i) }), 0, 0},
 	} {
 		for _, rows := range []int{0, 2 * partRows} {
-			missing, err := Comparison{Before: record(t, c.before), Now: record(t, c.now), Rows: rows, IsList: true}.Run()
+			comparison := Comparison{Before: record(t, c.before), Now: record(t, c.now), Rows: rows, IsList: true}
+			missing, err := comparison.Run()
 			if err != nil || len(missing) < c.least || len(missing) > c.most {
 				t.Errorf("%s: %d rows are missing (%v), want %d to %d", name, len(missing), err, c.least, c.most)
 			}
@@ -151,7 +152,8 @@ func FuzzRecord(f *testing.F) {
 	f.Fuzz(func(t *testing.T, stored []byte, date string) {
 		before := func() io.Reader { return bytes.NewReader(stored) }
 		now := record(t, []Entry{{Dates: [MaxDates]string{date}}})
-		if missing, _ := (Comparison{Before: before, Now: now, IsList: true}).Run(); len(missing) > len(stored)/rowBytes {
+		missing, _ := Comparison{Before: before, Now: now, IsList: true}.Run()
+		if len(missing) > len(stored)/rowBytes {
 			t.Errorf("%d rows are missing of %d bytes", len(missing), len(stored))
 		}
 	})

@@ -1,5 +1,6 @@
 // Package roworder records the order of an export's rows, and finds the runs of consecutive rows that a later export
-// lacks. People who leave a register are scattered over its file, but an export that has failed loses rows in one place.
+// lacks. People who leave a register are scattered over its file, but an export that has failed loses rows in one
+// place.
 //
 // A record has one line with the names of the date columns in JSON, and then an entry for each subject of each row: a
 // Row in 8 bytes, and a day in 2 bytes for each date column. Records are stored, so this format and the hashes must
