@@ -150,8 +150,9 @@ var explanations = map[exchange.Code]explanation{
 		"The holder cannot certify an absence, a list or a total. It has rows of unclear subject or status, " +
 			"its data does not cover that period or kind of subject, " +
 			"or its service searches by name and cannot tell an absent person from a wrong name.",
-		"不得视为无记录；请提供部门运行 xinqiao source check 查明原因。按姓名查找的服务须配置 wrong_name。",
-		"Do not treat this as no record. Ask the holder to run xinqiao source check, which shows the cause. " +
+		"不得视为无记录。目录项支持核对姓名的，请附带当事人姓名再查；否则请提供部门运行 xinqiao source check 查明原因。按姓名查找的服务须配置 wrong_name。",
+		"Do not treat this as no record. If the item takes a name, send the subject's. " +
+			"Otherwise ask the holder to run xinqiao source check, which shows the cause. " +
 			"A service that searches by name needs the setting wrong_name."},
 	exchange.DenyDocument: {"提供部门不能按这类证件查找当事人。",
 		"The holder cannot find people by this kind of document.",
