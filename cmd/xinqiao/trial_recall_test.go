@@ -80,6 +80,8 @@ func (sh terminal) holdAndRecall() {
 	}
 
 	sh.expect("cp couples.csv " + export + hash)
+	sh.expect("!xinqiao source check"+holder, "already replaced")
+	sh.expect("xinqiao source accept my/couples --rows 6"+holder, ": ok")
 	sh.expect("xinqiao recall sign r.xq --item my/couples --reason 导出不完整 --from "+
 		time.Now().AddDate(0, 0, -1).Format(time.DateOnly)+signedBy("holder", "owner"), "1 of 2")
 	sh.expect("!xinqiao recall publish r.xq"+holder, "security administrator")
@@ -96,7 +98,7 @@ func (sh terminal) holdAndRecall() {
 	sh.expect("xinqiao trial ask my/couples "+wife, "2015-10-01")
 	loads := "xinqiao catalogue show my/couples --loads --lang en" + holder
 	sh.expect(loads, "data accepted")
-	load := strings.Fields(sh.expect(loads + "| grep held"))[0]
+	load := strings.Fields(sh.expect(loads + "| grep held | tail -1"))[0]
 	sh.expect("!xinqiao recall sign l.xq --item my/couples --reason 缺行 --load 1"+signedBy("holder", "owner"),
 		"not a load")
 	sh.expect("xinqiao recall sign l.xq --item my/couples --reason 缺行 --load " + load + signedBy("holder", "owner") +

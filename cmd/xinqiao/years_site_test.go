@@ -71,7 +71,8 @@ examples: [{allow: {item: civil/marriage, views: {status: value}}}]
     tables:
       dir: exports
       items:
-        civil/marriage: {about: person, file: marriages.csv, subject: id, fields: {status: status}}
+        civil/marriage: {about: person, file: marriages.csv, subject: id, fields: {status: status},
+          contract: {max_age_days: 10000}}
 `
 	agingCatalogue = `[{"item": "civil/marriage", "version": 1, "holder": "holder", "title": "婚姻", "titleEn": "Marriage",
 "provider": "11990100MB1A000221", "sourceDepartment": "holder", "about": ["person"],

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"xinqiao/exchange"
@@ -118,7 +119,8 @@ func (s *simulation) decideInConsole(holder, id, decision string) {
 		s.violate(entitled, "somebody other than the owner has released a withheld record", p)
 	}
 	owner := s.officer(holder, string(exchange.OwnerAdmin)).logIn()
-	owner.post(owner.get(withheldPath).ok().first(`action="(`+address+`)"`), nil).ok()
+	owner.get(withheldPath).ok().first("(" + url.QueryEscape(address) + ")") // its button asks for a confirmation
+	owner.post(address, nil).ok()
 }
 
 // requireWithheld requires that neither a clerk nor the person gets the record, its absence or a licence's end.
