@@ -23,7 +23,7 @@ func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Ite
 	if err != nil {
 		return nil, err
 	}
-	reports, err := CheckItems(ctx, c, items, progress)
+	reports, err := CheckItems(ctx, c, items, time.Now, progress)
 	if slices.ContainsFunc(reports, func(r source.Report) bool { return r.Uncompared }) {
 		loaded, _ := loadedSources(ctx, c) // without a node, the reports say what was not compared
 		addHolds(reports, loaded)
@@ -49,9 +49,9 @@ func addHolds(reports, loaded []source.Report) {
 }
 
 // CheckItems is CheckSources with a catalogue that need not be on file.
-func CheckItems(ctx context.Context, c host.Config, items []exchange.CatalogueItem,
+func CheckItems(ctx context.Context, c host.Config, items []exchange.CatalogueItem, clock func() time.Time,
 	progress func(exchange.Item, int)) ([]source.Report, error) {
-	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: time.Now, Population: c.Population,
+	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: clock, Population: c.Population,
 		Progress: progress, IndexDir: c.Data, RowCounts: source.ReadRowCounts(c.Vault)}
 	var all source.Department
 	var refused []source.Report

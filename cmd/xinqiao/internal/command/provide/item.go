@@ -132,7 +132,7 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 		return cli.Hint(cli.Errorf("no membership record found for %s", cfg.Department), "start the node first")
 	}
 	r.Config = cfg
-	r.Now = time.Now()
+	r.Clock = time.Now
 	r.Progress = cmd.ErrOrStderr()
 	if !r.AcceptProposals {
 		r.Prompt = cli.TerminalPrompt(cmd)

@@ -44,7 +44,8 @@ func (d *Desk) newRequest(ctx context.Context, w *draft) (r itemdraft.Request, e
 		return r, err
 	}
 	r = itemdraft.Request{Item: cmp.Or(w.Code, exchange.Item(string(self)+"/item-"+w.ID)), Config: d.Host.Config,
-		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Progress: io.Discard}
+		ConfigPath: host.ConfigFile(d.Host.Config), Provider: standing.Member(self).USCC, Clock: d.Host.Clock,
+		Progress: io.Discard}
 	r.Config.Sources = d.Sources.Configs()
 	err = errors.Join(d.checkFiles(ctx, ""), r.Book.LoadBaseline(self, standing))
 	return r, err

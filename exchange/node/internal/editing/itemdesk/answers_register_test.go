@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/xuri/excelize/v2"
 
@@ -68,7 +69,7 @@ func readProfile(t *testing.T, s itemSettings) *source.Profile {
 	cfg := host.Config{Population: exchange.Synthetic, Sources: map[string]source.Config{s.Source: s.Config}}
 	entry := exchange.CatalogueItem{Item: s.Item, About: []exchange.SubjectKind{exchange.Person},
 		Fields: []exchange.CatalogueField{{Name: "rent", Title: "租金", Type: "number"}}}
-	reports, err := maintain.CheckItems(t.Context(), cfg, []exchange.CatalogueItem{entry}, func(exchange.Item, int) {})
+	reports, err := maintain.CheckItems(t.Context(), cfg, []exchange.CatalogueItem{entry}, time.Now, nil)
 	if err != nil || reports[0].Profile == nil {
 		t.Fatalf("%+v, %v", reports, err)
 	}

@@ -27,7 +27,8 @@ func (u unpublished) UnpublishedReading(ctx context.Context, entry exchange.Cata
 			continue
 		}
 		cfg.Sources = map[string]source.Config{name: only}
-		reports, _ := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{entry}, nil) // a report has its own error
+		items := []exchange.CatalogueItem{entry}
+		reports, _ := maintain.CheckItems(ctx, cfg, items, u.desk.Host.Clock, nil) // a report has its own error
 		if i := slices.IndexFunc(reports, func(r source.Report) bool { return r.Profile != nil }); i >= 0 {
 			return describeProfile(reports[i].Profile).Summary
 		}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -28,7 +29,7 @@ func TestSignerSeesTheReadingOfAnItemThatIsOnlyOnFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reader := unpublished{&Desk{Config: Config{Host: &host.Host{Config: cfg}}}}
+	reader := unpublished{&Desk{Config: Config{Host: &host.Host{Config: cfg, Options: host.Options{Clock: time.Now}}}}}
 	for item, want := range map[exchange.Item]bool{"civil/relief": true, "civil/other": false} {
 		summary := reader.UnpublishedReading(t.Context(), exchange.CatalogueItem{Item: item, Holder: "minzheng",
 			Fields: []exchange.CatalogueField{{Name: "amount", Type: "number"}}})

@@ -24,7 +24,7 @@ type Request struct {
 	Config     host.Config
 	Book       governance.RuleBook
 	Provider   string // the department's unified social credit code
-	Now        time.Time
+	Clock      func() time.Time
 
 	File, Sheet, Encoding string
 	Query, URLFile        string

@@ -58,7 +58,7 @@ func newRequest(t *testing.T, register string) Request {
 	dir := t.TempDir()
 	r := Request{Item: "civil/marriage", ConfigPath: filepath.Join(dir, "node.yaml"),
 		File:     filepath.Join(dir, "in.csv"),
-		Provider: "11990100MB1A000221", Now: time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC), Progress: io.Discard}
+		Provider: "11990100MB1A000221", Clock: time.Now, Progress: io.Discard}
 	check(t, os.WriteFile(r.ConfigPath, []byte(testConfig), 0o600), os.WriteFile(r.File, []byte(register), 0o600),
 		os.WriteFile(filepath.Join(dir, "catalogue.json"), []byte("[\n// none [yet]\n]\n// end ]"), 0o600))
 	words := rule.Vocabulary{Published: true,
@@ -103,6 +103,7 @@ func snapshot(t *testing.T, r Request) map[string]string {
 
 func TestAdd(t *testing.T) {
 	r := newRequest(t, testRegister)
+	r.Clock = func() time.Time { return time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC) } // a year later has no such day
 	exported := time.Now().AddDate(0, 0, -3).Truncate(time.Hour)
 	check(t, os.Chtimes(r.File, exported, exported))
 	r.Answers["statute"] = []string{"某法 第一条: #1"}

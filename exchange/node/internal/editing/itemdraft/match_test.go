@@ -39,7 +39,7 @@ func TestAddMatch(t *testing.T) {
 			t.Errorf("%+v, %v", drafted, err)
 		}
 		r.Book.Rules = []policy.Rule{drafted}
-		if can, err := rule.Accesses(r.Book.Rules, r.Book.Baseline, r.Now); err != nil || len(can) != 1 {
+		if can, err := rule.Accesses(r.Book.Rules, r.Book.Baseline, r.Clock()); err != nil || len(can) != 1 {
 			t.Errorf("the rule permits %+v, %v", can, err)
 		}
 	}

@@ -135,7 +135,7 @@ func (d *draft) replaceRule(id string, f fileedit.File) (fileedit.File, error) {
 
 // diffFile records every line that the files lose or gain.
 func (d *draft) diffFile(files []fileedit.File) (record fileedit.File) {
-	name := fmt.Sprintf("%s-v%d-%s.diff", d.slug(), d.entry.Version, d.Now.Format("20060102-150405"))
+	name := fmt.Sprintf("%s-v%d-%s.diff", d.slug(), d.entry.Version, d.Clock().Format("20060102-150405"))
 	record.Path = filepath.Join(filepath.Dir(d.ConfigPath), "replaced", name)
 	for _, f := range files {
 		if f.Old != nil {

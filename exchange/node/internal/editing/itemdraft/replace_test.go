@@ -16,7 +16,8 @@ func TestReplace(t *testing.T) {
 	check(t, os.WriteFile(r.ConfigPath, []byte(testConfig+testService), 0o600))
 	add := func() (Result, error) {
 		reload(t, &r)
-		r.Now = r.Now.Add(time.Second)
+		later := r.Clock().Add(time.Second)
+		r.Clock = func() time.Time { return later }
 		return r.Add(t.Context())
 	}
 	for _, r.Item = range []exchange.Item{"civil/other", "civil/marriage"} {

@@ -92,7 +92,7 @@ func (d *draft) ruleName() (id, path string) {
 
 // ruleText returns a rule that permits what was answered and nothing else, for one year.
 func (d *draft) ruleText(id string) ([]byte, error) {
-	today := d.Now.In(exchange.Zone())
+	today := d.Clock().In(exchange.Zone())
 	r := rulefile.Default(d.entry, today, today.AddDate(1, 0, 0))
 	r.ID = id
 	r.Purposes = typed[exchange.Purpose](d.terms.purposes)

@@ -93,9 +93,8 @@ func (d *draft) checkSource(ctx context.Context) (source.Report, error) {
 func (d *draft) scan(ctx context.Context, c source.Config) (source.Report, error) {
 	cfg := d.Config
 	cfg.Sources = map[string]source.Config{d.origin.location().source: c}
-	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, func(_ exchange.Item, rows int) {
-		fmt.Fprintln(d.Progress, d.sayf("%d rows read", rows))
-	})
+	progress := func(_ exchange.Item, rows int) { fmt.Fprintln(d.Progress, d.sayf("%d rows read", rows)) }
+	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, d.Clock, progress)
 	if reports[0].Error != "" {
 		err = errors.New(reports[0].Error)
 	}

@@ -10,7 +10,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
@@ -148,7 +147,7 @@ func (s *service) mapping(d *draft) mapping {
 // check maps the saved response. It sends nothing.
 func (s *service) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
 	c.Service.Items = map[exchange.Item]source.Question{d.Item: c.Service.Items[d.Item]}
-	office := source.Office{Items: []exchange.CatalogueItem{d.entry}, Clock: time.Now, Population: d.Config.Population}
+	office := source.Office{Items: []exchange.CatalogueItem{d.entry}, Clock: d.Clock, Population: d.Config.Population}
 	trial, err := source.Try(ctx, map[string]source.Config{s.name: c}, office,
 		source.TrialRequest{Item: d.Item, Response: s.response})
 	if err == nil && trial.Profile == nil {
