@@ -78,6 +78,10 @@ func (m *matching) writeRegister(t testing.TB, more ...int) {
 	for _, n := range more {
 		text += pensioner(n).ID + "," + pensionerName(n) + "\n"
 	}
+	m.deliverRegister(t, text)
+}
+
+func (m *matching) deliverRegister(t testing.TB, text string) {
 	path := filepath.Join(m.exports, "deaths.csv")
 	check(t, os.WriteFile(path, []byte(text), 0o600))
 	check(t, os.Chtimes(path, time.Time{}, m.Now()))

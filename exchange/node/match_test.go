@@ -139,6 +139,7 @@ func (m *matching) confirmed(t *testing.T) {
 		t.Errorf("a denial that concerns everybody did not stop it: %+v", c)
 	}
 	form.Supervisor = ""
+	m.confirmedAroundLoss(t, form)
 	for range 2 {
 		if c := confirm(form); c.Allowed != 4 || c.Denied != 2 || c.Problem != nil {
 			t.Errorf("got %+v with %+v", c, c.Problem)
@@ -155,6 +156,25 @@ func (m *matching) confirmed(t *testing.T) {
 	}
 	if accesses := (&network{m.Cluster}).accesses(t, demo.Minzheng, "ZJ-MATCH"); len(accesses) != 2+1+6 {
 		t.Errorf("got %d accesses", len(accesses))
+	}
+}
+
+// confirmedAroundLoss starts a confirmation while the register lacks a run of rows, and then repairs the register.
+func (m *matching) confirmedAroundLoss(t *testing.T, form matches.ConfirmForm) {
+	defer m.writeRegister(t)
+	whole := string(mustRead(t, filepath.Join(m.exports, "deaths.csv")))
+	m.deliverRegister(t, whole[:strings.Index(whole, pensioner(2).ID)]+whole[strings.Index(whole, pensioner(24).ID):])
+	got(m.api().ConfirmMatch(soon(t), m.first.ID, form))(t)
+	wait.Until(t, "only the hits in the lost run wait", func() bool {
+		c := got(m.api().Match(soon(t), m.first.ID))(t).Confirmation
+		return c.Answered() == 2 && c.Running && c.Problem != nil && c.Problem.Code == exchange.CodeSource
+	})
+	var outcomes []string
+	for _, row := range m.report(t, m.first.ID, matches.Confirmed) {
+		outcomes = append(outcomes, row[4])
+	}
+	if want := "allowed pending pending pending pending denied"; strings.Join(outcomes, " ") != want {
+		t.Errorf("got %q, want %q", outcomes, want)
 	}
 }
 

@@ -143,7 +143,7 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 	}
 	m, err := s.wait(id)
 	if err != nil {
-		return err
+		return errors.Join(err, s.saveAnswered(id, out, err))
 	}
 	c := m.Confirmation
 	if c == nil || m.Counts == nil {
@@ -161,6 +161,22 @@ func (s *Session) Confirm(id string, form matches.ConfirmForm, out string) error
 	if c.Denied > 0 {
 		return cli.Exit(cli.ExitDenied, cli.Errorf("denied requests: %d; the file has their reasons", c.Denied))
 	}
+	return nil
+}
+
+// saveAnswered writes the responses so far if only the holder's source keeps a confirmation from ending.
+func (s *Session) saveAnswered(id, out string, cause error) error {
+	if exchange.AsError(cause).Code != exchange.CodeSource {
+		return nil
+	}
+	m, err := s.Client.Match(s.cmd.Context(), id)
+	if err != nil || m.Confirmation == nil || m.Confirmation.Answered() == 0 {
+		return err
+	}
+	if err := s.save(id, matches.Confirmed, out); err != nil {
+		return err
+	}
+	cli.Notef(s.cmd, "Wrote the responses so far to %s. The other hits are marked as pending.\n", cli.Visible(out))
 	return nil
 }
 

@@ -31,6 +31,7 @@ func (s *Service) Confirm(ctx context.Context, by matches.Caller, id string, f m
 			return conflict("another confirmation is running: wait for it, or cancel it")
 		default:
 			r.Confirmation = &matches.Confirmation{Form: f}
+			r.Postponed = nil
 			r.Attempt++
 		}
 		r.Confirmation.Running = r.Confirmation.Answered() < r.hits()
@@ -74,27 +75,60 @@ func (s *Service) checkConfirmForm(ctx context.Context, r *record, f matches.Con
 }
 
 // confirmSome sends the requests about the next hits, one at a time, and stores their progress up to a failure.
+//
+// A hit for which the source is unavailable is postponed, because the holder may be withholding that person's data
+// alone. The step fails for this cause only if it has answered no hit.
 func (s *Service) confirmSome(ctx context.Context, r *record) error {
 	if err := s.checkResult(ctx, r); err != nil {
 		return err
 	}
-	progress := *r.Confirmation
-	n := progress.Answered() / pageSize
+	next := r.nextHits()
+	n := next[0] / pageSize
 	page, err := s.readPage(r, n)
 	if err != nil {
 		return err
 	}
-	next := page[progress.Answered()%pageSize:]
-	var failed error
-	for i := 0; i < min(len(next), confirmsPerStep) && failed == nil; i++ {
-		failed = s.confirmOne(ctx, r, &next[i], &progress)
+	progress := *r.Confirmation
+	postponed := slices.Clone(r.Postponed)
+	var failed, unavailable error
+	for _, position := range next {
+		err := s.confirmOne(ctx, r, &page[position%pageSize], &progress)
+		if err != nil && !hasCode(err, exchange.CodeSource) {
+			failed = err
+			break
+		}
+		postponed = slices.DeleteFunc(postponed, func(p int) bool { return p == position })
+		if err != nil {
+			unavailable = err
+			postponed = append(postponed, position)
+		}
 	}
 	if err := s.writePages(ctx, r, n, page); err != nil {
 		return cmp.Or(failed, err)
 	}
+	if progress.Answered() == r.Confirmation.Answered() {
+		failed = cmp.Or(failed, unavailable)
+	}
 	progress.Running = progress.Answered() < r.hits()
 	r.Confirmation = &progress
+	r.Postponed = postponed
 	return failed
+}
+
+// triedHits returns how many hits, from the first one on, are answered or postponed.
+func (r *record) triedHits() int { return r.Confirmation.Answered() + len(r.Postponed) }
+
+// nextHits returns the positions of the hits for one step, all on one page. The postponed ones come last.
+func (r *record) nextHits() []int {
+	var next []int
+	for position := r.triedHits(); position < r.hits() && len(next) < confirmsPerStep; position++ {
+		next = append(next, position)
+	}
+	if next == nil {
+		next = slices.Clone(r.Postponed[:min(len(r.Postponed), confirmsPerStep)])
+	}
+	page := next[0] / pageSize
+	return slices.DeleteFunc(next, func(position int) bool { return position/pageSize != page })
 }
 
 func (s *Service) confirmOne(ctx context.Context, r *record, h *hit, progress *matches.Confirmation) error {

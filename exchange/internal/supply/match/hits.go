@@ -22,7 +22,7 @@ type hit struct {
 	Name  string `cbor:"2,keyasint"` // as the roll has it
 	Line  uint32 `cbor:"3,keyasint"`
 	Found bool   `cbor:"4,keyasint,omitempty"`
-	// Exchange has confirmed it. It counts only among the first Confirmation.Answered hits.
+	// Exchange has confirmed it. It counts only for a hit that has been tried and is not postponed.
 	Exchange string `cbor:"5,keyasint,omitempty"`
 }
 

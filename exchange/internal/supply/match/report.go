@@ -15,7 +15,7 @@ import (
 
 // The outcomes of a confirmed hit, beside those of an exchange.
 const (
-	outcomePending    = "pending"    // no request was sent
+	outcomePending    = "pending"    // no request has been answered yet
 	outcomeUnreadable = "unreadable" // the response may no longer be read
 )
 
@@ -122,8 +122,12 @@ func (s *Service) reportConfirmed(ctx context.Context, r *record, row func([]str
 	if err := row(header); err != nil {
 		return err
 	}
+	postponed := slices.Sorted(slices.Values(r.Postponed))
 	return s.eachHit(r, func(position int, h hit) error {
-		a, outcome, err := s.outcomeOf(ctx, r, position, h)
+		if _, waits := slices.BinarySearch(postponed, position); waits || position >= r.triedHits() {
+			h.Exchange = "" // it may be that of an earlier confirmation
+		}
+		a, outcome, err := s.outcomeOf(ctx, r, h)
 		if err != nil {
 			return err
 		}
@@ -141,8 +145,8 @@ func (s *Service) reportConfirmed(ctx context.Context, r *record, row func([]str
 }
 
 // outcomeOf returns the response that confirms a hit, and the four cells that describe it.
-func (s *Service) outcomeOf(ctx context.Context, r *record, position int, h hit) (exchange.Answer, []string, error) {
-	if position >= r.Confirmation.Answered() {
+func (s *Service) outcomeOf(ctx context.Context, r *record, h hit) (exchange.Answer, []string, error) {
+	if h.Exchange == "" {
 		return exchange.Answer{}, []string{outcomePending, "", "", ""}, nil
 	}
 	a, err := s.cfg.Exchange.Answered(ctx, r.System, h.Exchange)

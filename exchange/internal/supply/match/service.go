@@ -71,6 +71,8 @@ type record struct {
 	HitsUntil  time.Time            `json:"hitsUntil"`
 	// NamesSize is the size of the names on the bad lines, in bytes. It is 0 for a match of an earlier release.
 	NamesSize int `json:"namesSize,omitempty"`
+	// Postponed has the positions of the hits whose confirmation waits for the holder's source, in the order of retry.
+	Postponed []int `json:"postponed,omitempty"`
 
 	key []byte
 }
