@@ -2,7 +2,7 @@
 # prerequisite of either.
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
-NFPM        = github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
+NFPM        = github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.1
 PREFIX     ?= /usr/local
 PLATFORMS   = linux/amd64 linux/arm64 linux/loong64 windows/amd64 darwin/amd64 darwin/arm64
 ARCHS       = arm64 loong64
@@ -65,10 +65,10 @@ SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/* cmd/xinqiao/inter
 # The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
 # libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.
 UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm... crypto/internal/fips140/... \
-	math/big golang.org/x/crypto/argon2 compress/flate regexp/... github.com/go-json-experiment/json/internal/jsonwire \
+	math/big golang.org/x/crypto/argon2 compress/flate regexp/... encoding/json/internal/... encoding/json/jsontext \
 	github.com/santhosh-tekuri/... $(addprefix github.com/goccy/go-yaml/,scanner token parser)
 # Nor does it watch these codecs. Without inlining, it still sees their reads and writes of our values through reflect.
-CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/asn1
+CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/json/v2 encoding/asn1
 # The detector clears the shadow memory of buffers up to 4 MB in place, which costs less than mapping it again.
 export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
 RACEGC    = $(GC) -d=checkptr=0

@@ -250,10 +250,7 @@ func (l *Ledger) appendFirst(ctx context.Context, a *appending) error {
 // accept, and refuses where it would not help: then this node's clock, or a
 // quorum's, is wrong.
 func (l *Ledger) clockEntry(note checkpoint.Note) (Entry, error) {
-	id, err := NewID()
-	if err != nil {
-		return Entry{}, err
-	}
+	id := NewID()
 	valid, _ := l.electorate().verify(note, l.cfg.Engine, l.cfg.Second) // the count is judged below
 	// One certificate that is about to expire would have the whole entry refused.
 	valid = slices.DeleteFunc(valid, func(name string) bool { return l.CheckSigner(exchange.Dept(name)) != nil })

@@ -4,8 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -49,10 +48,7 @@ func (k Kind) controls() bool { return k == KindFact || k == KindClock || k == K
 type ID [16]byte
 
 // NewID makes an id.
-func NewID() (ID, error) {
-	u, err := uuid.NewV7()
-	return ID(u), err
-}
+func NewID() ID { return ID(uuid.NewV7()) }
 
 // ParseID reads the 32 hexadecimal digits that String writes.
 func ParseID(s string) (ID, error) {

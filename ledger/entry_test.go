@@ -165,9 +165,9 @@ func TestLeafRefused(t *testing.T) {
 
 func TestIDs(t *testing.T) {
 	t.Parallel()
-	id, err := NewID()
-	if err != nil || id.IsZero() {
-		t.Fatal(err)
+	id := NewID()
+	if id.IsZero() {
+		t.Fatal("a new id is zero")
 	}
 	if got, err := ParseID(id.String()); err != nil || got != id {
 		t.Errorf("%v %v", got, err)

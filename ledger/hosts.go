@@ -151,10 +151,7 @@ func (l *Ledger) fence(frame []*appending) []*appending {
 // The change has a frame of its own, skips the queue and does not wait for the watermark: all of those may be waiting
 // for a standby that this change gives up.
 func SetRoles(ctx context.Context, l *Ledger, old, next Roles) (Roles, error) {
-	id, err := NewID()
-	if err != nil {
-		return old, err
-	}
+	id := NewID()
 	a, err := l.newAppending(Entry{Suite: gm.Suite, Kind: KindFact, ID: id, Author: l.cfg.Self,
 		Origin: l.cfg.Clock().UnixMilli(), Fact: old.Replace(l.cfg.Self, next)})
 	if err != nil {

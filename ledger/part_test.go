@@ -14,10 +14,7 @@ import (
 // try appends a change and returns the ledger's result.
 func (w *world) try(author exchange.Dept, c FactChange) Result {
 	w.t.Helper()
-	id, err := NewID()
-	if err != nil {
-		w.t.Fatal(err)
-	}
+	id := NewID()
 	n := w.node(author)
 	if c.Type != FactPart {
 		c.Replaces = n.version(c.Type, c.Key)

@@ -87,8 +87,11 @@ func TestDefaultLocale(t *testing.T) {
 	if l.Content() != lang.ZH || l.Text("Flags:") != "Flags:" {
 		t.Errorf("content is in %s, and help says %s", l.Content(), l.Text("Flags:"))
 	}
+	padding := regexp.MustCompile(`  +`)
 	for _, cmd := range commandTree(newRoot()) {
-		if got, want := cli.FlagList(l, cmd, cmd.LocalFlags()), cmd.LocalFlags().FlagUsages(); got != want {
+		got := padding.ReplaceAllString(cli.FlagList(l, cmd, cmd.LocalFlags()), "  ")
+		want := strings.ReplaceAll(cmd.LocalFlags().FlagUsages(), "[=true|false]", "") // switches are listed without it
+		if want = padding.ReplaceAllString(want, "  "); got != want {
 			t.Errorf("%s lists its flags as\n%s\nwant\n%s", cmd.CommandPath(), got, want)
 		}
 	}

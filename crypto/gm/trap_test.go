@@ -11,7 +11,6 @@ import (
 	"sync"
 	"testing"
 
-	esm2 "github.com/emmansun/gmsm/sm2"
 	tsm2 "github.com/tjfoc/gmsm/sm2"
 	tsm3 "github.com/tjfoc/gmsm/sm3"
 	"golang.org/x/crypto/cryptobyte"
@@ -450,22 +449,11 @@ func TestTLSSignerRefusesSignedObjects(t *testing.T) {
 }
 
 // TestTrap17ShortMessages: of a message of one byte the key stream is all zeros
-// once in 256 times. First the library alone, then both engines.
+// once in 256 times. The engine must then start again with another nonce.
 func TestTrap17ShortMessages(t *testing.T) {
 	t.Parallel()
-	key, lost := newKey(t), false
-	for i := 0; i < 30_000 && !lost; i++ { // the chance that none is lost is below 2^-128
-		sealed, err := esm2.EncryptASN1(rand.Reader, key.Public().emmansun(), []byte{7})
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, err = Emmansun().Decrypt(key, sealed)
-		lost = err != nil
-	}
-	if !lost {
-		t.Error("the library does it right now: encrypt short messages with it again")
-	}
-	for e, times := range map[Engine]int{Emmansun(): 600, Tjfoc(): 300} {
+	key := newKey(t)
+	for e, times := range map[Engine]int{Emmansun(): 2000, Tjfoc(): 300} {
 		for i := range times {
 			msg := []byte{byte(i)}
 			sealed, err := e.Encrypt(key.Public(), msg)

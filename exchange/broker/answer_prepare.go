@@ -22,10 +22,7 @@ func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
 			return p, err
 		}
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return p, err
-	}
+	id := ledger.NewID()
 	var tableIndex []Change // whose rows a table has
 	if table := r.content.table; table != nil {
 		if tableIndex, err = x.deliveries.Prepare(table, x.from, x.req.Item, id); err != nil {

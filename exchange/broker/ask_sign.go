@@ -41,10 +41,7 @@ func (b *Broker) newRequest(ctx context.Context, q exchange.Question, fingerprin
 	if err := b.consents.RefuseLost(ctx, opAsk, q.Authority); err != nil { // lost in a restore
 		return storedRequest{}, err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return storedRequest{}, err
-	}
+	id := ledger.NewID()
 	cert, key, err := b.party.Signer(opAsk)
 	if err != nil {
 		return storedRequest{}, err

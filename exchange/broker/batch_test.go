@@ -55,7 +55,7 @@ func TestBatchSignatures(t *testing.T) {
 			},
 		} {
 			r, proof := w.request(first), *first.Batch
-			r.ID, r.Batch = must[ledger.ID](t)(ledger.NewID()), &proof
+			r.ID, r.Batch = ledger.NewID(), &proof
 			change(&r)
 			reply := must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r)))
 			invalid := func(r exchange.Reason) bool {

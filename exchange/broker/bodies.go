@@ -79,10 +79,7 @@ func (b *Broker) acknowledge(ctx context.Context) error {
 
 // appendAck records an acknowledgement or a disposal certificate on the ledger, and then commits done.
 func (b *Broker) appendAck(ctx context.Context, op string, ack ledger.Ack, at time.Time, done ...Change) error {
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, ID: id, Author: b.cfg.Self, Origin: at.UnixMilli(), Ack: &ack}
 	if err := b.party.Append(ctx, op, e); err != nil {
 		return err

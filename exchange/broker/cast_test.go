@@ -184,7 +184,7 @@ func (c *cast) found(t testing.TB, features []ledger.Feature) {
 // granted is what the authority has agreed that a department may ask another for.
 func (c *cast) granted(t testing.TB, provider, to exchange.Dept) ledger.FactChange {
 	t.Helper()
-	g := authority.Grant{Suite: gm.Suite, ID: must[ledger.ID](t)(ledger.NewID()), Provider: provider, Requester: to, Class: marriage.Class(),
+	g := authority.Grant{Suite: gm.Suite, ID: ledger.NewID(), Provider: provider, Requester: to, Class: marriage.Class(),
 		Scenario: "test", Basis: "test", NotBefore: c.base.Add(-time.Hour).Unix(), NotAfter: c.base.Add(360 * 24 * time.Hour).Unix(),
 		Items: []policy.GrantItem{{Item: marriage, Purposes: []exchange.Purpose{purpose}, Views: []exchange.View{value("marital_status"),
 			value("spouse_name"), value("registered_on"), {Field: "remarks", Mode: exchange.Mask}}}}}
@@ -197,7 +197,7 @@ func (c *cast) frame(t testing.TB, m *member, changes []ledger.FactChange) []byt
 	var entries [][]byte
 	for _, change := range changes {
 		change.Action = ledger.Set
-		e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: must[ledger.ID](t)(ledger.NewID()), Author: m.dept, Origin: c.base.UnixMilli(), Fact: &change}
+		e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.NewID(), Author: m.dept, Origin: c.base.UnixMilli(), Fact: &change}
 		entries = append(entries, must[[]byte](t)(e.Encode()))
 	}
 	return must[[]byte](t)(ledger.NewFrame(c.engine, m.keys, origin, m.dept, c.engine.Sum(m.sign), 1, gm.Digest{}, entries))

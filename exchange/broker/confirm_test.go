@@ -78,7 +78,7 @@ func TestConfirmation(t *testing.T) {
 				by = other
 			}
 			forged := ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: provider, Grantee: asker, Content: []byte(ledger.Given)}
-			entry := must[ledger.Entry](t)(w.sites[by].broker.party.FactEntry(forged))
+			entry := w.sites[by].broker.party.FactEntry(forged)
 			if placed := must[ledger.Placed](t)(w.sites[by].ledger.Append(t.Context(), entry)); placed.Result != ledger.Rejected {
 				t.Errorf("the ledger took the word of %s as %s", by, placed.Result)
 			}

@@ -326,8 +326,8 @@ func TestCorrectionUnderATakenKey(t *testing.T) {
 					fact := s.storedField(store.KindCorrection, id, entry).([]byte)
 					key := must[ledger.Entry](t)(ledger.DecodeEntry(fact)).Fact.Key
 					b := w.sites[other].broker
-					return b.party.Append(t.Context(), "test", must[ledger.Entry](t)(b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
-						Provider: holder, Grantee: other, Commitment: party.Nonce()})))
+					return b.party.Append(t.Context(), "test", b.party.FactEntry(ledger.FactChange{Type: ledger.FactCorrection, Key: key, Action: ledger.Set,
+						Provider: holder, Grantee: other, Commitment: party.Nonce()}))
 				}))
 			})
 		}
@@ -458,7 +458,7 @@ func TestErasedCorrection(t *testing.T) {
 		w.spoken()
 		entry := must[ledger.ID](t)(ledger.ParseID(a.Receipt.Entry))
 		b := w.sites[asker].broker
-		w.ok(b.party.Append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: asker, Origin: w.now().UnixMilli(),
+		w.ok(b.party.Append(t.Context(), "test", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: asker, Origin: w.now().UnixMilli(),
 			Erase: &ledger.Erase{Holder: holder, Entry: entry, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		check := func(when string) {

@@ -243,7 +243,7 @@ func TestHolderDeniesMovedMatter(t *testing.T) {
 			form := exchange.DutyForm{Covered: w.form(1).Covered,
 				Statutes: []exchange.Statute{{Act: "housing act", Article: "Art. 7", Duty: "to verify the marriage"}}}
 			form.Case = number
-			planned := must[ledger.ID](t)(ledger.NewID())
+			planned := ledger.NewID()
 			_, err := w.sites[asker].broker.consents.RegisterPlannedDuty(t.Context(), "counter", planned, form)
 			w.ok(err)
 			q := question(planned.String())

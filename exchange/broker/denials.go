@@ -82,11 +82,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
 		t.Recorded++
 	} else {
 		if t.Counted == 0 {
-			id, err := ledger.NewID()
-			if err != nil {
-				return err
-			}
-			t.Entry = id
+			t.Entry = ledger.NewID()
 		}
 		t.Counted++
 		t.Chain = ledger.ChainDenial(b.cfg.Engine, t.Chain, request)

@@ -26,7 +26,7 @@ func (w *world) putParts(tree parts.Tree) {
 	var entries []ledger.Entry
 	for _, p := range tree.Parts {
 		if c := ledger.SetPart(w.engine, p); w.factRef(c.Type, c.Key).Version == 0 {
-			entries = append(entries, must[ledger.Entry](w.t)(b.party.FactEntry(c)))
+			entries = append(entries, b.party.FactEntry(c))
 		}
 	}
 	for _, e := range entries {

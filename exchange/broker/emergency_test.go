@@ -49,7 +49,7 @@ func (w *world) pass(d time.Duration) {
 // verdict is the change by which somebody reviews an emergency.
 func verdict(t *testing.T, id string, v authority.Verdict) ledger.FactChange {
 	t.Helper()
-	return ledger.FactChange{Type: ledger.FactReview, Key: must[ledger.ID](t)(ledger.NewID()).String(), Action: ledger.Set, Provider: holder, Grantee: asker,
+	return ledger.FactChange{Type: ledger.FactReview, Key: ledger.NewID().String(), Action: ledger.Set, Provider: holder, Grantee: asker,
 		Content: must[[]byte](t)(authority.Review{Suite: gm.Suite, Emergency: id, Verdict: v, Text: "the file was read"}.Encode())}
 }
 
@@ -57,7 +57,7 @@ func verdict(t *testing.T, id string, v authority.Verdict) ledger.FactChange {
 func (w *world) review(t *testing.T, by exchange.Dept, c ledger.FactChange) ledger.Result {
 	t.Helper()
 	b := w.sites[by].broker
-	placed := must[ledger.Placed](t)(b.cfg.Ledger.Append(t.Context(), must[ledger.Entry](t)(b.party.FactEntry(c))))
+	placed := must[ledger.Placed](t)(b.cfg.Ledger.Append(t.Context(), b.party.FactEntry(c)))
 	w.delivered()
 	return placed.Result
 }
@@ -235,7 +235,7 @@ func TestSecondTag(t *testing.T) {
 func (w *world) forge(f exchange.EmergencyForm, change func(*authority.Record, *ledger.FactChange)) string {
 	w.t.Helper()
 	b := w.sites[asker].broker
-	id := must[ledger.ID](w.t)(ledger.NewID())
+	id := ledger.NewID()
 	salt := must[gm.Digest](w.t)(b.cfg.Keys.LocalTag("incident", []byte(string(f.Provider)+"\x00"+string(f.Incident)+"\x00"+party.SubjectKey(f.Subject))))
 	officer, second := b.party.OperatorProof(f.Officer, false), b.party.OperatorProof(f.Second, true)
 	record := must[authority.Record](w.t)(authority.FromEmergency(id, asker, f, officer.Ticket(), second.Ticket(), salt, profile.CN(), w.now()))

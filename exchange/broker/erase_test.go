@@ -25,7 +25,7 @@ func (w *world) erase(by exchange.Dept, id ledger.ID) {
 }
 
 func (w *world) erasure(by exchange.Dept, id ledger.ID) ledger.Entry {
-	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](w.t)(ledger.NewID()), Author: by, Origin: w.now().UnixMilli(),
+	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: by, Origin: w.now().UnixMilli(),
 		Erase: &ledger.Erase{Holder: holder, Entry: id, Reason: ledger.EraseRequest}}
 }
 
@@ -312,10 +312,10 @@ func TestErasedByACopyist(t *testing.T) {
 		answer := must[exchange.Answer](t)(w.askWith("k", question(consent)))
 		access := w.accesses(holder)[0].Access
 		access.Holder, access.Outcome, access.Response, access.Size = other, exchange.Refused, gm.Digest{}, 0
-		id := must[ledger.ID](t)(ledger.NewID())
+		id := ledger.NewID()
 		b := w.sites[other].broker
 		w.ok(b.party.Append(t.Context(), "copy", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: other, Origin: w.now().UnixMilli(), Access: &access}))
-		w.ok(b.party.Append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: must[ledger.ID](t)(ledger.NewID()), Author: other,
+		w.ok(b.party.Append(t.Context(), "erase", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: ledger.NewID(), Author: other,
 			Origin: w.now().UnixMilli(), Erase: &ledger.Erase{Holder: other, Entry: id, Reason: ledger.EraseRequest}}))
 		w.delivered()
 		w.ok(w.sites[asker].broker.Forget(other, id))

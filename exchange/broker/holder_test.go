@@ -39,7 +39,7 @@ type lie struct {
 func (l lie) answer(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	b, q := w.sites[holder].broker, must[request](w.t)(party.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
-	id := must[ledger.ID](w.t)(ledger.NewID())
+	id := ledger.NewID()
 	digest := grounds.Digest(w.engine, msg)
 	resp := response{Suite: gm.Suite, Request: digest, Entry: id, Holder: holder, Requester: asker, Outcome: exchange.Allowed, AsOf: w.now().UnixMilli()}
 	body := q.Detail()
@@ -325,7 +325,7 @@ func answerStale(ctx context.Context, w *world, msg []byte) ([]byte, error) {
 	q := must[request](w.t)(party.ReadUnverified(msg))
 	r := must[inputs](w.t)(b.readInputs(ctx, q))
 	shown := must[material.Presentation](w.t)(w.record.Present(q.Views, nil, w.now()))
-	x, id := newIncoming(b, asker, msg), must[ledger.ID](w.t)(ledger.NewID())
+	x, id := newIncoming(b, asker, msg), ledger.NewID()
 	x.req = q
 	d := decision{inputs: r, at: w.now(), recipient: envelope.Recipient{ID: w.engine.Sum(m.enc),
 		Key: m.keys.EncPublic()}}

@@ -245,7 +245,7 @@ func TestOwnKeyForged(t *testing.T) {
 			"with a wider view": {signed(her), func(r *authority.Record) {
 				r.Views = append(slices.Clip(r.Views), exchange.ItemView{Item: marriage, View: value("registered_on")})
 			}},
-			"under another id":                {signed(her), func(r *authority.Record) { r.ID = must[ledger.ID](t)(ledger.NewID()) }},
+			"under another id":                {signed(her), func(r *authority.Record) { r.ID = ledger.NewID() }},
 			"signed by another person":        {signed(ca.certify(stranger(), time.Hour)), same},
 			"by a CA of their own":            {signed(unknown.certify(wife(), time.Hour)), same},
 			"with a signature of nothing":     {signed(her), func(r *authority.Record) { r.Collection.Own.Signature = gm.Signature{1} }},

@@ -293,10 +293,10 @@ func TestRecordUnderTwoKeys(t *testing.T) {
 		b := w.sites[asker].broker
 		r := w.request(question(w.consent(1)))
 		rec := must[authority.Record](t)(authority.Decode(r.Authority.Record))
-		r.Authority.Key = must[ledger.ID](t)(ledger.NewID()).String()
-		entry := must[ledger.Entry](t)(b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
+		r.Authority.Key = ledger.NewID().String()
+		entry := b.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority.Key, Action: ledger.Set,
 			Provider: holder, Grantee: asker, NotBefore: rec.NotBefore, NotAfter: rec.NotAfter, MaxReads: rec.Use.MaxReads,
-			Commitment: must[gm.Digest](t)(rec.Commitment(w.engine, r.Authority.Salt[:]))}))
+			Commitment: must[gm.Digest](t)(rec.Commitment(w.engine, r.Authority.Salt[:]))})
 		if err := b.party.Append(t.Context(), "test", entry); err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ import (
 
 func (w *world) revokeOtherLicence() {
 	w.t.Helper()
-	other := licence.StatusChange{Material: must[ledger.ID](w.t)(ledger.NewID()), State: exchange.LicenceRevoked}
+	other := licence.StatusChange{Material: ledger.NewID(), State: exchange.LicenceRevoked}
 	w.ok(w.sites[holder].broker.licences.PublishStatus(w.t.Context(), []licence.StatusChange{other}))
 }
 

@@ -164,7 +164,7 @@ func TestForgedSignatures(t *testing.T) {
 			}, []exchange.Code{exchange.DenyUnsigned}},
 		} {
 			r := honest
-			r.ID = must[ledger.ID](t)(ledger.NewID())
+			r.ID = ledger.NewID()
 			test.forge(&r)
 			resp := w.denial(must[[]byte](t)(w.sites[holder].broker.Answer(t.Context(), asker, w.signed(w.members[asker], r))))
 			if got := codesIn(resp.Reasons); !slices.Equal(got, test.want) {

@@ -450,7 +450,7 @@ func (w *world) decree(change ledger.FactChange) {
 	var seq uint64
 	var last gm.Digest
 	w.ok(w.sites[holder].ledger.Read(w.t.Context(), func(v *ledger.View) error { seq, last = v.Chain(exchange.Authority); return nil }))
-	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: must[ledger.ID](w.t)(ledger.NewID()), Author: exchange.Authority,
+	e := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.NewID(), Author: exchange.Authority,
 		Origin: w.now().UnixMilli(), Fact: &change}
 	frame := must[[]byte](w.t)(ledger.NewFrame(w.engine, w.authority.keys, origin, exchange.Authority, w.engine.Sum(w.authority.sign), seq+1,
 		last, [][]byte{must[[]byte](w.t)(e.Encode())}))
@@ -467,7 +467,7 @@ func (w *world) publish(dept exchange.Dept, change ledger.FactChange) {
 	if change.Action != ledger.Withdraw {
 		change.Replaces = w.factRef(change.Type, change.Key).Version
 	}
-	w.ok(b.party.Append(w.t.Context(), "test", must[ledger.Entry](w.t)(b.party.FactEntry(change))))
+	w.ok(b.party.Append(w.t.Context(), "test", b.party.FactEntry(change)))
 	w.delivered()
 }
 

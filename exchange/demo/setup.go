@@ -377,10 +377,7 @@ func (f *founder) grants() ([]authority.Grant, error) {
 			p := pair{r.Provider, to.Dept, r.Item.Class()}
 			i, known := at[p]
 			if !known {
-				id, err := ledger.NewID()
-				if err != nil {
-					return nil, err
-				}
+				id := ledger.NewID()
 				i, at[p] = len(list), len(list)
 				list = append(list, authority.Grant{Suite: gm.Suite, ID: id, Provider: p.provider, Requester: p.requester, Class: p.class,
 					Scenario: "演示授权（虚构）", Basis: "政务数据共享条例 第二十条",

@@ -221,10 +221,7 @@ func (c Charter) voters() error {
 }
 
 func (g CharterGrant) grant() (authority.Grant, error) {
-	id, err := ledger.NewID()
-	if err != nil {
-		return authority.Grant{}, err
-	}
+	id := ledger.NewID()
 	item := policy.GrantItem{Item: g.Item, Purposes: g.Purposes}
 	for _, text := range g.Views {
 		field, rest, _ := strings.Cut(text, ":")
@@ -237,7 +234,7 @@ func (g CharterGrant) grant() (authority.Grant, error) {
 	}
 	out := authority.Grant{Suite: gm.Suite, ID: id, Provider: g.Provider, Requester: g.Requester, Class: g.Item.Class(),
 		Items: []policy.GrantItem{item}, Scenario: g.Scenario, Basis: g.Basis, NotBefore: g.From.Unix(), NotAfter: g.To.Unix()}
-	_, err = out.Encode()
+	_, err := out.Encode()
 	return out, err
 }
 

@@ -212,10 +212,7 @@ func Found(e gm.Engine, s ledger.Signer, f Founding) (Genesis, error) {
 	}
 	entries := make([][]byte, 0, len(changes))
 	for i := range changes {
-		id, err := ledger.NewID()
-		if err != nil {
-			return g, err
-		}
+		id := ledger.NewID()
 		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority,
 			Origin: f.At.UnixMilli(), Fact: &changes[i]}.Encode()
 		if err != nil {

@@ -24,10 +24,7 @@ func (k testKey) Sign(domain string, body []byte) (gm.Signature, error) {
 // told signs one change as author and returns it as a node would tell of it.
 func (k testKey) told(t *testing.T, origin string, author exchange.Dept, c ledger.FactChange) ledger.Signed {
 	t.Helper()
-	id, err := ledger.NewID()
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := ledger.NewID()
 	b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: author, Origin: 1795426200000, Fact: &c}.Encode()
 	if err != nil {
 		t.Fatal(err)

@@ -248,10 +248,7 @@ func (s Standing) Order(e gm.Engine, key ledger.Signer, now time.Time, changes .
 	for _, change := range changes {
 		change, own := splitBaseline(e, change)
 		attached = append(attached, own...)
-		id, err := ledger.NewID()
-		if err != nil {
-			return nil, err
-		}
+		id := ledger.NewID()
 		b, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority,
 			Origin: now.UnixMilli(), Fact: &change}.Encode()
 		if err != nil {

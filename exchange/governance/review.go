@@ -40,8 +40,8 @@ func (s Standing) Review(a ReviewAct, by exchange.Dept, now time.Time) (ledger.F
 	if _, err := e.Take(authority.Reviewed{Review: r, By: by, At: now}, members); err != nil {
 		return ledger.FactChange{}, err
 	}
-	key, err := ledger.NewID()
-	return ledger.FactChange{Type: ledger.FactReview, Key: key.String(), Action: ledger.Set, Provider: e.Provider, Grantee: e.Grantee, Content: content}, err
+	return ledger.FactChange{Type: ledger.FactReview, Key: ledger.NewID().String(), Action: ledger.Set,
+		Provider: e.Provider, Grantee: e.Grantee, Content: content}, nil
 }
 
 // ConsentAnswer is what a person has said to a provider about a consent that another

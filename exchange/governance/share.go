@@ -217,10 +217,7 @@ func withStep(changes []ledger.FactChange, step authority.Step, share authority.
 		return nil, fmt.Errorf("%w: it exceeds %d bytes: shorten the texts, or request fewer fields", authority.ErrStep,
 			ledger.MaxStep)
 	}
-	key, err := ledger.NewID()
-	if err != nil {
-		return nil, err
-	}
+	key := ledger.NewID()
 	return append(changes, ledger.FactChange{Type: ledger.FactStep, Key: key.String(), Action: ledger.Set,
 		Provider: share.Wanted.Provider, Grantee: share.Wanted.Requester, Content: content}), nil
 }
@@ -253,10 +250,7 @@ func (s ShareStanding) provide(step *authority.Step, share authority.Share) ([]l
 			return nil, nil
 		}
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return nil, err
-	}
+	id := ledger.NewID()
 	step.Grant = id
 	change, err := grantChange(share.Wanted.Provided(id))
 	return []ledger.FactChange{change}, err

@@ -43,11 +43,7 @@ func (s ShareStanding) narrower(share authority.Share, n Narrowing, by exchange.
 			return nil, nil
 		}
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return nil, err
-	}
-	next.ID = id
+	next.ID = ledger.NewID()
 	change, err := grantChange(next)
 	return []ledger.FactChange{change}, err
 }

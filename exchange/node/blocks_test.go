@@ -61,7 +61,7 @@ func (c *centre) setBlockKey(t *testing.T, dept exchange.Dept) {
 		change.Replaces = old.Version
 		change.Content = old.Content
 	}
-	check(t, p.Append(t.Context(), "test", got(p.FactEntry(change))(t)))
+	check(t, p.Append(t.Context(), "test", p.FactEntry(change)))
 }
 
 func (r reorganisation) blocks(t *testing.T) {
@@ -146,7 +146,7 @@ func (r reorganisation) oldBlock(t *testing.T) {
 	} {
 		change := ledger.FactChange{Type: ledger.FactBlock, Key: key(name), Action: ledger.Set, Content: content,
 			Commitment: gm.Digest{1}}
-		check(t, p.Append(t.Context(), "test", got(p.FactEntry(change))(t)))
+		check(t, p.Append(t.Context(), "test", p.FactEntry(change)))
 	}
 	onPaper := func(subject exchange.Subject) (bool, error) {
 		return node.Blocks(r.Nodes[demo.Minzheng]).Blocked(t.Context(), subject, passport("TEST56CD78"), true)

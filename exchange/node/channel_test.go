@@ -44,10 +44,7 @@ func TestTLS13Network(t *testing.T) {
 func (n *network) banish(t *testing.T, dept exchange.Dept) {
 	t.Helper()
 	authority := n.authority(t)
-	id, err := ledger.NewID()
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := ledger.NewID()
 	entry, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: exchange.Authority,
 		Origin: nodetest.Now().UnixMilli(),
 		Fact:   &ledger.FactChange{Type: ledger.FactCert, Key: string(dept), Action: ledger.Withdraw}}.Encode()

@@ -10,11 +10,7 @@ import (
 func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) error {
 	var entries []ledger.Entry
 	for _, c := range changes {
-		e, err := n.broker.Party().FactEntry(c)
-		if err != nil {
-			return err
-		}
-		entries = append(entries, e)
+		entries = append(entries, n.broker.Party().FactEntry(c))
 	}
 	return n.broker.Party().Append(ctx, "test", entries...)
 }

@@ -192,10 +192,7 @@ func (n *network) message(t *testing.T, m member) askMessage {
 
 func newID(t *testing.T) ledger.ID {
 	t.Helper()
-	id, err := ledger.NewID()
-	if err != nil {
-		t.Fatal(err)
-	}
+	id := ledger.NewID()
 	return id
 }
 

@@ -149,9 +149,8 @@ func (l systemList) appendHalfSigned() {
 	p := node.Party(l.Nodes[l.dept])
 	old, err := p.Fact(soon(l.t), ledger.FactSignedSystems, string(l.dept))
 	check(l.t, err)
-	entry, err := p.FactEntry(ledger.FactChange{Type: old.Type, Key: old.Key, Action: ledger.Set, Content: content,
+	entry := p.FactEntry(ledger.FactChange{Type: old.Type, Key: old.Key, Action: ledger.Set, Content: content,
 		Replaces: old.Version, Serial: m.Version, NotBefore: m.NotBefore, NotAfter: m.NotAfter})
-	check(l.t, err)
 	check(l.t, p.Append(soon(l.t), "test", entry))
 	l.Sync(l.t)
 }

@@ -54,10 +54,7 @@ func TestEntrySize(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, d := range depts() {
-		e, err := newEntry(c.node(d).access)
-		if err != nil {
-			t.Fatal(err)
-		}
+		e := newEntry(c.node(d).access)
 		b, err := e.Encode()
 		if err != nil || len(b) != EntrySize {
 			t.Errorf("%s: entry of %d bytes, %v", d, len(b), err)

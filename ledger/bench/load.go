@@ -81,10 +81,7 @@ func spell(ctx context.Context, workers int, rest, d time.Duration, do func(ctx 
 func (n *node) append(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, appendWithin)
 	defer cancel()
-	e, err := newEntry(n.access)
-	if err != nil {
-		return err
-	}
+	e := newEntry(n.access)
 	p, err := n.ledger.Append(ctx, e)
 	if err != nil {
 		return fmt.Errorf("append on the node of %s: %w", n.dept, err)

@@ -93,10 +93,9 @@ func pairKey(what string, holder exchange.Dept) string {
 // founding returns the frames that make a ledger in which everyone may answer
 // its asker, with the nodes at their raft addresses.
 func (r *realm) founding(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte, error) {
-	set := func(author exchange.Dept, c ledger.FactChange) (ledger.Entry, error) {
-		id, err := ledger.NewID()
+	set := func(author exchange.Dept, c ledger.FactChange) ledger.Entry {
 		c.Action = ledger.Set
-		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: author, Fact: &c}, err
+		return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.NewID(), Author: author, Fact: &c}
 	}
 	changes := map[exchange.Dept][]ledger.FactChange{}
 	add := func(author exchange.Dept, c ledger.FactChange) { changes[author] = append(changes[author], c) }
@@ -121,10 +120,7 @@ func (r *realm) founding(e gm.Engine, addrs map[exchange.Dept]string) ([][]byte,
 	for _, author := range append([]exchange.Dept{exchange.Authority}, depts()...) {
 		var raw [][]byte
 		for _, c := range changes[author] {
-			entry, err := set(author, c)
-			if err != nil {
-				return nil, err
-			}
+			entry := set(author, c)
 			b, err := entry.Encode()
 			if err != nil {
 				return nil, err
@@ -181,10 +177,7 @@ func newAccess(ctx context.Context, l *ledger.Ledger, holder exchange.Dept) (led
 		return a, err
 	}
 	for range 4 { // a longer class also lengthens the head of its encoding
-		e, err := newEntry(a)
-		if err != nil {
-			return a, err
-		}
+		e := newEntry(a)
 		b, err := e.Encode()
 		if err != nil || len(b) == EntrySize {
 			return a, err
@@ -195,9 +188,9 @@ func newAccess(ctx context.Context, l *ledger.Ledger, holder exchange.Dept) (led
 }
 
 // newEntry is one entry with an id, a response and a subject of its own.
-func newEntry(a ledger.Access) (ledger.Entry, error) {
-	id, err := ledger.NewID()
+func newEntry(a ledger.Access) ledger.Entry {
+	id := ledger.NewID()
 	copy(a.HolderTag[:], id[:])
 	copy(a.Response[:], id[:])
-	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: a.Holder, Origin: time.Now().UnixMilli(), Access: &a}, err
+	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAccess, ID: id, Author: a.Holder, Origin: time.Now().UnixMilli(), Access: &a}
 }

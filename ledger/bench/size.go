@@ -221,10 +221,7 @@ type author struct {
 func (a *author) frame(n int) ([]byte, error) {
 	var raw [][]byte
 	for range n {
-		e, err := newEntry(a.access)
-		if err != nil {
-			return nil, err
-		}
+		e := newEntry(a.access)
 		b, err := e.Encode()
 		if err != nil {
 			return nil, err

@@ -210,8 +210,7 @@ func (c cityData) grants(b *testing.B) (changes []ledger.FactChange) {
 		{Field: "spouse_name", Mode: exchange.Value}}
 	for m := range cityMatters {
 		for _, item := range c.itemsOf(m) {
-			id, err := ledger.NewID()
-			check(b, err)
+			id := ledger.NewID()
 			g := authority.Grant{Suite: gm.Suite, ID: id, Provider: c.holderOf(item), Requester: c.leadOf(m),
 				Class: cityItem(item).Class(), Scenario: "资格审核", Basis: "政务数据共享条例 第二十条",
 				NotBefore: time.Now().Add(-time.Hour).Unix(), NotAfter: time.Now().AddDate(0, 10, 0).Unix(),

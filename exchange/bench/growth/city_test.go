@@ -178,8 +178,7 @@ func (w *writer) appendFacts(b *testing.B, author exchange.Dept, changes ...ledg
 	for batch := range slices.Chunk(changes, 32) {
 		f := frame{author: author}
 		for i := range batch {
-			id, err := ledger.NewID()
-			check(b, err)
+			id := ledger.NewID()
 			entry, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: author,
 				Origin: time.Now().UnixMilli(), Fact: &batch[i]}.Encode()
 			check(b, err)

@@ -91,11 +91,6 @@ func subjectOf(i int) exchange.Subject {
 func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Sealer) (g generated, err error) {
 	var errs []error // none of the steps uses a result in a way that fails on a zero value
 	check := func(err error) { errs = append(errs, err) }
-	newID := func() ledger.ID {
-		id, err := ledger.NewID()
-		check(err)
-		return id
-	}
 	encode := func(e ledger.Entry, id ledger.ID) []byte {
 		e.ID, e.Origin = id, at.UnixMilli()
 		raw, err := e.Encode()
@@ -107,23 +102,23 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 	seconds := at.Unix() - t.consent.Time().Unix()
 
 	q := t.request
-	q.Case = grounds.CaseProof{Case: number, Key: newID().String(), Salt: party.Nonce()}
+	q.Case = grounds.CaseProof{Case: number, Key: ledger.NewID().String(), Salt: party.Nonce()}
 	caseEntry, caseFact := t.caseFact, *t.caseFact.Fact
 	caseFact.Key, caseFact.Commitment = q.Case.Key, grounds.CaseCommitment(t.engine, q.Case.Salt, number, holder)
 	caseEntry.Fact = &caseFact
-	g.caseFact = encode(caseEntry, newID())
+	g.caseFact = encode(caseEntry, ledger.NewID())
 
 	record := t.record
-	record.ID, record.Subject, record.Case = newID(), subject, number
+	record.ID, record.Subject, record.Case = ledger.NewID(), subject, number
 	record.NotBefore, record.NotAfter = record.NotBefore+seconds, record.NotAfter+seconds
 	opening := authority.Opening{Record: canon.MustMarshal(record), Salt: party.Nonce()}
 	consentEntry, consent := t.consent, *t.consent.Fact
 	consent.Key, consent.Commitment = ledger.ID(record.ID).String(), opening.Commitment(t.engine)
 	consent.NotBefore, consent.NotAfter = record.NotBefore, record.NotAfter
 	consentEntry.Fact = &consent
-	g.consent = encode(consentEntry, newID())
+	g.consent = encode(consentEntry, ledger.NewID())
 
-	q.ID, q.Nonce, q.Subject, q.Epoch, q.Seen = newID(), party.Nonce(), subject, epoch, first+2
+	q.ID, q.Nonce, q.Subject, q.Epoch, q.Seen = ledger.NewID(), party.Nonce(), subject, epoch, first+2
 	q.Issued, q.Expires = at.UnixMilli(), at.UnixMilli()+q.Expires-q.Issued
 	q.Authority = &grounds.AuthorityProof{Key: consent.Key, Record: opening.Record, Salt: opening.Salt}
 	q.Tag, err = t.requester.Tag(epoch, party.SubjectKey(subject))
@@ -134,7 +129,7 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 	detail, commitment, err := body.Encode(t.engine)
 	check(err)
 
-	accessEntry, access, id := t.read, *t.read.Access, newID()
+	accessEntry, access, id := t.read, *t.read.Access, ledger.NewID()
 	*access.Basis.At(ledger.SlotCase) = ledger.Ref{Key: caseFact.Key, Version: first + 1}
 	*access.Basis.At(ledger.SlotAuthority) = ledger.Ref{Key: consent.Key, Version: first + 2}
 	access.Request, access.Response, access.Body = grounds.Digest(t.engine, body.Request), party.Nonce(), commitment
@@ -148,6 +143,6 @@ func (t *template) copy(i int, at time.Time, first uint64, sealer *envelope.Seal
 	check(err)
 
 	g.ack = encode(ledger.Entry{Suite: gm.Suite, Kind: ledger.KindAck, Author: requester,
-		Ack: &ledger.Ack{Holder: holder, Entries: []ledger.ID{id}}}, newID())
+		Ack: &ledger.Ack{Holder: holder, Entries: []ledger.ID{id}}}, ledger.NewID())
 	return g, errors.Join(errs...)
 }

@@ -245,10 +245,7 @@ func (w *writer) witness(ctx context.Context, at, until time.Time) error {
 	if err != nil {
 		return err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	entry, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindClock, ID: id, Author: requester,
 		Origin: at.UnixMilli(), Clock: clock}.Encode()
 	if err != nil {

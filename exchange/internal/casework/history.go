@@ -130,10 +130,7 @@ func (j *Joint) Anchor(ctx context.Context) error {
 }
 
 func (j *Joint) recordProgress(ctx context.Context, root gm.Digest) (index uint64, err error) {
-	id, err := ledger.NewID()
-	if err != nil {
-		return 0, err
-	}
+	id := ledger.NewID()
 	err = j.party.Append(ctx, "casework.Anchor", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
 		Author: j.party.Self, Origin: j.party.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: typeProgress, Commitment: root}})

@@ -114,10 +114,10 @@ func (s *Service) emptyDraft(ctx context.Context, by cases.Caller, p cases.Plan)
 		return nil, invalid("/matter", "send the application to that department's node", "this matter is led by %s",
 			def.Lead)
 	}
-	id, err := ledger.NewID()
+	id := ledger.NewID()
 	now := s.party.Clock()
 	return &record{ID: id, State: cases.Draft, System: by.System, Unit: by.Unit, Self: s.party.Self, Matter: def,
-		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}, err
+		Number: p.Case, Lang: language, Created: now.Unix(), Expires: now.Add(draftLife).Unix()}, nil
 }
 
 // planEnd sets the end of a draft's legal bases.

@@ -120,10 +120,7 @@ func (j *Joint) refer(r *record, to exchange.Dept) error {
 	for _, st := range r.stepsOf(to) {
 		f.Steps = append(f.Steps, *st)
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	statement, err := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id, Author: r.Self,
 		Origin:    j.party.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: typeReferral, Commitment: f.commitment(j.party.Engine), Content: []byte(to)},

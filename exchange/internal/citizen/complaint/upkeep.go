@@ -50,10 +50,7 @@ func (d *Desk) recordDue(ctx context.Context) error {
 
 // appendNext appends a complaint's next statement. After a crash it may repeat one, so readers count commitments.
 func (d *Desk) appendNext(ctx context.Context, r *record) error {
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	kind, public := citizen.StatementFiled, citizen.ComplaintStatement{Department: r.Department, Due: r.Due}
 	if r.Recorded > 0 {
 		kind, public.Upheld = citizen.StatementClosed, r.Answer.Upheld
@@ -64,7 +61,7 @@ func (d *Desk) appendNext(ctx context.Context, r *record) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
-	err = d.party.Append(ctx, "complaint.Record", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
+	err := d.party.Append(ctx, "complaint.Record", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
 		Author: d.party.Self, Origin: d.party.Clock().UnixMilli(),
 		Statement: &ledger.Statement{Type: kind, Content: canon.MustMarshal(public),
 			Commitment: gm.Commit(d.party.Engine, domainCommitment, r.Salt[:], submitted)}})

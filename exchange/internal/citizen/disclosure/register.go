@@ -228,10 +228,7 @@ func (r *Register) record(ctx context.Context, kind string, t Text, hash gm.Dige
 	if err != nil {
 		return Item{}, err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return Item{}, err
-	}
+	id := ledger.NewID()
 	content := canon.MustMarshal(statement{ID: itemID, Version: t.Version, Until: t.Until})
 	err = r.party.Append(ctx, op, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
 		Author: r.party.Self, Origin: r.party.Clock().UnixMilli(),

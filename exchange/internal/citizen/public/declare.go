@@ -116,10 +116,7 @@ func (d *Declarer) totals(ctx context.Context, month time.Time) (list []declarat
 }
 
 func (d *Declarer) record(ctx context.Context, one declaration) error {
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	content := canon.MustMarshal(one)
 	return d.party.Append(ctx, "public.Declare", ledger.Entry{Suite: gm.Suite, Kind: ledger.KindStatement, ID: id,
 		Author: d.party.Self, Origin: d.party.Clock().UnixMilli(),

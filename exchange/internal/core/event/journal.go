@@ -181,8 +181,7 @@ func (j *Journal) fresh(all []Draft) (drafts []Draft, entries []entry, err error
 
 func (j *Journal) identify(d Draft) (id ledger.ID, journalled bool, err error) {
 	if d.Key == "" {
-		id, err = ledger.NewID()
-		return id, false, err
+		return ledger.NewID(), false, nil
 	}
 	sum := j.cfg.Engine.Sum(gm.Preimage("xinqiao/event/v1", canon.MustMarshal([]string{string(d.Type), d.Ref, d.Key})))
 	id = ledger.ID(sum[:len(id)])

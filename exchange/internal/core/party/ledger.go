@@ -11,18 +11,14 @@ import (
 )
 
 // FactEntry returns a new entry by which this department changes a fact.
-func (p *Party) FactEntry(c ledger.FactChange) (ledger.Entry, error) {
-	id, err := ledger.NewID()
-	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: p.Self, Origin: p.Clock().UnixMilli(), Fact: &c}, err
+func (p *Party) FactEntry(c ledger.FactChange) ledger.Entry {
+	return ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: ledger.NewID(), Author: p.Self,
+		Origin: p.Clock().UnixMilli(), Fact: &c}
 }
 
 // EncodedFactEntry is FactEntry for a caller that stores the entry first, so that a retry appends the same one.
 func (p *Party) EncodedFactEntry(c ledger.FactChange) ([]byte, error) {
-	entry, err := p.FactEntry(c)
-	if err != nil {
-		return nil, err
-	}
-	return entry.Encode()
+	return p.FactEntry(c).Encode()
 }
 
 // Append has the entries committed in one frame, and says why when the ledger refuses one.

@@ -155,10 +155,7 @@ func (r *Recorder) mayLook(who string) error {
 
 // recordView salts l, and records it under a new entry.
 func (r *Recorder) recordView(ctx context.Context, v exchange.Viewing, l *looked) (ledger.ID, error) {
-	id, err := ledger.NewID()
-	if err != nil {
-		return id, err
-	}
+	id := ledger.NewID()
 	l.Salt = party.Nonce()
 	return id, r.write(ctx, id, r.commitTo(v, *l), *l)
 }

@@ -121,9 +121,7 @@ func (s *site) start() *site {
 }
 
 func (s *site) append(e ledger.Entry, result ledger.Result) ledger.Told {
-	var err error
-	e.ID, err = ledger.NewID()
-	s.ok(err)
+	e.ID = ledger.NewID()
 	e.Author = "minzheng"
 	told := ledger.Told{Index: s.Size(), Entry: e, Leaf: ledger.Leaf{Time: s.now.UnixMilli(), Result: result}}
 	s.entries, s.now = append(s.entries, told), s.now.Add(time.Second)

@@ -126,10 +126,7 @@ func (d *Detector) record(finding misuse.Finding, e misuse.Event) error {
 	now := d.cfg.Clock()
 	f := d.flagFor(finding, now)
 	if f == nil {
-		id, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
+		id := ledger.NewID()
 		f = &flag{ID: id, Incident: misuse.Incident{Actor: finding.Actor}, Raised: now.UnixMilli()}
 		if f.Actor == e.Actor {
 			f.Unit = e.Unit

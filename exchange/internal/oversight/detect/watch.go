@@ -57,10 +57,7 @@ func (d *Detector) Watch(ctx context.Context, officer, subject, note string) err
 	if err != nil {
 		return err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	if err := d.recordUse(ctx, officer, "watched", id.String(), 1); err != nil {
 		return err
 	}

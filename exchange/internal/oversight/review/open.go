@@ -63,11 +63,7 @@ func (c *Cases) open(ctx context.Context, o Officer, same func(*record) bool,
 		if id != "" {
 			return nil
 		}
-		fresh, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
-		id = fresh.String()
+		id = ledger.NewID().String()
 		r := &record{ID: id, State: exchange.ReviewOpen,
 			Steps: []step{{Action: exchange.StepOpened, By: o.ID, At: c.party.Clock().UnixMilli()}}}
 		switch err := fill(r); {

@@ -179,11 +179,7 @@ func (f facts) set(ctx context.Context, changes ...ledger.FactChange) error {
 	var entries []ledger.Entry
 	for _, c := range changes {
 		c.Action = ledger.Set
-		entry, err := f.party.FactEntry(c)
-		if err != nil {
-			return err
-		}
-		entries = append(entries, entry)
+		entries = append(entries, f.party.FactEntry(c))
 	}
 	return f.party.Append(ctx, op, entries...)
 }

@@ -104,10 +104,7 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if err := m.admit(ctx, op, workOf(form), c); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		id, err := ledger.NewID()
-		if err != nil {
-			return exchange.AuthorityInfo{}, err
-		}
+		id := ledger.NewID()
 		if err := m.party.CheckRequested(ctx, c.Subject); err != nil {
 			err.Pointer = "/subject/id"
 			return exchange.AuthorityInfo{}, err
@@ -521,11 +518,8 @@ func (m *Manager) end(ctx context.Context, system, id, reason string, first func
 	if err := m.endReplacement(ctx, system, id, reason); err != nil {
 		return info, err
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
+	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
 		Provider: info.Provider, Grantee: info.Grantee})
-	if err != nil {
-		return info, err
-	}
 	if err := m.withdrawals.Put([]byte("withdrawal "+id), withdrawal{System: system, Reason: reason, Entry: entry.ID}); err != nil {
 		return info, err
 	}

@@ -57,10 +57,7 @@ func (m *Manager) caseOf(ctx context.Context, name []byte, c exchange.Case,
 	if err := m.mayRecord(ctx, "broker.openCase"); err != nil {
 		return rec, nil, err
 	}
-	id, err := ledger.NewID()
-	if err != nil {
-		return rec, nil, err
-	}
+	id := ledger.NewID()
 	rec = caseRecord{Key: id.String(), Salt: party.Nonce()}
 	rec.Entry, err = m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactCase, Key: rec.Key, Action: ledger.Set,
 		Provider: holder, Grantee: m.party.Self, Commitment: grounds.CaseCommitment(m.party.Engine, rec.Salt, c, holder)})
@@ -121,11 +118,8 @@ func (m *Manager) WithdrawCase(ctx context.Context, fact string, holder exchange
 	if f, err := m.party.Fact(ctx, ledger.FactCase, fact); err != nil || f == nil || !f.Active {
 		return party.LedgerError("consent.CloseCase", err)
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: fact, Action: ledger.Withdraw,
+	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactCase, Key: fact, Action: ledger.Withdraw,
 		Provider: holder, Grantee: m.party.Self})
-	if err != nil {
-		return err
-	}
 	return m.party.Append(ctx, "consent.CloseCase", entry)
 }
 

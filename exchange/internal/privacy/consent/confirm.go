@@ -215,10 +215,7 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 			return info, err
 		}
 	}
-	entry, err := m.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
-	if err != nil {
-		return info, err
-	}
+	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactConfirmation, Key: id, Action: ledger.Set, Provider: info.Provider, Grantee: info.Grantee, Content: content})
 	unlock := m.party.DB.Lock(inquiryLock(key)) // or a survey could set the inquiry aside right after this write
 	err = m.confirmations.Put(confirmationKey(id), confirmation{System: system, Channel: r.Channel, Given: r.Given, Entry: entry.ID},
 		m.states.activate(key)...)

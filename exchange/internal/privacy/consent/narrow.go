@@ -98,10 +98,7 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 		return info, err
 	}
 	change.NotAfter, change.MaxReads = next.NotAfter, next.Use.MaxReads
-	entry, err := m.party.FactEntry(change)
-	if err != nil {
-		return info, err
-	}
+	entry := m.party.FactEntry(change)
 	m.party.Crash("narrow-before-append")
 	if err := m.party.Append(ctx, op, entry); err != nil {
 		return info, err

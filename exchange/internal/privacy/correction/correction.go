@@ -291,10 +291,7 @@ func (s *Service) Rule(ctx context.Context, system, name string, r exchange.Corr
 		c.Holder, c.Requester = stands.Holder, stands.Requester
 		c.Ruled = &Message{Suite: gm.Suite, Salt: party.Nonce(), ID: id, State: r.State, At: s.party.Clock().UnixMilli(), Reason: r.Reason}
 		c.Ruled.Entry, c.Ruled.Field = c.about()
-		key, err := ledger.NewID()
-		if err != nil {
-			return err
-		}
+		key := ledger.NewID()
 		content, err := authority.Ruling{Suite: gm.Suite, Correction: id.String(), State: r.State}.Encode()
 		if err != nil {
 			return err

@@ -20,10 +20,7 @@ const combineWithin = time.Minute
 // Combine replaces the due notices of several exchanges with one notice. It skips those that were already combined,
 // delivered, deferred or erased. A single remaining notice becomes due as it is.
 func (tr *Tracker) Combine(exchanges []ledger.ID) error {
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	var combined notice
 	var changes []records.Change
 	for _, part := range exchanges {

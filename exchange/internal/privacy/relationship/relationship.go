@@ -116,8 +116,9 @@ func (s *Service) complete(ctx context.Context, r *ownrequest.Request, c Claim) 
 	r.NotAfter = c.Until.Unix()
 	r.Clerk = c.Clerk
 	r.Own = authority.OwnRequest{Actor: c.Actor, Secret: party.Nonce(), Login: c.Login, Proof: c.Proof}
-	if r.ID, err = ledger.NewID(); err != nil || c.Clerk == "" || r.Requester == s.cfg.Party.Self {
-		return err
+	r.ID = ledger.NewID()
+	if c.Clerk == "" || r.Requester == s.cfg.Party.Self {
+		return nil
 	}
 	if r.Own.Proof, err = s.token(r.ID, c.Subject, c.Actor); err != nil {
 		return err

@@ -42,10 +42,7 @@ func (r *Registry) writeStatus(ctx context.Context, list []StatusChange) error {
 		stale := false
 		for _, c := range changes {
 			c.Continues = c.Type == ledger.FactStatus
-			entry, err := r.party.FactEntry(c)
-			if err == nil {
-				err = r.party.Append(ctx, "broker.Licence", entry)
-			}
+			err := r.party.Append(ctx, "broker.Licence", r.party.FactEntry(c))
 			if stale = exchange.Is(err, exchange.Conflict); stale {
 				break // somebody else has written for this department: read again
 			}

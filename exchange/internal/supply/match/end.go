@@ -39,11 +39,8 @@ func (s *Service) withdrawDuty(ctx context.Context, r *record) error {
 	if err != nil || duty == nil || !duty.Active {
 		return party.LedgerError(op, err)
 	}
-	entry, err := s.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority,
+	entry := s.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: r.Authority,
 		Action: ledger.Withdraw, Provider: r.Form.Holder, Grantee: s.party.Self})
-	if err != nil {
-		return err
-	}
 	return s.party.Append(ctx, op, entry)
 }
 

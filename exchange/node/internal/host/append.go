@@ -21,10 +21,7 @@ func (h *Host) AppendFact(ctx context.Context, c *ledger.FactChange) error {
 
 // appendChange returns the ledger's result, with an error unless that is Committed.
 func (h *Host) appendChange(ctx context.Context, c *ledger.FactChange) (ledger.Result, error) {
-	id, err := ledger.NewID()
-	if err != nil {
-		return 0, err
-	}
+	id := ledger.NewID()
 	entry := ledger.Entry{Suite: gm.Suite, Kind: ledger.KindFact, ID: id, Author: h.Config.Department,
 		Origin: h.Clock().UnixMilli(), Fact: c}
 	placed, err := h.Append(ctx, entry)

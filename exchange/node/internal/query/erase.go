@@ -109,10 +109,7 @@ func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.Er
 }
 
 func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {
-	id, err := ledger.NewID()
-	if err != nil {
-		return admin.Ordered{}, err
-	}
+	id := ledger.NewID()
 	placed, err := l.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: l.host.Config.Department, Origin: l.host.Clock().UnixMilli(),
 		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
 	if err != nil {

@@ -73,10 +73,7 @@ func (t *Tracer) flush(ctx context.Context) {
 
 func (t *Tracer) append(ctx context.Context, m lifecycle.Mark) error {
 	h := t.host
-	id, err := ledger.NewID()
-	if err != nil {
-		return err
-	}
+	id := ledger.NewID()
 	sealed, err := t.mask(id, encodeMark(m))
 	if err != nil {
 		return err

@@ -50,14 +50,11 @@ func (s *Set) appendLoad(ctx context.Context, c ledger.FactChange) error {
 	const op = "sources.Record"
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
-	entry, err := s.party.FactEntry(c)
-	if err != nil {
-		return err
-	}
+	entry := s.party.FactEntry(c)
 	if err := s.party.Append(ctx, op, entry); err != nil {
 		return err
 	}
-	_, _, _, err = s.host.Ledger.Await(ctx, entry.Author, entry.ID)
+	_, _, _, err := s.host.Ledger.Await(ctx, entry.Author, entry.ID)
 	return party.LedgerError(op, err)
 }
 

@@ -144,13 +144,12 @@ func (s *Service) record(
 ) (status exchange.Recall, err error) {
 	change := ledger.FactChange{Type: ledger.FactRecall, Action: ledger.Set, Provider: provider, Grantee: grantee,
 		Content: content}
-	entry, err := s.party.FactEntry(change)
-	if entry.Fact.Key = entry.ID.String(); err == nil {
-		err = s.party.Append(ctx, "recall.Record", entry)
+	entry := s.party.FactEntry(change)
+	entry.Fact.Key = entry.ID.String()
+	if err := s.party.Append(ctx, "recall.Record", entry); err != nil {
+		return status, err
 	}
-	if err == nil {
-		_, status, err = s.find(ctx, id)
-	}
+	_, status, err = s.find(ctx, id)
 	return status, err
 }
 
