@@ -104,7 +104,7 @@ var caseNumber = regexp.MustCompile(`^[A-Za-z0-9\p{Han}(〔][A-Za-z0-9\p{Han}()�
 
 // Valid reports whether c is a case number, such as ZJ-2026-0012 or 住建〔2026〕12号.
 func (c Case) Valid() bool {
-	return caseNumber.MatchString(string(c)) && !strings.ContainsFunc(string(c), again)
+	return caseNumber.MatchString(string(c)) && !strings.ContainsFunc(string(c), unfitForName)
 }
 
 // Key returns what the spellings of one case number have in common: its words in upper case and its numbers without
@@ -134,7 +134,8 @@ func (u Unit) Valid() bool {
 	}
 	joint := true // nothing stands in front of the first letter
 	for _, r := range u {
-		letter := (unicode.IsLetter(r) || unicode.IsDigit(r)) && !unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r) && !again(r)
+		invisible := unicode.Is(unicode.Other_Default_Ignorable_Code_Point, r)
+		letter := (unicode.IsLetter(r) || unicode.IsDigit(r)) && !invisible && !unfitForName(r)
 		if !letter && (joint || r != '-' && r != '·' && r != ' ') {
 			return false
 		}
@@ -142,6 +143,8 @@ func (u Unit) Valid() bool {
 	}
 	return !joint
 }
+
+func unfitForName(r rune) bool { return again(r) || !InRepertoire(r) }
 
 // again reports whether a character is one that Unicode has a second time, for old encodings: 金 is
 // at U+91D1 and at U+F90A, and digits are also there in full width.
