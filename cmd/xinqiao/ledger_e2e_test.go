@@ -129,8 +129,7 @@ func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string
 	t.Helper()
 	erase := func(dept exchange.Dept, args ...string) (int, string) {
 		out, err := as(dept, append([]string{"erase", "--config", c.Site(dept).Config}, args...)...)
-		var exit *exec.ExitError
-		if errors.As(err, &exit) {
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			return exit.ExitCode(), out + string(exit.Stderr)
 		}
 		if err != nil {

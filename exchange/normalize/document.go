@@ -132,9 +132,9 @@ func documentKeys(key string) []string {
 
 // numberOf returns the part of a subject's key that a damaged identifier is compared with.
 func numberOf(key string) string {
-	i := strings.LastIndexByte(key, ':')
-	if i < 0 {
+	_, number, found := strings.CutLast(key, ":")
+	if !found {
 		return key
 	}
-	return strings.ReplaceAll(lookalikes.Replace(key[i+1:]), "L", "1") // as classifyDamage does
+	return strings.ReplaceAll(lookalikes.Replace(number), "L", "1") // as classifyDamage does
 }

@@ -188,8 +188,8 @@ func (tx transaction) firstCell(ctx context.Context, statement string) (string, 
 // quoteAccount writes the result of CURRENT_USER() as GRANT takes it.
 func quoteAccount(account string) string {
 	account = strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(account)
-	if at := strings.LastIndex(account, "@"); at >= 0 {
-		account = account[:at] + "'@'" + account[at+1:]
+	if user, host, found := strings.CutLast(account, "@"); found {
+		account = user + "'@'" + host
 	}
 	return "'" + account + "'"
 }

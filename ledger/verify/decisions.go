@@ -241,8 +241,7 @@ func (v *verifier) judgeAll() error {
 			past.Before = before
 			var err error
 			if gap, err = v.Judge(past); err != nil {
-				var why *Failure
-				if errors.As(err, &why) {
+				if why, ok := errors.AsType[*Failure](err); ok {
 					why.File = cmp.Or(why.File, leafFile(f.Index))
 				}
 				return err

@@ -297,7 +297,6 @@ type Wrong struct {
 
 // note keeps a verdict.
 func (s *shelf) note(index uint64, v verdict) {
-	var why *Failure
 	switch {
 	case v.err == nil && v.gap == "":
 		s.rejudged.Judged++
@@ -306,7 +305,7 @@ func (s *shelf) note(index uint64, v verdict) {
 	default:
 		if s.rejudged.Wrong++; len(s.rejudged.First) < maxWrong {
 			w := Wrong{Entry: index, Detail: v.err.Error()}
-			if errors.As(v.err, &why) {
+			if why, ok := errors.AsType[*Failure](v.err); ok {
 				w.Reason, w.Detail = why.Reason, ""
 				if why.Err != nil {
 					w.Detail = why.Err.Error()

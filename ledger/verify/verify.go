@@ -112,8 +112,7 @@ func check(first, second gm.Engine, file io.ReaderAt, size int64, t Trust, o Opt
 		if err == nil {
 			continue
 		}
-		var f *Failure
-		if errors.As(err, &f) {
+		if f, ok := errors.AsType[*Failure](err); ok {
 			r.Reason, r.File = f.Reason, f.File
 			if f.Err != nil {
 				r.Detail = f.Err.Error()

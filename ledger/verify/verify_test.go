@@ -28,8 +28,7 @@ import (
 var update = flag.Bool("update", false, "make testdata/evidence.zip and trust.json anew")
 
 func reason(err error) Reason {
-	var f *Failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*Failure](err); ok {
 		return f.Reason
 	}
 	return ""

@@ -112,8 +112,7 @@ func parseWithin(name string, src []byte, limit int) (root node, err error) {
 	f, err := parser.ParseBytes(src, 0)
 	if err != nil {
 		e := &Error{File: name, Msg: err.Error()}
-		var syntax yaml.Error
-		if errors.As(err, &syntax) {
+		if syntax, ok := errors.AsType[yaml.Error](err); ok {
 			e.Msg = syntax.GetMessage()
 			if tok := syntax.GetToken(); tok != nil && tok.Position != nil {
 				e.Line, e.Column = tok.Position.Line, tok.Position.Column

@@ -117,8 +117,8 @@ func (t Trial) startNode(exe string, dept exchange.Dept, exited func(error)) err
 	go func() {
 		_ = cmd.Wait() // the log has the reason
 		text, _ := os.ReadFile(path)
-		if at := bytes.LastIndex(text, []byte("xinqiao: ")); at >= 0 {
-			exited(fmt.Errorf("the node of %s stopped: %s", dept, bytes.TrimSpace(text[at+len("xinqiao: "):])))
+		if _, cause, found := bytes.CutLast(text, []byte("xinqiao: ")); found {
+			exited(fmt.Errorf("the node of %s stopped: %s", dept, bytes.TrimSpace(cause)))
 		}
 		exited(fmt.Errorf("the node of %s stopped; see %s", dept, path))
 	}()

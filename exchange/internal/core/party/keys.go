@@ -154,7 +154,7 @@ var ErrSignature = errors.New("the signature is invalid")
 // Nonce returns random bytes.
 func Nonce() gm.Digest {
 	var d gm.Digest
-	// crypto/rand.Read does not fail (Go 1.24 and later).
+	// crypto/rand.Read does not fail.
 	_, _ = rand.Read(d[:])
 	return d
 }

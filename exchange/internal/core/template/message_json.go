@@ -31,8 +31,7 @@ func (p *parser) json() (*Message, error) {
 		}
 		return strings.Repeat("1", len(found))
 	})
-	var syntax *json.SyntaxError
-	if errors.As(json.Unmarshal([]byte(masked), new(json.RawMessage)), &syntax) {
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(masked), new(json.RawMessage))); ok {
 		line := 1 + strings.Count(masked[:syntax.Offset], "\n")
 		return nil, fmt.Errorf("the JSON is malformed in line %d: %w", line, syntax)
 	}
