@@ -75,6 +75,7 @@ func doors() map[string][]string {
 			"exchange/node/internal/sources", "exchange/node/internal/editing/itemdesk",
 			"exchange/node/internal/editing/policydraft"},
 		"golang.org/x/mod":       {"exchange/node/internal/maintain", "exchange/node/internal/standby"},
+		"github.com/google/uuid": {"ledger"},
 		"github.com/prometheus":  {"exchange/node/internal/metrics"},
 		"github.com/spf13/cobra": {"cmd/xinqiao/..."},
 		"github.com/spf13/pflag": {"cmd/xinqiao/..."},

@@ -4,7 +4,8 @@ import (
 	"encoding/hex"
 	"fmt"
 	"time"
-	"uuid"
+
+	"github.com/google/uuid"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
@@ -47,8 +48,8 @@ func (k Kind) controls() bool { return k == KindFact || k == KindClock || k == K
 // again when it sends the entry again. IDs are unique per author.
 type ID [16]byte
 
-// NewID makes an id.
-func NewID() ID { return ID(uuid.NewV7()) }
+// NewID makes an id that sorts after all earlier ones of this process, even if the clock has been set back.
+func NewID() ID { return ID(uuid.Must(uuid.NewV7())) } // crypto/rand does not fail
 
 // ParseID reads the 32 hexadecimal digits that String writes.
 func ParseID(s string) (ID, error) {

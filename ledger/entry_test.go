@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -177,6 +178,16 @@ func TestIDs(t *testing.T) {
 			t.Errorf("%q: %v", s, err)
 		}
 	}
+}
+
+func TestIDsSortAfterClockIsSetBack(t *testing.T) {
+	t.Parallel()
+	first := NewID()
+	synctest.Test(t, func(t *testing.T) { // its clock starts in the year 2000
+		if second := NewID(); second.String() <= first.String() {
+			t.Errorf("%s sorts before the earlier %s", second, first)
+		}
+	})
 }
 
 func TestEpochAndSize(t *testing.T) {
