@@ -72,7 +72,9 @@ CODECS = github.com/fxamacker/cbor/v2 encoding/json encoding/json/v2 encoding/as
 # The detector clears the shadow memory of buffers up to 4 MB in place, which costs less than mapping it again.
 export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
 RACEGC    = $(GC) -d=checkptr=0
-RACETEST  = env CGO_ENABLED=1 $(GOTEST) -race -p $(CORES) -parallel $(CORES) -gcflags='all=$(RACEGC)'
+# Unwatched packages would allocate through routines that do not tell the detector, so reused memory would look shared.
+RACEENV   = CGO_ENABLED=1 GOEXPERIMENT=nosizespecializedmalloc
+RACETEST  = env $(RACEENV) $(GOTEST) -race -p $(CORES) -parallel $(CORES) -gcflags='all=$(RACEGC)'
 RACEFLAGS = $(foreach p,$(NOT_INLINED),-gcflags='$(p)=$(RACEGC) -l') $(foreach p,$(INLINED),-gcflags='$(p)=$(RACEGC)') \
 	$(foreach p,$(UNWATCHED),-gcflags='$(p)=$(RACEGC) -race=false') \
 	$(foreach p,$(CODECS),-gcflags='$(p)=$(RACEGC) -race=false -l')

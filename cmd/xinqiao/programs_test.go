@@ -25,7 +25,7 @@ var binaries = sync.OnceValues(func() (dir string, err error) {
 		return "", err
 	}
 	build := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as shipped, also in the race run
+	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOEXPERIMENT=") // as shipped, also in the race run
 	out, err := build.CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%w: %s", err, out)

@@ -18,7 +18,8 @@ import (
 // its handler passes. The compiler does not see them.
 func TestTemplatesMatchTheirViews(t *testing.T) {
 	t.Parallel()
-	env := append(os.Environ(), "CGO_ENABLED=0") // as in make test, so that the race run compiles nothing again
+	// As in make test, so that the race run compiles nothing again.
+	env := append(os.Environ(), "CGO_ENABLED=0", "GOEXPERIMENT=")
 	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadSyntax, Env: env}, "./...")
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatal("load the packages:", err)

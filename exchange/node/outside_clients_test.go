@@ -191,7 +191,7 @@ func ownModule(t *testing.T, n *network) {
 	dir := t.TempDir()
 	build := exec.CommandContext(t.Context(), "bash", "-ec", commands)
 	// The proxy stays on: go mod tidy reads go.mod files that building this repository does not download.
-	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "CGO_ENABLED=0")
+	build.Dir, build.Env = dir, append(os.Environ(), "XINQIAO="+root, "CGO_ENABLED=0", "GOEXPERIMENT=")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s\n%s", err, commands, out)
 	}

@@ -59,7 +59,7 @@ func BuildProgram(t testing.TB, dir string) string {
 	t.Helper()
 	path := filepath.Join(dir, "xinqiao-sdf")
 	cmd := exec.Command("go", "build", "-o", path, "xinqiao/crypto/internal/sdf/xinqiao-sdf")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOEXPERIMENT=")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("build xinqiao-sdf: %v\n%s", err, out)
 	}
