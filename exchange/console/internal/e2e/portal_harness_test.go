@@ -135,7 +135,7 @@ func (c *city) checkKeyExchanges() {
 			c.t.Errorf("%s negotiates %v, and %v with an older client", address, hybrid, classical)
 		}
 	}
-	if got := negotiated(listen.Portal, tls.VersionTLS12); got != tls.X25519 {
+	if got := negotiated(listen.Portal, tls.VersionTLS12, tls.X25519MLKEM768, tls.X25519); got != tls.X25519 {
 		c.t.Errorf("TLS 1.2 negotiates %v", got)
 	}
 }
