@@ -1,6 +1,8 @@
 package source
 
 import (
+	"cmp"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -104,6 +106,26 @@ func (s loadSize) acceptFile() {
 		accepted.uncompared = false
 		s.load.file.Store(&accepted)
 	}
+}
+
+// GoBack lets the loaded export with this hash replace a later one. Unlike Accept, it ends no other hold.
+func (d *Department) GoBack(ctx context.Context, item exchange.Item, hash gm.Digest) error {
+	l := d.of(item)
+	if l == nil {
+		return unknownItem()
+	}
+	m := l.items[item]
+	size := cmp.Or(m.latest.Load(), &loadSize{})
+	f := size.file()
+	if f == nil || f.Hash != hash || f.superseded == nil {
+		return nil
+	}
+	wanted := *f
+	wanted.superseded = nil
+	size.load.file.Store(&wanted)
+	last, _ := m.counts.get(item)
+	_ = m.admitPlaced(*size, last) // the item's report names a hold that remains
+	return l.probe(ctx, item, true)
 }
 
 // lostRun returns ErrHeld if consecutive rows have disappeared. It concerns only their subjects.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source"
@@ -57,6 +58,33 @@ func TestOlderAndReplacedExportsAreHeld(t *testing.T) {
 	h.want(idA, "area", "71")
 	deliver(version("74"), 6, held)
 	deliver("房产表（截至2026年11月20日）\n"+version("74"), 0, "74")
+}
+
+func TestGoingBackEndsNoOtherHold(t *testing.T) {
+	t.Parallel()
+	h, restart := newStoringHomes(t, "")
+	h.item.Rows = nil
+	goBack := func(area string, others, daysAgo int) {
+		t.Helper()
+		h.exportAt(homesHeader+idA+",A,"+area+"\n"+otherHomes(others, ""), now().AddDate(0, 0, -daysAgo))
+		h.must(h.GoBack(t.Context(), marriage, gm.Digest{1}))
+		h.want(idA, "area", held)
+		load, err := h.Load(t.Context(), marriage)
+		h.must(err)
+		h.must(h.GoBack(t.Context(), marriage, load.Hash))
+		h.want(idA, "area", area)
+	}
+	h.exportAt(homesHeader+idA+",A,72\n"+otherHomes(10, ""), now())
+	restart()
+	h.want(idA, "area", "72")
+
+	goBack("71", 10, 2)
+	restart()
+	h.want(idNone, "area", noRecord)
+
+	goBack("70", 2, 4)
+	h.wantHold("shrunk")
+	h.want(idNone, "area", held)
 }
 
 func TestLostRunWithholdsOnlyItsSubjects(t *testing.T) {

@@ -142,9 +142,14 @@ func (m *mapping) compare(size loadSize, reference *profile.Profile) *difference
 // admit is hold or lostRun for a new load. One that passes hold raises the reference.
 func (m *mapping) admit(size loadSize) error {
 	m.latest.Store(&size)
-	c := m.counts
-	last, _ := c.get(m.Item)
+	last, _ := m.counts.get(m.Item)
 	size.placeFile(last.files)
+	return m.admitPlaced(size, last)
+}
+
+// admitPlaced is admit for a load whose age has been compared with the reference.
+func (m *mapping) admitPlaced(size loadSize, last acceptedRows) error {
+	c := m.counts
 	held := m.hold(size)
 	var err error
 	if held == nil {

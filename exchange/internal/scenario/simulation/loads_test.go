@@ -81,6 +81,13 @@ func (s *simulation) deliverChange(r record) {
 	s.deliver(r.item, s.registerText(r.item, bystanders))
 }
 
+// endWithChange is deliverChange for a defer. If the step has timed out, its own failure would hide the cause.
+func (s *simulation) endWithChange(r record) {
+	if s.ctx.Err() == nil {
+		s.deliverChange(r)
+	}
+}
+
 func withoutRows(text, having string) string {
 	return strings.Join(filter(strings.SplitAfter(text, "\n"),
 		func(line string) bool { return !strings.Contains(line, having) }), "")
@@ -174,7 +181,7 @@ func (s *simulation) deliverBadExport(st step) {
 	n := s.turn(st)
 	st = s.aboutRegister(st, n+n/4)
 	s.deliverChange(st.record())
-	defer s.deliverChange(st.record())
+	defer s.endWithChange(st.record())
 	text := withoutRows(s.damagedExport(st.item, n), st.person.id)
 	s.tryUpload(st.item, text)
 	s.deliver(st.item, text)
@@ -310,7 +317,7 @@ func (s *simulation) putExportBack(st step) {
 	older := s.exports[st.item]
 	old := s.valuesOf(st.record(), "valid")[0]
 	s.deliverChange(st.record())
-	defer s.deliverChange(st.record())
+	defer s.endWithChange(st.record())
 	s.continueWith(st, older)
 	s.askOnce(st)
 	if symptoms := s.symptoms(st.item.holder); !strings.Contains(fmt.Sprint(symptoms), hashOf(older)) {

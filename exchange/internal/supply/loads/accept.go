@@ -27,6 +27,9 @@ func (r *Recorder) Confirm(ctx context.Context, item exchange.Item, rows int, ha
 		if err := r.checkContract(item, last, now.Contract); err != nil {
 			return err
 		}
+		if now.Held, err = r.Sources.GoBack(ctx, item, now); err != nil {
+			return err
+		}
 		was = true
 		return r.commit(ctx, last, now, newLoad(item, now, exchange.LoadConfirmed, by))
 	})

@@ -95,6 +95,7 @@ type machine struct {
 	recorder *Recorder
 	contract gm.Digest
 	held     bool
+	tooOld   bool // held only because a later export has replaced it
 }
 
 func (d *department) newMachine() *machine { return &machine{department: d, dir: d.t.TempDir()} }
@@ -106,7 +107,7 @@ func (m *machine) Loaded(context.Context, exchange.Item) (Loaded, error) {
 	if !found { // a database
 		return Loaded{Data: Data{Contract: m.contract}}, nil
 	}
-	return Loaded{Data: Data{fmt.Sprint(x.Hash, x.Hashed), m.contract}, Export: x, Held: m.held}, nil
+	return Loaded{Data: Data{fmt.Sprint(x.Hash, x.Hashed), m.contract}, Export: x, Held: m.held || m.tooOld}, nil
 }
 
 func (m *machine) Install(_ exchange.Item, x Export) error {
@@ -341,6 +342,32 @@ func FuzzStoredUpload(f *testing.F) {
 func (m *machine) Adopt(context.Context, exchange.Item, Loaded) error {
 	m.held = false
 	return nil
+}
+
+func (m *machine) GoBack(context.Context, exchange.Item, Loaded) (bool, error) {
+	m.tooOld = false
+	return m.held, nil
+}
+
+func TestConfirmationEndsOnlyTheHoldOnAge(t *testing.T) {
+	for _, otherHold := range []bool{false, true} {
+		d := newDepartment(t)
+		standby := d.newMachine()
+		standby.deliver("first")
+		d.serving("first", "second")
+		standby.tooOld = true
+		standby.held = otherHold
+		standby.activate()
+		standby.serves("")
+		_, err := standby.recorder.Confirm(t.Context(), item, 0, hashOf("first"), "owner")
+		check(t, err)
+		standby.serves("first")
+		list, err := standby.recorder.List(t.Context(), item)
+		check(t, err)
+		if standby.tooOld || list[0].Held != otherHold {
+			t.Errorf("with another hold %v: still too old %v, recorded %+v", otherHold, standby.tooOld, list[0])
+		}
+	}
 }
 
 func TestRestoredHostFollowsTheLedgersHolds(t *testing.T) {

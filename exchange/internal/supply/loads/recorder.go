@@ -47,6 +47,8 @@ type Sources interface {
 	Loaded(context.Context, exchange.Item) (Loaded, error)
 	// Adopt makes an export the reference of its item, without a ledger entry.
 	Adopt(context.Context, exchange.Item, Loaded) error
+	// GoBack ends a hold that an export has only because of its age, and reports whether another one remains.
+	GoBack(context.Context, exchange.Item, Loaded) (held bool, err error)
 	// Path returns the path of an item's export, or "".
 	Path(exchange.Item) string
 	// Install writes a stored upload to that path.

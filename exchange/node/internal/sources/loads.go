@@ -233,6 +233,19 @@ func (s loadSources) Adopt(ctx context.Context, item exchange.Item, l loads.Load
 	})
 }
 
+func (s loadSources) GoBack(ctx context.Context, item exchange.Item, l loads.Loaded) (held bool, err error) {
+	now, done, err := s.set.take()
+	if err != nil {
+		return true, err
+	}
+	defer done()
+	if err := now.GoBack(ctx, item, l.Hash); err != nil {
+		return true, err
+	}
+	present, err := s.Loaded(ctx, item)
+	return present.Held, cmp.Or(err, present.Check(l.Rows, hex.EncodeToString(l.Hash[:])))
+}
+
 func (s loadSources) Path(item exchange.Item) string { return s.set.mappings()[item].path }
 
 func (s loadSources) Install(item exchange.Item, x loads.Export) error {

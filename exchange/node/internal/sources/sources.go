@@ -379,7 +379,7 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 
 func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
 	if a.SM3 != "" {
-		// A confirmation ends no hold: the owner has not been shown one yet.
+		// A confirmation settles only the export's age: the owner has not been shown any other hold yet.
 		if confirmed, err := s.Loads.Confirm(ctx, a.Item, a.Rows, a.SM3, by); confirmed || err != nil {
 			return err
 		}
