@@ -32,16 +32,35 @@ var (
 	roundedText  = regexp.MustCompile(`^[1-9](?:(?:\.\d+)?[Ee]\+[1-9]\d|\.\d+E\+?\d\d?)$`)
 )
 
+// A Column reads the values of one field. It examines the field's title only once, because that is slower than reading
+// a value.
+type Column struct {
+	format Format
+	field  exchange.CatalogueField
+	dated  bool // by its title
+}
+
+// Column returns a reader for a field whose values are written in this format.
+func (f Format) Column(field exchange.CatalogueField) *Column {
+	return &Column{format: f, field: field, dated: IsDateTitle(field.Title)}
+}
+
+// Value reads a single value as Column.Value does.
+func (f Format) Value(field exchange.CatalogueField, raw string) (string, error) {
+	return f.Column(field).Value(raw)
+}
+
 // Value returns the canonical form of a value for the field's type; "" is no value. It does not enforce the field's
 // list of values or its pattern. Errors are of type *Error.
-func (f Format) Value(field exchange.CatalogueField, raw string) (string, error) {
+func (c *Column) Value(raw string) (string, error) {
+	field := &c.field
 	if bad := MarkerError(raw); bad != nil {
 		return "", bad
 	}
 	switch {
 	case field.Type == "date":
-		return f.plausibleDate(raw)
-	case IsDayNumber(raw) && IsDateTitle(field.Title):
+		return c.format.plausibleDate(raw)
+	case c.dated && IsDayNumber(raw):
 		return "", dayNumber()
 	case field.Type == "number":
 		return Number(raw)

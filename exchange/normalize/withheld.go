@@ -55,7 +55,7 @@ func isStandIn(s string) bool {
 }
 
 // checkWithheld fails for a masked value or a stand-in, unless the catalogue says that the field has such values.
-func checkWithheld(field exchange.CatalogueField, s string) error {
+func checkWithheld(field *exchange.CatalogueField, s string) error {
 	switch {
 	case slices.Contains(field.Values, s):
 	case isStandIn(s):

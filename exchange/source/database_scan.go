@@ -60,7 +60,12 @@ func (t *tables) scanOnce(ctx context.Context, tx transaction, q *query, began t
 		return nil, err
 	}
 	defer s.index.endBuild()
-	if err := q.each(ctx, tx, q.Scan, nil, func(r row) error { yield(ctx); return s.add(q, r) }); err != nil {
+	yieldRow := rowYielder(ctx)
+	err = q.each(ctx, tx, q.Scan, nil, func(r row) error {
+		yieldRow()
+		return s.add(q, r)
+	})
+	if err != nil {
 		return nil, fmt.Errorf("scan query: %w", err)
 	}
 	if _, err := tx.noteScanWarnings(ctx, q.Scan); err != nil {

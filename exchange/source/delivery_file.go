@@ -73,8 +73,9 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 		return err
 	}
 	values, invalid := make([]string, len(fields)), make([]bool, len(fields))
+	yieldRow := rowYielder(ctx)
 	state, err := t.rows.scan(ctx, func(r row) error {
-		yield(ctx)
+		yieldRow()
 		if wanted, err := c.convert(r, s.area); !wanted {
 			return err
 		}

@@ -110,8 +110,9 @@ func (c *exportComparison) addFile(ctx context.Context, number byte, path string
 	statuses := profile.NewBuilder(slices.Clone(c.statusColumns))
 	index.survey.known = hindsight{kinds: index.survey.known.kinds} // the rest is about one file
 	reader := exportReader{export: x, file: file, subjects: index.subjects}
+	yieldRow := rowYielder(ctx)
 	err = reader.each(func(r row) error {
-		yield(ctx)
+		yieldRow()
 		if r.malformed {
 			return nil
 		}

@@ -109,8 +109,8 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 	gate <- true
 	h.must(h.Probe(t.Context()))
 	h.wantVersion("first", first, "changed while it was read")
-	if n := h.yields.Load(); n < 50_000 {
-		t.Errorf("the load of a new version yielded %d times, want once for each row", n)
+	if n := h.yields.Load(); n < 50_000/50 {
+		t.Errorf("the load of a new version yielded %d times, want once for every 50 rows", n)
 	}
 
 	h.exportAt(next, second)

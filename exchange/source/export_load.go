@@ -172,7 +172,12 @@ func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrde
 	index.order = order
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
 	rows.begin = func(stated time.Time) { index.survey.asOf = cmp.Or(asOf, earlierTime(file.modified, stated)) }
-	if err := rows.each(func(r row) error { yield(ctx); return index.add(r) }); err != nil {
+	yieldRow := rowYielder(ctx)
+	err = rows.each(func(r row) error {
+		yieldRow()
+		return index.add(r)
+	})
+	if err != nil {
 		return nil, err
 	}
 	if err := rows.eachUndeclared(index.noteOtherSheet); err != nil {

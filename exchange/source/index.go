@@ -359,7 +359,11 @@ func (x *index) finish(ctx context.Context, state loadState) (err error) {
 		return err
 	}
 	d := duplicates{index: x}
-	x.rows, err = x.builder.Build(ctx, func(key, value []byte) bool { yield(ctx); return d.visit(key, value) })
+	yieldRow := rowYielder(ctx)
+	x.rows, err = x.builder.Build(ctx, func(key, value []byte) bool {
+		yieldRow()
+		return d.visit(key, value)
+	})
 	if err != nil {
 		return err
 	}

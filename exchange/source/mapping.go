@@ -80,6 +80,7 @@ type mapping struct {
 	about           exchange.SubjectKind
 	population      exchange.Population
 	format          normalize.Format
+	columns         map[exchange.Field]*normalize.Column
 	codes           map[exchange.Field]map[Literal]Literal
 	patterns        map[exchange.Field]*regexp.Regexp
 	allowEmpty      bool
@@ -114,7 +115,7 @@ func newMapping(
 		allowEmpty: o.AllowEmpty, documents: o.Documents, codes: o.Codes,
 		otherSubjects: o.OtherSubjects, notSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
 		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent, otherNames: o.OtherNames,
-		clock: office.Clock}
+		clock: office.Clock, columns: map[exchange.Field]*normalize.Column{}}
 	if m.clock == nil { // an Office that only checks a configuration may have none
 		m.clock = func() time.Time { return time.Time{} }
 	}
@@ -139,6 +140,7 @@ func newMapping(
 		return nil, errors.New("max_shrink_percent must be between 0 and 100")
 	}
 	for i, f := range item.Fields {
+		m.columns[f.Name] = m.format.Column(f)
 		if p, _ := m.param(f.Name); m.isKey(f) || p.Type == exchange.ParamYear {
 			m.keyFields = append(m.keyFields, i)
 		}
@@ -273,7 +275,7 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	if p, selects := m.param(f.Name); selects {
 		return m.period(p, f, raw)
 	}
-	value, err := m.format.Value(f, raw)
+	value, err := m.columns[f.Name].Value(raw)
 	if bad, ok := errors.AsType[*normalize.Error](err); ok {
 		return "", bad
 	}

@@ -30,7 +30,7 @@ func (m *mapping) param(field exchange.Field) (exchange.Param, bool) {
 func (m *mapping) period(p exchange.Param, f exchange.CatalogueField, raw string) (string, *normalize.Error) {
 	text := strings.Trim(strings.Join(strings.Fields(width.Fold.String(normalize.Text(raw))), ""), `="'`)
 	year, month := yearForm.FindStringSubmatch(text), monthForm.FindStringSubmatch(text)
-	value, err := m.format.Value(f, raw)
+	value, err := m.columns[f.Name].Value(raw)
 	switch {
 	case f.Type == "date":
 	case year != nil && p.Type == exchange.ParamYear:

@@ -7,8 +7,12 @@ import (
 	"xinqiao/exchange/source/internal/realtime"
 )
 
-// maxScanPause bounds the pauses of one scan together, because it may hold a transaction with a timeout.
-const maxScanPause = time.Minute
+const (
+	// maxScanPause bounds the pauses of one scan together, because it may hold a transaction with a timeout.
+	maxScanPause = time.Minute
+	// rowsPerYield take well under a millisecond. A yield reads the clock, which is too slow for every row.
+	rowsPerYield = 50
+)
 
 type yieldKey struct{}
 
@@ -25,9 +29,20 @@ func (o Office) yielding(ctx context.Context, allowed func(time.Duration) bool) 
 	}), &paused
 }
 
-// yield lets background work pause between two rows or blocks.
+// yield lets background work pause between two steps.
 func yield(ctx context.Context) {
 	if pause, ok := ctx.Value(yieldKey{}).(func()); ok {
 		pause()
+	}
+}
+
+// rowYielder returns a function that background work calls for each row, and that lets it pause at some of them.
+func rowYielder(ctx context.Context) func() {
+	rows := 0
+	return func() {
+		rows++
+		if rows%rowsPerYield == 0 {
+			yield(ctx)
+		}
 	}
 }
