@@ -43,7 +43,7 @@ type timestamp struct {
 // Date returns a date or timestamp as 2006-01-02, or "" for a zero date or a marker for no value. A timestamp with a
 // zone gives its day in f.Zone.
 func (f Format) Date(raw string) (string, error) {
-	if day := PlainDate(raw); day != "" {
+	if day := f.PlainDate(raw); day != "" {
 		return day, nil
 	}
 	s := fold(Text(raw))
@@ -54,11 +54,15 @@ func (f Format) Date(raw string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return f.dayOf(t), nil
+}
+
+func (f Format) dayOf(t timestamp) string {
 	// 9999-12-31 means "no end" in every zone.
 	if local := t.In(cmp.Or(f.Zone, exchange.Zone())); t.zoned && local.Year() >= 0 && local.Year() <= 9999 {
 		t.Time = local
 	}
-	return t.Format(time.DateOnly), nil
+	return t.Format(time.DateOnly)
 }
 
 // Time reads the same forms as Date. A date alone is the start of its day in f.Zone.
@@ -193,33 +197,6 @@ func minutesEast(zone string) int {
 		return -minutes
 	}
 	return minutes
-}
-
-// PlainDate is Format.Date for only the commonest forms, such as 2006-01-02, 2006/1/2 and 20060102, which need no
-// pattern. It returns "" for any other cell.
-func PlainDate(s string) string {
-	if canonicalDate(s) {
-		return s
-	}
-	if len(s) < len("20060102") || s[:2] != "19" && s[:2] != "20" {
-		return ""
-	}
-	month, day := s[4:6], s[6:]
-	if separator := s[4:5]; strings.Contains("-/.", separator) {
-		month, day, _ = strings.Cut(s[5:], separator)
-	}
-	if len(month) > 2 || len(day) > 2 {
-		return ""
-	}
-	if s = s[:4] + "-" + "00"[len(month):] + month + "-" + "00"[len(day):] + day; !canonicalDate(s) {
-		return ""
-	}
-	return s
-}
-
-func canonicalDate(s string) bool {
-	return len(s) == len(time.DateOnly) && s[4] == '-' && s[7] == '-' &&
-		digits(s[:4]) && digits(s[5:7]) && digits(s[8:]) && validDay(atoi(s[:4]), atoi(s[5:7]), atoi(s[8:]))
 }
 
 func validDay(year, month, day int) bool {

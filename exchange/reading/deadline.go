@@ -32,6 +32,31 @@ func NewDeadline(title string, format normalize.Format) Deadline {
 // Force says whether a row still counts on a day, given as 2006-01-02. The cell may be empty, a date, a month or a
 // period such as 2020-01-01至2025-12-31. Anything else is unknown.
 func (d Deadline) Force(cell, day string) Force {
+	if force := d.plainForce(cell, day); force != UnknownForce {
+		return force
+	}
+	return d.matchedForce(cell, day)
+}
+
+// plainForce is Force for only the commonest dates and periods. It needs no pattern.
+func (d Deadline) plainForce(cell, day string) Force {
+	if start, end, isPeriod := strings.Cut(cell, "至"); isPeriod && d.isPlainDay(start) && d.isPlainDay(end) {
+		cell = end
+	}
+	end := d.format.PlainDate(cell)
+	if end == "" {
+		return UnknownForce
+	}
+	return d.forceOf(end, day)
+}
+
+// isPlainDay reports whether a text is a date without a time.
+func (d Deadline) isPlainDay(text string) bool {
+	return !strings.Contains(text, ":") && d.format.PlainDate(text) != ""
+}
+
+// matchedForce is Force by the patterns, which take as long as all else that a load does with a row.
+func (d Deadline) matchedForce(cell, day string) Force {
 	if len(cell) > longestCell {
 		return UnknownForce
 	}
@@ -46,6 +71,11 @@ func (d Deadline) Force(cell, day string) Force {
 			return UnknownForce
 		}
 	}
+	return d.forceOf(end, day)
+}
+
+// forceOf compares two days, or two months.
+func (d Deadline) forceOf(end, day string) Force {
 	standsForNone := end < "1901" || end == "1970-01-01" || end == "1969-12-31" // as programs write it
 	if standsForNone || end > day || end == day && d.lastDay {
 		return InForce
@@ -55,9 +85,6 @@ func (d Deadline) Force(cell, day string) Force {
 
 // endOfPeriod returns the second part of a period such as 2021.7.1-2026.6.30 or 2026.1-12, or else the cell.
 func endOfPeriod(cell string) string {
-	if cell == "" || normalize.PlainDate(cell) != "" { // the patterns are slow
-		return cell
-	}
 	if m := monthRange.FindStringSubmatch(cell); m != nil {
 		return m[1] + "年" + m[2] + "月"
 	}
@@ -68,9 +95,4 @@ func endOfPeriod(cell string) string {
 		return m[1]
 	}
 	return cell
-}
-
-// startsLikeDate is fast enough for every cell of a load.
-func startsLikeDate(cell string) bool {
-	return len(cell) >= len("200601") && (strings.HasPrefix(cell, "19") || strings.HasPrefix(cell, "20"))
 }

@@ -121,6 +121,34 @@ func TestManyOpenValuesAreCounted(t *testing.T) {
 	}
 }
 
+// A load spares most serial numbers the patterns. That must hide neither a majority of dates, nor the one date that has
+// not passed in a column of dates.
+func TestDatesAfterManySerialNumbers(t *testing.T) {
+	t.Parallel()
+	const serials = 5000
+	for _, c := range []struct {
+		title, date string
+		dates       int
+		want        reading.Kind
+	}{
+		{"C9", "2031年7月", 0, reading.Describes},
+		{"C9", "2031年7月", serials + 300, reading.EndDate},
+		{"C9", "2031-07-01 10:00:00", serials + 1, reading.EndDate},
+		{"协议日", "2031年7月", 1, reading.EndDate},
+	} {
+		column := reading.NewTally(reading.NewRule(c.title, reading.Answers{}, normalize.Format{}), "2020-06-15")
+		for i := range serials {
+			column.Add("2019A"+strconv.Itoa(10_000+i), i)
+		}
+		for i := range c.dates {
+			column.Add(c.date, serials+i)
+		}
+		if got, _ := column.KindByValues(); got != c.want {
+			t.Errorf("%s with %d times %s: kind %d, want %d", c.title, c.dates, c.date, got, c.want)
+		}
+	}
+}
+
 func TestDeadline(t *testing.T) {
 	t.Parallel()
 	const in, ended, unknown = reading.InForce, reading.Ended, reading.UnknownForce
@@ -130,6 +158,7 @@ func TestDeadline(t *testing.T) {
 		"2010-01-01至2019-12-31": {ended, ended}, "2010-01-01 ~ 长期": {in, in}, "已停": {unknown, unknown},
 		"2010.7.1-2020.6.14": {ended, ended}, "2010-07-01-2030-06-30": {in, in}, "20100701—20191231": {ended, ended},
 		"自2010年7月1日起至2020年5月31日止": {ended, ended}, "2010.07-2020.05": {ended, ended}, "2020-06-14 10:00": {ended, ended},
+		"2010年1月1日至2020年6月15日": {ended, in}, "2020-06-15T16:00:00Z": {in, in}, "2010-01-01至2019-13-01": {unknown, unknown},
 		"03/04/2020": {unknown, unknown}, "2020.1": {unknown, unknown},
 	} {
 		for i, title := range []string{"停发日期", "有效期至"} {

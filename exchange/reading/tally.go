@@ -36,7 +36,7 @@ type Tally struct {
 	lastTerm     *Term // of that cell
 	many         bool  // there are more different cells than that
 	placeholders int   // cells in place of a blank
-	dates, ahead int   // in a column whose title does not say what its dates mean
+	dates        dateCount
 }
 
 // A Term is a Verdict with the rows that it covers.
@@ -48,7 +48,8 @@ type Term struct {
 
 // NewTally takes the day of the data as 2006-01-02.
 func NewTally(r Rule, day string) *Tally {
-	return &Tally{Rule: r, day: day, cells: map[string]*Term{}, terms: map[string]*Term{}}
+	return &Tally{Rule: r, day: day, cells: map[string]*Term{}, terms: map[string]*Term{},
+		dates: dateCount{matched: map[string]Force{}}}
 }
 
 // Add judges and counts a trimmed cell.
@@ -60,7 +61,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	case "-", "--", "/", "—", "无":
 		t.placeholders++
 	}
-	if (t.class >= datesTitle || t.Kind == Fact) && startsLikeDate(cell) {
+	if t.class >= datesTitle || t.Kind == Fact {
 		t.addDate(cell)
 	}
 	if t.many && t.isPlainlyHarmless() && !mayShowEnd(cell) { // nobody is asked about them, so they need no counts
@@ -112,16 +113,6 @@ func (t *Tally) termOf(v Verdict, line int, remembered bool) *Term {
 	return t.terms[v.Term]
 }
 
-func (t *Tally) addDate(cell string) {
-	switch t.deadline.Force(cell, t.day) {
-	case InForce:
-		t.ahead++
-		t.dates++
-	case Ended:
-		t.dates++
-	}
-}
-
 // Terms returns what the cells have said, the commonest first. Of many harmless values, only the first are counted.
 func (t *Tally) Terms() (terms []Term) {
 	for _, term := range t.terms {
@@ -145,12 +136,6 @@ func (t *Tally) values() []string {
 		return cell != "0" && isEmpty(cell)
 	})
 }
-
-// HasDates reports whether the column has dates, although its title does not say what they mean.
-func (t *Tally) HasDates() bool { return 2*t.dates > t.filled() }
-
-// PassedDates counts those of these dates that have passed.
-func (t *Tally) PassedDates() int { return t.dates - t.ahead }
 
 func (t *Tally) filled() int {
 	return t.Rows - t.Blank - t.placeholders
@@ -176,7 +161,7 @@ func (t *Tally) kindByValues() Kind {
 	switch {
 	case len(values) == 0:
 	case t.HasDates() || t.class == datesTitle:
-		if gaps || t.Blank > 0 || t.ahead > 0 { // dates that have passed in every row end none
+		if gaps || t.Blank > 0 || t.dates.ahead > 0 { // dates that have passed in every row end none
 			return EndDate
 		}
 	case !t.many && len(values) <= FewValues &&

@@ -138,9 +138,10 @@ func (m *mapping) recordsInForce(records []record) ([]record, error) {
 		return nil, ErrAmbiguous
 	}
 	deleted := map[string]bool{}
+	keyOf := func(r record) string { return newConverter(m).keyOf(m.valuesOf(r)) }
 	for _, r := range records {
 		if r.status == deletion {
-			deleted[m.keyOf(m.valuesOf(r))] = true
+			deleted[keyOf(r)] = true
 		}
 	}
 	records = slices.DeleteFunc(records, func(r record) bool { return r.status == deletion })
@@ -148,7 +149,7 @@ func (m *mapping) recordsInForce(records []record) ([]record, error) {
 		switch {
 		case r.status == undeclared:
 			return nil, fmt.Errorf("%w: %s", ErrIncomplete, undeclaredCause)
-		case len(deleted) > 0 && (deleted[""] || deleted[m.keyOf(m.valuesOf(r))]):
+		case len(deleted) > 0 && (deleted[""] || deleted[keyOf(r)]):
 			return nil, fmt.Errorf("%w: %s", ErrIncomplete, presentAndDeleted)
 		}
 	}

@@ -55,6 +55,7 @@ type index struct {
 	coOwners             []coOwner                // of the last row with a subject
 	grouped              struct{ id, key string } // the last result of group
 	survey               survey
+	converter            converter
 	periods              []periodTally
 	nonRecords           int
 	encoded              []byte
@@ -114,7 +115,7 @@ func newIndex(item *mapping, subject string, columns []string, o Office, keepVal
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &index{item: item, subjects: append([]string{subject}, item.otherSubjects...), columns: columns,
-		progress: o.Progress, report: Report{Scanned: true}, survey: newSurvey(item),
+		progress: o.Progress, report: Report{Scanned: true}, survey: newSurvey(item), converter: newConverter(item),
 		builder: builder, keepValues: keepValues, owners: make([]normalize.ID, 1+len(item.otherSubjects)),
 		above: make([]normalize.ID, 1+len(item.otherSubjects)), periods: newPeriodTallies(item)}, err
 }
@@ -124,6 +125,7 @@ func (x *index) endBuild() {
 	_ = x.builder.Close() // its files are temporary
 	x.builder, x.encoded, x.zeroEnded, x.zeroEndedFindings = nil, nil, suspects{}, earliest{}
 	x.survey = survey{}
+	x.converter = converter{}
 	x.order = nil
 	x.periods = nil
 	x.grouped.id = "" // a substring keeps the surrounding text alive
@@ -224,7 +226,7 @@ func (x *index) addRecord(r row, kind rowKind) error {
 	for _, t := range x.periods {
 		t.add(r.values)
 	}
-	listKey := x.item.keyOf(r.values)
+	listKey := x.converter.keyOf(r.values)
 	judged, err := x.survey.add(r, subject)
 	if err == nil && x.order != nil {
 		x.addToOrder(r, roworder.Entry{Key: listKey, Ended: judged.status == notInForce})
@@ -347,7 +349,7 @@ func (x *index) checkCells(r row, kind rowKind, keyChecked bool) {
 		if keyChecked && slices.Contains(x.item.keyFields, i) {
 			continue
 		}
-		if _, bad := x.item.convert(x.item.Fields[i], r.values[i]); bad != nil {
+		if _, bad := x.converter.convert(i, r.values[i]); bad != nil {
 			x.report.add(Finding{BadCell, r.line, x.columns[i], bad.Cause, bad.Remedy, bad.CauseKey})
 		}
 	}

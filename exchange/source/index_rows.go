@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -85,23 +84,6 @@ func (e entry) isNote() bool { return e.kind >= mentioned }
 func (e entry) finding() Finding {
 	column, _ := diskmap.Cut(e.values)
 	return e.kind.finding(e.line, string(column))
-}
-
-// keyOf returns what must differ between a subject's rows: the list's key, within each year that a parameter
-// selects. It is empty if a cell is bad.
-func (m *mapping) keyOf(values []string) string {
-	parts := make([]string, 0, 4)
-	for _, i := range m.keyFields {
-		value, bad := m.convert(m.Fields[i], values[i])
-		if bad != nil {
-			return ""
-		}
-		if i != m.key && !m.Fields[i].KeyPart {
-			value = value[:len("2006")]
-		}
-		parts = append(parts, value)
-	}
-	return strings.Join(parts, "\x00")
 }
 
 // keyColumn returns the column in which a repeated key is reported.

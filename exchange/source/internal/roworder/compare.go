@@ -2,7 +2,6 @@ package roworder
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 )
 
@@ -72,17 +71,6 @@ func (c Comparison) Run() (Missing, error) {
 	return missing, err
 }
 
-// balance has, for each row, how many more times Before has it than Now. It has no zeros.
-type balance map[Row]int32
-
-func (b balance) add(r Row, n int32) {
-	if n += b[r]; n == 0 {
-		delete(b, r)
-	} else {
-		b[r] = n
-	}
-}
-
 // addLosses compares the rows of some subjects.
 func (c Comparison) addLosses(lost *losses, inPart func(Row) bool) error {
 	rows, err := c.balance(inPart)
@@ -108,45 +96,6 @@ func (c Comparison) addLosses(lost *losses, inPart func(Row) bool) error {
 		}
 	}
 	return before.err
-}
-
-// balance reads both records in step, so that it stays small and is seldom used while their orders are similar.
-func (c Comparison) balance(inPart func(Row) bool) (balance, error) {
-	rows := balance{}
-	before := c.Before.scan()
-	now := c.Now.scan()
-	was, is := before.nextOf(inPart), now.nextOf(inPart)
-	for was != endOfRecord || is != endOfRecord {
-		if was == is {
-			was, is = before.nextOf(inPart), now.nextOf(inPart)
-			continue
-		}
-		// A reader whose row the other has passed is behind, and goes on alone.
-		beforeBehind := rows[was] < 0 || is == endOfRecord
-		nowBehind := rows[is] > 0 || was == endOfRecord
-		if beforeBehind || !nowBehind {
-			rows.add(was, 1)
-			was = before.nextOf(inPart)
-		}
-		if nowBehind || !beforeBehind {
-			rows.add(is, -1)
-			is = now.nextOf(inPart)
-		}
-	}
-	return rows, errors.Join(before.err, now.err)
-}
-
-// endOfRecord is no row's identity.
-const endOfRecord = continues
-
-// nextOf returns the identity of the next row of a part.
-func (s *scanner) nextOf(inPart func(Row) bool) Row {
-	for s.next() {
-		if inPart(s.row) {
-			return s.row.identity()
-		}
-	}
-	return endOfRecord
 }
 
 // rowsOf returns the lost rows in the runs, except in those that are a period which has rolled off.

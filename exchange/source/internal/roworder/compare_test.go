@@ -71,6 +71,7 @@ func TestRuns(t *testing.T) {
 		return all
 	}
 	people, families := register(870, 1), register(870, 5)
+	city := register(2*maxUnmatched, 1) // enough for a new order to be sorted
 	december := time.Date(2025, 12, 31, 0, 0, 0, 0, time.UTC)
 	year := dated(register(730, 1), december, 2)
 	arrivals := dated([]Entry{{Subject: "new"}}, december.AddDate(0, 0, 4), 1)
@@ -82,23 +83,26 @@ func TestRuns(t *testing.T) {
 		before, now []Entry
 		least, most int
 	}{
-		"the end":                    {people, people[:791], 79, 79},
-		"the last four":              {people, people[:866], 4, 4},
-		"the last three":             {people, people[:867], 0, 0},
-		"the start":                  {people, people[30:], 30, 30},
-		"the middle":                 {people, without(people, 400, 407), 7, 7},
-		"perhaps a household":        {people, without(people, 400, 406), 0, 0},
-		"a run with a survivor":      {people, without(without(people, 411, 413), 400, 410), 12, 12},
-		"a run in a new order":       {people, shuffled(without(people, 400, 420)), 20, 20},
-		"a run among departures":     {people, scattered(without(people, 400, 420), 5), 20, 24},
-		"departures":                 {people, scattered(people, 9), 0, 0},
-		"departures and a new order": {people, shuffled(scattered(people, 9)), 0, 0},
-		"two households":             {families, without(families, 400, 410), 0, 0},
-		"three households":           {families, without(families, 400, 415), 15, 15},
-		"two of the last household":  {families, families[:868], 2, 2},
-		"one of it":                  {families, families[:869], 0, 0},
-		"a new month, cut off":       {payments(1, 12), payments(2, 13)[:470], 10, 10},
-		"a further month, cut off":   {payments(1, 12), payments(1, 13)[:485], 35, 35},
+		"the end":                                    {people, people[:791], 79, 79},
+		"the last four":                              {people, people[:866], 4, 4},
+		"the last three":                             {people, people[:867], 0, 0},
+		"the start":                                  {people, people[30:], 30, 30},
+		"the middle":                                 {people, without(people, 400, 407), 7, 7},
+		"perhaps a household":                        {people, without(people, 400, 406), 0, 0},
+		"a run with a survivor":                      {people, without(without(people, 411, 413), 400, 410), 12, 12},
+		"a run in a new order":                       {people, shuffled(without(people, 400, 420)), 20, 20},
+		"a run among departures":                     {people, scattered(without(people, 400, 420), 5), 20, 24},
+		"departures":                                 {people, scattered(people, 9), 0, 0},
+		"departures and a new order":                 {people, shuffled(scattered(people, 9)), 0, 0},
+		"a run in a city's new order":                {city, shuffled(without(city, 30_000, 30_020)), 20, 20},
+		"a city's start, reordered":                  {city, shuffled(slices.Concat(city[20:], arrivals)), 20, 20},
+		"a city's departures, reordered":             {city, shuffled(scattered(city, 2)), 0, 0},
+		"two households":                             {families, without(families, 400, 410), 0, 0},
+		"three households":                           {families, without(families, 400, 415), 15, 15},
+		"two of the last household":                  {families, families[:868], 2, 2},
+		"one of it":                                  {families, families[:869], 0, 0},
+		"a new month, cut off":                       {payments(1, 12), payments(2, 13)[:470], 10, 10},
+		"a further month, cut off":                   {payments(1, 12), payments(1, 13)[:485], 35, 35},
 		"a further month without the last household": {payments(1, 12), payments(1, 13)[:515], 0, 0},
 		"a further month without some":               {payments(1, 12), without(payments(1, 13), 490, 500), 0, 0},
 		"the last household":                         {families, families[:865], 0, 0},

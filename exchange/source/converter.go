@@ -1,0 +1,58 @@
+package source
+
+import (
+	"strings"
+
+	"xinqiao/exchange/normalize"
+)
+
+// A converter converts the cells of many rows. It remembers the good cells of a field that has few different ones, such
+// as codes and months. It is not safe for concurrent use.
+type converter struct {
+	item  *mapping
+	known []map[string]string // by field, the values of its cells; nil once there are too many
+}
+
+func newConverter(item *mapping) converter {
+	c := converter{item: item}
+	for range item.Fields {
+		c.known = append(c.known, map[string]string{})
+	}
+	return c
+}
+
+// convert is mapping.convert for the field at a position.
+func (c converter) convert(field int, cell string) (string, *normalize.Error) {
+	const maxCells, longestCell = 1024, 64
+	known := c.known[field]
+	if value, found := known[cell]; found {
+		return value, nil
+	}
+	value, bad := c.item.convert(c.item.Fields[field], cell)
+	switch {
+	case known == nil || bad != nil:
+	case len(known) == maxCells || len(cell) > longestCell:
+		c.known[field] = nil
+	default:
+		known[strings.Clone(cell)] = strings.Clone(value)
+	}
+	return value, bad
+}
+
+// keyOf returns what must differ between a subject's rows: the list's key, within each year that a parameter
+// selects. It is empty if a cell is bad.
+func (c converter) keyOf(values []string) string {
+	m := c.item
+	parts := make([]string, 0, 4)
+	for _, i := range m.keyFields {
+		value, bad := c.convert(i, values[i])
+		if bad != nil {
+			return ""
+		}
+		if i != m.key && !m.Fields[i].KeyPart {
+			value = value[:len("2006")]
+		}
+		parts = append(parts, value)
+	}
+	return strings.Join(parts, "\x00")
+}
