@@ -212,14 +212,13 @@ func (q *query) checkTotals(s *scan) {
 }
 
 // spellingChecks fails an item whose state query stands in for a scan that cannot be derived. That query shows an
-// emptied table, but not a row whose identifier the lookup misses.
+// emptied table, but not a row whose identifier the lookup misses. Any value may be a total that lacks such a row.
 func (q *query) spellingChecks() []Check {
-	if q.State == "" || q.checker.query.Scan == noScan || !q.deniesRows.Load() || q.scanned.Load() != nil ||
-		!q.unscannable() {
+	if q.State == "" || q.checker.query.Scan == noScan || q.scanned.Load() != nil || !q.unscannable() {
 		return nil
 	}
 	return []Check{newCheck("identifiers", dialect.Finding{
 		Cause: exchange.Messagef("without a scan query, damaged or unusually spelled identifiers are not found"),
 		Remedy: exchange.Messagef(`Give the item a scan query or, if every identifier is stored in its standard form, ` +
-			`add "scan: none" beside its sql`)}, dialect.Absences)}
+			`add "scan: none" beside its sql`)}, q.checker.rules[dialect.Totals].affects)}
 }

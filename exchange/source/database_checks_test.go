@@ -74,8 +74,21 @@ func (s staged) checkUnscannedTotal() {
 	}
 	const state = "state: SELECT count(*) AS row_count FROM register.staged"
 	s.query(total, "", state)
+	s.wantCheck("identifiers unknown all")
+	s.wantAnswers(held, held)
+	s.queryUndeclared(total, "", state+", stored_rows: true")
 	s.wantCheck("identifiers unknown absences")
 	s.wantAnswers("A1", held)
+
+	// This total never says "no record", and would leave out the second row.
+	const sum = "SELECT p.id AS subject_id, 'A1' AS cert, (SELECT count(*) FROM register.misspelt m WHERE m.id = p.id) " +
+		"AS area FROM (SELECT upper(?) AS id) p"
+	s.db.exec("CREATE TABLE register.misspelt (id varchar(20)); GRANT SELECT ON register.misspelt TO exchange; " +
+		"INSERT INTO register.misspelt VALUES ('" + idA + "'), (' " + idA + "')")
+	s.query(sum, "", state)
+	s.want(idA, "area", held)
+	s.wantCheck("identifiers unknown all")
+
 	s.query(total, "none", state)
 	s.wantCheck("")
 	s.wantAnswers("A1", noRecord)

@@ -68,11 +68,9 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 		known.doubt = cmp.Or(known.doubt, unchecked)
 		known.total = known.total || q.aggregates && !q.StoredRows
 	}
-	if len(records) == 0 || q.item.NeedsLists() {
-		q.deniesRows.Store(true)
-	}
 	for _, c := range q.spellingChecks() {
 		known.doubt = cmp.Or[error](known.doubt, heldError{c.Message()})
+		known.total = c.Withholds == WithholdsAll
 	}
 	return q.gatherEvidence(ctx, tx, known, state, records)
 }

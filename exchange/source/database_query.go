@@ -46,8 +46,6 @@ type query struct {
 
 	checker  *checker
 	prepared atomic.Pointer[sql.Stmt] // SQL, for MariaDB
-	// deniesRows is set once a lookup or a probe has shown that the item can say "no record", or give a list.
-	deniesRows atomic.Bool
 	scanner
 }
 

@@ -90,7 +90,7 @@ func (r liveRegister) checkSpellings() {
 func (r liveRegister) checkAggregate() {
 	r.queryWithState("SELECT q.id AS subject_id, q.id AS name, '' AS sex, '' AS day, '' AS at, '' AS photo, "+
 		"(SELECT count(*) FROM register.reg WHERE reg.id = q.id) AS amount "+
-		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "",
+		"FROM (SELECT CAST("+r.db.identity+" AS char(18)) AS id) q", "none",
 		"SELECT count(*) AS row_count FROM register.reg")
 	for id, count := range map[string]string{idA: "1", idX: "1", "990102196503030040": "1", idNone: "0"} {
 		r.want(id, "amount", count)

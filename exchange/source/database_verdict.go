@@ -132,5 +132,6 @@ func ownRemedy(topic dialect.Topic, f dialect.Finding) *exchange.Message {
 		return exchange.Messagef("Add an index for the lookup, raise the source's within, or give the item a state " +
 			"query: see xinqiao manual integrate/completeness")
 	}
-	return exchange.Messagef("Give the item a scan query or a state query: see xinqiao manual integrate/completeness")
+	return exchange.Messagef(`Give the item a scan query or, if every identifier is stored in its standard form, ` +
+		`a state query and "scan: none". See xinqiao manual integrate/completeness`)
 }
