@@ -15,6 +15,9 @@ func (f Format) PlainDate(s string) string {
 	if len(s) < len("20060102") || s[:2] != "19" && s[:2] != "20" {
 		return ""
 	}
+	if isDateTime(s) {
+		return s[:len(time.DateOnly)]
+	}
 	if digits(s) {
 		return compactDay(s)
 	}
@@ -27,6 +30,12 @@ func (f Format) PlainDate(s string) string {
 		return day
 	}
 	return f.dayAt(day, timeOfDay)
+}
+
+// isDateTime reports whether s is a valid 2006-01-02 15:04:05, the form of most databases.
+func isDateTime(s string) bool {
+	return len(s) == len(time.DateTime) && s[10] == ' ' && s[13] == ':' && s[16] == ':' && canonicalDate(s[:10]) &&
+		validClock(s[11:13], s[14:16], s[17:])
 }
 
 // compactDay reads 20060102, 200601021504 and 20060102150405.
@@ -67,12 +76,14 @@ func joinDay(year, month, day string) string {
 	return year + "-" + "00"[len(month):] + month + "-" + "00"[len(day):] + day
 }
 
-// dayAt returns the day of a time such as 9:05 or 15:04:05.999, which may be in UTC or in China's zone.
+// dayAt returns the day of a time such as 9:05 PM, or 15:04:05.999 in no zone, in UTC or in China's.
 func (f Format) dayAt(day, timeOfDay string) string {
 	var zone string
 	if at := strings.IndexAny(timeOfDay, "Z+"); at >= 0 {
 		zone = timeOfDay[at:]
 		timeOfDay = timeOfDay[:at]
+	} else {
+		timeOfDay = withoutHalfOfDay(timeOfDay)
 	}
 	hour, rest, _ := strings.Cut(timeOfDay, ":")
 	minute, rest, hasSeconds := strings.Cut(rest, ":")
@@ -96,6 +107,16 @@ func (f Format) dayAt(day, timeOfDay string) string {
 	instant := time.Date(atoi(day[:4]), time.Month(atoi(day[5:7])), atoi(day[8:]), atoi(hour)-hoursEast, atoi(minute),
 		atoi(second), 0, time.UTC)
 	return f.dayOf(timestamp{instant, true})
+}
+
+func withoutHalfOfDay(timeOfDay string) string {
+	if strings.HasSuffix(timeOfDay, " AM") || strings.HasSuffix(timeOfDay, " PM") {
+		return timeOfDay[:len(timeOfDay)-len(" AM")]
+	}
+	if strings.HasPrefix(timeOfDay, "上午") || strings.HasPrefix(timeOfDay, "下午") {
+		return strings.TrimPrefix(timeOfDay[len("上午"):], " ")
+	}
+	return timeOfDay
 }
 
 func validClock(hour, minute, second string) bool {

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // These match the result of headword. They are in the order in which they are trusted.
@@ -16,7 +17,6 @@ var (
 
 	sizeName     = regexp.MustCompile(`^(?:家庭|保障|户内?|享受)?(?:人口数?|人数)$`)
 	addressName  = regexp.MustCompile(`[住地]址$`)
-	houseNumber  = regexp.MustCompile(`\d[号室]$`)
 	headRelation = regexp.MustCompile(`^(?:户主|本人|申请人)`)
 )
 
@@ -97,11 +97,19 @@ func (h *Households) continues(cells []string, serial string) bool {
 		return false
 	}
 	sameHouse := cells[h.address] == h.lastAddress && len(h.lastAddress) <= longestCell &&
-		houseNumber.MatchString(h.lastAddress)
+		endsInHouseNumber(h.lastAddress)
 	h.lastAddress = cells[h.address]
 	ownSerial := h.by == nil || serial != "" && serial != h.last
 	h.byAddress = h.byAddress || sameHouse && ownSerial
 	return sameHouse && ownSerial
+}
+
+func endsInHouseNumber(address string) bool {
+	rest, numbered := strings.CutSuffix(address, "号")
+	if !numbered {
+		rest, numbered = strings.CutSuffix(address, "室")
+	}
+	return numbered && rest != "" && '0' <= rest[len(rest)-1] && rest[len(rest)-1] <= '9'
 }
 
 // Covers reports whether the households are certain enough for a term to concern their other rows. People at one

@@ -128,6 +128,14 @@ func (r *Rule) ForceOfPassed() Force {
 // isPlainlyHarmless reports whether only a cell that mayShowEnd can keep its row from counting.
 func (r *Rule) isPlainlyHarmless() bool { return r.Kind == Harmless && len(r.forces) == 0 }
 
+// surelyCounts reports whether a cell is harmless without any pattern. If it is false, Judge decides.
+func (r *Rule) surelyCounts(cell string) bool {
+	if r.Kind == Describes && len(r.forces) == 0 && r.yes == UnknownForce {
+		return isFigures(cell) || !mayShowEnd(cell) && !maySoundLikeStatus(cell)
+	}
+	return r.isPlainlyHarmless() && !mayShowEnd(cell)
+}
+
 func (r *Rule) learn(terms []string, force Force) {
 	for _, term := range terms {
 		r.forces[strings.ToLower(normalize.Text(term))] = force

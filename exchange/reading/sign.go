@@ -50,11 +50,16 @@ func soundsLikeStatus(cell string) bool {
 	if utf8.RuneCountInString(cell) > longestWord {
 		return hasEndingWord(cell) || strings.Contains(cell, "下") && announcement.MatchString(cell)
 	}
-	if !statusCharacters.occursIn(cell) && !isLatinWord(cell) {
+	if !maySoundLikeStatus(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
 	return statusEndingWord.MatchString(word) || statusForm.MatchString(word) && forceOfWord(word) != InForce
+}
+
+// maySoundLikeStatus is false only if soundsLikeStatus is. It needs no pattern.
+func maySoundLikeStatus(cell string) bool {
+	return statusCharacters.occursIn(cell) || isLatinWord(cell)
 }
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
@@ -66,10 +71,14 @@ func hasEndingWord(cell string) bool {
 	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
 }
 
-// These have a character of all the Chinese that hasEndingWord and soundsLikeStatus find.
+const endingCharacters = "销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬"
+
+// These have a character of all the Chinese that hasEndingWord and soundsLikeStatus find. Each is one that is rare in
+// names and other ordinary text.
 var (
-	endCharacters    = newCharacterSet("销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬")
-	statusCharacters = newCharacterSet(statusEndingWord.String() + statusForm.String())
+	endCharacters    = newCharacterSet(endingCharacters)
+	statusCharacters = newCharacterSet(endingCharacters + "断缓冻封锁期届束聘减休毕肄出移让过灭回闭歇踪冲拒历" +
+		"下未不非待暂转改曾原前龄谋异复误超失火完候")
 )
 
 // A characterSet spares the cells without any of its characters the slow patterns. It has none of ASCII.
@@ -107,7 +116,9 @@ func noteBehind(cell string) string {
 	if len(cell) > longestCell || !endsInBracket(cell) {
 		return ""
 	}
-	if m := bracketNote.FindStringSubmatch(cell); m != nil {
+	before := cell[:max(strings.LastIndexAny(cell, "(（"), 0)]
+	_, size := utf8.DecodeLastRuneInString(before)
+	if m := bracketNote.FindStringSubmatch(cell[len(before)-size:]); m != nil { // a search of all of it is slow
 		return m[1]
 	}
 	return ""

@@ -32,6 +32,7 @@ type Tally struct {
 	day          string
 	cells        map[string]*Term // by cell, because the patterns are too slow for every row
 	terms        map[string]*Term
+	verdicts     map[string]Verdict // of further cells
 	lastCell     string
 	lastTerm     *Term // of that cell
 	many         bool  // there are more different cells than that
@@ -49,7 +50,7 @@ type Term struct {
 // NewTally takes the day of the data as 2006-01-02.
 func NewTally(r Rule, day string) *Tally {
 	return &Tally{Rule: r, day: day, cells: map[string]*Term{}, terms: map[string]*Term{},
-		dates: dateCount{matched: map[string]Force{}}}
+		verdicts: map[string]Verdict{}, dates: dateCount{matched: map[string]Force{}}}
 }
 
 // Add judges and counts a trimmed cell.
@@ -64,7 +65,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	if t.class >= datesTitle || t.Kind == Fact {
 		t.addDate(cell)
 	}
-	if t.many && t.isPlainlyHarmless() && !mayShowEnd(cell) { // nobody is asked about them, so they need no counts
+	if t.many && t.surelyCounts(cell) { // nobody is asked about them, so they need no counts
 		return Verdict{InForce, cell}
 	}
 	term := t.termFor(cell)
@@ -72,7 +73,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 		term.Rows++
 		return term.Verdict
 	}
-	v := t.Judge(cell, t.day)
+	v := t.judgeOnce(cell)
 	remembered := len(t.cells) < maxTerms && len(cell) <= longestCell
 	t.many = t.many || !remembered
 	if term = t.termOf(v, line, remembered); term == nil {
@@ -83,6 +84,20 @@ func (t *Tally) Add(cell string, line int) Verdict {
 	}
 	term.Rows++
 	return term.Verdict
+}
+
+// judgeOnce is Judge with a memory for cells that recur in a column of many values, as employers do.
+func (t *Tally) judgeOnce(cell string) Verdict {
+	const maxVerdicts, maxBytes = 4096, 96
+	if v, known := t.verdicts[cell]; known {
+		return v
+	}
+	if !t.many || len(t.verdicts) == maxVerdicts || len(cell) > maxBytes {
+		return t.Judge(cell, t.day)
+	}
+	cell = strings.Clone(cell) // the verdict may have a part of it
+	t.verdicts[cell] = t.Judge(cell, t.day)
+	return t.verdicts[cell]
 }
 
 // termFor returns the term of a remembered cell, or nil. Most cells of a status or a remark repeat the one above.
