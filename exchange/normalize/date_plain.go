@@ -9,41 +9,74 @@ import (
 // 2006年1月2日 and 20060102. It needs no pattern, and so is fast enough for every cell of a load. It returns "" for any
 // other cell.
 func (f Format) PlainDate(s string) string {
-	if canonicalDate(s) {
+	switch {
+	case canonicalDate(s):
 		return s
-	}
-	if len(s) < len("20060102") || s[:2] != "19" && s[:2] != "20" {
+	case len(s) < len("20060102") || s[:2] != "19" && s[:2] != "20":
 		return ""
-	}
-	if isDateTime(s) {
-		return s[:len(time.DateOnly)]
-	}
-	if digits(s) {
+	case startsWithDateTime(s):
+		return f.dayInZone(s[:10], plainTime{s[11:13], s[14:16], s[17:19]}, skipFraction(s[19:]))
+	case digits(s):
 		return compactDay(s)
 	}
 	date, timeOfDay, timed := strings.Cut(s, " ")
-	if !timed && len(s) > len(time.DateOnly) && s[len(time.DateOnly)] == 'T' {
-		date, timeOfDay, timed = strings.Cut(s, "T")
+	if timed && !isLocalTime(timeOfDay) {
+		return ""
 	}
-	day := separatedDay(date)
-	if day == "" || !timed {
-		return day
-	}
-	return f.dayAt(day, timeOfDay)
+	return separatedDay(date)
 }
 
-// isDateTime reports whether s is a valid 2006-01-02 15:04:05, the form of most databases.
-func isDateTime(s string) bool {
-	return len(s) == len(time.DateTime) && s[10] == ' ' && s[13] == ':' && s[16] == ':' && canonicalDate(s[:10]) &&
-		validClock(s[11:13], s[14:16], s[17:])
+// A plainTime is the digits of a time of day.
+type plainTime struct{ hour, minute, second string }
+
+func (t plainTime) valid() bool {
+	belowSixty := func(s string) bool { return len(s) == 2 && digits(s) && s < "60" }
+	return len(t.hour) <= 2 && digits(t.hour) && atoi(t.hour) < 24 && belowSixty(t.minute) && belowSixty(t.second)
+}
+
+// startsWithDateTime recognises 2006-01-02 15:04:05 and 2006-01-02T15:04:05, as most databases write them.
+func startsWithDateTime(s string) bool {
+	return len(s) >= len(time.DateTime) && (s[10] == ' ' || s[10] == 'T') && s[13] == ':' && s[16] == ':' &&
+		canonicalDate(s[:10])
+}
+
+// skipFraction removes the fraction of a second from the start of s.
+func skipFraction(s string) string {
+	if len(s) > 1 && s[0] == '.' && digits(s[1:2]) {
+		return strings.TrimLeft(s[1:], "0123456789")
+	}
+	return s
+}
+
+// dayInZone returns the day of a time that has no zone, or is in UTC or in China's zone.
+func (f Format) dayInZone(day string, t plainTime, zone string) string {
+	if !t.valid() {
+		return ""
+	}
+	var hoursEast int
+	switch zone {
+	case "":
+		return day
+	case "Z", "+00", "+00:00":
+	case "+08", "+08:00":
+		hoursEast = 8
+	default:
+		return ""
+	}
+	instant := time.Date(atoi(day[:4]), time.Month(atoi(day[5:7])), atoi(day[8:]), atoi(t.hour)-hoursEast,
+		atoi(t.minute), atoi(t.second), 0, time.UTC)
+	if f.Zone != nil && instant.In(f.Zone).Day() == atoi(day[8:]) { // which saves formatting it
+		return day
+	}
+	return f.dayOf(timestamp{instant, true})
 }
 
 // compactDay reads 20060102, 200601021504 and 20060102150405.
 func compactDay(s string) string {
 	switch clock := s[len("20060102"):]; {
 	case clock == "":
-	case len(clock) == len("1504") && validClock(clock[:2], clock[2:], "00"):
-	case len(clock) == len("150405") && validClock(clock[:2], clock[2:4], clock[4:]):
+	case len(clock) == len("1504") && plainTime{clock[:2], clock[2:], "00"}.valid():
+	case len(clock) == len("150405") && plainTime{clock[:2], clock[2:4], clock[4:]}.valid():
 	default:
 		return ""
 	}
@@ -76,37 +109,14 @@ func joinDay(year, month, day string) string {
 	return year + "-" + "00"[len(month):] + month + "-" + "00"[len(day):] + day
 }
 
-// dayAt returns the day of a time such as 9:05 PM, or 15:04:05.999 in no zone, in UTC or in China's.
-func (f Format) dayAt(day, timeOfDay string) string {
-	var zone string
-	if at := strings.IndexAny(timeOfDay, "Z+"); at >= 0 {
-		zone = timeOfDay[at:]
-		timeOfDay = timeOfDay[:at]
-	} else {
-		timeOfDay = withoutHalfOfDay(timeOfDay)
-	}
-	hour, rest, _ := strings.Cut(timeOfDay, ":")
-	minute, rest, hasSeconds := strings.Cut(rest, ":")
-	second, fraction, hasFraction := strings.Cut(rest, ".")
+// isLocalTime recognises 9:05, 9:05:01, 9:05 PM and 下午9:05.
+func isLocalTime(s string) bool {
+	hour, rest, _ := strings.Cut(withoutHalfOfDay(s), ":")
+	minute, second, hasSeconds := strings.Cut(rest, ":")
 	if !hasSeconds {
 		second = "00"
 	}
-	if !validClock(hour, minute, second) || hasFraction && !digits(fraction) {
-		return ""
-	}
-	var hoursEast int
-	switch zone {
-	case "":
-		return day
-	case "Z", "+00", "+00:00":
-	case "+08", "+08:00":
-		hoursEast = 8
-	default:
-		return ""
-	}
-	instant := time.Date(atoi(day[:4]), time.Month(atoi(day[5:7])), atoi(day[8:]), atoi(hour)-hoursEast, atoi(minute),
-		atoi(second), 0, time.UTC)
-	return f.dayOf(timestamp{instant, true})
+	return plainTime{hour, minute, second}.valid()
 }
 
 func withoutHalfOfDay(timeOfDay string) string {
@@ -117,11 +127,6 @@ func withoutHalfOfDay(timeOfDay string) string {
 		return strings.TrimPrefix(timeOfDay[len("上午"):], " ")
 	}
 	return timeOfDay
-}
-
-func validClock(hour, minute, second string) bool {
-	belowSixty := func(s string) bool { return len(s) == 2 && digits(s) && s < "60" }
-	return len(hour) <= 2 && digits(hour) && atoi(hour) < 24 && belowSixty(minute) && belowSixty(second)
 }
 
 func canonicalDate(s string) bool {

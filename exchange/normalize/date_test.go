@@ -3,11 +3,13 @@ package normalize
 import (
 	"strings"
 	"testing"
+
+	"xinqiao/exchange"
 )
 
 // checkPlainDate reports whether PlainDate reads the cell. If so, the patterns must read the same day.
 func checkPlainDate(t *testing.T, cell string) bool {
-	var f Format
+	f := Format{Zone: exchange.Zone()}
 	got := f.PlainDate(cell)
 	if got == "" {
 		return false

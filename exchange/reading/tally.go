@@ -88,7 +88,7 @@ func (t *Tally) Add(cell string, line int) Verdict {
 
 // judgeOnce is Judge with a memory for cells that recur in a column of many values, as employers do.
 func (t *Tally) judgeOnce(cell string) Verdict {
-	const maxVerdicts, maxBytes = 4096, 96
+	const maxVerdicts, maxBytes = 16_384, 96
 	if v, known := t.verdicts[cell]; known {
 		return v
 	}
