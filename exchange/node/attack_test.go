@@ -12,6 +12,7 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -83,7 +84,7 @@ func everyOperationAttacked(t *testing.T, n *network) {
 				op.check(rt, req, path, resp, body)
 				validated[kind] = true
 			}
-			if unit && op.OperationID != "spec" && bytes.Contains(bytes.ReplaceAll(body, []byte("ZJ-ATTACK"), nil), []byte("ZJ-")) {
+			if unit && op.OperationID != "spec" && namesDepartmentCase(body) {
 				rt.Fatalf("%s %s tells a township of the department's cases: %s", op.method, req.URL.EscapedPath(), body)
 			}
 		}
@@ -91,6 +92,32 @@ func everyOperationAttacked(t *testing.T, n *network) {
 	t.Logf("answers by class: %v", reached)
 	if reached[2] == 0 || reached[4] == 0 {
 		t.Error("the attack is all noise, or no attack")
+	}
+}
+
+// signedCursor matches a page's cursor in a response. Its signature is random base64url, which can spell "ZJ-".
+var signedCursor = regexp.MustCompile(`"next":"[\w-]+\.[\w-]{22}"`)
+
+// namesDepartmentCase reports whether a response has a case number other than the one that the attack itself sends.
+func namesDepartmentCase(body []byte) bool {
+	body = signedCursor.ReplaceAll(body, nil)
+	body = bytes.ReplaceAll(body, []byte("ZJ-ATTACK"), nil)
+	return bytes.Contains(body, []byte("ZJ-"))
+}
+
+func TestCursorIsNotTakenForACaseNumber(t *testing.T) {
+	t.Parallel()
+	const next = `"next":"MDFhMmY1YjhkNTkzNzc1ODkwMjljM2QwZWJiNzBiODM.zphHWtDajZJ-kTox-JWd_w"`
+	for body, want := range map[string]bool{
+		`{"case":"CG-1",` + next + `}`:           false,
+		`{"case":"ZJ-ATTACK",` + next + `}`:      false,
+		`{"case":"ZJ-1",` + next + `}`:           true,
+		`{` + next + `,"text":"Case:\nZJ-TOLD"}`: true,
+		`{"next":"ZJ-1"}`:                        true,
+	} {
+		if got := namesDepartmentCase([]byte(body)); got != want {
+			t.Errorf("namesDepartmentCase(%s) = %t, want %t", body, got, want)
+		}
 	}
 }
 
