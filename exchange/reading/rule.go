@@ -131,9 +131,9 @@ func (r *Rule) isPlainlyHarmless() bool { return r.Kind == Harmless && len(r.for
 // surelyCounts reports whether a cell is harmless without any pattern. If it is false, Judge decides.
 func (r *Rule) surelyCounts(cell string) bool {
 	if r.Kind == Describes && len(r.forces) == 0 && r.yes == UnknownForce {
-		return isFigures(cell) || !mayShowEnd(cell) && !maySoundLikeStatus(cell)
+		return isFigures(cell) || !mayShowEnd(cell, r.names) && !maySoundLikeStatus(cell)
 	}
-	return r.isPlainlyHarmless() && !mayShowEnd(cell)
+	return r.isPlainlyHarmless() && !mayShowEnd(cell, r.names)
 }
 
 func (r *Rule) learn(terms []string, force Force) {

@@ -3,7 +3,6 @@ package reading
 import (
 	"regexp"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 )
 
@@ -35,7 +34,6 @@ var (
 	// elsewhere matches a remark in which a word such as 注销 may be negated, or be about somebody or something else.
 	elsewhere      = regexp.MustCompile(kinWords + `|[未不拟卡]|恢复|抵押|质押|查封|预告|异议|[原旧]证`)
 	wholeHousehold = regexp.MustCompile(`[整全举一][户家]|该户|家庭`)
-	bracketNote    = regexp.MustCompile(`.[(（][\d\s./\-年月日份初底于]*([^()（）]{1,20})[)）]$`)
 	harmlessNote   = regexp.MustCompile(`^(?:` + kinWords + `|户主|本人|[男女子大小亲]|[\da-z])*$|^(?:曾用名|又名|原名)`)
 
 	numbering = regexp.MustCompile(`^\s*[一二三四五六七八九十]+\s*[、.．]`)
@@ -59,46 +57,16 @@ func soundsLikeStatus(cell string) bool {
 
 // maySoundLikeStatus is false only if soundsLikeStatus is. It needs no pattern.
 func maySoundLikeStatus(cell string) bool {
-	return statusCharacters.occursIn(cell) || isLatinWord(cell)
+	return statusCharacters.mayFormWordIn(cell) || isLatinWord(cell)
 }
 
 // hasEndingWord reports whether a cell has one of the words that end a row wherever they stand.
 func hasEndingWord(cell string) bool {
-	if len(cell) > longestCell || !endCharacters.occursIn(cell) {
+	if len(cell) > longestCell || !endCharacters.mayFormWordIn(cell) {
 		return false
 	}
 	word := harmlessForm.ReplaceAllString(fold(cell), "")
 	return endingWord.MatchString(word) || leavingWord.MatchString(word) && forceOfWord(word) != InForce
-}
-
-const endingCharacters = "销废删效止消退停禁迁离辞除亡世故逝殁已刑狱搬"
-
-// These have a character of all the Chinese that hasEndingWord and soundsLikeStatus find. Each is one that is rare in
-// names and other ordinary text.
-var (
-	endCharacters    = newCharacterSet(endingCharacters)
-	statusCharacters = newCharacterSet(endingCharacters + "断缓冻封锁期届束聘减休毕肄出移让过灭回闭歇踪冲拒历" +
-		"下未不非待暂转改曾原前龄谋异复误超失火完候")
-)
-
-// A characterSet spares the cells without any of its characters the slow patterns. It has none of ASCII.
-type characterSet [1 << 16]bool
-
-func newCharacterSet(text string) *characterSet {
-	var set characterSet
-	for _, r := range text {
-		set[r] = r > unicode.MaxASCII
-	}
-	return &set
-}
-
-func (set *characterSet) occursIn(cell string) bool {
-	for _, r := range cell {
-		if int(r) < len(set) && set[r] {
-			return true
-		}
-	}
-	return false
 }
 
 // isLatinWord reports whether a cell has only ASCII letters, with spaces and hyphens after the first.
@@ -111,26 +79,48 @@ func isLatinWord(cell string) bool {
 	return cell != ""
 }
 
-// noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "".
+// noteBehind returns the words in brackets at the end of a cell, as in 张三（已故）, or "". It drops a date before them,
+// but keeps the last character of a date that stands alone.
 func noteBehind(cell string) string {
+	const longestNote, dateCharacters = 20, "0123456789 \t\n\f\r./-年月日份初底于"
 	if len(cell) > longestCell || !endsInBracket(cell) {
 		return ""
 	}
-	before := cell[:max(strings.LastIndexAny(cell, "(（"), 0)]
-	_, size := utf8.DecodeLastRuneInString(before)
-	if m := bracketNote.FindStringSubmatch(cell[len(before)-size:]); m != nil { // a search of all of it is slow
-		return m[1]
+	at := strings.LastIndexFunc(cell, func(r rune) bool { return r == '(' || r == '（' })
+	if at <= 0 {
+		return ""
 	}
-	return ""
+	_, opening := utf8.DecodeRuneInString(cell[at:])
+	_, closing := utf8.DecodeLastRuneInString(cell)
+	inside := cell[at+opening : len(cell)-closing]
+	_, last := utf8.DecodeLastRuneInString(inside)
+	date := len(inside) - len(strings.TrimLeft(inside, dateCharacters))
+	note := inside[min(date, len(inside)-last):]
+	if strings.Contains(note, ")") || strings.Contains(note, "）") || utf8.RuneCountInString(note) > longestNote {
+		return ""
+	}
+	return note
 }
 
 func endsInBracket(cell string) bool {
 	return strings.HasSuffix(cell, "）") || strings.HasSuffix(cell, ")")
 }
 
-// mayShowEnd is false only if hasEndingWord, noteBehind and isSetOff find nothing. It needs no pattern.
-func mayShowEnd(cell string) bool {
-	return !isFigures(cell) && (endCharacters.occursIn(cell) || endsInBracket(cell) || isSetOff(cell))
+// mayShowEnd is false only if hasEndingWord, isOpenNote and isSetOff find nothing. It needs no pattern.
+func mayShowEnd(cell string, isName bool) bool {
+	if isFigures(cell) {
+		return false
+	}
+	return endCharacters.mayFormWordIn(cell) || isSetOff(cell) || mayBeOpenNote(noteBehind(cell), isName)
+}
+
+// mayBeOpenNote is false only if isOpenNote is. It needs no pattern.
+func mayBeOpenNote(note string, behindName bool) bool {
+	switch note {
+	case "", "户主", "本人", "配偶", "父", "母", "妻", "子", "女", "男":
+		return false
+	}
+	return behindName || maySoundLikeStatus(note)
 }
 
 // isSetOff reports whether a name is in brackets or after 故, as those of the dead are written.

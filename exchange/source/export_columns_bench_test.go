@@ -32,6 +32,10 @@ func BenchmarkLoadColumns(b *testing.B) {
 		{"branches", "工作单位", numbers("示例有限公司（第%d分公司）")},
 		{"addresses", "住址", func(i int) string { return fmt.Sprintf("示例市示例路%d号", i/3) }},
 		{"employers", "DW", func(i int) string { return fmt.Sprintf("示例第%d销售公司", i%3000) }},
+		{"shops", "商户名称", numbers("示例第%d销售公司")},
+		{"partnerships", "DW", numbers("示例第%d销售中心（有限合伙）")},
+		{"streets", "ZZ", numbers("太原街%d号")},
+		{"noted names", "姓名", func(i int) string { return fmt.Sprintf("测%c%c（户主）", '一'+i%500, '一'+i/500) }},
 		{"descriptions", "MS", numbers("中学第%d班学员")},
 		{"words", "EMAIL", numbers("user%d@example.org")},
 	} {
