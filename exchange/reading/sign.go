@@ -111,7 +111,7 @@ func mayShowEnd(cell string, isName bool) bool {
 	if isFigures(cell) {
 		return false
 	}
-	return endCharacters.mayFormWordIn(cell) || isSetOff(cell) || mayBeOpenNote(noteBehind(cell), isName)
+	return endCharacters.mayFormWordIn(cell) || isName && isSetOff(cell) || mayBeOpenNote(noteBehind(cell), isName)
 }
 
 // mayBeOpenNote is false only if isOpenNote is. It needs no pattern.

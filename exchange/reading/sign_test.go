@@ -39,7 +39,7 @@ func TestNoCellWithAWordIsSparedThePatterns(t *testing.T) {
 			}
 		}
 	}
-	for _, cell := range []string{"示例汽车销售公司", "示例消防器材销售部（有限合伙）", "太原街A座12号"} {
+	for _, cell := range []string{"示例汽车销售公司", "示例消防器材销售部（有限合伙）", "太原街A座12号", "前进路12号", "故城县示例镇"} {
 		if mayShowEnd(cell, false) || maySoundLikeStatus(cell) {
 			t.Errorf("%q meets the patterns", cell)
 		}
