@@ -214,7 +214,8 @@ func (n *network) tail(t *testing.T, dept exchange.Dept, after int64) (last int6
 }
 
 // tailStops: a log platform learns what it would miss, in which archive that is, and where it can go on.
-func (n *network) tailStops(t *testing.T, dir string) {
+// The entries before the index archived are in that archive.
+func (n *network) tailStops(t *testing.T, dir string, archived int64) {
 	t.Helper()
 	var last int64
 	var err error
@@ -224,10 +225,11 @@ func (n *network) tailStops(t *testing.T, dir string) {
 		t.Fatalf("after %d: %v", last, err)
 	}
 	var on int64
-	if _, err := fmt.Sscanf(e.Msg[strings.LastIndex(e.Msg, "start after"):], "start after %d", &on); err != nil || on <= last || on >= 256 {
+	_, err = fmt.Sscanf(e.Msg[strings.LastIndex(e.Msg, "start after"):], "start after %d", &on)
+	if err != nil || on <= last || on >= archived {
 		t.Errorf("%q: %v", e.Msg, err)
 	}
-	if end, err := n.tail(t, demo.Gongan, on); err != nil || end < 256 {
+	if end, err := n.tail(t, demo.Gongan, on); err != nil || end < archived {
 		t.Errorf("after %d it ends at %d, %v", on, end, err)
 	}
 }
@@ -236,6 +238,8 @@ func (n *network) tailStops(t *testing.T, dir string) {
 // search, goes on with everything else, and comes back from its backup once there is an archive.
 func (n *network) withoutArchive(t *testing.T, stamping *stampingNode, dir string, pruned uint64) {
 	t.Helper()
+	// The later the checkpoint that let the first shard be sealed, the more shards were filled meanwhile.
+	archived := got(archive.Verify(t.Context(), dir, n.trusts(t), nil))(t).Entries
 	if err := os.Rename(dir, dir+".away"); err != nil {
 		t.Fatal(err)
 	}
@@ -250,7 +254,7 @@ func (n *network) withoutArchive(t *testing.T, stamping *stampingNode, dir strin
 		found, err := n.Clients[demo.Gongan].Find(soon(t), exchange.LedgerQuery{})
 		return err == nil && found.Unsearched.Entries > 0
 	})
-	n.tailStops(t, dir)
+	n.tailStops(t, dir, int64(archived))
 	if _, err := n.Clients[demo.Gongan].Row(soon(t), pruned); exchange.KindOf(err) != exchange.NotFound {
 		t.Errorf("an entry out of reach: %v", err)
 	}
