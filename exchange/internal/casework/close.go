@@ -3,7 +3,6 @@ package casework
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"xinqiao/exchange"
@@ -154,12 +153,14 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 				"see parties in the case; in a joint case, only the lead keeps the sheets",
 				"this department has no sheet for this party")
 		}
-		if w.Line < 1 || w.Line > len(p.Sheet.Lines) {
-			return cases.Case{}, invalid("/line", fmt.Sprintf("use a number from 1 to %d", len(p.Sheet.Lines)),
-				"the sheet has no such line")
+		lines := p.Sheet.numbered(w.Line)
+		if len(lines) == 0 {
+			return cases.Case{}, p.Sheet.noSuchLine("/line")
 		}
-		l := p.Sheet.Lines[w.Line-1]
-		if l.State == agreed {
+		for _, l := range lines {
+			if l.State != agreed {
+				continue
+			}
 			heard := exchange.Heard{By: w.Officer, LoggedIn: by.Portal}
 			if err := s.withdrawLine(ctx, r, l, heard); err != nil {
 				return cases.Case{}, err
@@ -167,7 +168,7 @@ func (s *Service) Withdraw(ctx context.Context, by cases.Caller, id string, w ca
 		}
 		c, err := s.saveAndAdvance(ctx, r, by)
 		if err == nil && len(r.Unmarked) > 0 {
-			err = errPending("withdrawal", l.Recipient)
+			err = errPending("withdrawal", lines[0].Recipient)
 		}
 		return c, err
 	})

@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"bytes"
 	"context"
 	"math"
 	"slices"
@@ -21,6 +22,7 @@ type Listed struct {
 	cases.Summary
 	Applicant string
 	Operator  exchange.Operator
+	Decision  *cases.Decision
 }
 
 // List is Find without the clerks' names.
@@ -29,41 +31,81 @@ func (d Desk) List(search, cursor string) (list []Listed, next string, err error
 }
 
 // Find returns a page of the counter's cases, newest first, and the cursor of the next. A search is an audited read.
-// It takes the number of a submitted case, the identifier of one of its parties, or a full name. A name finds the
+// It takes a case's number in any spelling, the identifier of one of its parties, or a full name. A name finds the
 // cases of the parties who have it, and those of namesakes, the clerks who have it.
 func (d Desk) Find(ctx context.Context, search, cursor string, namesakes []exchange.Operator) (
 	list []Listed, next string, err error) {
 	if search == "" {
 		return d.page(cursor, counterPage, func(*record) bool { return true })
 	}
-	key, err := d.numberKey(exchange.Case(search))
+	drafts, err := d.drafts()
 	if err != nil {
 		return nil, "", err
 	}
-	id, found, err := d.lookUp(key)
+	found, err := d.cited(exchange.Case(search))
 	if err != nil {
 		return nil, "", err
 	}
-	if found {
-		read := d.searchViewing(1)
-		read.For["case"] = search
-		list, err = d.audited(ctx, []ledger.ID{id}, read, "")
+	found = append(found, drafts.matching(func(r *record) bool {
+		return r.Number.Key() == exchange.Case(search).Key()
+	})...)
+	if len(found) > 0 {
+		read := d.searchViewing(len(found))
+		read.For["case"] = string(found[0].Number)
+		list, err = d.audited(ctx, found, read, "")
 		return list, "", err
 	}
 	who := normalize.ParseSubject(search, d.party.Population)
-	if key, err = d.personKey(who); err != nil {
+	if found, err = d.casesOf(who); err != nil {
 		return nil, "", err
+	}
+	found = append(found, drafts.matching(func(r *record) bool { return r.personOf(who) != nil })...)
+	if len(found) == 0 && who.Document == "" && !d.party.Population.Has(who.ID) {
+		return d.findName(ctx, search, cursor, namesakes)
+	}
+	list, err = d.audited(ctx, found, d.searchViewing(len(found)), who.Key())
+	return list, "", err
+}
+
+// casesOf returns the submitted cases in which somebody is a party.
+func (d Desk) casesOf(who exchange.Subject) ([]*record, error) {
+	key, err := d.personKey(who)
+	if err != nil {
+		return nil, err
 	}
 	ids, err := d.scan(key, key, math.MaxInt)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
-	if len(ids) == 0 && who.Document == "" && !d.party.Population.Has(who.ID) {
-		return d.findName(ctx, search, cursor, namesakes)
+	return d.loadAll(ids)
+}
+
+type draftList []*record
+
+func (drafts draftList) matching(matches func(*record) bool) []*record {
+	return slices.DeleteFunc(slices.Clone(drafts), func(r *record) bool { return !matches(r) })
+}
+
+// drafts returns the counter's drafts. They are not indexed, but they expire soon, so they are among its newest cases.
+func (d Desk) drafts() (drafts draftList, err error) {
+	prefix := counterKey(d.Caller.System, nil)
+	ids, err := d.scan(prefix, prefix, maxScanned)
+	if err != nil {
+		return nil, err
 	}
-	slices.Reverse(ids)
-	list, err = d.audited(ctx, ids, d.searchViewing(len(ids)), who.Key())
-	return list, "", err
+	oldest := d.party.Clock().Add(-draftLife).Unix()
+	for _, id := range ids {
+		switch r, err := d.load(id); {
+		case exchange.Is(err, exchange.NotFound):
+		case err != nil:
+			return nil, err
+		case r.Created < oldest:
+			return drafts, nil
+		case r.State == cases.Draft:
+			drafts = append(drafts, r)
+		}
+	}
+	return drafts, nil
 }
 
 // findName records the search under each person whom it finds. The name itself is not recorded.
@@ -117,24 +159,24 @@ func (d Desk) page(cursor string, limit int, matches func(*record) bool) (list [
 	return list, "", err
 }
 
-// audited records a search, and lists those of its results that are the counter's.
-func (d Desk) audited(ctx context.Context, ids []ledger.ID, read exchange.Viewing, subject string) (
+// audited records a search, and lists those of its results that are the counter's, newest first.
+func (d Desk) audited(ctx context.Context, found []*record, read exchange.Viewing, subject string) (
 	list []Listed, err error) {
 	if err := d.cfg.Audit(ctx, read, subject); err != nil {
 		return nil, err
 	}
-	for _, id := range ids {
-		if r, err := d.owned(d.Caller, id); err == nil {
+	slices.SortFunc(found, func(a, b *record) int { return bytes.Compare(b.ID[:], a.ID[:]) })
+	for _, r := range found {
+		if r.System == d.Caller.System {
 			list = append(list, d.listed(r))
-		} else if !exchange.Is(err, exchange.NotFound) {
-			return nil, err
 		}
 	}
 	return list, nil
 }
 
 func (d Desk) listed(r *record) Listed {
-	return Listed{r.summary(d.party.Clock(), d.Caller.Language), r.applicant().Name, r.Staff.Operator}
+	return Listed{r.summary(d.party.Clock(), d.Caller.Language), r.applicant().Name, r.Staff.Operator,
+		r.Decision.report()}
 }
 
 func (d Desk) searchViewing(results int) exchange.Viewing {

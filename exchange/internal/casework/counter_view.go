@@ -30,6 +30,13 @@ type PersonView struct {
 	ForHeir   []string // and of those on a near relative's application
 }
 
+// Withdrawable returns the lines that are agreed to, in order. It has each number once.
+func (p PersonView) Withdrawable() []cases.Line {
+	lines := slices.DeleteFunc(slices.Clone(p.Sheet.Lines), func(l cases.Line) bool { return l.State != agreed })
+	slices.SortStableFunc(lines, func(a, b cases.Line) int { return a.Number - b.Number })
+	return slices.CompactFunc(lines, func(a, b cases.Line) bool { return a.Number == b.Number })
+}
+
 // A MaterialView is a need with the labels of its response.
 type MaterialView struct {
 	cases.Need
@@ -68,8 +75,10 @@ func (d Desk) View(ctx context.Context, id string) (View, error) {
 		role := find(r.Matter.Parties, func(x *matter.Party) bool { return x.Role == p.Role })
 		out := PersonView{Party: v.Parties[i], Title: title(role.Title, r.Lang), Lines: map[int]string{},
 			Minor: policy.AgeOf(law, p.Subject, v.Created) != policy.Adult}
-		for n := 1; p.Sheet != nil && n <= len(p.Sheet.Lines); n++ {
-			out.Lines[n] = p.Sheet.lineText(n)
+		for n := 0; p.Sheet != nil && n < len(p.Sheet.Lines); n++ {
+			if number := p.Sheet.number(n); out.Lines[number] == "" || p.Sheet.Lines[n].State == agreed {
+				out.Lines[number] = p.Sheet.lineText(n)
+			}
 		}
 		for _, n := range r.Needs {
 			if n.Party == p.Party && r.onDuty(&n) {

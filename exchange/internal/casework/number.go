@@ -39,8 +39,16 @@ func (s *Service) citedIDs(number exchange.Case) ([]ledger.ID, error) {
 	return s.scan(prefix, prefix, math.MaxInt)
 }
 
-func (s *Service) cited(number exchange.Case) (list []*record, err error) {
+func (s *Service) cited(number exchange.Case) ([]*record, error) {
 	ids, err := s.citedIDs(number)
+	if err != nil {
+		return nil, err
+	}
+	return s.loadAll(ids)
+}
+
+// loadAll leaves out the cases that are gone.
+func (s *Service) loadAll(ids []ledger.ID) (list []*record, err error) {
 	for _, id := range ids {
 		if r, err := s.load(id); err == nil {
 			list = append(list, r)

@@ -98,6 +98,8 @@ type sheet struct {
 	Witnesses  []authority.Ticket `cbor:"8,keyasint,omitempty"`
 	Reused     bool               `cbor:"9,keyasint,omitempty"` // an earlier case has one of its scans
 	Signer     *confirmedSigner   `cbor:"10,keyasint,omitempty"`
+
+	numbering *numbering // while an extension's sheet is being written
 }
 
 // The states of a line.
@@ -116,6 +118,8 @@ type line struct {
 	State     string         `cbor:"5,keyasint"`
 	// Carried is the text of a line that is still in force from an earlier sheet. Such lines follow the sheet's own.
 	Carried string `cbor:"6,keyasint,omitempty"`
+	// Number is set after an extension; see numbering. Otherwise a line's position is its number.
+	Number int `cbor:"7,keyasint,omitempty"`
 }
 
 // A basis is one consent, statutory duty or near relative's application: one person, provider and grantee.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/privacy/notice"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
@@ -156,13 +157,13 @@ func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language)
 	if r.State != cases.Open || !r.leads() {
 		return list, nil
 	}
-	indexes := map[string]uint64{}
+	recorded := map[string]notice.Recorded{}
 	ended := map[string]bool{}
 	for _, b := range r.Bases {
 		if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); err != nil {
 			return nil, err
 		} else if f != nil {
-			indexes[b.Authority] = f.Version - 1
+			recorded[b.Authority] = notice.Recorded{Index: f.Version - 1, EarlierEnd: b.NotAfter}
 			ended[b.Authority] = !f.Active && b.Grantee != r.Self
 		}
 	}
@@ -170,7 +171,7 @@ func (s *Service) reportParties(ctx context.Context, r *record, l lang.Language)
 	for i := range list {
 		if p := &list[i]; err == nil && p.Sheet != nil {
 			showEnded(p.Sheet, ended)
-			p.Receipt = w.Receipt(*p.Sheet, indexes)
+			p.Receipt = w.Receipt(*p.Sheet, recorded)
 		}
 	}
 	return list, err

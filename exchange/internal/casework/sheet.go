@@ -38,9 +38,18 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 	if err != nil {
 		return err
 	}
+	var extended *record
+	if r.Extends != nil {
+		if extended, err = s.load(r.Extends.ID); err != nil {
+			return err
+		}
+	}
 	for i := range r.People {
 		p := &r.People[i]
 		sh := &sheet{Version: w.Version(), Withdrawal: w.Withdrawal()}
+		if extended != nil {
+			sh.numbering = new(extended.person(p.Party).numbering())
+		}
 		sh.addText(w.Header(p.Name, p.Subject))
 		var duties []string
 		for _, dept := range r.departments() {
@@ -83,8 +92,11 @@ func (sh *sheet) addText(text string) {
 
 func (sh *sheet) addLine(l line, text string, terms *authority.Terms) {
 	l.State = unticked
+	if sh.numbering != nil {
+		l.Number = sh.numbering.assign(l)
+	}
 	sh.Lines = append(sh.Lines, l)
-	text = fmt.Sprintf("□ %d. %s", len(sh.Lines), text)
+	text = fmt.Sprintf("□ %d. %s", sh.number(len(sh.Lines)-1), text)
 	sh.Blocks = append(sh.Blocks, authority.Block{Salt: party.Nonce(), Text: text, Terms: terms})
 }
 
@@ -134,7 +146,8 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 	e := s.party.Engine
 	out := &cases.Sheet{Root: sh.Root, Ledger: s.party.Ledger.Origin()}
 	for i, l := range sh.Lines {
-		shown := cases.Line{Number: i + 1, Kind: l.Kind, Provider: l.Provider, Recipient: l.Recipient, State: l.State}
+		shown := cases.Line{Number: sh.number(i), Kind: l.Kind, Provider: l.Provider, Recipient: l.Recipient,
+			State: l.State}
 		if r.isPending(l) {
 			shown.State = agreed
 			shown.WithdrawalPending = true
@@ -166,12 +179,12 @@ func (s *Service) reportSheet(r *record, sh *sheet) *cases.Sheet {
 	return out
 }
 
-// lineText returns the text of a line, without its box.
-func (sh *sheet) lineText(number int) string {
-	if text := sh.Lines[number-1].Carried; text != "" {
-		return fmt.Sprintf("%d. %s", number, text)
+// lineText returns the text of the line at an index, without its box.
+func (sh *sheet) lineText(i int) string {
+	if text := sh.Lines[i].Carried; text != "" {
+		return fmt.Sprintf("%d. %s", sh.number(i), text)
 	}
-	return strings.TrimPrefix(sh.Blocks[number].Text, "□ ")
+	return strings.TrimPrefix(sh.Blocks[i+1].Text, "□ ")
 }
 
 func (sh *sheet) paragraphs() (list []string) {

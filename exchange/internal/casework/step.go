@@ -99,7 +99,7 @@ func (r *record) skipDeclinedSteps() error {
 	lines := func(fn func(p *person, number int, l *line) error) error {
 		for i := range r.People {
 			for p, j := &r.People[i], 0; p.Sheet != nil && j < len(p.Sheet.Lines); j++ {
-				if err := fn(p, j+1, &p.Sheet.Lines[j]); err != nil {
+				if err := fn(p, p.Sheet.number(j), &p.Sheet.Lines[j]); err != nil {
 					return err
 				}
 			}

@@ -149,15 +149,14 @@ func (r *record) readChoices(sheets []cases.SignedSheet) error {
 		}
 		lines := p.Sheet.Lines
 		for j, number := range signed.Agreed {
-			if number < 1 || number > len(lines) {
-				return invalid(fmt.Sprintf("%s/agreed/%d", at, j), fmt.Sprintf("use numbers from 1 to %d", len(lines)),
-					"the sheet has no such line")
+			if len(p.Sheet.numbered(number)) == 0 {
+				return p.Sheet.noSuchLine(fmt.Sprintf("%s/agreed/%d", at, j))
 			}
 		}
 		for j := range lines {
 			lines[j].State = declined
-			if slices.Contains(signed.Agreed,
-				j+1) && (lines[j].Kind != cases.SensitiveLine || lines[j-1].State == agreed) {
+			ticked := slices.Contains(signed.Agreed, p.Sheet.number(j))
+			if ticked && (lines[j].Kind != cases.SensitiveLine || lines[j-1].State == agreed) {
 				lines[j].State = agreed
 			}
 		}
@@ -268,7 +267,8 @@ func (s *Service) consentOf(r *record, law profile.Profile, b *basis, excerpt au
 		form.Signature = &exchange.OwnSignature{Certificate: signed.Certificate, Value: signed.Signature,
 			Nonce: fmt.Sprintf("%x", excerpt.Blocks[1].Block.Nonce(e))}
 		for i := range sh.Lines {
-			excerpt.Choices = append(excerpt.Choices, sh.Blocks[i+1].Choice(e, slices.Contains(signed.Agreed, i+1)))
+			ticked := slices.Contains(signed.Agreed, sh.number(i))
+			excerpt.Choices = append(excerpt.Choices, sh.Blocks[i+1].Choice(e, ticked))
 		}
 		if id, _, err = s.party.Reader.OwnID(*form.Signature); err != nil {
 			return authority.Record{}, invalid("/signature",

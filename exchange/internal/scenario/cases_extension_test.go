@@ -2,6 +2,8 @@ package scenario_test
 
 import (
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -110,12 +112,44 @@ func (c counter) extendAfterWithdrawal(t *testing.T, got cases.Case) {
 	}
 	c.wantConsent(t, lineOf(t, first, cases.MainLine, demo.Gongan, demo.Zhujian).Authority, "withdrawn")
 
+	wantReceipt(t, extended, "1. 住建向公安查询：已同意", "2. 住建向民政查询：未同意", "3. 住建向税务查询：已同意")
+	ownEnd := "未续期，有效期至" + got.Expires.In(exchange.Zone()).Format("2006年1月2日")
+	if receipt := extended.Parties[0].Receipt; strings.Count(receipt, ownEnd) != 1 {
+		t.Errorf("want one line with the first sheet's end:\n%s", receipt)
+	}
+
 	lines := extended.Parties[0].Sheet.Lines
 	wantNeed(t, withdraw(lines[len(draft.Parties[0].Sheet.Lines)].Number), "applicant", "income", cases.Declined,
 		"withdrawn")
 	c.wantConsent(t, line(got, demo.Shuiwu).Authority, "withdrawn")
 	if again := must(c.SubmitCase(t.Context(), demo.SignOnPaper(c.planExtension(t, id))))(t); !again.Ready {
 		t.Errorf("after signing for everything again: %+v", again.Needs)
+	}
+
+	// Paper takes a line off the next sheet. The lines below it keep their numbers.
+	withdraw(2)
+	paper := cases.Material{Ref: cases.Ref{Party: "applicant", Need: "marriage"}}
+	must(c.UpdateCase(t.Context(), id, cases.Update{Materials: []cases.Material{paper}}))(t)
+	draft = c.planExtension(t, id)
+	if sheet := draft.Parties[0].Sheet; !slices.Equal(sheet.Numbers(), []int{1, 3}) ||
+		!strings.Contains(sheet.Text, "□ 3. 同意住建向税务查询") {
+		t.Fatalf("the sheet has the lines %v:\n%s", sheet.Numbers(), sheet.Text)
+	}
+	a = demo.SignOnPaper(draft)
+	a.Sheets[0].Agreed = []int{1, 2}
+	_, err = c.SubmitCase(t.Context(), a)
+	wantError(t, err, exchange.CodeField, "/sheets/0/agreed/1")
+	a.Sheets[0].Agreed = []int{1}
+	must(c.SubmitCase(t.Context(), a))(t)
+	wantReceipt(t, withdraw(3), "1. 住建向公安查询：已同意", "3. 住建向税务查询：已撤回")
+}
+
+// wantReceipt checks how the numbered lines of the first party's receipt begin.
+func wantReceipt(t *testing.T, c cases.Case, want ...string) {
+	t.Helper()
+	receipt := c.Parties[0].Receipt
+	if got := regexp.MustCompile(`(?m)^\d+\. [^（\n]+`).FindAllString(receipt, -1); !slices.Equal(got, want) {
+		t.Errorf("want the lines %q on the receipt:\n%s", want, receipt)
 	}
 }
 

@@ -42,6 +42,14 @@ func TestComplaintsInConsole(t *testing.T) {
 	rated := data[citizen.CaseList](c, wife, "/cases", nil).Cases[0].ID
 	data[citizen.Rating](c, wife, "/cases/"+rated+"/rating", fields{"level": "2", "comment": "等了太久"})
 
+	b.open(c.Portal + "/login")
+	b.fill("#subject", demo.Wife().ID)
+	b.click("#demo")
+	b.click(`a[href="/complaints"]`)
+	b.wants("已加密封存") // the sharing authority has not received it yet
+	b.lacks("转交")
+	b.inspectBoth("portal-complaint-sealed")
+
 	c.login(b, demo.Zhujian, exchange.AuditAdmin).lacks("/console/complaints")
 	c.login(b, demo.Renshe, exchange.OwnerAdmin).lacks("/console/complaints")
 	if b.open(readable); b.status() != http.StatusForbidden {

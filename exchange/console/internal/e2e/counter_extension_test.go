@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -26,9 +27,11 @@ func counterExtension(w workbench) {
 	b.click(`a[href$="/new/` + string(demo.StoryMatter) + `"]`)
 	b.fillPerson("applicant-1", demo.HusbandName, demo.Husband())
 	b.fill("#case", "ZJ-LONG-1")
-	b.fill("#ends", w.Now().In(exchange.Zone()).AddDate(0, 0, 3).Format(time.DateOnly))
+	lastDay := w.Now().In(exchange.Zone()).AddDate(0, 0, 3)
+	b.fill("#ends", lastDay.Format(time.DateOnly))
 	b.click("#plan")
 	address := eval[string](b, "location.pathname")
+	b.findsCase(address, "zj-long-1", demo.Husband().ID)
 	sign := func(clerk, witness string) {
 		b.fillSheet("applicant")
 		b.fill("#witness", witness)
@@ -37,7 +40,10 @@ func counterExtension(w workbench) {
 	}
 	sign(firstClerk, secondClerk)
 	b.require("#ending")
+	b.wants("上年度收入（" + demo.HusbandName + "）")
+	b.findsCase(address, "zj-long-1")
 	b.inspectBoth("counter-ending")
+	w.citizenSees(demo.Husband(), "/consents", "有效期至\n"+lastDay.Format("2006年1月2日"))
 
 	w.asClerk(demo.Zhujian, secondClerk)
 	b.wants("需要续期")
@@ -60,6 +66,22 @@ func counterExtension(w workbench) {
 	b.require("#need-applicant-marriage[data-status=withheld]")
 	restore()
 	w.closeCase()
+	row := eval[string](b, `document.querySelector('tr:has([href="`+address+`"])').innerText`)
+	if !strings.Contains(row, "申请人撤回") {
+		w.t.Errorf("the list does not say how the case ended: %s", row)
+	}
+	b.inspectBoth("counter-closed-list")
+}
+
+// findsCase requires that each search finds a case, and ends on its page.
+func (b *tab) findsCase(address string, searches ...string) {
+	b.t.Helper()
+	for _, search := range searches {
+		b.open("/console/counter")
+		b.fill("#search", search)
+		b.click("#find")
+		b.click(`a[href="` + address + `"]`)
+	}
 }
 
 // replaceAdministrators gives a department's administrators new keys, so that its rules no longer open.

@@ -126,7 +126,7 @@ func (w workbench) citizenSees(who exchange.Subject, page string, texts ...strin
 	w.b.fill("#subject", who.ID)
 	w.b.click("#demo")
 	w.b.click(`a[href="` + page + `"]`)
-	if page == "/accesses" {
+	if page == "/accesses" || page == "/consents" {
 		w.b.unfold("details")
 	}
 	w.b.wants(texts...)

@@ -355,6 +355,13 @@ func counterInquiry(w workbench) {
 	b.open(link)
 	b.inspect("counter-portal")
 	b.click("#enter")
+	b.inspectBoth("counter-portal-home")
+	for _, page := range []string{"/corrections", "/"} {
+		b.open(w.Portal + page)
+		if b.has(`a[href="/records"], a[href="/acting"]`) {
+			w.t.Errorf("%s offers a page that is closed to a counter", page)
+		}
+	}
 	b.click(`a[href="/accesses"]`)
 	b.unfold("details")
 	b.wants(demo.Widow().ID[14:], "服务窗口")

@@ -5,7 +5,9 @@ package e2e
 import (
 	"bytes"
 	"crypto/rand"
+	"fmt"
 	"net/http"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -143,6 +145,12 @@ func (c *city) withdrawConsent(b *tab) {
 func (c *city) complain(b *tab) {
 	b.click("article a")
 	b.inspectPhone("complain")
+	if eval[bool](b, `document.querySelector("#complain").checkVisibility()`) {
+		c.t.Error("one tap sends the complaint")
+	}
+	b.unfold("form details")
+	b.wants("确定提交吗")
+	b.inspect("portal-complain-confirm")
 	c.refuseComplaints(b)
 	b.fill("#text", markup)
 	b.click("#complain")
@@ -152,6 +160,7 @@ func (c *city) complain(b *tab) {
 	desk := c.login(b.newTab(), demo.Renshe, exchange.AuditAdmin)
 	desk.open("/console/complaints")
 	desk.click("tbody a")
+	b.wants("投诉编号\n" + path.Base(eval[string](desk, "location.pathname")))
 	desk.fill("#upheld-yes", "")
 	desk.fill("#answer-text", answer)
 	desk.confirm("#answer")
@@ -181,13 +190,15 @@ func (c *city) showDeposit(b *tab) {
 	const scan = "%PDF-1.7 a scanned lease"
 	keeper := c.Clients[demo.Minzheng]
 	file := must(keeper.SendFile(c.t.Context(), demo.Wife(), demo.Lease, strings.NewReader(scan), int64(len(scan))))
+	year := c.Now().Year() + 1
+	newYear := time.Date(year+1, time.January, 1, 0, 0, 0, 0, exchange.Zone())
 	form := exchange.DepositForm{Item: demo.Lease, Subject: demo.Wife(), Provenance: exchange.OriginalSeen,
-		KeepUntil: time.Now().AddDate(1, 0, 0), Fields: []exchange.LicenceField{{Field: "address", Value: "示例路 1 号"},
+		KeepUntil: newYear, Fields: []exchange.LicenceField{{Field: "address", Value: "示例路 1 号"},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}}}
 	form.Consent.Channel, form.Consent.Officers, form.Consent.Evidence = counterConsent()
 	must(keeper.Deposit(c.t.Context(), rand.Text(), form))
 	b.open("/deposits")
-	b.wants("留存的房屋租赁合同", "已核对原件")
+	b.wants("留存的房屋租赁合同", "已核对原件", fmt.Sprint(year, "年12月31日"))
 	b.inspectPhone("deposits")
 }
 

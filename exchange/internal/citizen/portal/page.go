@@ -26,6 +26,7 @@ type frame struct {
 	Here        string    // to come back to after switching the language
 	Person      string    // the end of the person's number; empty without a session
 	ActingFor   string    // the end of the number of whom they act for
+	AtCounter   bool      // the login is one that officers have made
 	Expires     time.Time // of the session
 	Now         time.Time
 	Centre      exchange.Dept
@@ -53,6 +54,7 @@ func (p *portal) render(q *request, page string, view any, body *bytes.Buffer) e
 	if q.loggedIn {
 		f.Person = numberEnd(q.login.Person())
 		f.ActingFor = q.actingFor()
+		f.AtCounter = q.login.Method == citizen.AtCounter
 		f.self = viewlog.Masked(q.login.Person())
 	}
 	if f.ActingFor != "" {
@@ -123,7 +125,7 @@ func (frame) Clock(t time.Time) string { return t.In(exchange.Zone()).Format("15
 // Time formats day and time of day.
 func (f frame) Time(t time.Time) string { return f.Day(t) + " " + f.Clock(t) }
 
-// LastDay formats the last day before a deadline.
+// LastDay formats the last day before a deadline, or before any other end that is not part of its period.
 func (f frame) LastDay(due time.Time) string { return f.Day(due.Add(-time.Second)) }
 
 // Distinct leaves out a field that is also requested in a mode that discloses more.

@@ -64,7 +64,8 @@ func (s Renderer) caseSpeaker(t *template, l lang.Language) (p speaker) {
 // A SheetWriter writes the consent sheets and receipts of one case, in one language.
 type SheetWriter struct {
 	speaker
-	about SheetCase
+	about    SheetCase
+	language lang.Language
 }
 
 // SheetCase is what all sheets of a case have in common.
@@ -77,7 +78,7 @@ type SheetCase struct {
 
 // Sheets returns a writer for a case that this department leads.
 func (s Renderer) Sheets(l lang.Language, c SheetCase) SheetWriter {
-	return SheetWriter{s.caseSpeaker(s.texts.newest(), l), c}
+	return SheetWriter{s.caseSpeaker(s.texts.newest(), l), c, l}
 }
 
 // Version returns the version of the sheet's template.
@@ -183,16 +184,3 @@ func (w SheetWriter) Declaration() string { return w.form.Declaration }
 
 // Signature returns the text below the blocks. It shows the root, and is therefore not under it.
 func (w SheetWriter) Signature(root string) string { return fill(w.form.Signature, "root", root) }
-
-// Receipt returns what a person takes home. indexes has the ledger entries of the consents that are recorded.
-func (w SheetWriter) Receipt(sheet cases.Sheet, indexes map[string]uint64) string {
-	lines := make([]string, len(sheet.Lines))
-	for i, l := range sheet.Lines {
-		what := fill(w.form.Lines[l.Kind], "requester", w.dept(l.Recipient), "holder", w.dept(l.Provider))
-		lines[i] = fill(w.form.Line, "number", fmt.Sprint(l.Number), "what", what, "state", w.form.States[l.State])
-		if index, ok := indexes[l.Authority]; ok && l.Kind == cases.MainLine {
-			lines[i] += fill(w.form.Recorded, "id", l.Authority, "index", fmt.Sprint(index))
-		}
-	}
-	return w.write(w.form.Receipt, "root", sheet.Root, "lines", strings.Join(lines, "\n"), "origin", sheet.Ledger)
-}
