@@ -128,7 +128,7 @@ func TestLedgerCommands(t *testing.T) {
 func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string) (string, error), allowed exchange.Answer) {
 	t.Helper()
 	erase := func(dept exchange.Dept, args ...string) (int, string) {
-		out, err := as(dept, append([]string{"erase", "--config", c.Site(dept).Config}, args...)...)
+		out, err := as(dept, append(args, "--config", c.Site(dept).Config)...)
 		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			return exit.ExitCode(), out + string(exit.Stderr)
 		}
@@ -138,19 +138,41 @@ func erases(t *testing.T, c nodetest.Processes, as func(exchange.Dept, ...string
 		return 0, out
 	}
 	at := fmt.Sprint(allowed.Receipt.Index)
+	dir := t.TempDir()
+	approval := func(dept exchange.Dept) string { return filepath.Join(dir, string(dept)) }
+	approved := func(dept exchange.Dept, entry string) []string {
+		return []string{"erase", entry, "--reason", "request", "--approval", approval(dept)}
+	}
+	sign := func(dept exchange.Dept, role string, args ...string) []string {
+		keys := filepath.Join(filepath.Dir(c.Site(dept).Config), role)
+		return append([]string{"sign-erasure", approval(dept), "--keyring", filepath.Join(keys, "keys.xq"),
+			"--passphrase-file", filepath.Join(keys, "passphrase")}, args...)
+	}
+	create := []string{"--entry", at, "--reason", "request"}
 	for _, try := range []struct {
 		dept exchange.Dept
 		args []string
 		want int
 	}{
-		{demo.Shuiwu, []string{at}, cli.ExitUsage},
-		{demo.Shuiwu, []string{at, "--reason", "because"}, cli.ExitUsage},
-		{demo.Shuiwu, []string{"nothing", "--reason", "request"}, cli.ExitFailed},
-		{demo.Shuiwu, []string{"0", "--reason", "request"}, cli.ExitFailed}, // no access
-		{demo.Shuiwu, []string{at, "--reason", "retention"}, cli.ExitFailed},
-		{demo.Gongan, []string{at, "--reason", "court"}, cli.ExitDenied},
-		{demo.Renshe, []string{at, "--reason", "request"}, 0},
-		{demo.Shuiwu, []string{allowed.Receipt.Entry, "--reason", "request"}, 0},
+		{demo.Shuiwu, []string{"erase", at}, cli.ExitUsage},
+		{demo.Shuiwu, []string{"erase", at, "--reason", "because"}, cli.ExitUsage},
+		{demo.Shuiwu, []string{"erase", "nothing", "--reason", "request"}, cli.ExitFailed},
+		{demo.Shuiwu, []string{"erase", "0", "--reason", "request"}, cli.ExitFailed}, // no access
+		{demo.Shuiwu, []string{"erase", at, "--reason", "retention"}, cli.ExitFailed},
+		{demo.Renshe, []string{"erase", at, "--reason", "error"}, cli.ExitDenied},
+		{demo.Gongan, sign(demo.Gongan, "owner", create...), 0},
+		{demo.Gongan, sign(demo.Gongan, "security"), 0},
+		{demo.Gongan, approved(demo.Gongan, at), cli.ExitDenied}, // no party
+		{demo.Renshe, sign(demo.Renshe, "system", create...), cli.ExitFailed},
+		{demo.Renshe, sign(demo.Renshe, "owner", create...), 0},
+		{demo.Renshe, sign(demo.Renshe, "owner"), cli.ExitFailed},
+		{demo.Renshe, approved(demo.Renshe, at), cli.ExitDenied},
+		{demo.Renshe, sign(demo.Renshe, "security", create...), cli.ExitUsage},
+		{demo.Renshe, sign(demo.Renshe, "security"), 0},
+		{demo.Renshe, approved(demo.Renshe, at), 0},
+		{demo.Shuiwu, sign(demo.Shuiwu, "security", create...), 0},
+		{demo.Shuiwu, sign(demo.Shuiwu, "owner"), 0},
+		{demo.Shuiwu, approved(demo.Shuiwu, allowed.Receipt.Entry), 0},
 	} {
 		if code, text := erase(try.dept, try.args...); code != try.want {
 			t.Errorf("%s erases %v: exit code %d, want %d: %s", try.dept, try.args, code, try.want, text)

@@ -82,7 +82,8 @@ func TestWireFormat(t *testing.T) {
 	checkWire(t, ListNotices(), "a&b", "/notices?cursor=a%26b", "")
 	checkWire(t, Standing(), StandingQuery{Rules: true},
 		"/standing?catalogue=false&estates=false&rules=true&shares=false&uses=false", "")
-	checkWire(t, Erase(), EraseRequest{"7", ledger.EraseRetention}, "/erasures?entry=7&reason=retention", "")
+	checkWire(t, Erase(), EraseRequest{"7", ledger.EraseCourt, []byte("signed")}, "/erasures?entry=7&reason=court",
+		"signed")
 	checkWire(t, SubmitOrder(), []byte("\x00order"), "/orders", "\x00order")
 	checkWire(t, License(), LicenceAct{ID: "x"}, "/licence", `{"id":"x"}`)
 	checkWire(t, Operation[Span, None](ArchiveHashes()), Span{1, 2}, "/archive/hashes?from=1&to=2", "")

@@ -69,6 +69,22 @@ func attachmentBody() codec[Attachment] {
 	}
 }
 
+// erasureInput has the access and the reason in the query, and the approval as the body.
+func erasureInput() codec[EraseRequest] {
+	fields := query((*EraseRequest).params)
+	approval := rawBody(maxBody)
+	return codec[EraseRequest]{
+		limit: approval.limit,
+		encode: func(in EraseRequest, q url.Values) (io.Reader, error) {
+			_, err := fields.encode(in, q)
+			return bytes.NewReader(in.Approval), err
+		},
+		decode: func(in *EraseRequest, q url.Values, body io.Reader) error {
+			return errors.Join(fields.decode(in, q, body), approval.decode(&in.Approval, q, body))
+		},
+	}
+}
+
 // params maps the names of query parameters to pointers into an input. See parseParam for the supported types.
 type params map[string]any
 

@@ -179,7 +179,7 @@ func ListInquiries() Operation[string, InquiryPage] {
 
 // Erase erases the detail of an access at both parties.
 func Erase() Operation[EraseRequest, []Ordered] {
-	return declare[[]Ordered]("/erasures", SocketUser, query((*EraseRequest).params))
+	return declare[[]Ordered]("/erasures", SocketUser, erasureInput())
 }
 
 // Backup writes an encrypted backup.

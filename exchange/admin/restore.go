@@ -21,7 +21,7 @@ const (
 	HoldIssuing    HoldReason = "issuing"    // the identifier of a revoked licence is unknown
 	HoldPersonCRL  HoldReason = "person_crl" // the file is the backup's
 	HoldNotices    HoldReason = "notices"    // deferrals of notices may be lost
-	HoldNotice     HoldReason = "notice"     // the notice of an erased access on a court order may be lost
+	HoldNotice     HoldReason = "notice"     // the notice of an erased access may be lost
 	HoldWithdrawn  HoldReason = "withdrawn"  // the catalogue file has an item that was withdrawn since
 	HoldContract   HoldReason = "contract"   // the item's contract may be older than the ledger's
 )

@@ -278,6 +278,8 @@ func (q *StandingQuery) params() params {
 type EraseRequest struct {
 	Entry  string
 	Reason ledger.EraseReason
+	// Approval is an encoded governance.Erasure. It is needed until the access's retention period ends.
+	Approval []byte
 }
 
 func (r *EraseRequest) params() params { return params{"entry": &r.Entry, "reason": &r.Reason} }

@@ -150,7 +150,7 @@ func (b *Broker) emptyOutbox(key []byte, id ledger.ID) error {
 	return b.db.Commit(b.tables.outbox.Set(key, p.tombstone()))
 }
 
-// forgetAnswer deletes a requester's answer and optionally its notice, in one write,
+// forgetAnswer deletes a requester's answer and optionally its delivered notice, in one write,
 // and before it empties what its system's key stands for: the answer names the key.
 func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNotice bool) error {
 	key, request, err := b.askedAs(id, a, msg)
@@ -180,7 +180,11 @@ func (b *Broker) forgetAnswer(id ledger.ID, a *ledger.Access, msg []byte, withNo
 		gone = append(gone, b.lapses.drop(l, request)...)
 	}
 	if withNotice {
-		gone = append(gone, b.notices.Erase(request)...)
+		notice, err := b.notices.Erase(request)
+		if err != nil {
+			return err
+		}
+		gone = append(gone, notice...)
 	}
 	return b.db.Commit(gone...)
 }

@@ -100,6 +100,7 @@ func TestErasedEverywhere(t *testing.T) {
 				kept := []string{store.KindAnswer, store.KindBody, store.KindIdempotency}
 				if consented {
 					kept = append(kept, store.KindNotice, store.KindSigned)
+					w.deliver(answer.ID)
 				}
 				w.wantDetail(asker, kept...)
 
@@ -229,7 +230,9 @@ func TestErasureSurvives(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c.play(t, func(t *testing.T, w *world) {
-				entry := entryOf(t, must[exchange.Answer](t)(w.askWith("k", question(w.consent(5)))))
+				answer := must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
+				w.deliver(answer.ID)
+				entry := entryOf(t, answer)
 				w.erase(holder, entry)
 				for _, dept := range []exchange.Dept{holder, asker} {
 					s := w.sites[dept]
@@ -268,7 +271,9 @@ func (keysAway) SealLocal(string, []byte, []byte) ([]byte, error) {
 func TestErasedWithoutItsKey(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
-		entry := entryOf(t, must[exchange.Answer](t)(w.askWith("k", question(w.consent(5)))))
+		answer := must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
+		w.deliver(answer.ID)
+		entry := entryOf(t, answer)
 		w.erase(asker, entry)
 		for _, dept := range []exchange.Dept{holder, asker} {
 			s := w.sites[dept]

@@ -87,6 +87,7 @@ func TestRecordsOfAnExchangeExpire(t *testing.T) {
 				t.Errorf("retry with an expired key: %v, %d releases", late.Outcome, w.released(holder))
 			}
 			w.file(allowed) // a correction needs no key
+			w.deliver(allowed.ID)
 			entry := entryOf(t, allowed)
 			w.erase(holder, entry)
 			w.ok(w.sites[holder].broker.Forget(holder, entry))

@@ -181,14 +181,22 @@ func TestNoticeDelivered(t *testing.T) {
 	}
 }
 
-// TestNoticeErased: from the erasure on nobody is given the notice or can say anything
-// about it, be it deleted already or not.
+// TestNoticeErased: an erasure leaves a notice until it is delivered. From then on nobody is given the notice or can
+// say anything about it, be it deleted already or not.
 func TestNoticeErased(t *testing.T) {
 	t.Parallel()
-	newCast(t).play(t, func(t *testing.T, w *world) {
+	c := newCast(t)
+	c.play(t, erasedCombinedNotice)
+	c.play(t, func(t *testing.T, w *world) {
 		b := w.sites[asker].broker
 		answer := must[exchange.Answer](t)(w.askWith("k", question(w.consent(5))))
 		w.erase(holder, entryOf(t, answer))
+		w.wantDue(answer)
+		w.ok(b.Forget(holder, entryOf(t, answer)))
+		w.wantDue(answer)
+		w.wantDetail(asker, store.KindNotice)
+		w.deliver(answer.ID)
+		w.wantDetail(asker)
 		for range 2 {
 			if n := len(w.due()); n != 0 {
 				t.Errorf("%d notices of erased accesses", n)
@@ -202,6 +210,35 @@ func TestNoticeErased(t *testing.T) {
 			t.Errorf("counted after the erasure: %+v", s)
 		}
 	})
+}
+
+// erasedCombinedNotice erases one part of a combined notice before its delivery, and the other after it.
+func erasedCombinedNotice(t *testing.T, w *world) {
+	b := w.sites[asker].broker
+	q := question(w.consent(5))
+	first := must[exchange.Answer](t)(w.askWith("one", q))
+	second := must[exchange.Answer](t)(w.askWith("two", q))
+	w.ok(b.notices.Combine([]ledger.ID{must[ledger.ID](t)(ledger.ParseID(first.ID)),
+		must[ledger.ID](t)(ledger.ParseID(second.ID))}))
+	w.erase(holder, entryOf(t, first))
+	w.ok(b.Forget(holder, entryOf(t, first)))
+	due := w.due()
+	if len(due) != 1 || len(due[0].Exchanges) != 2 {
+		t.Fatalf("due after the erasure of a part: %+v", due)
+	}
+	w.deliver(due[0].ID)
+	w.wantRows(asker, map[string]int{store.KindNotice: 2})
+	w.erase(holder, entryOf(t, second))
+	w.ok(b.Forget(holder, entryOf(t, second)))
+	w.wantRows(asker, map[string]int{store.KindNotice: 0, store.KindDue: 0})
+}
+
+// deliver reports that the requester has delivered a notice.
+func (w *world) deliver(id string) {
+	w.t.Helper()
+	_, err := w.sites[asker].broker.DeliverNotice(w.t.Context(), "counter", id,
+		exchange.Delivery{Channel: "sms", At: w.now()})
+	w.ok(err)
 }
 
 // TestNoticePages: each notice is on one page, and one that cannot be read holds up none.

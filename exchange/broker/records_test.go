@@ -17,6 +17,7 @@ func TestErasureFollowsTheDeclaredRules(t *testing.T) {
 		answer := w.asks(asker, "ZJ-1")
 		w.file(answer)
 		w.spoken()
+		w.deliver(answer.ID)
 		entry := entryOf(t, answer)
 		w.erase(holder, entry)
 		for _, s := range []*site{w.sites[holder], w.sites[asker]} {

@@ -123,6 +123,7 @@ func TestARestoreUndoesNoDecision(t *testing.T) {
 		"a holder cannot make a disposal up":                   forgedDisposal,
 		"notices and their deferrals":                          deferralsAfterRestore,
 		"without marks an officer decides":                     unmarkedDeferrals,
+		"a recent erased access is named":                      erasedRecentAccess,
 		"the erased access of a court is named":                erasedCourtAccess,
 		"refusals and cancellations":                           refusalsAfterRestore,
 		"a restored holder counts the reads it had":            limitsAfterRestore,
@@ -332,6 +333,15 @@ func erasedCourtAccess(t *testing.T, w *world) {
 	b := w.backUp()
 	a := must[exchange.Answer](t)(w.askWith("read", question(w.registerOrder("order", order).ID)))
 	w.erase(asker, entryOf(t, a))
+	if _, holds := b.putBack(); !slices.Equal(holds, []string{fmt.Sprint("notice:", a.Receipt.Index)}) {
+		t.Errorf("holds: %v", holds)
+	}
+}
+
+func erasedRecentAccess(t *testing.T, w *world) {
+	b := w.backUp()
+	a := must[exchange.Answer](t)(w.askWith("read", question(w.consent(5))))
+	w.erase(holder, entryOf(t, a))
 	if _, holds := b.putBack(); !slices.Equal(holds, []string{fmt.Sprint("notice:", a.Receipt.Index)}) {
 		t.Errorf("holds: %v", holds)
 	}

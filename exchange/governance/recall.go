@@ -2,7 +2,6 @@ package governance
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -37,18 +36,7 @@ func NewRecall(e gm.Engine, origin string, holder exchange.Dept, f exchange.Reca
 	if normalize.FindIDs(exchange.Person, f.Reason, exchange.Real) != nil {
 		return Recall{}, errors.New("the reason has a citizen number: every member reads it, and it cannot be erased")
 	}
-	text, err := json.Marshal(f)
-	if err != nil {
-		return Recall{}, err
-	}
-	from := now.Add(-time.Hour) // the ledger's clock may be behind
-	m := rule.Manifest{Origin: origin, Publisher: holder, Kind: rule.KindRecall, Version: 1, NotBefore: from.Unix(),
-		NotAfter: from.Add(rule.PublishWithin).Unix()}
-	bundle, err := rule.NewSigned(e, m, map[string][]byte{rule.RecallFile: text})
-	if err != nil {
-		return Recall{}, err
-	}
-	content, err := bundle.Encode()
+	content, err := newDecision(e, origin, holder, rule.KindRecall, f, now)
 	if err != nil {
 		return Recall{}, err
 	}
@@ -77,12 +65,12 @@ func RecallOfLoad(history []exchange.LoadEntry, index uint64, now time.Time) (f 
 
 // ReadRecall decodes a recall and checks its form. Verify checks the signatures.
 func ReadRecall(e gm.Engine, content []byte) (r Recall, err error) {
-	r.Bundle, r.Manifest, err = rule.DecodeSigned(content)
-	text, sum := r.Bundle.Files[rule.RecallFile], e.Sum(r.Bundle.Manifest)
-	if err != nil || r.Manifest.Kind != rule.KindRecall || r.Manifest.Files[rule.RecallFile] != e.Sum(text) ||
-		json.Unmarshal(text, &r.Form) != nil {
+	var ok bool
+	r.Bundle, r.Manifest, ok = readDecision(e, content, rule.KindRecall, &r.Form)
+	if !ok {
 		return r, errors.New("the file is not a recall, or was changed: create it with xinqiao recall sign")
 	}
+	sum := e.Sum(r.Bundle.Manifest)
 	r.ID = hex.EncodeToString(sum[:len(ledger.ID{})])
 	switch f := r.Form; {
 	case !f.Item.Valid():
@@ -97,20 +85,7 @@ func ReadRecall(e gm.Engine, content []byte) (r Recall, err error) {
 
 // Sign adds the signature of an owner or a security administrator, unless that role has signed already.
 func (r *Recall) Sign(by rule.Signer, administrators []exchange.Administrator, now time.Time) error {
-	var role exchange.AdminRole
-	signed := map[exchange.AdminRole]bool{}
-	for _, a := range administrators {
-		if a.Key == rule.AdminKey(by.SignPublic()) && a.SignsAt(now) {
-			role = a.Role
-		}
-		signed[a.Role] = signed[a.Role] || r.Bundle.SignedBy(a.Key)
-	}
-	if role != exchange.OwnerAdmin && role != exchange.SecurityAdmin {
-		return ErrNotSigner
-	} else if signed[role] {
-		return ErrSignedAlready
-	}
-	return r.Bundle.Sign(by)
+	return signDecision(&r.Bundle, by, administrators, now)
 }
 
 // Verify checks that an owner and a security administrator of the holder have signed a recall that is published at a

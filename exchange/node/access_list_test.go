@@ -15,7 +15,6 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/citizen"
@@ -260,8 +259,7 @@ func (c *centre) dishonestCentre(t *testing.T) {
 
 func (c *centre) erased(t *testing.T) {
 	s := c.subject(3)
-	got(admin.Erase().Call(t.Context(), c.Admin(t, demo.Minzheng),
-		admin.EraseRequest{Entry: c.made[s][1].Entry, Reason: ledger.EraseCourt}))(t)
+	got(c.Erase(t, demo.Minzheng, c.made[s][1].Index, ledger.EraseCourt))(t)
 	list, report := c.list(t, s)
 	c.wantAll(t, s, list)
 	for i, a := range list.Accesses {

@@ -87,7 +87,7 @@ func TestArchive(t *testing.T) {
 	}
 
 	t.Run("erase", func(t *testing.T) { // an access that others do not keep is judged alike by all
-		done, err := n.Nodes[demo.Minzheng].Erase(soon(t), fmt.Sprint(other.Receipt.Index), ledger.EraseRequest)
+		done, err := n.Erase(t, demo.Minzheng, other.Receipt.Index, ledger.EraseRequest)
 		if err != nil || done[0].Result != "committed" {
 			t.Fatalf("%+v, %v", done, err)
 		}

@@ -35,7 +35,7 @@ func TestErasedStaysErased(t *testing.T) {
 	if _, err := n.Nodes[demo.Zhujian].Backup(t.Context(), node.BackupRequest{}, &file); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Nodes[demo.Minzheng].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
+	if _, err := n.Erase(t, demo.Minzheng, a.Receipt.Index, ledger.EraseRequest); err != nil {
 		t.Fatal(err)
 	}
 	n.Stop(t, demo.Zhujian)
@@ -59,7 +59,7 @@ func TestErasedStaysErased(t *testing.T) {
 	})
 	n.readyFromBehind(t)
 	// To order it again is no error, and returns when nothing is left.
-	if _, err := n.Nodes[demo.Zhujian].Erase(t.Context(), a.Receipt.Entry, ledger.EraseRequest); err != nil {
+	if _, err := n.Erase(t, demo.Zhujian, a.Receipt.Index, ledger.EraseRequest); err != nil {
 		t.Error(err)
 	}
 	n.Stop(t, demo.Zhujian)

@@ -413,9 +413,9 @@ func (n *Node) Review(ctx context.Context, a ReviewAct) (authority.Emergency, er
 	return n.publisher.Review(ctx, a)
 }
 
-// Erase calls [query.Ledger.Erase].
+// Erase calls [query.Ledger.Erase] without an approval.
 func (n *Node) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]Ordered, error) {
-	return n.query.Erase(ctx, access, reason)
+	return n.query.Erase(ctx, admin.EraseRequest{Entry: access, Reason: reason})
 }
 
 // Export calls [query.Ledger.Export].

@@ -48,7 +48,7 @@ func disclosesWhatItCan(t *testing.T, n *network) {
 	period := audit.Period{From: began, To: nodetest.Now()}
 	var first, second bytes.Buffer
 	erase := sync.OnceFunc(func() {
-		if _, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), erased.Receipt.Entry, ledger.EraseCourt); err != nil {
+		if _, err := n.Erase(t, demo.Shuiwu, erased.Receipt.Index, ledger.EraseCourt); err != nil {
 			t.Error(err)
 		}
 	})

@@ -9,11 +9,16 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
@@ -47,7 +52,7 @@ func erasedForGood(t *testing.T, n *network) {
 	}
 
 	n.reaches(t, demo.Gongan, at)
-	refused, err := n.Nodes[demo.Gongan].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseCourt)
+	refused, err := n.Erase(t, demo.Gongan, answer.Receipt.Index, ledger.EraseCourt)
 	if err != nil || len(refused) != 1 || refused[0].Result != "refused" || refused[0].Slot != "rights" {
 		t.Errorf("a third party's erasure: %+v, %v", refused, err)
 	}
@@ -55,6 +60,7 @@ func erasedForGood(t *testing.T, n *network) {
 		t.Error("a detail of today is past its time of retention")
 	}
 	for _, dept := range parties {
+		n.erasesNothingAlone(t, dept, at)
 		if !tells(dept) {
 			t.Errorf("%s has lost the detail", dept)
 		}
@@ -72,7 +78,7 @@ func erasedForGood(t *testing.T, n *network) {
 	n.Start(t, demo.Renshe)
 	n.Ready(t)
 
-	done, err := n.Nodes[demo.Shuiwu].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
+	done, err := n.Erase(t, demo.Shuiwu, answer.Receipt.Index, ledger.EraseRequest)
 	if err != nil || len(done) != 1 || done[0].Result != "committed" {
 		t.Fatalf("%+v, %v", done, err)
 	}
@@ -117,7 +123,7 @@ func erasedForGood(t *testing.T, n *network) {
 	})
 	n.readyFromBehind(t)
 	wait.Until(t, "the detail is erased again", func() bool { return says(demo.Renshe, at) && !tells(demo.Renshe) })
-	again, err := n.Nodes[demo.Renshe].Erase(t.Context(), answer.Receipt.Entry, ledger.EraseRequest)
+	again, err := n.Erase(t, demo.Renshe, answer.Receipt.Index, ledger.EraseRequest)
 	if err != nil || len(again) != 1 || again[0].Result != "stale" {
 		t.Errorf("erased twice: %+v, %v", again, err)
 	}
@@ -130,6 +136,31 @@ func erasedForGood(t *testing.T, n *network) {
 	}
 	n.Start(t, demo.Renshe)
 	n.Ready(t)
+}
+
+// erasesNothingAlone tries what an operator can get without both administrators' approval of this very erasure.
+func (n *network) erasesNothingAlone(t *testing.T, dept exchange.Dept, at uint64) {
+	t.Helper()
+	form := governance.ErasureForm{Entry: at, Reason: ledger.EraseError}
+	approve := func(by exchange.Dept, f governance.ErasureForm, now time.Time) []byte {
+		return nodetest.ApproveErasure(t, n.Origin, n.Site(by), f, now).Approval
+	}
+	half := got(governance.ReadErasure(gm.Emmansun(), approve(dept, form, n.Now())))(t).Bundle
+	half.Signatures[1] = half.Signatures[0]
+	for name, approval := range map[string][]byte{
+		"none":               nil,
+		"no approval":        []byte("approved"),
+		"one signer twice":   got(half.Encode())(t),
+		"another access":     approve(dept, governance.ErasureForm{Entry: at - 1, Reason: form.Reason}, n.Now()),
+		"another reason":     approve(dept, governance.ErasureForm{Entry: at, Reason: ledger.EraseCourt}, n.Now()),
+		"another department": approve(demo.Gongan, form, n.Now()),
+		"a week old":         approve(dept, form, n.Now().AddDate(0, 0, -7)),
+	} {
+		request := admin.EraseRequest{Entry: fmt.Sprint(at), Reason: form.Reason, Approval: approval}
+		if _, err := admin.Erase().Call(t.Context(), n.Admin(t, dept), request); !exchange.Is(err, exchange.Denied) {
+			t.Errorf("%s erases with the approval %q: %v", dept, name, err)
+		}
+	}
 }
 
 // erasesStaleDecisions: a consent that is withdrawn while an answer is recorded makes the
@@ -155,7 +186,7 @@ func (n *network) erasesStaleDecisions(t *testing.T, q exchange.Question) {
 	if rows := open(); denied.Outcome != exchange.Refused || len(rows) != 2 || rows[1].Result != "stale" {
 		t.Errorf("%s, with details of %+v", denied.Outcome, rows)
 	}
-	done, err := n.Nodes[demo.Renshe].Erase(t.Context(), fmt.Sprint(denied.Receipt.Index), ledger.EraseError)
+	done, err := n.Erase(t, demo.Renshe, denied.Receipt.Index, ledger.EraseError)
 	if err != nil || len(done) != 2 || done[0].Result != "committed" || done[1].Result != "committed" {
 		t.Errorf("%+v, %v", done, err)
 	}
@@ -180,7 +211,8 @@ func (n *network) keepsDetail(t *testing.T, dept exchange.Dept, a exchange.Answe
 	request, errID := ledger.ParseID(a.ID)
 	for _, kind := range []string{store.KindAnswer, store.KindSigned, store.KindNotice, store.KindDue} {
 		_, found, errGet := s.Get(kind, request[:])
-		if err != nil || errID != nil || errGet != nil || found != kept {
+		isOwed := kind == store.KindNotice || kind == store.KindDue // nobody delivers it
+		if err != nil || errID != nil || errGet != nil || found != (kept || isOwed) {
 			t.Fatalf("%s %t, detail %t: %v %v %v", kind, found, kept, err, errID, errGet)
 		}
 	}

@@ -66,7 +66,7 @@ func TestFlagsAtBothParties(t *testing.T) {
 	}
 	muted = n.awaitFlag(t, demo.Zhujian, run)
 	n.Stop(t, demo.Zhujian)
-	if _, err := n.Nodes[demo.Minzheng].Erase(soon(t), fmt.Sprint(run[0]), ledger.EraseCourt); err != nil {
+	if _, err := n.Erase(t, demo.Minzheng, run[0], ledger.EraseCourt); err != nil {
 		t.Fatal(err)
 	}
 	n.Start(t, demo.Zhujian)
@@ -83,7 +83,7 @@ func TestFlagsAtBothParties(t *testing.T) {
 			t.Errorf("%s: %+v", dept, f)
 		}
 	}
-	if _, err := n.Nodes[demo.Gongan].Erase(soon(t), fmt.Sprint(urgent[0]), ledger.EraseCourt); err != nil {
+	if _, err := n.Erase(t, demo.Gongan, urgent[0], ledger.EraseCourt); err != nil {
 		t.Fatal(err)
 	}
 	if f := n.awaitFlag(t, demo.Weijian, nil); f.Operator != "" || f.State != exchange.FlagClosed {

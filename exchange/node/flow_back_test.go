@@ -293,8 +293,7 @@ func (f *flowBack) confidential(t *testing.T) {
 }
 
 func (f *flowBack) erased(t *testing.T) {
-	got(admin.Erase().Call(t.Context(), f.Admin(t, demo.Minzheng),
-		admin.EraseRequest{Entry: f.first.Receipt.Entry, Reason: ledger.EraseCourt}))(t)
+	got(f.Erase(t, demo.Minzheng, f.first.Receipt.Index, ledger.EraseCourt))(t)
 	for _, dept := range []exchange.Dept{demo.Minzheng, demo.Zhujian} {
 		wait.Until(t, "the index is gone at "+string(dept), func() bool {
 			return len(got(node.Deliveries(f.Nodes[dept]).About(t.Context(), []string{recipient(10).ID}))(t)) == 0

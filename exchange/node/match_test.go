@@ -424,8 +424,7 @@ func (m *matching) restored(t *testing.T) {
 
 func (m *matching) deleted(t *testing.T) {
 	erase := func(a *matches.Access, why ledger.EraseReason) error {
-		_, err := admin.Erase().Call(t.Context(), m.Admin(t, demo.Minzheng),
-			admin.EraseRequest{Entry: a.Entry, Reason: why})
+		_, err := m.Erase(t, demo.Minzheng, a.Index, why)
 		return err
 	}
 	err := erase(m.first.Admission, ledger.EraseRequest)
@@ -468,7 +467,7 @@ func (m *matching) wantErased(t *testing.T, match matches.Match) {
 func (m *matching) admissionErased(t *testing.T) {
 	erased := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
 	kept := m.run(t, m.prepare(t, deathsMatch, rollOf(160, 2)), matches.Done)
-	done := got(m.Nodes[demo.Zhujian].Erase(soon(t), erased.Admission.Entry, ledger.EraseCourt))(t)
+	done := got(m.Erase(t, demo.Zhujian, erased.Admission.Index, ledger.EraseCourt))(t)
 	if len(done) != 2 {
 		t.Errorf("want two erasures, got %+v", done)
 	}

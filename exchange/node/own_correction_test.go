@@ -128,9 +128,7 @@ func (c correcting) keptValue(t *testing.T) {
 		x.Value+x.Wish+x.Reason != "" {
 		t.Errorf("the centre sees %+v", x)
 	}
-	entry := got(node.EntryID(c.Nodes[demo.Minzheng], held.Access))(t)
-	got(admin.Erase().Call(ctx, c.Admin(t, demo.Minzheng),
-		admin.EraseRequest{Entry: entry, Reason: ledger.EraseCourt}))(t)
+	got(c.Erase(t, demo.Minzheng, held.Access, ledger.EraseCourt))(t)
 	wait.Until(t, "erasure takes it off the list", func() bool {
 		return len(got(c.portal.List(ctx, who))(t).Corrections) == 0
 	})

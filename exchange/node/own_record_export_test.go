@@ -15,12 +15,6 @@ func OwnRecordServices(n *Node) (citizen.OwnRecords, citizen.Representation) {
 // OwnCorrections returns what the portal of a node uses for corrections.
 func OwnCorrections(n *Node) citizen.Corrections { return n.front.Portal.Corrections }
 
-// EntryID returns the ID of the entry at an index.
-func EntryID(n *Node, index uint64) (string, error) {
-	_, e, err := n.broker.Party().EntryAt(index)
-	return e.ID.String(), err
-}
-
 // UncheckedRequests lets a dishonest node send any request in a person's name.
 func UncheckedRequests(n *Node) *ownrequest.Service {
 	return ownrequest.New(ownrequest.Config{Party: n.broker.Party(), Consents: n.broker.Consents(),

@@ -44,7 +44,7 @@ func pastDecisions(t *testing.T, n *network) {
 		history(t, n)
 	}
 	gone := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-GONE", n.consent(t, form(demo.Wife(), "ZJ-GONE", 1)).ID))
-	if _, err := n.Nodes[demo.Minzheng].Erase(soon(t), gone.Receipt.Entry, ledger.EraseRequest); err != nil {
+	if _, err := n.Erase(t, demo.Minzheng, gone.Receipt.Index, ledger.EraseRequest); err != nil {
 		t.Fatal(err)
 	}
 	c := n.consent(t, form(demo.Wife(), "ZJ-PAST", 5))

@@ -281,7 +281,7 @@ func (w casework) restoresAndErases(kept, erased string, access uint64) {
 	w.check(err)
 	w.Stop(w.t, demo.Zhujian)
 	wait.For(w.t, "the holder erases the access", func() error {
-		_, err := w.Nodes[demo.Minzheng].Erase(soon(w.t), fmt.Sprint(access), ledger.EraseRequest)
+		_, err := w.Erase(w.t, demo.Minzheng, access, ledger.EraseRequest)
 		return err
 	})
 	w.check(os.RemoveAll(w.Config(w.t, demo.Zhujian).Data))

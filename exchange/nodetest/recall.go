@@ -8,7 +8,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
+	"xinqiao/policy/rule"
 )
 
 // SignRecall returns a recall with the signatures of these administrators of a holder, whether or not they may sign.
@@ -20,16 +22,21 @@ func (c *Cluster) SignRecall(
 	check(t, err)
 	r, err := governance.NewRecall(gm.Emmansun(), standing.Origin, holder, f, c.Now())
 	check(t, err)
+	return signBundle(t, c.Site(holder), r.Bundle, by...)
+}
+
+func signBundle(t testing.TB, site demo.Site, bundle rule.Signed, by ...exchange.AdminRole) []byte {
+	t.Helper()
 	for _, role := range by {
-		dir := filepath.Join(c.NodeDir(holder), string(role))
+		dir := filepath.Join(filepath.Dir(site.Config), string(role))
 		passphrase, err := os.ReadFile(filepath.Join(dir, "passphrase"))
 		check(t, err)
 		keys, err := keyring.Open(filepath.Join(dir, "keys.xq"), passphrase, gm.Emmansun())
 		check(t, err)
-		check(t, r.Bundle.Sign(keys))
+		check(t, bundle.Sign(keys))
 		check(t, keys.Close())
 	}
-	content, err := r.Bundle.Encode()
+	content, err := bundle.Encode()
 	check(t, err)
 	return content
 }

@@ -25,6 +25,7 @@ const (
 	KindMatters        Kind = "matters"        // the matters that it leads, as package matter reads them
 	KindRecall         Kind = "recall"         // responses that it takes back
 	KindSystems        Kind = "systems"        // the systems that may call its node
+	KindErasure        Kind = "erasure"        // an access whose details it erases early; never on the ledger
 )
 
 // The files of these kinds. Each is alone in its bundle.
@@ -32,6 +33,7 @@ const (
 	RosterFile         = "roster"
 	RecallFile         = "recall"
 	SystemsFile        = "systems"
+	ErasureFile        = "erasure"
 	AdministratorsFile = "administrators.yaml"
 )
 
@@ -101,7 +103,7 @@ func NewSigned(e gm.Engine, m Manifest, files map[string][]byte) (Signed, error)
 // check holds file names and number against the kind.
 func (k Kind) check(files map[string][]byte) error {
 	only := map[Kind]string{KindRestrictions: RestrictionsFile, KindAdministrators: AdministratorsFile,
-		KindRoster: RosterFile, KindRecall: RecallFile, KindSystems: SystemsFile}[k]
+		KindRoster: RosterFile, KindRecall: RecallFile, KindSystems: SystemsFile, KindErasure: ErasureFile}[k]
 	_, alone := files[only]
 	switch {
 	case (k == KindRules || k == KindMatters) && len(files) == 0:
@@ -110,7 +112,7 @@ func (k Kind) check(files map[string][]byte) error {
 		return checkFiles(files)
 	case k != KindRules && (!alone || len(files) != 1):
 		return fmt.Errorf("%w: %w: a bundle of kind %q", ErrBundle, ErrForeign, k)
-	case k == KindRoster, k == KindRecall, k == KindSystems: // not written by hand
+	case k == KindRoster, k == KindRecall, k == KindSystems, k == KindErasure: // not written by hand
 		return nil
 	case k == KindRules && (files[BaselineFile] != nil || files[RestrictionsFile] != nil):
 		return fmt.Errorf("%w: %w: among rules", ErrBundle, ErrForeign)

@@ -653,7 +653,7 @@ func eventsWatchEvidence(w eventsWorld, index uint64) {
 	e2etest.VerifyInPython(w.t, file, trustFile)
 }
 
-// eventsWatchErasure checks that a watch's access has a notice of its own, which goes with its detail.
+// eventsWatchErasure checks that a watch's access has a notice of its own, which an erasure leaves until its delivery.
 func eventsWatchErasure(w eventsWorld, index uint64) {
 	notice := func() (found exchange.OwedNotice) {
 		list, _, err := w.Clients[demo.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
@@ -677,8 +677,16 @@ func eventsWatchErasure(w eventsWorld, index uint64) {
 	list, _, err := w.Clients[demo.Zhujian].DueNotices(w.t.Context(), exchange.Page{Limit: 200})
 	w.must(err)
 	wait.Until(w.t, "the notices are counted", func() bool { return due() == len(list) })
-	_, err = admin.Erase().Call(w.t.Context(), admin.NewClient(w.Config(w.t, demo.Renshe).Data),
-		admin.EraseRequest{Entry: owed.Receipt.Entry, Reason: ledger.EraseCourt})
+	_, err = w.Erase(w.t, demo.Zhujian, index, ledger.EraseCourt)
 	w.must(err)
+	if kept := notice(); kept.ID != owed.ID {
+		w.t.Fatalf("after the erasure, the notice is %+v", kept)
+	}
+	delivery := exchange.Delivery{Channel: "sms", At: w.Now()}
+	_, err = w.Clients[demo.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery)
+	w.must(err)
+	if _, err = w.Clients[demo.Zhujian].DeliverNotice(w.t.Context(), owed.ID, delivery); !exchange.Is(err, exchange.NotFound) {
+		w.t.Errorf("the delivered notice of an erased access stays: %v", err)
+	}
 	wait.Until(w.t, "the notice is deleted", func() bool { return due() == len(list)-1 })
 }

@@ -18,7 +18,7 @@ import (
 const combineWithin = time.Minute
 
 // Combine replaces the due notices of several exchanges with one notice. It skips those that were already combined,
-// delivered, deferred or erased. A single remaining notice becomes due as it is.
+// delivered or deferred. A single remaining notice becomes due as it is.
 func (tr *Tracker) Combine(exchanges []ledger.ID) error {
 	id := ledger.NewID()
 	var combined notice
@@ -49,7 +49,7 @@ func (tr *Tracker) Combine(exchanges []ledger.ID) error {
 	return tr.notices.Put(id[:], combined, append(changes, tr.dueAt(id, combined.from())...)...)
 }
 
-// expand fills a combined notice in from those of its parts that were not erased.
+// expand fills a combined notice in from those of its parts that have not ended with an erasure.
 func (tr *Tracker) expand(n notice) (notice, error) {
 	var parts []part
 	for _, id := range n.Parts {

@@ -270,7 +270,7 @@ func (tr *Tracker) Renderer(ctx context.Context) (s Renderer, err error) {
 	return s, err
 }
 
-// loadNotice returns a notice, unless it is gone with the access's detail.
+// loadNotice returns a notice, unless it was delivered and its access is erased.
 func (tr *Tracker) loadNotice(id ledger.ID) (n notice, err error) {
 	n, known, err := tr.notices.Get(id[:])
 	if err != nil {
@@ -279,9 +279,9 @@ func (tr *Tracker) loadNotice(id ledger.ID) (n notice, err error) {
 	if len(n.Parts) > 0 {
 		return tr.expand(n)
 	}
-	if known && !n.outlivesErasure() {
+	if known {
 		var gone bool
-		_, gone, err = tr.party.Ledger.Erased(n.Author, n.Entry)
+		gone, err = tr.isErased(n)
 		known = !gone
 	}
 	if err == nil && !known {
@@ -331,14 +331,6 @@ func (tr *Tracker) Lock(id ledger.ID) (unlock func()) {
 	return tr.party.DB.Lock("notice\x00" + string(id[:]))
 }
 
-// Erase returns the changes that delete the notice of a request. The caller holds Lock until they are committed.
-func (tr *Tracker) Erase(id ledger.ID) []records.Change {
-	if n, _, _ := tr.notices.Get(id[:]); n.outlivesErasure() { // one that cannot be read cannot be delivered either
-		return nil
-	}
-	return append(tr.eraseCombined(id), tr.notices.Unset(id[:]), tr.due.Unset(id[:]))
-}
-
 // changeNotice has change change a notice, and keeps it with the time from which it is
 // due. To say again what was said changes nothing.
 func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change func(n *notice) (changed bool, err error)) (exchange.OwedNotice, error) {
@@ -370,7 +362,7 @@ func (tr *Tracker) changeNotice(ctx context.Context, exchangeID string, change f
 			due = tr.dueAt(id, n.from())
 		}
 		tr.logNotice(exchangeID, n)
-		if err := tr.party.DB.Commit(append(due, kept)...); err != nil {
+		if err := tr.party.DB.Commit(append(due, kept...)...); err != nil {
 			return none, err
 		}
 	}

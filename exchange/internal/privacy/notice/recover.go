@@ -19,7 +19,7 @@ import (
 const (
 	// HoldAll means that the node cannot tell which notices were deferred after the backup, so it lists none as due.
 	HoldAll = "notices"
-	// HoldErased is followed by the index of an erased access. If it rested on a court order, its notice is lost.
+	// HoldErased is followed by the index of an erased access. If its notice was undelivered, that is lost.
 	HoldErased = "notice:"
 )
 
@@ -92,8 +92,8 @@ func (tr *Tracker) deferAgain(id ledger.ID, d deferral) error {
 	return tr.notices.Put(id[:], n, tr.dueAt(id, n.from())...)
 }
 
-// surveyNewer counts the responses that this department has received from a ledger index on. At a court it also
-// returns a hold for each that has been erased: no member has its detail, and so nobody knows whom to notify.
+// surveyNewer counts the responses that this department has received from a ledger index on. It also returns a hold
+// for each that has been erased and whose notice may be owed: no member has its detail, so nobody knows whom to notify.
 func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int, holds []string, err error) {
 	base, err := tr.party.Baseline(ctx)
 	if err != nil {
@@ -111,15 +111,15 @@ func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int
 			continue
 		}
 		responses++
-		if !isCourt {
+		if !isCourt && tr.party.Clock().Sub(leaf.At()) > settledAfter {
 			continue
 		}
 		_, erased, errErased := tr.party.Ledger.Erased(e.Author, e.ID)
-		_, stored, errStored := tr.party.Bodies.Get(party.BodyKey(e.Author, e.ID)) // together with its notice
+		detail, _, errStored := tr.party.Bodies.Get(party.BodyKey(e.Author, e.ID)) // together with its notice
 		if err := errors.Join(errErased, errStored); err != nil {
 			return 0, nil, err
 		}
-		if erased && !stored {
+		if erased && len(detail) == 0 {
 			holds = append(holds, fmt.Sprint(HoldErased, index))
 		}
 	}

@@ -16,6 +16,8 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/governance"
+	"xinqiao/exchange/nodetest"
 	"xinqiao/ledger"
 )
 
@@ -218,8 +220,9 @@ func (l *load) dispute(a exchange.Answer) error {
 // eraseDetail makes an exchange and erases its detail at a host.
 func (l *load) eraseDetail(t *testing.T, h *host) (erased func() error) {
 	a := must(l.askAllowed(client.NewKey(), must(l.register(l.newConsent()))(t)))(t)
-	must(admin.Erase().Call(t.Context(), h.socket,
-		admin.EraseRequest{Entry: fmt.Sprint(a.Receipt.Index), Reason: ledger.EraseRequest}))(t)
+	form := governance.ErasureForm{Entry: a.Receipt.Index, Reason: ledger.EraseRequest}
+	request := nodetest.ApproveErasure(t, l.Origin, l.Site(h.Dept), form, time.Now())
+	must(admin.Erase().Call(t.Context(), h.socket, request))(t)
 	erased = func() error { return errors.Join(l.checkDetail(a, false), l.checkDeleted(a)) }
 	l.acknowledged(erased)
 	return erased

@@ -165,9 +165,9 @@ func (s *simulation) crashInWithdrawal(st step) {
 		dept := oneOf(s.rand, r.parties()...)
 		s.sync()
 		points := []string{"append-before-propose", "erase-before-body"}
+		request := s.approvedErasure(dept, r.index, ledger.EraseRequest)
 		untilAcknowledged(dept, points, func(ctx context.Context) error {
-			_, err := admin.Erase().Call(ctx, s.socket(dept),
-				admin.EraseRequest{Entry: fmt.Sprint(r.index), Reason: ledger.EraseRequest})
+			_, err := admin.Erase().Call(ctx, s.socket(dept), request)
 			return err
 		})
 		s.erase(r)

@@ -11,25 +11,84 @@ import (
 	"slices"
 	"strings"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 )
 
-// eraseAccess has either party erase the details of an access.
+// eraseAccess has either party erase the details of an access. No run lasts as long as a retention period.
 func (s *simulation) eraseAccess(st step) {
 	r := recent(s.rand, slices.Concat(s.ended, s.responses))
 	dept := oneOf(s.rand, s.present(r.parties()...)...)
-	request := admin.EraseRequest{Entry: fmt.Sprint(r.index),
-		Reason: oneOf(s.rand, ledger.EraseRequest, ledger.EraseCourt, ledger.EraseError)}
+	reason := oneOf(s.rand, ledger.EraseRequest, ledger.EraseCourt, ledger.EraseError)
 	s.sync()
+	if st.slip == "one officer" {
+		s.eraseAlone(dept, r.index, reason)
+		return
+	}
+	wasOwed := s.owesNotice(r)
+	request := s.approvedErasure(dept, r.index, reason)
 	for range st.attempts() {
 		must(call(s.town, dept, admin.Erase, request))
 	}
 	s.erase(r)
 	s.sync()
 	s.tryEnded(r)
+	if wasOwed {
+		s.deliverErased(r)
+	}
+}
+
+// approvedErasure returns a request that both administrators of a department have signed.
+func (s *simulation) approvedErasure(dept string, index uint64, reason ledger.EraseReason) admin.EraseRequest {
+	return admin.EraseRequest{Entry: fmt.Sprint(index), Reason: reason,
+		Approval: s.signErasure(dept, index, reason, exchange.OwnerAdmin, exchange.SecurityAdmin)}
+}
+
+func (s *simulation) signErasure(dept string, index uint64, reason ledger.EraseReason,
+	by ...exchange.AdminRole) []byte {
+	signed := must(governance.NewErasure(gm.Emmansun(), s.standing(dept).Origin, exchange.Dept(dept),
+		governance.ErasureForm{Entry: index, Reason: reason}, s.Now())).Bundle
+	for _, role := range by {
+		check(signed.Sign(s.keysOf(dept, string(role))))
+	}
+	return must(signed.Encode())
+}
+
+// eraseAlone has an operator try without an approval, with half of one, and with that of another access.
+func (s *simulation) eraseAlone(dept string, index uint64, reason ledger.EraseReason) {
+	for _, approval := range [][]byte{
+		nil,
+		s.signErasure(dept, index, reason, oneOf(s.rand, exchange.OwnerAdmin, exchange.SecurityAdmin)),
+		s.approvedErasure(dept, index+1, reason).Approval,
+	} {
+		request := admin.EraseRequest{Entry: fmt.Sprint(index), Reason: reason, Approval: approval}
+		if _, err := call(s.town, dept, admin.Erase, request); !exchange.Is(err, exchange.Denied) {
+			s.violate(twoSign, "one person has erased an access within its retention period", err)
+		}
+	}
+}
+
+// owesNotice reports whether the requester is up, and lists the notice of a response as due.
+func (s *simulation) owesNotice(r *response) bool {
+	if s.absent == requester || s.unrepaired[requester] {
+		return false
+	}
+	return slices.ContainsFunc(s.checkNotices(), func(n exchange.OwedNotice) bool { return n.ID == r.id })
+}
+
+// deliverErased requires that the notice of an erased access is still due, and that its delivery deletes it.
+func (s *simulation) deliverErased(r *response) {
+	if !s.owesNotice(r) {
+		s.violate(recorded, "an erasure has taken a notice that was due", *r)
+	}
+	delivery := exchange.Delivery{Channel: "sms", At: s.Now()}
+	s.checkNotice(must(s.system(requester).DeliverNotice(s.ctx, r.id, delivery)))
+	_, err := s.system(requester).DeliverNotice(s.ctx, r.id, delivery)
+	s.requireError(err, exchange.CodeNotFound, prohibition{erased, "an erased access keeps its delivered notice"})
 }
 
 // disposeOf has the requester certify that it has destroyed a response, mostly one that it could still read.

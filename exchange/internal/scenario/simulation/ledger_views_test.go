@@ -173,8 +173,8 @@ func (s *simulation) exportLedger(st step) {
 	s.observeMasked("a review", fmt.Sprint(must(call(s.town, dept, admin.ShowReview, filepath.Base(opened.path)))))
 	s.observeMasked("the reviews", fmt.Sprint(must(call(s.town, dept, admin.ListReviews, exchange.ReviewQuery{}))))
 
-	must(call(s.town, oneOf(s.rand, r.parties()...), admin.Erase,
-		admin.EraseRequest{Entry: fmt.Sprint(r.index), Reason: ledger.EraseRequest}))
+	eraser := oneOf(s.rand, r.parties()...)
+	must(call(s.town, eraser, admin.Erase, s.approvedErasure(eraser, r.index, ledger.EraseRequest)))
 	s.erase(r)
 	s.sync()
 	in = s.inspect(dept, r)

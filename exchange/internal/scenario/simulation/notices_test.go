@@ -66,9 +66,6 @@ func (s *simulation) checkNotice(n exchange.OwedNotice) {
 		return
 	}
 	b := all[i].basis
-	if s.erased[all[i].index] && b.kind != courtOrder {
-		s.violate(erased, "an erased access has a notice", n)
-	}
 	if n.Subject.Kind == exchange.Person && n.Subject != b.person.subject() {
 		s.violate(entitled, "a notice goes to another person", n)
 	}

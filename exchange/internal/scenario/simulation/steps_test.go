@@ -106,7 +106,7 @@ func outageActions() []action { return append(decisions(), recoveries()...) }
 func decisions() []action {
 	type s = simulation
 	return []action{
-		{"erase an access", 2, (*s).eraseAccess, []string{"twice"}},
+		{"erase an access", 2, (*s).eraseAccess, []string{"twice", "one officer"}},
 		{"dispose", 2, (*s).disposeOf, []string{"twice"}},
 		{"change a contract", 1, (*s).changeContract, nil},
 		{"search by person", 1, (*s).searchByPerson, nil},

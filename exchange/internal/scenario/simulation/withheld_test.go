@@ -34,8 +34,7 @@ func (s *simulation) leaveUncorrected(st step, c *correction) {
 		s.violate(local, "the owner is not told whose record is withheld", listed)
 	}
 	if n%4 >= 2 {
-		must(call(s.town, holder, admin.Erase, admin.EraseRequest{Entry: fmt.Sprint(c.access),
-			Reason: ledger.EraseRequest}))
+		must(call(s.town, holder, admin.Erase, s.approvedErasure(holder, c.access, ledger.EraseRequest)))
 		s.erased[c.access] = true
 		s.sync()
 		if listed := s.listedAs(holder, c.id); listed.Subject != nil || listed.Proposed != "" {

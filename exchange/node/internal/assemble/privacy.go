@@ -41,10 +41,7 @@ func NewPrivacy(b Base, core Core) Privacy {
 			admin.Correct().Handle(f.Admin, caughtUp(b, b.Service.Correct))
 			admin.ListOverdue().Handle(f.Admin, caughtUp(b, anyCaller(b.Service.Overdue)))
 			admin.Dispose().Handle(f.Admin, anyCaller(b.Service.Dispose))
-			admin.Erase().Handle(f.Admin,
-				func(ctx context.Context, _ admin.Principal, r admin.EraseRequest) ([]admin.Ordered, error) {
-					return b.Query.Erase(ctx, r.Entry, r.Reason)
-				})
+			admin.Erase().Handle(f.Admin, anyCaller(b.Query.Erase))
 			admin.PublishRecall().Handle(f.Admin, caughtUp(b, anyCaller(recalls.Publish)))
 			admin.ListRecalls().Handle(f.Admin, caughtUp(b, NoInput(recalls.List)))
 			admin.ShowRecall().Handle(f.Admin, caughtUp(b,

@@ -14,16 +14,20 @@ import (
 )
 
 // Erase has the detail of an access erased at both parties, and returns what became of
-// the entries that say so, once this node itself has deleted what it holds. access is
-// the index of the access or its id. What was decided on the same request before, and
+// the entries that say so, once this node itself has deleted what it holds. The request
+// names the access by index or id. What was decided on the same request before, and
 // was stale, says the same and is erased with it. So are the other accesses of a match.
 // To repeat it is no error.
-func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseReason) ([]admin.Ordered, error) {
-	index, err := l.find(ctx, access)
+func (l *Ledger) Erase(ctx context.Context, r admin.EraseRequest) ([]admin.Ordered, error) {
+	index, err := l.find(ctx, r.Entry)
 	if err != nil {
 		return nil, err
 	}
-	leaf, e, err := l.erasable(ctx, index, reason)
+	p, err := l.permit(ctx, index, r)
+	if err != nil {
+		return nil, err
+	}
+	leaf, e, err := l.erasable(ctx, index, p)
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +37,7 @@ func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseRe
 	}
 	var list []admin.Ordered
 	for _, at := range append(others, index) { // the named one last: a repetition finds the others by its detail
-		done, err := l.eraseRequest(ctx, at, reason)
+		done, err := l.eraseRequest(ctx, at, p)
 		list = append(done, list...)
 		if err != nil {
 			return list, err
@@ -42,32 +46,28 @@ func (l *Ledger) Erase(ctx context.Context, access string, reason ledger.EraseRe
 	return list, nil
 }
 
-// erasable returns an access, unless its detail may not be erased for the reason.
-func (l *Ledger) erasable(ctx context.Context, index uint64, reason ledger.EraseReason) (
-	leaf ledger.Leaf, e ledger.Entry, err error) {
+// erasable returns an access, unless its detail may not be erased with the permit.
+func (l *Ledger) erasable(ctx context.Context, index uint64, p permit) (leaf ledger.Leaf, e ledger.Entry, err error) {
 	if leaf, e, err = l.leaf(index); err != nil {
 		return leaf, e, err
 	}
 	if e.Access == nil {
 		return leaf, e, fmt.Errorf("entry %d is of kind %s, not an access, so it has no detail", index, e.Kind)
 	}
-	if reason == ledger.EraseRetention {
-		if err := l.retained(ctx, index, leaf); err != nil {
-			return leaf, e, err
-		}
+	if err := l.checkShared(index, e, p.reason); err != nil {
+		return leaf, e, err
 	}
-	return leaf, e, l.checkShared(index, e, reason)
+	return leaf, e, l.checkRetention(ctx, index, leaf, p)
 }
 
 // eraseRequest erases an access and the stale ones that it has replaced.
-func (l *Ledger) eraseRequest(ctx context.Context, index uint64, reason ledger.EraseReason) (
-	list []admin.Ordered, _ error) {
+func (l *Ledger) eraseRequest(ctx context.Context, index uint64, p permit) (list []admin.Ordered, _ error) {
 	for {
-		_, e, err := l.erasable(ctx, index, reason)
+		_, e, err := l.erasable(ctx, index, p)
 		if err != nil {
 			return list, err
 		}
-		done, err := l.eraseOne(ctx, e, reason)
+		done, err := l.eraseOne(ctx, e, p)
 		if err != nil {
 			return list, err
 		}
@@ -83,18 +83,6 @@ func (l *Ledger) eraseRequest(ctx context.Context, index uint64, reason ledger.E
 	}
 }
 
-// retained refuses while a department has to be able to say how it used what it was given.
-func (l *Ledger) retained(ctx context.Context, index uint64, leaf ledger.Leaf) error {
-	law, err := l.broker.Law(ctx)
-	if err != nil {
-		return err
-	}
-	if until := l.host.Config.Retention.RecordsUntil(law, leaf.At()); l.host.Clock().Before(until) {
-		return fmt.Errorf("the detail of entry %d must be retained until %s", index, until.Format(time.DateOnly))
-	}
-	return nil
-}
-
 // checkShared refuses one person's request to erase a match, which would take it off everybody else's list too.
 func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.EraseReason) error {
 	if reason != ledger.EraseRequest {
@@ -108,10 +96,10 @@ func (l *Ledger) checkShared(index uint64, access ledger.Entry, reason ledger.Er
 	return err
 }
 
-func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledger.EraseReason) (admin.Ordered, error) {
+func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, p permit) (admin.Ordered, error) {
 	id := ledger.NewID()
 	placed, err := l.host.Append(ctx, ledger.Entry{Suite: gm.Suite, Kind: ledger.KindErase, ID: id, Author: l.host.Config.Department, Origin: l.host.Clock().UnixMilli(),
-		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: reason}})
+		Erase: &ledger.Erase{Holder: access.Author, Entry: access.ID, Reason: p.reason}})
 	if err != nil {
 		return admin.Ordered{}, fmt.Errorf("failed to record the erasure; nothing was erased: %w", err)
 	}
@@ -122,7 +110,8 @@ func (l *Ledger) eraseOne(ctx context.Context, access ledger.Entry, reason ledge
 	if placed.Result == ledger.Rejected {
 		return done, nil
 	}
-	l.host.Log.Info("detail erased", "access", access.ID.String(), "reason", reason.String(), "result", done.Result)
+	l.host.Log.Info("detail erased", "access", access.ID.String(), "reason", p.reason.String(), "signers", p.signers,
+		"result", done.Result)
 	return done, l.broker.Forget(access.Author, access.ID)
 }
 

@@ -24,8 +24,8 @@ func newLedgerCommand() *cobra.Command {
 		Short: "Search, export, verify and maintain the ledger",
 	}, cli.APIFlags)
 	return cli.Parent(cmd, newLedgerSearch(), newLedgerTail(), newLedgerShow(), newLedgerExport(), newLedgerErase(),
-		newLedgerDisclose(), newLedgerAudit(), newLedgerScrub(), newLedgerRepair(), newLedgerArchive(),
-		newLedgerPrune(), newLedgerProve(), newLedgerRead())
+		newLedgerSignErasure(), newLedgerDisclose(), newLedgerAudit(), newLedgerScrub(), newLedgerRepair(),
+		newLedgerArchive(), newLedgerPrune(), newLedgerProve(), newLedgerRead())
 }
 
 // searchFlags are the conditions of a search as they are typed.

@@ -7,35 +7,45 @@ import (
 	"github.com/spf13/cobra"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
+	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
+	"xinqiao/policy/rule"
 )
 
 // newLedgerErase returns `xinqiao ledger erase`: the end of an access's detail.
 func newLedgerErase() *cobra.Command {
-	var reason string
+	var reason, approval string
 	cmd := cli.New(&cobra.Command{
-		Use:   "erase ENTRY --config FILE --reason REASON",
+		Use:   "erase ENTRY --config FILE --reason REASON [--approval FILE]",
 		Short: "Erase an access's details at both parties",
 		Long: `Erase an access's subject, item, fields, purpose, case, operator, reasons and stored response,
 through the running node of either party. ENTRY is the ledger index or access ID. The entry and
 its proof remain. A new entry records who erased the details, when and why. This node deletes them
 before the command returns, and other nodes when they verify that entry.
 
-Erasure is permanent. Do not erase data within its legal retention period, even on request
+Erasure is permanent. Within the retention period it needs --approval, which two administrators
+create with xinqiao ledger sign-erasure. An undelivered notice stays until it is delivered
 (xinqiao manual privacy/erasure).
 
 Reasons:
 
 ` + reasons(),
-		Example: "  xinqiao ledger erase 42 --config /etc/xinqiao/node.yaml --reason request",
-		Args:    cli.ExactArgs(1),
+		Example: `  xinqiao ledger erase 7 --config /etc/xinqiao/node.yaml --reason retention
+  xinqiao ledger erase 42 --config /etc/xinqiao/node.yaml --reason court --approval erase-42.xq`,
+		Args: cli.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			why, err := ledger.ParseEraseReason(reason)
 			if err != nil {
 				return cli.UsageError(cmd, err)
 			}
-			list, err := cli.CallRaw(cmd, admin.Erase(), admin.EraseRequest{Entry: args[0], Reason: why})
+			request := admin.EraseRequest{Entry: args[0], Reason: why}
+			if approval != "" {
+				if request.Approval, err = fileio.ReadInput(cmd, approval, rule.MaxBundle); err != nil {
+					return err
+				}
+			}
+			list, err := cli.CallRaw(cmd, admin.Erase(), request)
 			if err != nil {
 				return err
 			}
@@ -43,6 +53,7 @@ Reasons:
 		},
 	}, cli.ConfigFlag, cli.OutputFlag)
 	cli.RequiredString(cmd, &reason, "reason", "reason: retention, request, court or error")
+	cmd.Flags().StringVar(&approval, "approval", "", "`file` that two administrators have signed")
 	return cmd
 }
 

@@ -68,7 +68,7 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 				"  have the supervisors' deferrals entered again; xinqiao notice list shows the notices\n", h.Name)
 		case admin.HoldNotice:
 			cli.Printf(cmd, w, "%s: the access with this index was erased, and its notice is lost\n"+
-				"  if it rested on a court order, notify the person from the case file once any deferral ends\n",
+				"  unless the person was notified, notify them from the case file once any deferral ends\n",
 				h.Name)
 		case admin.HoldIssuing:
 			cli.Printf(cmd, w,
