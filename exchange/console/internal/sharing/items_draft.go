@@ -49,7 +49,7 @@ func (c *pages) beginItem(r *web.Request) error {
 
 type itemDraftView struct {
 	offer.Draft
-	ColumnOptions, PurposeOptions, Categories []web.Option
+	ColumnOptions, NameOptions, PurposeOptions, Categories []web.Option
 }
 
 // Refused reports whether one of the form's fields with these beginnings was refused, so that its section opens.
@@ -101,6 +101,7 @@ func (c *pages) showItemDraft(r *web.Request, d offer.Draft, err error) error {
 	for _, column := range d.Columns {
 		v.ColumnOptions = append(v.ColumnOptions, web.Option{Value: strconv.Itoa(column.Number), Label: column.Title})
 	}
+	v.NameOptions = slices.Concat(r.Blank("items.names.titles"), r.Options("items.names", "none"), v.ColumnOptions[1:])
 	declaring := strings.HasSuffix(r.URL.Path, "/sign")
 	if declaring && d.Confirmed {
 		r.Form.Default(d.Declarations)

@@ -83,9 +83,7 @@ func (d *draft) explainTotal(report source.Report, difference *exchange.Message)
 }
 
 func (d *draft) reread(ctx context.Context) (source.Report, error) {
-	if d.Confirm != nil {
-		d.offerName()
-	}
+	d.offerName()
 	d.addFields()
 	return d.completeContract(ctx, d.askOwner)
 }

@@ -324,8 +324,8 @@ func TestOwnerDecidesAboutRowsWithoutANumber(t *testing.T) {
 		}
 	}
 	for flag, settles := range map[string]bool{"max-nobodys-percent 25": true, "max-nobodys-percent 24": false,
-		"max-unidentified-percent 25": false} { // in a script, the item takes no name
-		r := trialRequest(t, register, "field rent=3", flag)
+		"max-unidentified-percent 25": true, "max-unidentified-percent 25;name-column none": false} {
+		r := trialRequest(t, register, append(strings.Split(flag, ";"), "field rent=3")...)
 		result, err := r.Add(t.Context())
 		if err != nil || (result.Report.Incomplete == "") != settles {
 			t.Errorf("%s: %q, %v", flag, result.Report.Incomplete, err)

@@ -236,7 +236,7 @@ func TestNameField(t *testing.T) {
 		"身份证号,姓名,配偶姓名":     "who",
 		"身份证号,参保人姓名,经办人姓名": "who",
 		"儿童身份证号,儿童姓名,姓名":   "who",
-		"身份证号,申请人姓名,姓名":    "",
+		"身份证号,申请人姓名,姓名":    "name",
 		"身份证号,男方姓名,女方姓名":   "",
 		"户主身份证号,姓名,备注":     "",
 	} {
@@ -249,6 +249,34 @@ func TestNameField(t *testing.T) {
 		got, err := r.Add(t.Context())
 		if err != nil || got.Entry.NameField != want || got.NamesUnchecked != (want == "") {
 			t.Errorf("%s: nameField %q, unchecked %t, %v", titles, got.Entry.NameField, got.NamesUnchecked, err)
+		}
+	}
+}
+
+func TestNameIsComparedWithoutBeingShared(t *testing.T) {
+	for answers, want := range map[string]string{
+		"field=income=3 allow=income sensitive=none":                      "name [compare]",
+		"field=income=3,who=2 allow=income,who:mask sensitive=who:other":  "who [compare mask]",
+		"field=income=3,name=4 allow=income,name sensitive=none":          "column_2 [compare]",
+		"field=income=3 allow=income sensitive=none name-column=none":     " []",
+		"field=income=3,name=2 allow=income,name:compare sensitive=none ": "name [compare value]",
+	} {
+		r := newRequest(t, "身份证号,姓名,年收入,单位\n99010219900101001X,测一,52000,某厂\n")
+		answer(r, "codes= "+answers)
+		for _, r.Replace = range []bool{false, true} {
+			got, err := r.Add(t.Context())
+			check(t, err)
+			name, _ := got.Entry.Field(got.Entry.NameField)
+			if got := fmt.Sprint(name.Name, " ", name.Modes); got != want {
+				t.Errorf("%s, replaced %t: the name field is %q, want %q", answers, r.Replace, got, want)
+			}
+			if rule := snapshot(t, r)["civil-marriage-01.yaml"]; name.Name == "column_2" &&
+				!strings.Contains(rule, "column_2: never") {
+				t.Errorf("the rule permits the name:\n%s", rule)
+			}
+			check(t, os.WriteFile(r.Config.Rules+"/restrictions.yaml",
+				[]byte("restrictions: own-01\ndept: minzheng\n"), 0o600))
+			reload(t, &r)
 		}
 	}
 }

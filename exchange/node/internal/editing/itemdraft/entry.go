@@ -75,9 +75,7 @@ func (d *draft) askEntry() {
 			f.Modes = nil
 		}
 	}
-	if d.Confirm != nil || d.nameColumns.stated {
-		d.offerName()
-	}
+	d.offerName()
 	d.addFields()
 	e.Privacy = d.askAssessment("privacy", personal)
 	e.Risk = d.askAssessment("risk", e.Grade == "important")

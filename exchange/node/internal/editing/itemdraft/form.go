@@ -217,20 +217,17 @@ func (d *draft) mapColumn(i int, answers url.Values) error {
 	return nil
 }
 
-// mapName takes the column with the subject's name. It need not be shared, and can always be compared.
+// mapName takes the column with the subject's name, or "none". Without an answer, the titles decide.
 func (d *draft) mapName(answers url.Values) error {
-	d.nameColumns = nameColumns{stated: true, names: []*column{nil}}
-	number, _ := strconv.Atoi(answers.Get("name-column")) // 0 for none
-	if number == 0 || !d.canCheckNames() {
-		return nil
+	d.nameColumns = nameColumns{}
+	answer := answers.Get("name-column")
+	if number, _ := strconv.Atoi(answer); number >= 1 && number <= len(d.columns) {
+		answer = d.columns[number-1].title()
 	}
-	if number < 1 || number > len(d.columns) || d.setNames(d.columns[number-1].title()) != nil {
+	if answer != "" && d.canCheckNames() && d.setNames(answer) != nil {
 		return offer.Invalid("name-column")
 	}
 	d.offerName()
-	if f := d.fieldOf(d.ownName()); !slices.Contains(f.Modes, exchange.Compare) {
-		f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Compare)))
-	}
 	return nil
 }
 

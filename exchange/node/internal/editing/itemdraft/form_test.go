@@ -41,3 +41,19 @@ func TestForm(t *testing.T) {
 		}
 	}
 }
+
+func TestFormChecksNamesUnlessNoColumnHasThem(t *testing.T) {
+	form, err := NewForm(t.Context(), newRequest(t, testRegister), t.TempDir())
+	check(t, err)
+	_, answers := form.Guess()
+	answers.Set("shared-4", "yes")
+	for column, want := range map[string]string{"": "name [compare]", "2": "name [compare]", "none": " []"} {
+		answers.Set("name-column", column)
+		_, err := form.Check(t.Context(), answers)
+		check(t, err)
+		name, _ := form.d.entry.Field(form.d.entry.NameField)
+		if got := fmt.Sprint(name.Name, " ", name.Modes); got != want {
+			t.Errorf("name-column %q: got %q, want %q", column, got, want)
+		}
+	}
+}

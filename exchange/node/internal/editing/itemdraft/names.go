@@ -1,6 +1,7 @@
 package itemdraft
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -109,18 +110,24 @@ func (d *draft) canBeNames(c *column) bool {
 	return c.filled > 0 && c.fieldType() == "text" && !d.declares(c)
 }
 
-// offerName makes the subject's name a field that can only be compared, unless it is a field already. A name in a
-// request can be checked only against a field.
+// offerName lets the subject's name be compared, whether or not it is shared. A name in a request can be checked only
+// against a field, so a name that is not shared becomes a field that allows nothing else.
 func (d *draft) offerName() {
 	d.fields = slices.DeleteFunc(d.fields, func(f *field) bool { return f.onlyCompared })
 	c := d.ownName()
-	if c == nil || d.Match || !d.canCheckNames() || !d.canBeNames(c) || d.fieldOf(c).column != nil {
+	if c == nil || d.Match || !d.canCheckNames() || !d.canBeNames(c) {
 		return
 	}
-	f := &field{column: c, onlyCompared: true}
-	f.CatalogueField = exchange.CatalogueField{Name: d.unusedName(c, "name"), Type: "text", Title: c.title(),
-		TitleEN: "Name", Modes: []exchange.Mode{exchange.Compare}}
-	d.fields = append(d.fields, f)
+	f := d.fieldOf(c)
+	if f.column == nil {
+		f = &field{column: c, onlyCompared: true}
+		f.CatalogueField = exchange.CatalogueField{Name: d.unusedName(c, cmp.Or(d.old.NameField, "name")),
+			Type: "text", Title: c.title(), TitleEN: "Name"}
+		d.fields = append(d.fields, f)
+	}
+	if !slices.Contains(f.Modes, exchange.Compare) {
+		f.Modes = slices.Sorted(slices.Values(append(f.Modes, exchange.Compare)))
+	}
 }
 
 // nameField returns the field against which a request's name is checked, or "". Without an own name column, that is a
@@ -131,8 +138,7 @@ func (d *draft) nameField() exchange.Field {
 	if f.column == nil && !d.nameColumns.stated && d.whose(d.subject) != reading.Other {
 		f, _ = d.field("name")
 	}
-	if f == nil || d.Match || !d.canCheckNames() || f.Type != "text" || f.Sensitive ||
-		!slices.Contains(f.Modes, exchange.Compare) {
+	if f == nil || d.Match || !d.canCheckNames() || f.Type != "text" || !slices.Contains(f.Modes, exchange.Compare) {
 		return ""
 	}
 	return f.Name

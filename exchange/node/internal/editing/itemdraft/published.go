@@ -115,9 +115,10 @@ func (d *draft) number(c *column) string {
 // fillIn replaces guessed answers by the item's present definition. It leaves open whose an undeclared identifier is.
 func (p *published) fillIn(d *draft, columns []offer.Column, guessed url.Values) url.Values {
 	a := maps.Clone(guessed)
-	for _, name := range []string{"name-column", "key", "key-parts", "most"} {
+	for _, name := range []string{"key", "key-parts", "most"} {
 		a.Del(name)
 	}
+	a.Set("name-column", "none")
 	roles := map[*column]string{p.subject: "subject"}
 	for role, names := range map[string][]string{"subject": p.options.OtherSubjects, "other": p.options.NotSubjects} {
 		for _, name := range names {
