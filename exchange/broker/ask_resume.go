@@ -92,6 +92,9 @@ func (b *Broker) Answered(ctx context.Context, system, id string) (exchange.Answ
 	if err != nil {
 		return exchange.Answer{}, err
 	}
+	if err := b.revalidator.checkNotSuspended(ctx, receipt.Index, q); err != nil {
+		return exchange.Answer{}, err
+	}
 	err = b.checkStillPermitted(ctx, entry, q, a, &out)
 	if exchange.Is(err, exchange.Denied) {
 		err = checkDelivered(ctx, b, entry, q, a, &out, err)

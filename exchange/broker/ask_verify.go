@@ -90,6 +90,9 @@ func (x *outgoing) checkNotWithdrawn(ctx context.Context, r *recordedReply) erro
 	if r.entry.Access.Outcome == exchange.Refused {
 		return nil
 	}
+	if err := x.revalidator.checkNotSuspended(ctx, r.index, r.req); err != nil {
+		return err
+	}
 	slot, current, err := x.revalidator.current(ctx, *r.entry.Access, r.req, responseTerms{}) // open checks licences
 	if err != nil || current {
 		return err

@@ -26,6 +26,7 @@ type Copy struct {
 	b      *Broker
 	answer storedAnswer
 	entry  ledger.Entry
+	index  uint64 // of entry
 	file   exchange.Part
 	hashes []byte // of the pieces
 	head   []byte // what stands in front of the file
@@ -43,7 +44,7 @@ func (b *Broker) Copy(ctx context.Context, system, id string, field exchange.Fie
 	if err != nil {
 		return nil, err
 	}
-	c := &Copy{b: b}
+	c := &Copy{b: b, index: given.Receipt.Index}
 	if c.answer, _, err = b.tables.answers.Get(eid[:]); err != nil {
 		return nil, err
 	}
@@ -182,6 +183,9 @@ func (c *Copy) checkPermitted(ctx context.Context) error {
 	}
 	q, err := sentRequest(c.b.party, c.entry)
 	if err != nil {
+		return err
+	}
+	if err := c.b.revalidator.checkNotSuspended(ctx, c.index, q); err != nil {
 		return err
 	}
 	return c.b.checkStillPermitted(ctx, c.entry, q, c.answer, &exchange.Answer{})

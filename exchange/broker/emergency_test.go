@@ -364,3 +364,51 @@ func TestUnjustified(t *testing.T) {
 		w.wantRejudged(w.draft(holder), "allowed", "allowed", "emergency", "emergency", "emergency", "allowed")
 	})
 }
+
+// TestSuspensionEndsStoredResponses covers both causes of a suspension. Ending it brings no response back.
+func TestSuspensionEndsStoredResponses(t *testing.T) {
+	t.Parallel()
+	for cause, steps := range map[string]struct{ suspend, lift authority.Verdict }{
+		"overdue": {"", authority.Justified}, "unjustified": {authority.Unjustified, authority.Lifted},
+	} {
+		t.Run(cause, func(t *testing.T) {
+			newCast(t).play(t, func(t *testing.T, w *world) {
+				first := must[exchange.AuthorityInfo](t)(w.declare(w.urgent("120-1"))).ID
+				w.pass(78*time.Hour + 30*time.Minute) // its review is due in half an hour
+				q := question(w.forge(w.urgent("120-2"), nil))
+				q.Views = []exchange.View{value("spouse_name")}
+				want := func(when, key, id string, code exchange.Code) {
+					t.Helper()
+					b := w.sites[asker].broker
+					_, stored := b.Answered(t.Context(), "counter", id)
+					_, repeated := w.askWith(key, q)
+					_, certificate := SignedResponsesOf(b).Get(t.Context(), "counter", id)
+					for _, err := range []error{stored, repeated, certificate} {
+						if (err == nil) != (code == "") || err != nil && exchange.AsError(err).Code != code {
+							t.Errorf("%s: %v, want %q", when, err, code)
+						}
+					}
+				}
+				id := must[exchange.Answer](t)(w.askWith("before", q)).ID
+				consented := must[exchange.Answer](t)(w.askWith("consent", question(w.consent(5)))).ID
+				w.review(t, other, verdict(t, first, authority.Unjustified))
+				want("after one department's doubt", "before", id, "")
+
+				if steps.suspend == "" {
+					w.pass(40 * time.Minute)
+				} else {
+					w.decree(verdict(t, first, steps.suspend))
+				}
+				want("while suspended", "before", id, exchange.DenyEmergency)
+				must[exchange.Answer](t)(w.sites[asker].broker.Answered(t.Context(), "counter", consented))
+
+				w.decree(verdict(t, first, steps.lift))
+				w.sites[asker].restart()
+				want("after the suspension and a restart", "before", id, exchange.DenyEmergency)
+				later := must[exchange.Answer](t)(w.askWith("after", q))
+				w.wantCodes(codesIn(later.Reasons))
+				want("a later response", "after", later.ID, "")
+			})
+		})
+	}
+}

@@ -210,7 +210,11 @@ func TestLiesAboutEmergencies(t *testing.T) {
 				w.pass(10 * time.Minute)
 				test.lie.body = then(test.lie.body, func(b *ledger.Body) { b.Rule = "marriage-01" })
 				w.lies(test.lie)
-				w.urgently(id, wife())
+				q := question(id)
+				q.Views = []exchange.View{value("spouse_name")}
+				if _, err := w.askWith("lied to", q); err == nil || exchange.AsError(err).Code != exchange.DenyEmergency {
+					t.Errorf("the requester's node accepts the response: %v", err)
+				}
 				if test.want == "" {
 					w.wantJudged("") // until somebody shows the review
 					w.wantConvicted(name, verify.ReasonBasis, w.changes(ledger.FactReview, ledger.Set)...)

@@ -35,6 +35,9 @@ type responseTerms struct {
 // release passes a response through the ledger's gate. If terms is nil, any replaced fact denies the release.
 func (r revalidator) release(ctx context.Context, receipt ledger.Receipt, gate ledger.Gate, response gm.Digest,
 	q request, terms *responseTerms) error {
+	if err := r.checkNotSuspended(ctx, receipt.Index(), q); err != nil {
+		return err
+	}
 	verdict := r.ledger.Release(receipt, gate, response)
 	if terms == nil || !exchange.Is(verdict, exchange.Denied) {
 		return verdict
