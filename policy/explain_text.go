@@ -137,11 +137,12 @@ var explanations = map[exchange.Code]explanation{
 		"The material is revoked, or its status cannot be confirmed.",
 		"稍后重试；仍被拒绝的，请联系提供部门。",
 		"Try again later; if it persists, contact the holder."},
-	exchange.DenyIdentity: {"姓名与提供部门的登记不符，或该证件号码对应多条记录。",
-		"The name does not match the holder's record, or the identifier matches several records.",
-		"对照证件核对姓名和号码；均无误的，凭回执请提供部门更正数据，或在目录中用 rows 将该目录项声明为列表。",
-		"Check the name and number against the person's document. If both are correct, send the receipt to " +
-			"the holder, who must fix its data or declare the item a list (rows in its catalogue)."},
+	exchange.DenyIdentity: {"姓名或出生日期与提供部门的登记不符，出生日期填错的次数过多，或该证件号码对应多条记录。",
+		"The name or birth date does not match the holder's record, too many wrong birth dates were tried, or the " +
+			"identifier matches several records.",
+		"对照证件核对姓名、号码和出生日期；均无误的，凭回执请提供部门更正数据，或在目录中用 rows 将该目录项声明为列表。",
+		"Check the name, number and birth date against the person's document. If all are correct, send the receipt " +
+			"to the holder, who must fix its data or declare the item a list (rows in its catalogue)."},
 	exchange.DenyQuarantined: {"提供部门的登记数据中有一条损坏的记录，可能属于该当事人。",
 		"A damaged row in the holder's source may belong to this subject.",
 		"不得视为无记录；请凭回执联系提供部门更正该记录。",

@@ -22,13 +22,14 @@ func (x *incoming) fetch(ctx context.Context, d decision) (result, error) {
 		return dataDenial(exchange.Reason{Code: exchange.DenyDocument}), nil
 	}
 	q := &sourceQuery{incoming: x, decision: &d, permit: permit, item: d.inputs.Item}
-	var origin lookup.Origin
 	source := readerFor(q)
 	if d.inputs.Facts.Own.Relationship {
 		source = relationshipReader{q}
+	} else if x.req.Subject.Document != "" {
+		source = birthDateReader{q, source}
 	}
-	r, err := source.read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &origin))
-	r.load = origin.Load
+	r, err := source.read(lookup.WithOrigin(lookup.WithName(ctx, x.req.SubjectName), &q.origin))
+	r.load = q.origin.Load
 	r.dataTime, r.suspended = q.dataTime, q.suspended
 	if r.outcome == exchange.Allowed {
 		x.cfg.Crash("holder-after-fetch")
@@ -61,6 +62,7 @@ type sourceQuery struct {
 	permit   policy.Permit
 	item     exchange.CatalogueItem
 	dataTime int64
+	origin   lookup.Origin
 
 	suspended [][16]byte // see responseTerms.Suspended
 }

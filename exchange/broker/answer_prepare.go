@@ -17,7 +17,7 @@ import (
 // prepare is step 6. It builds the response and its ledger entry, and makes both durable. Nothing is appended before
 // that, so an entry never refers to a response or a detail that a crash has lost.
 func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
-	if r.outcome == exchange.Refused && r.usesQuota.probes == nil { // guesses have their own quota
+	if r.outcome == exchange.Refused && !r.usesQuota.hasGuesses() { // guesses have their own quota
 		if err := x.countDenial(x.from, x.digest); err != nil {
 			return p, err
 		}

@@ -57,6 +57,7 @@ const entryWithin = party.RequestLife + grounds.ClockSkew
 type accounts struct {
 	reads, probes *account // nil where nothing is limited
 	names         *account // wrong names stated for the subject
+	birthDates    *account // wrong birth dates stated beside the subject's document
 	inCase        *account // reads about the subject in the case
 	unit          *account // reads by the operator's part of the department
 	incident      *account // of an emergency: the tags under which it was read on
@@ -65,7 +66,7 @@ type accounts struct {
 }
 
 func (a accounts) all() (list []*account) {
-	single := []*account{a.reads, a.inCase, a.unit, a.probes, a.names, a.incident, a.matches}
+	single := []*account{a.reads, a.inCase, a.unit, a.probes, a.names, a.birthDates, a.incident, a.matches}
 	for _, one := range append(single, a.signatures...) {
 		if one != nil {
 			list = append(list, one)
@@ -74,6 +75,9 @@ func (a accounts) all() (list []*account) {
 	slices.SortFunc(list, func(x, y *account) int { return bytes.Compare(x.key[:], y.key[:]) })
 	return list
 }
+
+// hasGuesses reports whether a denial is charged as a wrong guess.
+func (a accounts) hasGuesses() bool { return a.probes != nil || a.birthDates != nil }
 
 // accountsOf finds what the request draws on, by the facts of its decision.
 func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
@@ -118,6 +122,9 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		if a.unit, err = b.account(ends, this, "unit", string(q.Requester), string(f.Unit), string(q.Item), ends.Format(time.DateOnly)); err != nil {
 			return a, err
 		}
+	}
+	if a.birthDates, err = birthDateAccount(b, q, f); err != nil {
+		return a, err
 	}
 	if f.Named && f.Baseline != nil {
 		a.names, err = b.account(f.Baseline.Law.GuessesCount.From(f.At), nil, "names", string(q.Requester),
@@ -317,6 +324,9 @@ func (x *incoming) charge(quotas accounts, d decision, answer ledger.ID) (change
 		return nil, done, err
 	}
 	if again := policy.Decide(d.inputs.Facts); !again.Allow || again.Rule != d.Rule {
+		return nil, done, errStale
+	}
+	if d.hasNoBirthDateGuess(quotas) {
 		return nil, done, errStale
 	}
 	open := party.FromMillis(x.req.Issued).Add(entryWithin).UnixMilli()

@@ -58,7 +58,7 @@ func chargedFor(b *Broker, q request, in inputs, refused bool) (charged []*accou
 	if err != nil || !refused {
 		return all.all(), err
 	}
-	for _, a := range (accounts{probes: all.probes, names: all.names}).all() {
+	for _, a := range (accounts{probes: all.probes, names: all.names, birthDates: all.birthDates}).all() {
 		if len(a.tries) > 0 {
 			a = a.forWrongName()
 		}

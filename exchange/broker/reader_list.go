@@ -57,6 +57,9 @@ func (r listReader) present(rows []material.Row) (result, error) {
 	if err != nil {
 		return result{}, err
 	}
+	for _, row := range rows {
+		r.noteBirthDate(row)
+	}
 	if _, totals := material.SplitViews(r.req.Views); len(rows)+len(totals) == 0 {
 		return d.noRecord(), nil
 	}

@@ -83,6 +83,7 @@ func (r recordReader) present(m material.Material) result {
 	if why, differs := r.nameDiffers(value); differs {
 		return d.nameDenial(why)
 	}
+	r.noteBirthDate(material.Row{Licence: &m})
 	expect, err := expectations(r.req.Expect, d.inputs.Fields, value)
 	if why, incomparable := dataFault(err); incomparable {
 		return d.guessDenial(why) // it shows that the values are not identical

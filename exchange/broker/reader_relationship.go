@@ -111,7 +111,8 @@ func (c content) findings() (rows [][]material.Finding) {
 // and for the subject. In the portal the latter is per actor too, so that strangers cannot lock a parent out.
 func (o OwnRequests) accounts(q request, in inputs) (a accounts, err error) {
 	if !in.Facts.Own.Relationship {
-		return a, nil
+		a.birthDates, err = birthDateAccount(o.b, q, in.Facts)
+		return a, err
 	}
 	subject := party.SubjectKey(q.Subject)
 	actor := party.SubjectKey(in.Record.Request.Actor)

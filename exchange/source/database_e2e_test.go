@@ -192,6 +192,10 @@ func (r *register) mappings(ask string) {
 			r.t.Errorf("%s: %v", name, err)
 		}
 	}
+	dated := strings.Replace(ask, "SELECT", "SELECT registered AS birthday,", 1)
+	if err := r.open("exchange", marriage, dated).Probe(r.t.Context()); err != nil {
+		r.t.Errorf("a column with the birth date: %v", err)
+	}
 	deletes := "DELETE FROM register.household WHERE holder <> " + r.identity + " RETURNING holder AS subject_id, members"
 	if err := r.open("owner", household, deletes).Probe(r.t.Context()); err == nil {
 		r.t.Error("a query that deletes is run")

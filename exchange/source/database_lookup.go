@@ -194,6 +194,9 @@ func (q *query) record(from row) record {
 	for i, f := range q.item.Fields {
 		r.values[f.Name] = from.values[i]
 	}
+	if at := q.item.birthDateColumn(from.header); at >= 0 {
+		r.birthDate = from.cells[at]
+	}
 	return r
 }
 

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"xinqiao/exchange/reading"
 )
 
 // noScan is the value of Query.Scan that turns the scan off.
@@ -142,7 +144,8 @@ func (q *query) each(ctx context.Context, tx transaction, statement string, args
 }
 
 // columns returns a result's header, and the positions of the subjects and then the fields. Only a scan may have
-// further columns. Names are compared without case: Oracle returns unquoted ones in upper case.
+// further columns than the contract's and the birth date.
+// Names are compared without case: Oracle returns unquoted ones in upper case.
 func (q *query) columns(names []string, scan bool) (header []column, at []int, err error) {
 	find := func(list []string, name string) int {
 		return slices.IndexFunc(list, func(other string) bool { return strings.EqualFold(other, name) })
@@ -158,7 +161,8 @@ func (q *query) columns(names []string, scan bool) (header []column, at []int, e
 		}
 	}
 	for i, name := range names {
-		if find(names, name) != i || !scan && find(wanted, name) < 0 && !q.item.contract.names(name) {
+		known := find(wanted, name) >= 0 || q.item.contract.names(name) || reading.IsBirthDate(name)
+		if find(names, name) != i || !scan && !known {
 			return nil, nil, fmt.Errorf("%w: column %q is none of them, or stands twice", ErrMapping, name)
 		}
 		header = append(header, column{name, find(declared, name) >= 0})

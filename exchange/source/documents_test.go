@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
 )
@@ -70,13 +72,15 @@ func TestServiceWithDocuments(t *testing.T) {
 	always := func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		fmt.Fprintf(w, `{"code": "0", "data": {"idCard": %q, "status": "x", "registration": {"date": "2017-05-20"},
-			"remarks": ""}}`, key)
+			"remarks": "", "birthday": "2019/3/1", "guardian": {"birthday": "1990-01-31"}}}`, key)
 	}
 	keyed := answering(t, always, func(s *source.Service) {
 		q := s.Items[marriage]
 		q.Options = &source.Options{Documents: &source.Documents{Keys: true}}
+		q.Ignore = []string{"*"}
 		s.Items[marriage] = q
 	})
+	wantBirthDates(t, keyed, key, "2019-03-01")
 	for _, c := range []struct {
 		source *source.Department
 		key    string
@@ -91,4 +95,34 @@ func TestServiceWithDocuments(t *testing.T) {
 			t.Errorf("%s: %v, want %v", c.key, err, c.want)
 		}
 	}
+}
+
+func wantBirthDates(t *testing.T, dept *source.Department, key string, want ...string) {
+	t.Helper()
+	var origin lookup.Origin
+	_, err := dept.Fetch(lookup.WithOrigin(t.Context(), &origin), permit(t, "minzheng", marriage), exchange.PersonOf(key))
+	if err != nil || !slices.Equal(origin.BirthDates, want) {
+		t.Errorf("%s: birth dates %q, want %q; %v", key, origin.BirthDates, want, err)
+	}
+}
+
+func TestExportReportsBirthDatesThatAreNoField(t *testing.T) {
+	t.Parallel()
+	x := newExports(t)
+	file := "证件类型,身份证号,配偶出生日期,出生日期,婚姻状况,登记日期,备注\r\n"
+	for number, born := range map[string]string{"H00000001": "2019年3月1日", "H00000002": "", "H00000003": "2019-02-30"} {
+		file += "港澳居民来往内地通行证," + number + ",1990-01-31," + born + ",canary,2017-05-20,\r\n"
+	}
+	x.write(file, []byte(file))
+	c := x.config()
+	table := c.Tables.Items[marriage]
+	table.Options = &source.Options{Documents: &source.Documents{Column: "证件类型"}}
+	c.Tables.Items[marriage] = table
+	dept, err := attach(t, newKeys(t), c, &clock{now: now()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantBirthDates(t, dept, "hk_macao_permit:H00000001", "2019-03-01")
+	wantBirthDates(t, dept, "hk_macao_permit:H00000002")
+	wantBirthDates(t, dept, "hk_macao_permit:H00000003", lookup.UnreadableDate)
 }

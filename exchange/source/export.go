@@ -116,6 +116,9 @@ func (x *export) record(s *snapshot, id string, at indexed) record {
 	for i, f := range x.item.Fields {
 		found.values[f.Name] = at.values[i]
 	}
+	if fields := len(x.item.Fields); len(at.values) > fields {
+		found.birthDate = at.values[fields]
+	}
 	return found
 }
 

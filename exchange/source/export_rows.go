@@ -56,6 +56,7 @@ func (e *exportReader) openRows(sheet string) (*exportRows, error) {
 // each calls visit with every row. The row's slices are reused.
 func (e *exportRows) each(visit func(row) error) error {
 	r := row{subjects: make([]string, len(e.subjects)), values: make([]string, len(e.fields)), header: e.header}
+	birthDates := e.item.birthDateColumn(e.header)
 	for {
 		next, err := e.Next()
 		if errors.Is(err, io.EOF) {
@@ -65,6 +66,9 @@ func (e *exportRows) each(visit func(row) error) error {
 		}
 		r.line, r.cells, r.malformed = next.Line, next.Cells, next.Err != nil
 		r.mark = next.Mark
+		if birthDates >= 0 {
+			r.birthDate = r.cells[birthDates]
+		}
 		for i, at := range e.subjects {
 			if bad := normalize.MarkerError(r.cells[at]); bad != nil { // the row could be anybody's
 				return fmt.Errorf("line %d, column %d: %w", r.line, at+1, bad)

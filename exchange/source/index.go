@@ -68,7 +68,7 @@ type index struct {
 // indexed is a row with a valid identifier.
 type indexed struct {
 	line   int
-	values []string
+	values []string // of the fields, and then row.birthDate if there is one
 	status rowStatus
 }
 
@@ -83,6 +83,7 @@ type row struct {
 	line      int
 	subjects  []string  // the identifiers, as in index.subjects
 	values    []string  // of the item's fields, in the catalogue's order
+	birthDate string    // of an export; see mapping.reportsBirthDates
 	cells     []string  // all of them
 	header    []column  // of cells; it may be shorter
 	malformed bool      // the cells cannot be assigned to columns

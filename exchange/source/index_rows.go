@@ -25,6 +25,8 @@ func (x *index) group(id string) string {
 func (x *index) store(r row, kind entryKind, listKey string) error {
 	if !x.keepValues {
 		r.values = []string{r.fingerprint}
+	} else if r.birthDate != "" {
+		r.values = append(slices.Clip(r.values), r.birthDate)
 	}
 	owners := x.allOwners()
 	for i, id := range owners {

@@ -80,6 +80,8 @@ type record struct {
 	others  []string                  // the identifiers under other_subjects
 	status  rowStatus
 
+	birthDate string // as stored; see mapping.reportsBirthDates
+
 	// Only an export sets these.
 	line    int
 	columns map[exchange.Field]string

@@ -102,6 +102,7 @@ func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSe
 	}
 	found.held = cmp.Or(item.checkAge(found.asOf, l.office.Clock()), found.held)
 	found.records, err = item.recordsInForce(found.records)
+	item.noteBirthDates(ctx, found.records)
 	return found, cmp.Or(err, foreign)
 }
 

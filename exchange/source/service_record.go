@@ -139,6 +139,7 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		found.others = append(found.others, other.Literal())
 	}
 	found.status = e.statusOf(row)
+	found.birthDate = e.item.birthDateIn(row)
 	if !e.SubjectOmitted {
 		subject, _, err := row.get(e.Subject)
 		if errors.Is(err, document.ErrReference) {

@@ -78,16 +78,16 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 	}
 	e2etest.ProveCertificate(t, must(police.ResponseCertificate(t.Context(), born.ID, "zh"))(t),
 		filepath.Join(c.Dir, "trust.json"), "About: Birth certificate "+newborn.ID, demo.NewbornName)
-	t.Run("the birth date decides the age, and not the record", func(t *testing.T) {
+	t.Run("the birth date decides the age", func(t *testing.T) {
 		if a := subjectsAsk(t, police, subjectsConsent(q), q); !subjectsDenied(a, exchange.DenyGuardian) {
 			t.Errorf("without a guardian: %+v", a)
 		}
 		other := q
-		other.Subject.BirthDate, other.Subject.ID = newborn.BirthDate[:4]+"-07-21", "test z99 000 0001"
+		other.Subject.ID = "test z99 000 0001"
 		canonical := other
 		canonical.Subject.ID = newborn.ID
 		if a := subjectsAsk(t, police, guarded(other, demo.Wife()), canonical); a.Outcome != exchange.Allowed {
-			t.Errorf("another date and spelling: %+v", a)
+			t.Errorf("another spelling: %+v", a)
 		}
 		other.Subject.BirthDate = ""
 		if _, err := police.Register(t.Context(), client.NewKey(), guarded(other, demo.Wife())); err == nil ||
@@ -134,6 +134,27 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 			t.Errorf("%d notices, %v", len(notices), err)
 		}
 		subjectsVerify(t, c, demo.Gongan, born.Receipt.Index)
+	})
+	t.Run("the holder compares the birth date, but not without limit", func(t *testing.T) {
+		const guesses = 12
+		adult := q
+		adult.Supervisor = ""
+		for day := 1; day <= guesses; day++ {
+			if day == guesses { // a right date uses no guess
+				if a := subjectsAsk(t, police, guarded(q, foreigner), q); a.Outcome != exchange.Allowed {
+					t.Errorf("with one guess left: %+v", a)
+				}
+			}
+			adult.Subject.BirthDate = fmt.Sprintf("1990-01-%02d", day)
+			if a := subjectsAsk(t, police, subjectsConsent(adult), adult); !subjectsDenied(a, exchange.DenyIdentity) {
+				t.Fatalf("entered as an adult: %+v", a)
+			}
+		}
+		a := subjectsAsk(t, police, guarded(q, foreigner), q)
+		if !subjectsDenied(a, exchange.DenyIdentity) {
+			t.Errorf("with no guess left: %+v", a)
+		}
+		subjectsVerify(t, c, demo.Gongan, a.Receipt.Index)
 	})
 	subjectsNowhere(t, c, "Z990000001", "12AB34567", foreigner.BirthDate)
 }

@@ -5,11 +5,17 @@ import (
 	"time"
 )
 
+// UnreadableDate stands for a cell that should have a date and has something else.
+const UnreadableDate = "unreadable"
+
 // Origin is filled in while a request reads a source.
 type Origin struct {
 	Version string    // of the export that was read
 	Stated  time.Time // the time that the export states for its data, if any
 	Load    uint64    // see ledger.Body
+
+	// BirthDates are those in the subject's rows. Each is YYYY-MM-DD, empty or UnreadableDate.
+	BirthDates []string
 }
 
 type originKey struct{}

@@ -14,6 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
+	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
 )
 
@@ -149,7 +150,8 @@ func (q *query) mapping(d *draft) mapping {
 		where = ":1 IN (" + strings.Join(conditions, ", ") + ")"
 	}
 	lookup := selectWith(func(c *column) bool {
-		return slices.Contains(d.otherSubjects, c) || d.contract.names(q.nameOf(d, c))
+		return slices.Contains(d.otherSubjects, c) || d.contract.names(q.nameOf(d, c)) ||
+			reading.IsBirthDate(q.nameOf(d, c))
 	})
 	scan := selectWith(func(c *column) bool { // for the profile, and the search for identifiers
 		_, err := d.column(c.title())

@@ -69,3 +69,14 @@ func TestReloadsAreAskedWithoutADefault(t *testing.T) {
 		}
 	}
 }
+
+func TestLookupSelectsTheSubjectsBirthDate(t *testing.T) {
+	t.Parallel()
+	q := query{sql: "SELECT * FROM t", syntax: syntaxOf("postgres://h/d")}
+	d := &draft{columns: []*column{{name: "ID"}, {name: "配偶出生日期"}, {name: "出生日期"}}}
+	d.subject = d.columns[0]
+	const want = `SELECT "ID" AS subject_id, "出生日期" AS "_出生日期" FROM (SELECT * FROM t) AS q WHERE q."ID" = $1`
+	if got := q.mapping(d)[0].Value; got != want {
+		t.Errorf("got %s", got)
+	}
+}
