@@ -84,6 +84,8 @@ func (sh terminal) matchStepByStep() {
 	for _, hits := range []string{"hits.csv", "hits.xlsx"} {
 		sh.expect("xinqiao ask each.json --duty duty.json --table "+hits+" "+node, "2020-03-04", "2021-05-06")
 	}
-	sh.expect(match("confirm")+"--item civil/deaths --field died_on --out -", "2020-03-04")
+	// The item compares names, and the second hit has another one.
+	sh.expect("!"+match("confirm")+"--item civil/deaths --field died_on --out -", "2020-03-04",
+		"unsure,3,denied,XQ-DENY-IDENTITY")
 	sh.expect("xinqiao match list "+node, id, "the match is done")
 }
