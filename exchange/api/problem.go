@@ -130,6 +130,7 @@ func (s *server) denial(w http.ResponseWriter, r *http.Request, a exchange.Answe
 	if len(e.Reasons) > 0 {
 		e.Code = e.Reasons[0].Code
 	}
+	infoOf(r).aboutRecord = slices.ContainsFunc(a.Reasons, isAboutRecord)
 	p := s.document(r, e)
 	p.ID, p.Outcome, p.Holder, p.Item, p.Receipt = a.ID, a.Outcome.String(), a.Holder, a.Item, toReceipt(a.Receipt)
 	s.nameBases(r, &p)

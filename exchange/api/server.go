@@ -180,6 +180,8 @@ type info struct {
 	code   exchange.Code
 	err    error // the cause of a failure of ours
 	status int
+	// aboutRecord is set for a denial that depends on what the holder's source has about the subject.
+	aboutRecord bool
 }
 
 type infoKey struct{}
@@ -255,6 +257,12 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 	mux.ServeHTTP(w, r)
 }
 
+// isAboutRecord reports whether a holder denies with this reason only after it has read its source.
+func isAboutRecord(why exchange.Reason) bool {
+	afterReading := []exchange.Code{exchange.DenyIdentity, exchange.DenyMaterial, exchange.DenyRelationship}
+	return slices.Contains(afterReading, why.Code) || strings.HasPrefix(string(why.Code), "XQ-DENY-DATA-")
+}
+
 func (s *server) finish(r *http.Request, in *info, start time.Time) {
 	took := s.cfg.Clock().Sub(start)
 	attrs := []slog.Attr{slog.String("route", in.route), slog.String("method", method(r)), slog.Int("status", in.status),
@@ -269,8 +277,12 @@ func (s *server) finish(r *http.Request, in *info, start time.Time) {
 		attrs = append(attrs, slog.String("err", in.err.Error()))
 	}
 	s.cfg.Log.LogAttrs(r.Context(), level, "api request", attrs...)
+	counted := in.status
+	if in.aboutRecord { // anybody can read the metrics, and must not tell it from "no record"
+		counted = http.StatusOK
+	}
 	if s.cfg.Observe != nil {
-		s.cfg.Observe(in.route, in.status, took.Seconds())
+		s.cfg.Observe(in.route, counted, took.Seconds())
 	}
 }
 

@@ -54,8 +54,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 		}
 		reply, err := x.release(ctx, prepared) // 8. release the response against the ledger's receipt
 		if err == nil {
-			b.cfg.Observe(result.outcome.String(), prepared.signedAt.Sub(decision.at),
-				b.cfg.Clock().Sub(prepared.signedAt))
+			b.cfg.Observe(decision.Allow, prepared.signedAt.Sub(decision.at), b.cfg.Clock().Sub(prepared.signedAt))
 		}
 		return reply, err
 	})

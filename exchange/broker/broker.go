@@ -73,7 +73,7 @@ type Config struct {
 	Notices       []ConsentNotice           // the department's own consent texts
 	Clock         func() time.Time
 	Log           *slog.Logger
-	Observe       func(outcome string, decide, record time.Duration)    // metrics of the holder's side
+	Observe       func(permitted bool, decide, record time.Duration)    // metrics of the holder's side
 	BodyOpened    func(author exchange.Dept, entry ledger.ID, d Detail) // indexes a detail
 	BodyErased    func(author exchange.Dept, entry ledger.ID)           // removes it from the index
 	// Answers lists this department's responses about a subject's item. It fails until the index has reached upTo.

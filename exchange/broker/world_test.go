@@ -256,7 +256,7 @@ func (s *site) restart() {
 		SigningCert: c.identify(cert.Signing), SealingCert: c.identify(cert.Encryption), PersonRevoked: s.w.people.revoked, Source: s.source, Vault: s.source, Stage: s.source, Peer: carrier{s.w, s.dept},
 		MayAsk:  func(string) bool { return true },
 		CatchUp: func(context.Context) error { return nil }, // tests say what is delivered
-		Answers: s.answersAbout, Store: s.store, Roster: func() []authority.Ticket { return s.tickets }, Clock: s.w.now, Log: s.w.logger(), Observe: func(string, time.Duration, time.Duration) {},
+		Answers: s.answersAbout, Store: s.store, Roster: func() []authority.Ticket { return s.tickets }, Clock: s.w.now, Log: s.w.logger(), Observe: func(bool, time.Duration, time.Duration) {},
 		Crash: func(point string) {
 			if fn := s.crash.Load(); fn != nil {
 				(*fn)(point)

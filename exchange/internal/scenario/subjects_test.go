@@ -155,6 +155,12 @@ func TestPrivacySubjectsWithDocuments(t *testing.T) {
 			t.Errorf("with no guess left: %+v", a)
 		}
 		subjectsVerify(t, c, demo.Gongan, a.Receipt.Index)
+		// Only the request without a guardian was denied by the rules.
+		_, metrics := c.Call(t, demo.Weijian, http.MethodGet, "/metrics", "", nil)
+		if page := string(metrics); !strings.Contains(page, "xinqiao_exchanges_total{outcome=\"denied\"} 1\n") ||
+			strings.Contains(page, "no_record") {
+			t.Error("the holder's metrics count by what its source has")
+		}
 	})
 	subjectsNowhere(t, c, "Z990000001", "12AB34567", foreigner.BirthDate)
 }

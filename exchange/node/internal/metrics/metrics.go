@@ -24,7 +24,7 @@ type Registry struct {
 
 	registry  *prometheus.Registry
 	exchanges *prometheus.CounterVec
-	decide    prometheus.Histogram
+	decide    batchedHistogram
 	record    prometheus.Histogram
 	requests  *prometheus.CounterVec
 	seconds   *prometheus.HistogramVec
@@ -35,9 +35,7 @@ func New(engine string, sample func(Scrape)) *Registry {
 	buckets := []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}
 	m := &Registry{registry: prometheus.NewRegistry(),
 		exchanges: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "xinqiao_exchanges_total",
-			Help: "Exchanges that this node decided as holder, by outcome."}, []string{"outcome"}),
-		decide: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_exchange_decision_seconds",
-			Help: "Time to decide an exchange and prepare its response.", Buckets: buckets}),
+			Help: "Exchanges that this node decided as holder, by the policy's verdict."}, []string{"outcome"}),
 		record: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_ledger_append_seconds",
 			Help: "Time from the prepared response until its entry is committed, " +
 				"applied and verified on this node.", Buckets: buckets}),
@@ -46,7 +44,9 @@ func New(engine string, sample func(Scrape)) *Registry {
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "xinqiao_api_request_seconds",
 			Help: "Time to serve requests to the exchange API.", Buckets: buckets}, []string{"route"}),
 	}
-	for _, o := range []exchange.Outcome{exchange.Allowed, exchange.NoRecord, exchange.Refused} {
+	m.decide.histogram = prometheus.NewHistogram(prometheus.HistogramOpts{Name: "xinqiao_exchange_decision_seconds",
+		Help: "Time to decide an exchange and prepare its response.", Buckets: buckets})
+	for _, o := range []exchange.Outcome{exchange.Allowed, exchange.Refused} {
 		m.exchanges.WithLabelValues(o.String())
 	}
 	info := prometheus.NewGauge(prometheus.GaugeOpts{Name: "xinqiao_build_info",
@@ -54,7 +54,7 @@ func New(engine string, sample func(Scrape)) *Registry {
 		ConstLabels: prometheus.Labels{"go": runtime.Version(), "engine": engine,
 			"version": buildinfo.Version, "commit": buildinfo.Commit()}})
 	info.Set(1)
-	m.registry.MustRegister(m.exchanges, m.decide, m.record, m.requests, m.seconds, info, sampler(sample),
+	m.registry.MustRegister(m.exchanges, m.decide.histogram, m.record, m.requests, m.seconds, info, sampler(sample),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -62,13 +62,17 @@ func New(engine string, sample func(Scrape)) *Registry {
 // Handler serves /metrics.
 func (m *Registry) Handler(log *slog.Logger) http.Handler {
 	errorLog := slog.NewLogLogger(log.Handler(), slog.LevelWarn)
-	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{ErrorLog: errorLog})
+	return promhttp.HandlerFor(rounded{m.registry}, promhttp.HandlerOpts{ErrorLog: errorLog})
 }
 
-// ObserveExchange counts an exchange at its holder.
-func (m *Registry) ObserveExchange(outcome string, decide, record time.Duration) {
-	m.exchanges.WithLabelValues(outcome).Inc()
-	m.decide.Observe(decide.Seconds())
+// ObserveExchange counts an exchange at its holder. It does not learn what the source had.
+func (m *Registry) ObserveExchange(permitted bool, decide, record time.Duration) {
+	outcome := exchange.Refused
+	if permitted {
+		outcome = exchange.Allowed
+	}
+	m.exchanges.WithLabelValues(outcome.String()).Inc()
+	m.decide.observe(decide)
 	m.record.Observe(record.Seconds())
 }
 

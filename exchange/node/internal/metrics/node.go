@@ -105,6 +105,7 @@ func (s Scrape) Faults(self exchange.Dept, own health.Fault, leader exchange.Dep
 // Queues reports durable job queues.
 func (s Scrape) Queues(queues []jobs.Stats) {
 	for _, q := range queues {
+		q = hideUnlessStuck(q)
 		s.Gauge("queue_depth", "Jobs that the queue's latest run found.", float64(q.Depth), "queue", q.Name)
 		s.Gauge("queue_age_seconds", "Age of the oldest due job in the queue.", q.Age.Seconds(), "queue", q.Name)
 		s.Counter("queue_failures_total", "Failed attempts to read or handle the queue's jobs.", float64(q.Failures),
