@@ -110,6 +110,7 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 			return nil
 		}},
 		{"store", n.host.OpenStore},
+		{"crl", func() error { return n.host.ID.Revocations.KeepNumbers(cfg) }},
 		{"ledger", n.host.OpenLedger},
 		{"rollback", func() error { return rollback.Prepare(n.host) }},
 		{"role", n.pair.chooseMode},

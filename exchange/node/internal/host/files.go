@@ -98,6 +98,8 @@ func impliedFiles(c Config) []File {
 			NoBackup: "a restored node compares its systems with the ledger"},
 		{Name: "source-rows", Path: filepath.Join(c.Vault, vaultdir.RowCountsFile), Optional: true, State: true,
 			NoBackup: "a backup has it within the vault"},
+		{Name: "crl-numbers", Path: listNumberFiles(c)[0], Optional: true, Fixed: true,
+			NoStandby: "each host notes the lists that it has used"},
 		{Name: "exports", Path: ExportsFile(c), Optional: true, State: true,
 			NoBackup: "it only compares the exports of two hosts"},
 	}

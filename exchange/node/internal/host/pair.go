@@ -127,9 +127,9 @@ func (h *Host) CheckFiles(c Config) error {
 	_, genesis := governance.ReadGenesis(c.Genesis)
 	_, _, sign := h.ID.certificate(c, c.SignCert, cert.Signing, h.Clock())
 	_, _, enc := h.ID.certificate(c, c.EncCert, cert.Encryption, h.Clock())
-	_, lists := OpenRevocations(c.CRL, h.ID.Anchors.RootDER, slog.New(slog.DiscardHandler), h.Clock())
+	revocations, lists := OpenRevocations(c.CRL, h.ID.Anchors.RootDER, slog.New(slog.DiscardHandler), h.Clock())
 	_, web := ReadWebCertificate(c)
 	_, seals := ReadSealRoots(c.SealRoots)
 	_, oidc := OIDCTransport(c)
-	return cmp.Or(genesis, sign, enc, lists, web, seals, oidc)
+	return cmp.Or(genesis, sign, enc, lists, revocations.CheckNumbers(h.Config), web, seals, oidc)
 }

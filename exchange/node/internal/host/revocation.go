@@ -33,6 +33,8 @@ type Revocations struct {
 	seen  os.FileInfo                  // mu protects these
 	lists map[string]*cert.Revocations // by the issuer's key
 	told  map[string]bool              // the complaints so far, so that each is made once
+
+	numberFiles [2]string // set by KeepNumbers; mu protects it
 }
 
 // OpenRevocations reads the file, which must be there and be good: a node whose
@@ -66,6 +68,8 @@ func (r *Revocations) Lists(now time.Time) []*cert.Revocations {
 	if info, err := os.Stat(r.path); err != nil || !sameFile(info, r.seen) {
 		if err := r.read(now); err != nil {
 			r.tell("failed to read the CRL; the previous one still applies", err)
+		} else if err := r.storeNumbers(); err != nil {
+			r.tell("failed to store the CRL's number", err)
 		}
 	}
 	for _, list := range r.lists {

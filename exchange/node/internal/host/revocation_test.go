@@ -145,3 +145,40 @@ func TestRevocations(t *testing.T) {
 	r.write(r.list(7))
 	check("a list without it", r.now, nil)
 }
+
+func TestOlderListIsRefusedAfterARestart(t *testing.T) {
+	t.Parallel()
+	r := newRevoker(t)
+	c := Config{CRL: r.path, Catalogue: filepath.Join(t.TempDir(), "catalogue.json"), Data: t.TempDir()}
+	start := func(what string, want error) *Revocations {
+		t.Helper()
+		lists, err := OpenRevocations(c.CRL, r.root, r.logger, r.now)
+		if err == nil {
+			err = lists.KeepNumbers(c)
+		}
+		if !errors.Is(err, want) {
+			t.Fatalf("%s: %v, want %v", what, err, want)
+		}
+		return lists
+	}
+	r.write(r.list(5))
+	running := start("the first start", nil)
+	r.write(r.list(6))
+	running.Lists(r.now)
+	start("the same list", nil)
+
+	r.write(r.list(5))
+	start("the list before one that arrived while the node ran", cert.ErrListOlder)
+	lost := c.Catalogue
+	c.Catalogue = filepath.Join(t.TempDir(), "catalogue.json")
+	start("with a configuration from a backup", cert.ErrListOlder)
+	c.Catalogue = lost
+	c.Data = t.TempDir()
+	start("with a restored data directory", cert.ErrListOlder)
+	c.CRL = ""
+	start("without a list", cert.ErrListOlder)
+
+	c.CRL = r.path
+	r.write(r.list(7))
+	start("a newer list", nil)
+}

@@ -319,9 +319,14 @@ func (d *doctor) certificates() {
 	} else {
 		d.until("web.cert", web.Leaf.NotAfter)
 	}
-	if d.cfg.CRL != "" && d.anchors != nil {
-		_, err := host.OpenRevocations(d.cfg.CRL, d.anchors.RootDER, d.log, d.clock())
-		d.judge("crl", err, ReasonCRL, d.cfg.CRL)
+	if d.anchors != nil {
+		lists, err := host.OpenRevocations(d.cfg.CRL, d.anchors.RootDER, d.log, d.clock())
+		if err == nil {
+			err = lists.CheckNumbers(d.cfg)
+		}
+		if err != nil || d.cfg.CRL != "" {
+			d.judge("crl", err, ReasonCRL, d.cfg.CRL)
+		}
 	}
 	if d.cfg.PersonCRL != "" {
 		p, err := host.OpenPersonLists(d.cfg.PersonCRL, d.log, d.clock)
