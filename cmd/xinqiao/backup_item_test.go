@@ -76,6 +76,7 @@ func TestBackupOfAddedItem(t *testing.T) {
 	}
 	h.run("source", "reload", "--config", holderConfig)
 	h.askWorkbook("after")
+	h.copiesGoWithTheirItems()
 }
 
 // shareWorkbook has minzheng add the tutorial's workbook as an item and grant it to gongan.

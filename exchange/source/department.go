@@ -125,6 +125,15 @@ func (d *Department) Attach(name string, c Config, o Office) error {
 	return nil
 }
 
+// Retire leaves items that nobody can request out of all probes and reports, and their indexes out of the cache.
+func (d *Department) Retire(items []exchange.Item) {
+	for _, item := range items {
+		if l := d.of(item); l != nil {
+			l.items[item].retired.Store(true)
+		}
+	}
+}
+
 // of returns the system that has an item, nil if none has.
 func (d *Department) of(item exchange.Item) *live {
 	for _, l := range d.live {
@@ -218,7 +227,10 @@ func (d *Department) probe(ctx context.Context, wait bool) error {
 		errs error // protected by mu
 	)
 	for _, l := range d.live {
-		for item := range l.items {
+		for item, a := range l.items {
+			if a.retired.Load() {
+				continue
+			}
 			wg.Go(func() {
 				if err := l.probe(ctx, item, wait); err != nil {
 					mu.Lock()

@@ -64,7 +64,7 @@ func (c *IndexCache) Prune(d *Department) {
 	for _, l := range d.live {
 		files, _ := l.system.(directory)
 		for item := range files.exports {
-			wanted[c.path(item)] = true
+			wanted[c.path(item)] = !l.items[item].retired.Load()
 		}
 	}
 	entries, _ := os.ReadDir(c.dir) // it may not exist

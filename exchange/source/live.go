@@ -102,10 +102,11 @@ type live struct {
 // attached is an item that a system has.
 type attached struct {
 	*mapping
-	table  *tableItem            // set if the item is a table; the finder then does not have it
-	probed atomic.Pointer[error] // result of the last probe
-	guard  guard
-	probes guard // with the same places: what fails about nobody rests no question about somebody
+	table   *tableItem            // set if the item is a table; the finder then does not have it
+	probed  atomic.Pointer[error] // result of the last probe
+	retired atomic.Bool           // see Department.Retire
+	guard   guard
+	probes  guard // with the same places: what fails about nobody rests no question about somebody
 }
 
 const (

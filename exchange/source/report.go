@@ -193,8 +193,10 @@ type reporter interface {
 func (d *Department) Reports() []Report {
 	reports := []Report{}
 	for _, l := range d.live {
-		for item := range l.items {
-			reports = append(reports, l.report(item))
+		for item, a := range l.items {
+			if !a.retired.Load() {
+				reports = append(reports, l.report(item))
+			}
 		}
 	}
 	slices.SortFunc(reports, func(a, b Report) int {

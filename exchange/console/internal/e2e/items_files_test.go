@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -43,6 +44,11 @@ func (w workbench) itemRefusals() {
 	w.shareColumns("2")
 	w.confirmReading()
 	b.wants("数据质量", "行数") // of a clean file too
+	waiting := must(filepath.Glob(filepath.Join(cfg.Data, "item-uploads", "*", "*")))
+	readable := func(path string) bool { return strings.Contains(string(must(os.ReadFile(path))), "身份证号") }
+	if len(waiting) == 0 || slices.ContainsFunc(waiting, readable) {
+		w.t.Errorf("want only encrypted uploads: %v", waiting)
+	}
 	declarations := eval[string](b, "location.pathname")
 	w.declareItem("在册人员")
 	restore := w.editFile(cfg.Catalogue, `"title": "`, `"title": "新`)

@@ -4,6 +4,8 @@ package e2e
 
 import (
 	"fmt"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -64,7 +66,12 @@ func correctTenants(w workbench) {
 	b.inspectBoth("tenants-older-file")
 	b.click("#discard")
 	w.submitExport(december)
+	pattern := filepath.Join(filepath.Dir(w.Config(w.t, demo.Minzheng).Catalogue), "exports", "*"+path.Base(page)+"*")
+	copied := must(filepath.Glob(pattern))
 	w.withdrawTenants(page)
+	if left := must(filepath.Glob(pattern)); len(copied) != 2 || len(left) > 0 {
+		w.t.Errorf("of the export's files %q, the withdrawal has left %q", copied, left)
+	}
 
 	w.login(b, demo.Minzheng, exchange.AuditAdmin).open("/console/loads")
 	b.click("#unused")

@@ -36,6 +36,7 @@ func (s *simulation) withdrawItem(st step) {
 	if err == nil && a.Outcome != exchange.Refused {
 		s.violate(revoked, "a withdrawn item is answered", a)
 	}
+	s.writeExport(st.item, s.exports[st.item]) // if it was uploaded, the node has deleted its copy
 	s.publishEntry(st.item.catalogueEntry())
 	s.Sync(s.t, s.Running()...)
 	s.askNow(st)

@@ -66,6 +66,15 @@ func (u *Uploads) Put(hash gm.Digest, file string) error {
 	return u.dir.Store(path, func(out io.Writer) error { return u.stream(hash).Seal(out, in) })
 }
 
+// Delete removes the export with this hash, if it is stored.
+func (u *Uploads) Delete(hash gm.Digest) error {
+	path, err := u.path(hash)
+	if err != nil || !u.Has(hash) {
+		return err
+	}
+	return errors.Join(u.dir.Remove(path), u.dir.Sync())
+}
+
 // Copy decrypts the export with this hash.
 func (u *Uploads) Copy(out io.Writer, hash gm.Digest) error {
 	path, err := u.path(hash)

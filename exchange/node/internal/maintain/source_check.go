@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 )
 
@@ -60,6 +61,7 @@ func CheckItems(ctx context.Context, c host.Config, items []exchange.CatalogueIt
 			refused = append(refused, source.Report{Source: name, Error: err.Error()})
 		}
 	}
+	all.Retire(sources.Retired(c))
 	_ = all.Probe(ctx) // the reports carry its errors
 	return append(all.Reports(), refused...), all.Close()
 }
@@ -80,6 +82,7 @@ func (d *doctor) sources(ctx context.Context) {
 			d.add("source "+name, FindingFail, ReasonSource, err.Error())
 			continue
 		}
+		own.Retire(sources.Retired(d.cfg))
 		if running {
 			d.notLoaded(own.Reports(), loaded)
 		}

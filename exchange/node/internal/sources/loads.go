@@ -273,6 +273,6 @@ func install(h *host.Host, uploads *loads.Uploads, path string, x loads.Export) 
 	sum := hex.EncodeToString(x.Hash[:])
 	return fileedit.WriteAll([]fileedit.File{
 		{Path: path, From: plain.Name(), Sum: sum, Modified: x.Modified, Overwrite: true},
-		{Path: path + ".sm3", Content: []byte(sum + "\n"), Overwrite: true},
+		{Path: path + ".sm3", Content: fileedit.MarkedHash(sum, x.Modified), Overwrite: true},
 	}, host.ConfigFile(h.Config))
 }

@@ -89,6 +89,9 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 			return nil, err
 		}
 	}
+	c := s.host.Config
+	c.Sources = configs
+	all.Retire(Retired(c))
 	if left, err := all.Unattached(items); err != nil || len(left) > 0 {
 		s.host.Log.Warn("some catalogue items have no source; requests for them will fail", "items", left, "err", err)
 	}

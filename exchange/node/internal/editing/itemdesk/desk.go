@@ -1,8 +1,8 @@
 // Package itemdesk carries out what administrators decide in the console about their department's items: it shares a
 // new one, revises or withdraws one, replaces an export, accepts a shrunken source and collects a recall's signatures.
 //
-// A draft lives in memory, and its upload in the data directory. Neither survives a restart, but an export or a
-// revision with its first signature does. The node's files change only in the functions that take a signature.
+// A draft lives in memory, and its encrypted upload in the data directory. Neither survives a restart, but an export
+// or a revision with its first signature does. The node's files change only in the functions that take a signature.
 package itemdesk
 
 import (

@@ -39,7 +39,7 @@ type draft struct {
 
 	mu sync.Mutex
 	offer.Draft
-	path    string            // of the upload
+	path    string            // of the upload, while a step reads it
 	queries map[string]string // by table
 	form    *itemdraft.Form
 	base    string        // of a revision; see revisions.baseOf
@@ -57,6 +57,9 @@ func (d *Desk) Begin(ctx context.Context, officer string, receive func(upload io
 		d.discard(old.(*draft))
 	}
 	defer func() {
+		if err == nil {
+			err = d.seal(w)
+		}
 		if w.begun.Store(err == nil); err != nil {
 			d.discard(w)
 		}
@@ -142,7 +145,7 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 		case w.final != nil:
 			err = offer.Refuse("unpublished", "")
 		case answers.Has("table") && w.Revises == "" || w.form == nil:
-			err = d.survey(ctx, w, answers.Get("table"))
+			err = d.unsealed(w, func() error { return d.survey(ctx, w, answers.Get("table")) })
 		default:
 			w.Reports = nil
 			w.Confirmed = false
@@ -151,7 +154,7 @@ func (d *Desk) Draft(ctx context.Context, officer, id string, answers url.Values
 				err = d.revisions.recordCheck(ctx, w)
 			}
 			if err = cmp.Or(err, d.Sources.CheckLogin(ctx, w.Database)); err == nil {
-				err = w.check(ctx, answers)
+				err = d.unsealed(w, func() error { return w.check(ctx, answers) })
 			}
 		}
 		shown = w.Draft
@@ -170,7 +173,7 @@ func (d *Desk) change(w *draft, entry exchange.CatalogueItem,
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyTimeout)
 			defer cancel()
 			if err = d.keep(entry.Item, s); err == nil {
-				err = apply(ctx, s)
+				err = d.unsealed(w, func() error { return apply(ctx, s) })
 			}
 			if err == nil {
 				d.Host.Log.Info("item changed in the console", "item", entry.Item, "administrator", s.Signer)

@@ -57,6 +57,7 @@ func readExport(r Request) (origin, []*column, error) {
 	x.data.Modified, x.hash.Modified = info.ModTime(), info.ModTime() // responses state it as the time of the data
 	switch old, err := fileedit.CopyHashed(io.Discard, path); {
 	case errors.Is(err, fs.ErrNotExist):
+		x.hash.Content = fileedit.MarkedHash(sum, x.data.Modified)
 		x.missing = append(x.missing, x.data)
 	case err != nil:
 		return nil, nil, err
@@ -71,6 +72,9 @@ func readExport(r Request) (origin, []*column, error) {
 	case !bytes.Contains(bytes.ToLower(old), []byte(sum)):
 		return nil, nil, fmt.Errorf("%s does not match the export: if the export is complete, delete the hash file",
 			x.hash.Path)
+	case len(x.missing) > 0: // left over, without the export
+		x.hash.Old = old
+		x.missing = append(x.missing, x.hash)
 	}
 	return x, columns, nil
 }

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
 	"xinqiao/ledger"
 )
@@ -67,6 +68,8 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 		return admin.CatalogueChange{}, fmt.Errorf("the catalogue is only partly published; publish it again: %w", err)
 	}
 	p.sources.RecordLoads(ctx)
+	p.deleteUnreadCopies(ctx, p.exports, items)
+	p.exports = sources.ExportsOf(host.Config{Sources: p.sources.Configs()}, items)
 	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
 	return change, errors.Join(withdrawals{p}.release(), os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config)))
 }

@@ -7,11 +7,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/node/internal/sources"
 )
 
-// WithdrawItem takes one item out of the catalogue on the ledger. Unlike PublishCatalogue it reads no file, so it
-// publishes nobody's edits and does not depend on any source. editFile must keep the catalogue's file from publishing
-// the item again.
+// WithdrawItem takes one item out of the catalogue on the ledger. Unlike PublishCatalogue it publishes nobody's edits,
+// and does not depend on any source. editFile must keep the catalogue's file from publishing the item again.
 func WithdrawItem(ctx context.Context, p *Publisher, item exchange.Item, editFile func() error) error {
 	p.catalogues.Lock()
 	defer p.catalogues.Unlock()
@@ -34,5 +34,19 @@ func WithdrawItem(ctx context.Context, p *Publisher, item exchange.Item, editFil
 		return err
 	}
 	withdrawn := func(c exchange.CatalogueItem) bool { return c.Item == item }
-	return p.publishItems(ctx, slices.DeleteFunc(slices.Concat(parts...), withdrawn))
+	remaining := slices.DeleteFunc(slices.Concat(parts...), withdrawn)
+	if err := p.publishItems(ctx, remaining); err != nil {
+		return err
+	}
+	if path := p.exports[item]; path != "" {
+		p.deleteUnreadCopies(ctx, sources.Exports{item: path}, remaining)
+	}
+	return nil
+}
+
+// deleteUnreadCopies only logs a failure, because the publication has succeeded.
+func (p *Publisher) deleteUnreadCopies(ctx context.Context, former sources.Exports, published []exchange.CatalogueItem) {
+	if err := p.sources.DeleteUnreadCopies(ctx, former, published); err != nil {
+		p.host.Log.Warn("failed to delete the copy of an export that is no longer read; delete it by hand", "err", err)
+	}
 }

@@ -40,6 +40,7 @@ type Publisher struct {
 	sharing    sync.Mutex                         // held while share requests are read and acted upon
 	catalogues sync.Mutex                         // held while the catalogue or the sources change
 	inForce    []exchange.CatalogueItem           // the published items; protected by catalogues
+	exports    sources.Exports                    // those of inForce when they were published; protected by catalogues
 
 	steps shareSteps
 }
@@ -49,6 +50,7 @@ func New(
 	h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, items []exchange.CatalogueItem,
 ) *Publisher {
 	p := &Publisher{host: h, cluster: c, broker: b, sources: s, matters: definition.New(b.Party()), inForce: items}
+	p.exports = sources.ExportsOf(h.Config, items)
 	if err := p.openRoster(); err != nil {
 		h.Log.Warn("nobody can ask", "err", err)
 	}
