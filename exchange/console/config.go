@@ -39,6 +39,7 @@ type (
 	Items       = sharing.Items
 	Recalls     = sharing.Recalls
 	Withheld    = sharing.Withheld
+	Corrections = sharing.Corrections
 	Counter     = counter.Counter
 	Inquiries   = counter.Inquiries
 	Complaints  = citizen.Complaints
@@ -109,11 +110,12 @@ type Config struct {
 	Inquiries   Inquiries
 	PortalURL   string // for Inquiries
 	// EndInquiry ends the portal session that a clerk has opened with Inquiries, unless its person is in serving.
-	EndInquiry func(clerk exchange.Operator, serving ...exchange.Subject)
-	Topics     Topics
-	Items      Items
-	Recalls    Recalls
-	Withheld   Withheld
+	EndInquiry  func(clerk exchange.Operator, serving ...exchange.Subject)
+	Topics      Topics
+	Items       Items
+	Recalls     Recalls
+	Withheld    Withheld
+	Corrections Corrections // needs Withheld
 }
 
 func (c *Config) check() error {

@@ -32,6 +32,7 @@ func (s selfService) corrections(t *testing.T) {
 	t.Run("only the holder and the person learn the content", c.keptValue)
 	t.Run("earlier recipients are told", c.recipients)
 	t.Run("a relayed list, and a person's limits", c.limits)
+	t.Run("each row of a list has its own", c.rows)
 	t.Run("a representative", c.represented)
 }
 
@@ -194,6 +195,35 @@ func (c correcting) limits(t *testing.T) {
 	if _, err := missingRow(); !errors.Is(err, citizen.Fault("quota")) {
 		t.Errorf("too many in a day: %v", err)
 	}
+}
+
+func (c correcting) rows(t *testing.T) {
+	ctx, who := t.Context(), c.logIn(t, demo.Wife())
+	record := c.fetch(t, who, c.contributions(1))
+	if len(record.Rows) < 2 || !slices.Equal(record.RowKey, []exchange.Field{"month"}) {
+		t.Fatalf("the record is %+v", record)
+	}
+	var form citizen.CorrectionForm
+	var filed []citizen.Correction
+	for _, row := range record.Rows[:2] {
+		month := row[0].Value
+		form = citizen.CorrectionForm{Access: record.Access, Field: row[len(row)-1].Name,
+			Row: map[exchange.Field]string{"month": month}, Text: "少了"}
+		x := got(c.portal.File(ctx, who, form))(t)
+		if wish := c.seenBy(t, demo.Renshe, x.ID).Wish; wish != `row {"month":"`+month+`"}: 少了` {
+			t.Errorf("the holder's system reads %q", wish)
+		}
+		filed = append(filed, x)
+	}
+	if again := got(c.portal.File(ctx, who, form))(t); again.ID != filed[1].ID || again.ID == filed[0].ID {
+		t.Errorf("filed %+v, and again %+v", filed, again)
+	}
+	form.Text = "多了"
+	_, err := c.portal.File(ctx, who, form)
+	wantRefusal(t, "another text for the row", err, exchange.CodeCorrection)
+	form.Row = map[exchange.Field]string{"remarks": "x"}
+	_, err = c.portal.File(ctx, who, form)
+	wantRefusal(t, "a row with a field that the record did not show", err, exchange.CodeField)
 }
 
 func (c correcting) represented(t *testing.T) {

@@ -46,15 +46,16 @@ type RecordRequest struct {
 
 // An OwnRecord is a holder's answer to a person.
 type OwnRecord struct {
-	Access    string          `json:"access"` // the Access.ID of this exchange
-	Holder    exchange.Dept   `json:"holder"`
-	Item      exchange.Item   `json:"item"`
-	ItemTitle lang.Text       `json:"-"`
-	Params    exchange.Params `json:"params,omitempty"`
-	Found     bool            `json:"found"`
-	AsOf      time.Time       `json:"asOf"`             // the time of the data
-	Fields    []Value         `json:"fields,omitempty"` // of an item with one record
-	Rows      [][]Value       `json:"rows,omitempty"`   // of a list
+	Access    string           `json:"access"` // the Access.ID of this exchange
+	Holder    exchange.Dept    `json:"holder"`
+	Item      exchange.Item    `json:"item"`
+	ItemTitle lang.Text        `json:"-"`
+	Params    exchange.Params  `json:"params,omitempty"`
+	Found     bool             `json:"found"`
+	AsOf      time.Time        `json:"asOf"`             // the time of the data
+	Fields    []Value          `json:"fields,omitempty"` // of an item with one record
+	Rows      [][]Value        `json:"rows,omitempty"`   // of a list
+	RowKey    []exchange.Field `json:"rowKey,omitempty"` // the fields whose values name a row in a CorrectionForm
 
 	Certificate []byte `json:"-"` // signed by the holder
 }
@@ -74,8 +75,8 @@ const (
 
 // Corrections lets people have their own records corrected, at the service centre.
 type Corrections interface {
-	// File is idempotent. Another person's access is NotFound. While a request about the field is open, a different
-	// one is a Conflict.
+	// File is idempotent. Another person's access is NotFound. While a request about the field and row is open, a
+	// different one is a Conflict.
 	File(ctx context.Context, who Login, f CorrectionForm) (Correction, error)
 	// List returns the person's corrections, newest first.
 	List(ctx context.Context, who Login) (CorrectionList, error)
@@ -89,13 +90,14 @@ type CorrectionList struct {
 
 // A CorrectionForm says what is wrong with a record that the person has fetched.
 type CorrectionForm struct {
-	Access string         // of the OwnRecord
-	Field  exchange.Field // empty for a missing record or row
-	Value  string         // what it should be; may be empty
-	Text   string         // what is wrong
+	Access string                    // of the OwnRecord
+	Field  exchange.Field            // empty for a missing record or row
+	Row    map[exchange.Field]string // in a list, the row's values in the fields of OwnRecord.RowKey
+	Value  string                    // what it should be; may be empty
+	Text   string                    // what is wrong
 }
 
-// A Correction is a person's request to a holder, with its answer. It has no value.
+// A Correction is a person's request to a holder, with its answer. It lacks the proposed value.
 type Correction struct {
 	ID         string                   `json:"id"`
 	Holder     exchange.Dept            `json:"holder"`
@@ -103,6 +105,7 @@ type Correction struct {
 	ItemTitle  lang.Text                `json:"-"`
 	Field      exchange.Field           `json:"field,omitempty"`
 	FieldTitle lang.Text                `json:"-"`
+	Row        []Value                  `json:"row,omitempty"` // the key of the row that it names
 	State      exchange.CorrectionState `json:"state"`
 	Filed      time.Time                `json:"filed"`
 	Due        time.Time                `json:"due"` // the first instant that is too late

@@ -100,7 +100,8 @@ func mistakes() []mistake {
 // refuseEveryForm has every form of the console refused, and finds its input kept.
 func refuseEveryForm(w workbench) {
 	w.PublishMatters(w.t, demo.Zhujian)
-	covered := append([]string{"match", "match_new"}, nothingToType...) // matchRoll has those two refused
+	// matchRoll has the first two refused, and correctRows the third.
+	covered := append([]string{"match", "match_new", "correction"}, nothingToType...)
 	for _, m := range mistakes() {
 		covered = append(covered, m.template)
 		w.job(m.template+" "+m.field, m.refuse)

@@ -39,6 +39,7 @@ func (c *city) ownRecords(b *tab) {
 	c.Skew.Add(int64(time.Minute))
 	c.actForChild(b)
 	c.proveTwoRecords()
+	c.correctRows(b)
 }
 
 func recordForm(item exchange.Item) string { return `form:has([value="` + string(item) + `"])` }

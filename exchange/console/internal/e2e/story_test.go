@@ -5,6 +5,7 @@ package e2e
 import (
 	"os"
 	"path"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/demo"
@@ -96,6 +97,9 @@ func shareFromNothing(w workbench) {
 	b.wants("ZJ-STORY-1")
 	b.searchFor("周洁（story-1），帮扶金")
 	b.wants("ZJ-STORY-1", "：周洁（story-1）")
+	b.click(".rows .when a")
+	b.wants("至 " + w.Now().In(exchange.Zone()).AddDate(1, 0, -1).Format(time.DateOnly) + "\n") // the grant's last day
+	b.inspectBoth("entry-grant")
 	w.citizenSees(citizen, "/accesses", title, "住建")
 	w.citizenSees(citizen, "/cases", "租房补贴", "已享受同类补贴")
 

@@ -18,6 +18,10 @@ func releaseWithheld(w workbench) {
 	answer := w.lookUp(clerk, demo.Wife(), "ZJ-2026-0951")
 	filed := must(w.Clients[demo.Zhujian].FileCorrection(ctx, exchange.CorrectionForm{Exchange: answer.ID,
 		Field: "marital_status", Value: "离异", Wish: "已办理离婚", Evidence: []string{strings.Repeat("ab", 32)}}))
+	w.as(demo.Minzheng, exchange.OwnerAdmin)
+	b.await("/console/corrections/"+filed.ID, "已办理离婚")
+	b.wants("住建申请更正“婚姻登记信息”的“婚姻状况”", "离异", "ZJ-2026-0951", strings.Repeat("ab", 32))
+	b.inspectBoth("correction-department")
 	wait.For(w.t, "the holder answers the correction", func() error {
 		done := exchange.CorrectionRuling{State: exchange.CorrectionDone}
 		_, err := w.Clients[demo.Minzheng].AnswerCorrection(ctx, filed.ID, done)

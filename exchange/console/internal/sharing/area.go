@@ -17,17 +17,18 @@ var files embed.FS
 // Deps is the part of console.Config that the area uses.
 type Deps struct {
 	view.Reader
-	Approvals Approvals
-	Sharing   Sharing
-	Traffic   Traffic
-	Health    Health
-	Rules     Rules
-	Roster    Roster
-	Staff     *staff.Directory
-	Items     Items
-	Recalls   Recalls
-	Withheld  Withheld
-	CanSign   bool
+	Approvals   Approvals
+	Sharing     Sharing
+	Traffic     Traffic
+	Health      Health
+	Rules       Rules
+	Roster      Roster
+	Staff       *staff.Directory
+	Items       Items
+	Recalls     Recalls
+	Withheld    Withheld
+	Corrections Corrections
+	CanSign     bool
 }
 
 type pages Deps
@@ -81,6 +82,13 @@ func Area(d Deps) *web.Area {
 		a.Handle("POST "+withheldAddress+"/{id}/confirm", web.RoleOwner, w.confirmValue)
 		a.Handle("POST "+withheldAddress+"/{id}/dismiss", web.RoleOwner, w.dismissRow)
 		a.Tasks(web.Approvers, w.withheldTasks)
+	}
+	if d.Corrections != nil && d.Withheld != nil {
+		x := correctionPages{c}
+		a.Page(web.Provide, "corrections.title", correctionsAddress, web.Approvers, x.list)
+		a.Handle("GET "+correctionsAddress+"/{id}", web.Approvers, x.show)
+		a.Submit("POST "+correctionsAddress+"/{id}", web.RoleOwner, x.show, x.answer)
+		a.Tasks(web.Approvers, x.tasks)
 	}
 	if d.Health != nil && d.Traffic != nil {
 		a.Link(web.Organisation, "members.title", "/console/members", web.AnyAdministrator)

@@ -44,17 +44,18 @@ func (c withheldPages) withheldTitle(r *web.Request, w exchange.Withheld) string
 	case w.Field == "":
 		return r.T("withheld.missing", item)
 	}
-	return r.T("withheld.field", item, c.fieldTitle(r, w))
+	return r.T("withheld.field", item, c.fieldName(r, w.Item, w.Field))
 }
 
-func (c withheldPages) fieldTitle(r *web.Request, w exchange.Withheld) (title string) {
+// fieldName returns the title of a field of one of this department's items.
+func (c *pages) fieldName(r *web.Request, own exchange.Item, field exchange.Field) (title string) {
 	names, _ := c.Directory(r) // without it, the field's name is shown
 	for _, item := range names.Catalogue {
-		if f, has := item.Field(w.Field); has && item.Item == w.Item && item.Holder == r.Self {
+		if f, has := item.Field(field); has && item.Item == own && item.Holder == r.Self {
 			title = r.Either(f.Title, f.TitleEN)
 		}
 	}
-	return cmp.Or(title, string(w.Field))
+	return cmp.Or(title, string(field))
 }
 
 func (c withheldPages) withheldPage(r *web.Request) error {

@@ -15,6 +15,7 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 )
@@ -59,7 +60,7 @@ type request struct {
 	Access uint64         `json:"access"`
 	Field  exchange.Field `json:"field"`
 	Value  string         `json:"value"`
-	Text   string         `json:"text"`
+	Text   string         `json:"text"` // begins with the rowname.Row, if there is one
 }
 
 // File implements citizen.Corrections.
@@ -154,8 +155,12 @@ func (s *Service) call(ctx context.Context, to exchange.Dept, who citizen.Login,
 
 func named(c citizen.Correction, g glossary.Glossary) citizen.Correction {
 	c.ItemTitle = g.Title(c.Holder, c.Item)
+	fields := g.Fields(c.Holder, c.Item)
 	if c.Field != "" {
-		c.FieldTitle = g.Fields(c.Holder, c.Item).Of(string(c.Field))
+		c.FieldTitle = fields.Of(string(c.Field))
+	}
+	for i, v := range c.Row {
+		c.Row[i].Title = fields.Of(string(v.Name))
 	}
 	return c
 }
@@ -171,7 +176,28 @@ func readForm(f citizen.CorrectionForm) (request, error) {
 	if err == nil && value+text == "" {
 		err = refusal(exchange.Invalid, "/text", "no_text", "a correction needs a value or a text")
 	}
+	if err != nil {
+		return request{}, err
+	}
+	text, err = withRow(f.Row, text)
 	return request{access, f.Field, value, text}, err
+}
+
+// withRow puts the row at the start of a text.
+func withRow(row rowname.Row, text string) (string, error) {
+	text, err := row.Before(text)
+	switch {
+	case err != nil:
+		return "", errNoRow()
+	case len(text) > correction.MaxOwnWish:
+		return "", refusal(exchange.TooLarge, "/text", "long_text", "the text and the row together are too long")
+	}
+	return text, nil
+}
+
+func errNoRow() error {
+	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/row",
+		Msg: "the record showed no such row", Hint: "name a list's row by its values in the fields of rowKey"}
 }
 
 // cleanText accepts an empty text, and also an ID number, because that may be what is wrong.

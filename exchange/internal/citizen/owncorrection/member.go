@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -97,12 +98,20 @@ func (s *Service) check(ctx context.Context, who citizen.Login, r request) (none
 		return none, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Pointer: "/field",
 			Msg: "the record showed no such field or absence", Hint: "choose one of its fields"}
 	}
+	row, _ := rowname.Cut(r.Text)
+	for field := range row {
+		if item.Rows == nil || r.Field == "" || field == "" || !correction.Disputable(a, body, field, true) {
+			return none, errNoRow()
+		}
+	}
 	earlier, err := s.register.Corrections(ctx, who.Subject)
 	if err != nil {
 		return none, err
 	}
 	for _, c := range earlier {
-		if c.Item != body.Item || c.Field != r.Field || c.State.Rules() && c.Access != r.Access {
+		theirRow, _ := rowname.Cut(c.Wish)
+		if c.Item != body.Item || c.Field != r.Field || !maps.Equal(theirRow, row) ||
+			c.State.Rules() && c.Access != r.Access {
 			continue
 		}
 		switch _, theirs, err := s.detailAt(c.Access); {
@@ -170,10 +179,29 @@ func (s *Service) list(ctx context.Context, who citizen.Login, _ []byte) ([]byte
 		shown := s.describe(c)
 		if who.Method != citizen.AtCounter { // where a clerk reads the page
 			shown.Reason = c.Reason
+			if shown.Row, err = s.rowOf(ctx, who, c); err != nil {
+				return nil, err
+			}
 		}
 		list = append(list, shown)
 	}
 	return json.Marshal(list)
+}
+
+// rowOf returns the key of the row that a request names. A login alone opens no record, so the row's other values are
+// left out. A representative sees only a key that a representative has fetched.
+func (s *Service) rowOf(ctx context.Context, who citizen.Login, c exchange.Correction) (key []citizen.Value, _ error) {
+	row, _ := rowname.Cut(c.Wish)
+	if len(row) == 0 || who.Represented() && c.FiledBy != exchange.FiledByRepresentative {
+		return nil, nil
+	}
+	item, err := s.party.Item(ctx, c.Holder, c.Item)
+	for _, f := range item.KeyFields() {
+		if value, named := row[f.Name]; named {
+			key = append(key, citizen.Value{Field: citizen.Field{Name: f.Name, Mode: exchange.Value}, Value: value})
+		}
+	}
+	return key, err
 }
 
 // known returns a person's requests that this member has received, and those that it has delivered lately.

@@ -81,6 +81,9 @@ func (s *Service) Fetch(ctx context.Context, who citizen.Login, r citizen.Record
 	for _, row := range answer.Rows {
 		record.Rows = append(record.Rows, valuesOf(item, row))
 	}
+	if len(record.Rows) > 0 {
+		record.RowKey = rowKey(item, record.Rows[0])
+	}
 	if r.Certificate != nil {
 		record.Certificate, err = s.cfg.CompleteCertificate(ctx, answer.Certificate)
 	}
@@ -142,6 +145,24 @@ func valuesOf(item exchange.CatalogueItem, disclosed []exchange.Disclosed) (valu
 		values = append(values, citizen.Value{Field: fieldOf(item, d.View), Value: d.Value})
 	}
 	return values
+}
+
+// rowKey returns the fields that tell the rows of a list apart: the item's key if the person sees all of it, and
+// otherwise everything that they see.
+func rowKey(item exchange.CatalogueItem, row []citizen.Value) []exchange.Field {
+	var key, shown []exchange.Field
+	keyFields := item.KeyFields()
+	for _, v := range row {
+		shown = append(shown, v.Name)
+		isKey := slices.ContainsFunc(keyFields, func(f exchange.CatalogueField) bool { return f.Name == v.Name })
+		if isKey && v.Mode == exchange.Value {
+			key = append(key, v.Name)
+		}
+	}
+	if len(key) == 0 || len(key) < len(keyFields) {
+		return shown
+	}
+	return key
 }
 
 func overQuota(code exchange.Code, what string) error {

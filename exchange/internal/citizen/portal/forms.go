@@ -27,7 +27,8 @@ func (q *request) formPage() string {
 	case q.Pattern != "POST /login" && q.Pattern != "POST /login/statement":
 		return map[string]string{"POST /accesses/{id}/complaint": "access", "POST /cases/{id}/rating": "case",
 			"POST /topics": "topics", "POST /disclosures/{id}/feedback": "disclosure",
-			"POST /corrections": "correction", "POST /acting": "acting",
+			"POST /corrections": "correction", "POST /corrections/new": "correction",
+			"POST /acting":                   "acting",
 			"POST /consents/{id}/withdrawal": "withdrawal"}[q.Pattern]
 	case q.fields["code"] != "":
 		return "login_counter"

@@ -55,6 +55,9 @@ func collectNames(result any, add func(kind string, code any, name lang.Text)) {
 	case citizen.Correction:
 		add("items", v.Item, v.ItemTitle)
 		add("fields", string(v.Item)+"/"+string(v.Field), v.FieldTitle)
+		for _, f := range v.Row {
+			add("fields", string(v.Item)+"/"+string(f.Name), f.Title)
+		}
 	case citizen.ConsentList:
 		for _, c := range v.Consents {
 			collectNames(c, add)

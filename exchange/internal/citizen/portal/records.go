@@ -13,6 +13,7 @@ func (p *portal) recordRoutes() []route {
 	form := []string{"holder", "item", "params", "fields", "purpose", "until"}
 	proven := slices.Concat(form, []string{"field.*", "from.*", "to.*"},
 		[]string{"challenge", "method", "idToken", "certificates", "signature"})
+	correction := []string{"access", "field", "row", "value", "text", "holder", "item"}
 	return []route{
 		{pattern: "GET /records", handle: p.offers, page: "records", forOthers: true, noCounter: true},
 		{pattern: "POST /records", handle: p.record, fields: proven, forOthers: true, noCounter: true},
@@ -23,8 +24,10 @@ func (p *portal) recordRoutes() []route {
 		{pattern: "GET /corrections", handle: p.corrections, page: "corrections", forOthers: true},
 		{pattern: "GET /corrections/new", handle: p.newCorrection, page: "correction", only: asHTML, forOthers: true,
 			noCounter: true},
+		{pattern: "POST /corrections/new", handle: p.newRowCorrection, page: "correction", only: asHTML,
+			fields: correction, forOthers: true, noCounter: true},
 		{pattern: "POST /corrections", handle: p.correct, next: "/corrections?done=correction",
-			fields: []string{"access", "field", "value", "text", "holder", "item"}, forOthers: true, noCounter: true},
+			fields: correction, forOthers: true, noCounter: true},
 	}
 }
 

@@ -111,7 +111,7 @@ func parseJSON(body []byte, fields map[string]string) error {
 		case string, float64:
 			fields[name] = fmt.Sprint(value)
 		default:
-			if name != "params" && name != "fields" && name != "records" {
+			if !slices.Contains([]string{"params", "fields", "records", "row"}, name) {
 				return errInvalid("field " + fieldname.Quote("", name) + " is unknown, or is no string or number")
 			}
 			raw, _ := json.Marshal(value) // it came from JSON; decode reads it

@@ -222,12 +222,13 @@ func (s *Service) File(ctx context.Context, system string, holder exchange.Dept,
 }
 
 func (s *Service) file(ctx context.Context, system string, holder exchange.Dept, entry ledger.ID,
-	f exchange.CorrectionForm, own bool) (none ledger.ID, _ error) {
-	name := s.correctionID
+	f exchange.CorrectionForm, own bool) (none ledger.ID, err error) {
+	var id ledger.ID
 	if own {
-		name = s.ownID
+		id, err = s.ownID(ctx, holder, entry, f)
+	} else {
+		id, err = s.correctionID(ctx, holder, entry, f.Field)
 	}
-	id, err := name(ctx, holder, entry, f.Field)
 	if err != nil {
 		return none, err
 	}

@@ -263,7 +263,7 @@ func (s *Service) gave(id ledger.ID, field exchange.Field, isList bool) (to exch
 func (w *Message) formed(own bool) bool {
 	if own {
 		return w.Suite == gm.Suite && w.State == exchange.CorrectionAsked && w.Evidence == nil && w.Reason == "" &&
-			len(w.Value) <= exchange.MaxCorrected && len(w.Wish) <= maxOwnWish
+			len(w.Value) <= exchange.MaxCorrected && len(w.Wish) <= MaxOwnWish
 	}
 	if w.State == exchange.CorrectionAsked {
 		f := exchange.CorrectionForm{Exchange: w.ID.String(), Field: w.Field, Value: w.Value, Evidence: w.Evidence, Wish: w.Wish}

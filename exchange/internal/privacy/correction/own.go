@@ -5,17 +5,19 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"slices"
 	"unicode/utf8"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
 
-// maxOwnWish is the most bytes of a person's text, which has up to MaxWish characters.
-const maxOwnWish = utf8.UTFMax * exchange.MaxWish
+// MaxOwnWish is the most bytes of a person's text, which has up to MaxWish characters, together with its row.
+const MaxOwnWish = utf8.UTFMax * exchange.MaxWish
 
 // OwnRequest returns what a person asked for in an access, or nil if a department asked for itself.
 func OwnRequest(body ledger.Body) *authority.OwnRequest {
@@ -75,17 +77,26 @@ func (s *Service) FileOwn(ctx context.Context, access uint64, f exchange.Correct
 	return s.Get(ctx, id.String())
 }
 
-// ownID is correctionID for a person's request. The holder lets a person repeat a delivered request only if it has lost
-// that request, so the repetition gets a new name.
+// ownID is correctionID for a person's request. Each row of a list has its own. The holder lets a person repeat a
+// delivered request only if it has lost that request, so the repetition gets a new name.
 func (s *Service) ownID(ctx context.Context, holder exchange.Dept, entry ledger.ID,
-	field exchange.Field) (ledger.ID, error) {
-	filed, free, err := s.correctionIDs(ctx, holder, entry, field)
-	if err != nil || len(filed) == 0 {
+	f exchange.CorrectionForm) (ledger.ID, error) {
+	filed, free, err := s.correctionIDs(ctx, holder, entry, f.Field)
+	if err != nil {
 		return free, err
 	}
-	last := filed[len(filed)-1]
-	if c, _, err := s.corrections.Get(last[:]); err != nil || c.Filed != nil {
-		return last, err
+	row, _ := rowname.Cut(f.Wish)
+	for _, id := range slices.Backward(filed) {
+		c, _, err := s.corrections.Get(id[:])
+		if err != nil {
+			return id, err
+		}
+		if c.Filed == nil {
+			continue
+		}
+		if pending, _ := rowname.Cut(c.Filed.Wish); maps.Equal(pending, row) {
+			return id, nil
+		}
 	}
 	return free, nil
 }

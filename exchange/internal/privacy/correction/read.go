@@ -69,6 +69,26 @@ func (s *Service) List(ctx context.Context, p exchange.Page) (list []exchange.Co
 	return list, next, nil
 }
 
+// Waiting returns the requests that this department has yet to answer, oldest first, without subjects and values.
+func (s *Service) Waiting(ctx context.Context) (list []exchange.Correction, _ error) {
+	all, err := s.unanswered(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, stands := range all {
+		id, err := ledger.ParseID(stands.ID)
+		if err != nil || stands.Holder != s.party.Self { // another member may have written any key
+			continue
+		}
+		c, err := s.publicCorrection(ctx, id, stands)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, c.Bare())
+	}
+	return list, nil
+}
+
 // names returns the first ids after a cursor, of the corrections that this department has stored or is a party to.
 func (s *Service) names(ctx context.Context, cursor string, limit int) (names []string, err error) {
 	add := func(name string) {

@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction/disputed"
 	"xinqiao/ledger"
 )
@@ -19,9 +20,13 @@ func caseOf(body ledger.Body, w Message) (disputed.Case, error) {
 		total, isTotal := v.Total()
 		return v.Field == w.Field && (!isTotal || total.Sum)
 	})
+	var row rowname.Row
+	if OwnRequest(body) != nil {
+		row, _ = rowname.Cut(w.Wish)
+	}
 	return disputed.Case{Access: w.Entry, Proposed: w.Value, Counted: w.Field != "" && !showsValues,
 		Query: disputed.Query{Item: body.Item, Subject: body.Subject, Name: q.SubjectName, Params: q.Params,
-			Field: w.Field}}, err
+			Field: w.Field, Row: row}}, err
 }
 
 // snapshot reads the value that a request disputes, before anybody at the holder can see the request and act on it.

@@ -5,6 +5,7 @@ package simulation
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 
 	"xinqiao/exchange"
@@ -97,8 +98,14 @@ func (s *simulation) answerCorrection(st step) {
 		s.deliverChange(c.record)
 		s.corrected[c.record] = true
 	}
+	inConsole := s.nextWay("answer a correction in the console", 3) != 1
 	for range st.attempts() {
-		must(s.system(c.item.holder).AnswerCorrection(s.ctx, c.id, ruling))
+		if inConsole {
+			s.answerInConsole(c, ruling)
+			inConsole = false // the page has no form any more
+		} else {
+			must(s.system(c.item.holder).AnswerCorrection(s.ctx, c.id, ruling))
+		}
 	}
 	c.state = string(ruling.State)
 	c.reason = ruling.Reason
@@ -110,6 +117,27 @@ func (s *simulation) answerCorrection(st step) {
 	if s.isUnchanged(c) {
 		s.leaveUncorrected(st, c)
 	}
+}
+
+// answerInConsole has those who may not answer try it, and then the holder's owner follow the task.
+func (s *simulation) answerInConsole(c *correction, ruling exchange.CorrectionRuling) {
+	address := "/console/corrections/" + c.id
+	form := url.Values{"state": {string(ruling.State)}, "reason": {ruling.Reason}}
+	if p := s.officer(centre, string(exchange.OwnerAdmin)).logIn().get(address); p.status == http.StatusOK {
+		s.violate(entitled, "a department other than the holder has opened a person's correction", p)
+	}
+	security := s.officer(c.item.holder, string(exchange.SecurityAdmin)).logIn()
+	if p := security.post(address, form); p.status == http.StatusOK {
+		s.violate(entitled, "somebody other than the owner has answered a correction", p)
+	}
+	owner := s.officer(c.item.holder, string(exchange.OwnerAdmin)).logIn()
+	list := owner.get("/console/corrections").ok()
+	s.observeMasked("the list of corrections", list.body)
+	list.first("(" + address + ")")
+	if p := owner.get(address).ok(); !slices.Contains(s.valuesIn(p.body), c.proposed) {
+		s.violate(recorded, "the console lacks the proposed value", p)
+	}
+	owner.post(address, form).ok()
 }
 
 // awaitNotifications waits until the requester knows each of its responses that had the wrong value or absence.

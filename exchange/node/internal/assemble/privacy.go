@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/correction/recall"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/service"
 )
 
 // Privacy is consents, notices, corrections, recalls, disposal and erasure.
@@ -32,6 +33,7 @@ func NewPrivacy(b Base, core Core) Privacy {
 		Subscribers: []host.Subscriber{{Entry: corrections.Entry}},
 		Mount: func(f *Frontends) {
 			f.API.Recalls, f.Console.Recalls = recalls, recalls
+			f.Console.Corrections = service.ReceivedCorrections{Service: b.Service}
 			f.API.CourtOrders = b.Broker.Consents()
 			f.Peer.Corrector, f.Peer.Details = corrector{b.Broker}, b.Broker.Recovery()
 			f.Peer.Disposals = disposals.Receive

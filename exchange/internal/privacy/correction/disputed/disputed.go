@@ -30,6 +30,8 @@ type Query struct {
 	Name    string           `cbor:"3,keyasint,omitempty"` // some sources find records by it
 	Params  exchange.Params  `cbor:"4,keyasint,omitempty"`
 	Field   exchange.Field   `cbor:"5,keyasint,omitempty"` // empty if a record or row is missing
+	// Row has values of the disputed row, if the request names one.
+	Row map[exchange.Field]string `cbor:"6,keyasint,omitempty"`
 }
 
 // A Case is one disputed field of one subject.

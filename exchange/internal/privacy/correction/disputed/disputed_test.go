@@ -25,7 +25,8 @@ func readingOf(field exchange.Field, rows string) reading {
 			{Field: "amount", Value: amount}}}
 		value, _ := row.Value(field)
 		r.rows = append(r.rows, row)
-		r.Cells = append(r.Cells, cell{gm.Emmansun().Sum([]byte(month)), gm.Emmansun().Sum([]byte(value))})
+		r.Cells = append(r.Cells, cell{Row: gm.Emmansun().Sum([]byte(month)),
+			Value: gm.Emmansun().Sum([]byte(value))})
 	}
 	return r
 }
@@ -52,6 +53,19 @@ func TestWhatCorrectsAList(t *testing.T) {
 		dispute := Case{Query: Query{Field: c.field}, Wrong: &wrong, Proposed: "1", Counted: c.counted}
 		if got := readingOf(c.field, c.now).corrects(dispute); got != c.want {
 			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestOnlyTheNamedRowCorrects(t *testing.T) {
+	q := Query{Field: "amount", Row: map[exchange.Field]string{"month": "feb"}}
+	wrong := readingOf(q.Field, "jan=1 feb=9")
+	for i, row := range wrong.rows {
+		wrong.Cells[i].Named = q.names(row)
+	}
+	for now, want := range map[string]bool{"jan=2 feb=9": false, "feb=9": false, "jan=1 feb=2": true, "jan=1": true} {
+		if got := readingOf(q.Field, now).corrects(Case{Query: q, Wrong: &wrong.Snapshot}); got != want {
+			t.Errorf("%s: %t", now, got)
 		}
 	}
 }

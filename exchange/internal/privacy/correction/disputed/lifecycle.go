@@ -48,6 +48,7 @@ func (f *Fields) erase(a lifecycle.Access) error {
 		return f.update(key, func(c *Case) {
 			c.Query.Subject = exchange.Subject{}
 			c.Query.Name = ""
+			c.Query.Row = nil
 			c.Proposed = ""
 			c.Access = ledger.ID{}
 		})

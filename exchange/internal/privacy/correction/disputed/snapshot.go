@@ -23,6 +23,7 @@ type Snapshot struct {
 type cell struct {
 	Row   gm.Digest `cbor:"1,keyasint"` // of the row's key
 	Value gm.Digest `cbor:"2,keyasint"`
+	Named bool      `cbor:"3,keyasint,omitempty"` // the request names this row
 }
 
 // A reading is what the source has for a query.
@@ -64,9 +65,19 @@ func (f *Fields) read(ctx context.Context, q Query) (r reading, ok bool) {
 			return r, false
 		}
 		r.Cells = append(r.Cells, cell{Row: f.party.Engine.Sum(canon.MustMarshal(rowKey(r.item, row))),
-			Value: f.party.Engine.Sum([]byte(value))})
+			Value: f.party.Engine.Sum([]byte(value)), Named: q.names(row)})
 	}
 	return r, true
+}
+
+// names reports whether a row has all the values by which the request names one.
+func (q Query) names(row material.Row) bool {
+	for field, want := range q.Row {
+		if value, _ := row.Value(field); value != want {
+			return false
+		}
+	}
+	return len(q.Row) > 0
 }
 
 // rowKey tells the rows of a list apart. All versions of a licence are the same row.
@@ -96,8 +107,8 @@ func (r reading) hasOnly(name exchange.Field, want string) bool {
 
 // corrects reports whether the source no longer has what a case disputes.
 //
-// A correction does not name a row. So a new row does not correct a list's wrong value, even if an old row has gone
-// with it: that is what a list of the last twelve months does every month.
+// If the request names a row that the source had, only that row counts. Otherwise a new row does not correct a list's
+// wrong value, even if an old row has gone with it: that is what a list of the last twelve months does every month.
 func (r reading) corrects(c Case) bool {
 	missing := c.Query.Field == "" || c.Counted
 	switch {
@@ -109,6 +120,11 @@ func (r reading) corrects(c Case) bool {
 		return len(r.rows) > 0
 	case c.Wrong == nil:
 		return false
+	}
+	named := slices.DeleteFunc(slices.Clone(c.Wrong.Cells), func(c cell) bool { return !c.Named })
+	if len(named) > 0 {
+		gone, edited := Snapshot{named}.lostIn(r.Snapshot)
+		return gone || edited
 	}
 	gone, edited := c.Wrong.lostIn(r.Snapshot)
 	added, _ := r.lostIn(*c.Wrong)
