@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
@@ -86,10 +87,10 @@ func (s *Set) noteExport(item exchange.Item, x loads.Export) error {
 	return nil
 }
 
-// Prepare indexes the exports of c on a standby, so that a takeover need not. It returns the items whose export is
-// missing or older than the active host's.
+// Prepare indexes the exports of c on a standby, so that a takeover need not. It returns the published items whose
+// export is missing or older than the active host's.
 func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []string, err error) {
-	items, err := host.ReadAllItems(c)
+	published, drafts, err := governance.ReadCatalogue(c.Catalogue, c.Department)
 	disk := newLoadHost(h)
 	for item, path := range ExportPaths(c) {
 		err = errors.Join(err, disk.Observe(ctx, item, path))
@@ -99,8 +100,8 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 	}
 	var verified sync.Map // an item → its export's hash
 	used := readExports(c)
-	office := source.Office{Items: items, Engine: h.ID.Engine, Clock: h.Clock, Population: c.Population,
-		IndexDir: c.Data, IndexCache: newIndexCache(h), Yield: h.Priority.Yield,
+	office := source.Office{Items: slices.Concat(published, drafts), Engine: h.ID.Engine, Clock: h.Clock,
+		Population: c.Population, IndexDir: c.Data, IndexCache: newIndexCache(h), Yield: h.Priority.Yield,
 		UseExport: func(item exchange.Item, hash gm.Digest, _ time.Time) error {
 			verified.Store(item, hash)
 			return nil
@@ -113,6 +114,9 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 	}
 	_ = all.Probe(ctx) // the active host reports faults of the content
 	for item, path := range ExportPaths(c) {
+		if hasItem(drafts, item) { // after a withdrawal, neither host needs it
+			continue
+		}
 		hash, intact := verified.Load(item)
 		fit := used[item].Host == 0 || intact && !used[item].replaces(c, hash.(gm.Digest))
 		version, unread := disk.Version(ctx, item)
