@@ -176,7 +176,8 @@ func TestCaseCommands(t *testing.T) {
 	if err != nil || len(rows) != 1 || !slices.Equal(rows[0].Signed, []exchange.Operator{"op-0417"}) {
 		t.Errorf("%v; the holder has not recorded the signature: %+v", err, rows)
 	}
-	xinqiao("applicant confirmed", "update", draft.ID, "--confirm-name", "applicant=changed-name:op-0417,op-0502")
+	xinqiao("applicant confirmed", "update", draft.ID, "--confirm-name", "applicant=changed-name:op-0417,op-0502",
+		"--number-file", "applicant="+write("number", demo.Widow().ID+"\r\n"))
 	xinqiao("applicant/household gongan fetched", "update", draft.ID, "--retry", "applicant/household")
 	xinqiao("open true", "update", draft.ID, "--material", "applicant/contributions", "--value",
 		"applicant/account=6222 0000")

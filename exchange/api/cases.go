@@ -68,6 +68,8 @@ type Application struct {
 	Form       []cases.FormValue `json:"form,omitempty"`
 	Signatures []cases.Signature `json:"signatures,omitempty"`
 	Heirs      []cases.Heir      `json:"heirs,omitempty"`
+
+	Names []cases.NameConfirmation `json:"names,omitempty"`
 }
 
 // SignedSheet is cases.SignedSheet in JSON.
@@ -147,7 +149,7 @@ func (s *server) submitCase(r call, in Application) (any, error) {
 		return nil, bad("/plan", "plan is not the id that POST /api/v1/cases/plan returned")
 	}
 	a := cases.Application{Plan: in.Plan, Staff: in.Staff, Materials: in.Materials, Form: in.Form,
-		Signatures: in.Signatures, Heirs: in.Heirs}
+		Signatures: in.Signatures, Heirs: in.Heirs, Names: in.Names}
 	for i, heir := range in.Heirs {
 		if err := checkHeir(fmt.Sprintf("/heirs/%d", i), heir); err != nil {
 			return nil, err

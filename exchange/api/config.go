@@ -193,6 +193,8 @@ type Config struct {
 	Deposits Deposits
 	Events   Events
 	Feedback Feedback
+	// CaseNames is nil if Cases is.
+	CaseNames CaseNames
 	// ReadableCopies is optional in the same way.
 	ReadableCopies ReadableCopies
 	// Certificates is optional in the same way.

@@ -97,6 +97,9 @@ func (s *server) callEndpoint(w http.ResponseWriter, r *http.Request, sys System
 	} else {
 		err = s.checkConsent(r.Context(), v.call, q.Authority)
 	}
+	if err == nil {
+		err = s.checkBasis(q.Authority)
+	}
 	if err != nil {
 		return v.call.Locate(err)
 	}

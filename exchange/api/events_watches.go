@@ -45,6 +45,9 @@ func (s *server) createWatch(r call, key string, in Question) (any, error) {
 	if err := q.Check(s.cfg.PopulationOf(q.Subject)); err != nil {
 		return nil, err
 	}
+	if err := s.checkBasis(q.Authority); err != nil {
+		return nil, err
+	}
 	watch, err := s.cfg.Events.Watches().Create(r.Context(), r.sys.Name, key, q)
 	return created{"/api/v1/watches/" + watch.ID, watch}, err
 }

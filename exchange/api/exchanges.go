@@ -62,6 +62,9 @@ func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
 	if err := noun.Check(s.cfg.PopulationOf(noun.Subject)); err != nil {
 		return err
 	}
+	if err := s.checkBasis(noun.Authority); err != nil {
+		return err
+	}
 	ask := s.cfg.Exchanges.Ask
 	if later(r) {
 		ask = s.cfg.Exchanges.AskLater
@@ -89,6 +92,9 @@ func (s *server) cancel(r call) (any, error) {
 func (s *server) answered(w http.ResponseWriter, r *http.Request, sys System) error {
 	id, err := pathID(r)
 	if err != nil {
+		return err
+	}
+	if err := s.checkResponse(id); err != nil {
 		return err
 	}
 	a, err := s.cfg.Exchanges.Answered(r.Context(), sys.Name, id)

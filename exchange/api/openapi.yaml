@@ -3818,6 +3818,12 @@ components:
             Required if a request is about a minor.
         sheets: {type: [array, 'null'], items: {$ref: '#/components/schemas/SignedSheet'}}
         heirs: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseHeir'}}
+        names:
+          type: [array, 'null']
+          description: >-
+            Names that two officers confirm in advance, with the reason `not-compared`. A holder that can compare a
+            name still does.
+          items: {$ref: '#/components/schemas/NameConfirmation'}
         materials: {type: [array, 'null'], items: {$ref: '#/components/schemas/CaseMaterial'}}
         form: {type: [array, 'null'], items: {$ref: '#/components/schemas/FormValue'}}
         signatures: {oneOf: [{$ref: '#/components/schemas/BatchSignatures'}, {type: 'null'}]}
@@ -3877,15 +3883,8 @@ components:
           description: The materials to request again after a denial, correction or revocation.
         names:
           type: [array, 'null']
-          description: Names that a holder has not accepted, and that two officers confirm from the identity document.
-          items:
-            type: object
-            additionalProperties: false
-            required: [party, reason, officers]
-            properties:
-              party: {type: string}
-              reason: {type: string, enum: [rare-character, changed-name, quota]}
-              officers: {type: array, minItems: 2, maxItems: 2, items: {$ref: '#/components/schemas/Reference'}}
+          description: Names that no holder has matched, and that two officers confirm from the identity document.
+          items: {$ref: '#/components/schemas/NameConfirmation'}
         signatures: {oneOf: [{$ref: '#/components/schemas/BatchSignatures'}, {type: 'null'}]}
         operator:
           oneOf: [{$ref: '#/components/schemas/Reference'}, {type: 'null'}]
@@ -4033,6 +4032,21 @@ components:
         receipt: {type: string, description: 'The receipt to give to the person.'}
         deceased: {type: boolean, description: 'The person has died. Requests about them need an entry in the application''s `heirs`.'}
         nameCheck: {$ref: '#/components/schemas/NameCheck'}
+    NameConfirmation:
+      type: object
+      additionalProperties: false
+      required: [party, reason, officers, number]
+      properties:
+        party: {type: string}
+        reason:
+          type: string
+          enum: [not-compared, rare-character, changed-name, quota]
+          description: '`not-compared` counts only while no holder can compare the name. The others overrule a holder.'
+        officers: {type: array, minItems: 2, maxItems: 2, items: {$ref: '#/components/schemas/Reference'}}
+        number:
+          type: string
+          description: >-
+            The party's identifier. The second officer enters it from the document, without seeing the first entry.
     NameCheck:
       type: object
       additionalProperties: false
@@ -4041,11 +4055,11 @@ components:
         state:
           type: string
           enum: [matched, confirmed, unchecked, pending, differs, incomparable, refused]
-          description: Only in the first three states are the party's other materials requested.
+          description: Only in the first two states are the party's other materials requested.
         remedy: {type: string, description: 'The suggested next step, in the language of the request.'}
         holder: {$ref: '#/components/schemas/Dept'}
         confirmable: {type: boolean, description: 'An update can confirm the name now.'}
-        reason: {type: string, description: 'Why the officers confirmed the name.'}
+        reason: {type: string, description: 'The reason of a confirmation by officers, or else `login` or `own-key`.'}
         officers: {type: array, items: {$ref: '#/components/schemas/Reference'}}
         at: {type: string, format: date-time}
     ConsentSheet:

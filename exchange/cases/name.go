@@ -12,8 +12,8 @@ type NameState string
 // The states of a name.
 const (
 	NameMatched      NameState = "matched"      // a holder's record has it
-	NameConfirmed    NameState = "confirmed"    // by two officers, from the identity document
-	NameUnchecked    NameState = "unchecked"    // none of the case's items could compare it
+	NameConfirmed    NameState = "confirmed"    // by two officers, or by the party's login or own key
+	NameUnchecked    NameState = "unchecked"    // no holder can compare it, and nobody has confirmed it
 	NamePending      NameState = "pending"      // an item can compare it, and has not yet
 	NameDiffers      NameState = "differs"      // a holder's record has another name
 	NameIncomparable NameState = "incomparable" // one of the two names has a rare or damaged character
@@ -22,17 +22,25 @@ const (
 
 // Cleared reports whether a case may request all of a party's materials.
 func (s NameState) Cleared() bool {
-	return s == NameMatched || s == NameConfirmed || s == NameUnchecked
+	return s == NameMatched || s == NameConfirmed
 }
 
-// NameReason says why officers confirm a name that no holder has matched.
+// NameReason says why a name is confirmed although no holder has matched it.
 type NameReason string
 
-// The reasons.
+// The reasons for which officers confirm a name.
 const (
+	// NotCompared counts only while no holder can compare the name. The other three overrule a holder.
+	NotCompared   NameReason = "not-compared"
 	RareCharacter NameReason = "rare-character"
 	ChangedName   NameReason = "changed-name"
 	QuotaSpent    NameReason = "quota"
+)
+
+// The ways in which a party proves their own number.
+const (
+	ByLogin  NameReason = "login"
+	ByOwnKey NameReason = "own-key"
 )
 
 // A NameCheck is the result of comparing a party's name with the holders' records.
@@ -48,9 +56,12 @@ type NameCheck struct {
 	At       time.Time           `json:"at,omitzero"`
 }
 
-// A NameConfirmation states that two officers have seen a party's name and identifier on their identity document.
+// A NameConfirmation states that two officers have seen a party's name and identifier on their identity document,
+// or in the filed papers of a party who signs nothing.
 type NameConfirmation struct {
 	Party    string              `json:"party"`
 	Reason   NameReason          `json:"reason"`
 	Officers []exchange.Operator `json:"officers"`
+	// Number is the identifier as the second officer has entered it from the document, without seeing the first entry.
+	Number string `json:"number"`
 }

@@ -92,6 +92,8 @@ type Application struct {
 	// Signatures are the staff's, of the draft's batch.
 	Signatures []Signature `cbor:",omitempty"`
 	Heirs      []Heir      `cbor:",omitempty"`
+	// Names confirms names in advance, with the reason NotCompared. A holder that can compare a name still does.
+	Names []NameConfirmation `cbor:",omitempty"`
 }
 
 // An Heir is a near relative's application for the records of a party who has died. It takes the place of a sheet.
@@ -123,7 +125,7 @@ type SignedSheet struct {
 type Update struct {
 	Materials []Material  `json:"materials,omitempty"`
 	Form      []FormValue `json:"form,omitempty"`
-	// Names confirms names that a holder has not accepted.
+	// Names confirms names that no holder has matched.
 	Names []NameConfirmation `json:"names,omitempty"`
 	// Retry lists needs to request again after a denial, a correction or a revocation.
 	Retry []Ref `json:"retry,omitempty"`

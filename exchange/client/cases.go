@@ -26,7 +26,7 @@ func (c *Client) PlanCase(ctx context.Context, p cases.Plan) (cases.Case, error)
 // Repeating the call is safe.
 func (c *Client) SubmitCase(ctx context.Context, a cases.Application) (cases.Case, error) {
 	body := api.Application{Plan: a.Plan, Staff: a.Staff, Materials: a.Materials, Form: a.Form,
-		Signatures: a.Signatures, Heirs: a.Heirs}
+		Signatures: a.Signatures, Heirs: a.Heirs, Names: a.Names}
 	for _, s := range a.Sheets {
 		body.Sheets = append(body.Sheets,
 			api.SignedSheet{Party: s.Party, Root: s.Root, Agreed: append([]int{}, s.Agreed...),

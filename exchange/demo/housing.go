@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 
 	"xinqiao/exchange"
@@ -27,14 +28,19 @@ func HousingPlan(number exchange.Case) cases.Plan {
 		}}
 }
 
-// SignOnPaper returns the application in which everybody has ticked every line of a draft at the counter.
+// SignOnPaper returns the application in which everybody has ticked every line of a draft at the counter. The two
+// officers confirm the names that no holder can compare.
 func SignOnPaper(draft cases.Case) cases.Application {
 	a := cases.Application{Plan: draft.ID, Staff: cases.Staff{Operator: operator}}
+	officers := []exchange.Operator{operator, "op-0502"}
 	for _, p := range draft.Parties {
+		if p.NameCheck != nil && p.NameCheck.State == cases.NameUnchecked {
+			a.Names = append(a.Names, cases.NameConfirmation{Party: p.Party, Reason: cases.NotCompared,
+				Officers: officers, Number: p.Subject.ID})
+		}
 		if p.Sheet != nil {
 			a.Sheets = append(a.Sheets, cases.SignedSheet{Party: p.Party, Root: p.Sheet.Root, Agreed: p.Sheet.Numbers(),
-				Channel: "window", Evidence: []string{strings.Repeat("a5", 32)},
-				Officers: []exchange.Operator{operator, "op-0502"}})
+				Channel: "window", Evidence: []string{strings.Repeat("a5", 32)}, Officers: slices.Clone(officers)})
 		}
 	}
 	return a

@@ -57,8 +57,19 @@ func (r *records) applyJointly(m jointMatter, number exchange.Case) (c cases.Cas
 		application.Sheets[1].Guardian = &exchange.Deputy{Subject: demo.Wife(),
 			Evidence: []string{strings.Repeat("c7", 32)}}
 	}
+	var names []cases.NameConfirmation
+	if m.lead != centre { // the release takes no confirmation of an unchecked name, so the centre's officers make it
+		names, application.Names = application.Names, nil
+	}
 	c, err := r.sdk(m.lead).SubmitCase(r.t.Context(), application)
 	check(r.t, err)
+	if names != nil {
+		referral := r.awaitOpenCase(centre, func(s cases.Summary) bool { return s.Case == number && s.Lead == m.lead })
+		wait.For(r.t, "the centre confirms the name", func() error { // the lead's result may be on its way
+			_, err := r.client(centre).UpdateCase(r.t.Context(), referral, cases.Update{Names: names})
+			return err
+		})
+	}
 	last := c.Parties[len(c.Parties)-1]
 	line = last.Sheet.Lines[slices.IndexFunc(last.Sheet.Lines, func(l cases.Line) bool {
 		return l.Kind == cases.MainLine && string(l.Recipient) == m.other

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
@@ -69,6 +70,34 @@ func (r *records) writeCases() {
 		}
 		fetchLease(submitted, "restored-lease.zip")
 		sh.run("xinqiao case close %s --operator op-0417", open.ID)
+	})
+}
+
+// writeUncheckedCase leaves an open case in which no holder has compared the name. It keeps its material, and can be
+// approved once two officers have confirmed the name.
+func (r *records) writeUncheckedCase() {
+	p := demo.HousingPlan("UNCHECKED-1")
+	p.Parties, p.Materials = p.Parties[:1], p.Materials[:1]
+	for _, need := range []string{"household", "contributions", "income"} {
+		paper := cases.Material{Ref: cases.Ref{Party: "applicant", Need: need}, Reason: "own-choice"}
+		p.Materials = append(p.Materials, paper)
+	}
+	application := demo.SignOnPaper(r.plan("zhujian", p))
+	application.Names = nil
+	_, err := r.sdk("zhujian").SubmitCase(r.t.Context(), application)
+	check(r.t, err)
+	r.recordAPI("zhujian", "/cases/"+application.Plan, "", `"fetched"`, demo.HusbandName)
+	r.ignore(".nameCheck")
+	r.unfinished = append(r.unfinished, func() {
+		sh := r.system(r.installed, "zhujian")
+		const approve = "xinqiao case close %s --operator op-0417 --result approved"
+		if _, err := sh.try(approve, application.Plan); err == nil || !strings.Contains(err.Error(), "not cleared") {
+			r.t.Errorf("the approval of a case with an unchecked name: %v", err)
+		}
+		sh.write("number", demo.Wife().ID)
+		sh.run("xinqiao case update %s --confirm-name applicant=not-compared:op-0417,op-0502 "+
+			"--number-file applicant=number", application.Plan)
+		sh.run(approve, application.Plan)
 	})
 }
 

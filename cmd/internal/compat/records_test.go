@@ -50,6 +50,7 @@ func writeRecords(c demoCluster) *records {
 	}
 	r.writeDisclosure()
 	r.writeJointCase()
+	r.writeUncheckedCase()
 	r.writeCases()
 	r.writeReview()
 	r.writeComplaints()

@@ -77,7 +77,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	if r.State == cases.Open {
 		failure = errors.Join(failure, s.joint.markLines(ctx, r))
 		s.joint.forwardNames(r)
-		s.joint.reportMismatches(r)
+		s.joint.reportVerdicts(r)
 		r.noteChanges(before) // even if a response is unread: the next call compares with what is saved now
 		if unread == nil {
 			r.noteReady(got)
@@ -121,10 +121,10 @@ func (s *Service) pursueParty(ctx context.Context, r *record, party string, base
 	for _, n := range r.ownNeedsOf(party) {
 		switch {
 		case slices.Contains(tried, n):
-		case name.State.Cleared() || !r.sendable(n):
-			due[n.Basis] = append(due[n.Basis], n)
-		default:
+		case r.sendable(n) && !name.State.Cleared(), n.Cause == notSubmitted && r.basis(n.Basis).waitsFor(name):
 			n.Cause = awaitsName
+		default:
+			due[n.Basis] = append(due[n.Basis], n)
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, roundTimeout)
@@ -158,7 +158,8 @@ func (r *record) sendable(n *need) bool {
 // waitsFor reports whether a basis stays off the ledger because it may be about somebody else. A digital signature
 // proves whose consent it is, and has to be registered within a day.
 func (b *basis) waitsFor(name nameResult) bool {
-	return name.failed() && !b.Registered && (b.Consent == nil || b.Consent.Collection.Own == nil)
+	doubted := name.failed() || name.State == cases.NameUnchecked
+	return doubted && !b.Registered && (b.Consent == nil || b.Consent.Collection.Own == nil)
 }
 
 func (s *Service) registerAndRequest(ctx context.Context, r *record, b *basis, needs []*need, got *answers) error {

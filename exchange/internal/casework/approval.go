@@ -16,9 +16,13 @@ const takePaper = "retry that need or take paper for it, with POST /api/v1/cases
 // approve, or empty for the whole case.
 func (s *Service) checkApproval(ctx context.Context, r *record, step string) error {
 	if p := r.doubtedParty(); p != nil {
-		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
-			p.Party)
+		return errNameInDoubt(p.Party)
 	}
+	return s.checkSupport(ctx, r, step)
+}
+
+// checkSupport is checkApproval without the names.
+func (s *Service) checkSupport(ctx context.Context, r *record, step string) error {
 	probe := *r
 	probe.Needs = slices.Clone(r.Needs) // advance finds the change itself, and emits the event
 	if err := s.reread(ctx, &probe, &answers{}); err != nil {
@@ -110,7 +114,11 @@ func (j *Joint) checkOwnMaterials(ctx context.Context, lead exchange.Dept, c cal
 			return err
 		}
 	}
-	return j.service.checkApproval(ctx, &r, "")
+	// The lead checks the names itself, and tells no department about them whose steps have ended.
+	if p := find(r.People, func(p *person) bool { return r.nameCheck(p.Party).Result.failed() }); p != nil {
+		return errNameInDoubt(p.Party)
+	}
+	return j.service.checkSupport(ctx, &r, "")
 }
 
 // loseReferral leaves the materials that count after the withdrawal of the referral: paper, in required steps. Without

@@ -79,6 +79,7 @@ func (r *record) close() {
 	for i := range r.Needs {
 		r.Needs[i].Values = nil
 	}
+	r.keepDoubts()
 	r.pending.closed = true
 	r.emit(exchange.EventCaseClosed)
 }
@@ -87,7 +88,7 @@ func (r *record) close() {
 func (b *basis) live() bool { return !b.Ended && (b.Registered || b.Consent != nil) }
 
 // closeBasis releases a basis. It registers it first, since an earlier attempt may still be committed. One that a
-// rejected name has kept off the ledger stays off, so that it never appears on a stranger's list.
+// doubted name has kept off the ledger stays off, so that it never appears on a stranger's list.
 func (s *Service) closeBasis(ctx context.Context, r *record, b *basis, name nameResult) error {
 	if b.waitsFor(name) && !b.Ended {
 		if err := s.party.Sync(ctx); err != nil {

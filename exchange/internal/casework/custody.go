@@ -121,18 +121,27 @@ func (s *Service) Orphaned(ctx context.Context, task string) (bool, error) {
 	return s.left(ctx, r, r.requester(n))
 }
 
-// needOf returns the need of an open case that has a response or a task, or nil. It takes no lock, since the broker
-// calls it while the case is locked.
+// needOf returns the need of an open case that has a response or a task, or nil.
 func (s *Service) needOf(ref string) (*record, *need, error) {
+	r, err := s.openCaseWith(ref)
+	if r == nil {
+		return nil, nil, err
+	}
+	return r, find(r.Needs, func(n *need) bool { return n.Exchange == ref || n.Task == ref }), nil
+}
+
+// openCaseWith returns the open case that has a response, a task or a legal basis, or nil. It takes no lock, since the
+// broker calls it while the case is locked.
+func (s *Service) openCaseWith(ref string) (*record, error) {
 	id, used, err := s.lookUp([]byte(refPrefix + ref))
 	if err != nil || !used {
-		return nil, nil, err
+		return nil, err
 	}
 	r, known, err := s.cases.Get(id[:])
 	if err != nil || !known || r.State != cases.Open {
-		return nil, nil, err
+		return nil, err
 	}
-	return &r, find(r.Needs, func(n *need) bool { return n.Exchange == ref || n.Task == ref }), nil
+	return &r, nil
 }
 
 // survey marks the needs that cannot be requested any more, because their item or their officers have gone. It changes

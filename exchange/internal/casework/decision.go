@@ -71,11 +71,3 @@ func (d *decision) report() *cases.Decision {
 	}
 	return &cases.Decision{Result: d.Result, Reason: d.Reason, At: time.Unix(d.At, 0).UTC()}
 }
-
-// decisionFor returns nil for a party whose name has failed its check: the number may be a stranger's.
-func (r *record) decisionFor(p *person) *cases.Decision {
-	if r.nameOf(p.Party).failed() {
-		return nil
-	}
-	return r.Decision.report()
-}

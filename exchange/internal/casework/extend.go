@@ -78,6 +78,7 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases
 	}
 	for _, p := range draft.People {
 		r.replaceSheet(r.person(p.Party), p.Sheet)
+		r.nameCheck(p.Party).vouch(draft.nameCheck(p.Party).Result)
 	}
 	for _, p := range r.Peers {
 		r.forwardExtension(draft, p.Dept)

@@ -71,8 +71,7 @@ func (s *Service) checkExtensible(c *record) error {
 	case !c.leads():
 		return conflict("ask "+string(c.Matter.Lead)+" to extend it", "only the lead extends a joint case")
 	case misnamed != nil:
-		return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared",
-			misnamed.Party)
+		return errNameInDoubt(misnamed.Party)
 	}
 	return nil
 }
@@ -150,7 +149,7 @@ func (s *Service) replanNames(ctx context.Context, r *record, needs []need) erro
 func (s *Service) fingerprint(ctx context.Context, c *record) (gm.Digest, error) {
 	state := fmt.Appendln(nil, len(c.Extensions))
 	for _, p := range c.People {
-		state = fmt.Appendln(state, c.nameOf(p.Party).State == cases.NameConfirmed)
+		state = fmt.Appendln(state, c.nameCheck(p.Party).Result.State == cases.NameConfirmed)
 		for i := 0; p.Sheet != nil && i < len(p.Sheet.Lines); i++ {
 			state = fmt.Appendln(state, p.Sheet.Lines[i].State)
 		}

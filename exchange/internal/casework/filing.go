@@ -64,7 +64,7 @@ func (s *Service) filing(ctx context.Context, r *record, mayRead func(*need, *ex
 		if err != nil {
 			return Filing{}, err
 		}
-		if permitted && !r.nameOf(n.Party).failed() {
+		if permitted && !r.nameOf(n.Party).failed() && !r.heldBack(n) {
 			f.Responses = append(f.Responses, n.Exchange)
 		} else {
 			f.Withheld++

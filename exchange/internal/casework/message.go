@@ -47,7 +47,7 @@ type message struct {
 	Referral ledger.ID     `cbor:"3,keyasint"`
 	Number   uint32        `cbor:"4,keyasint"`
 
-	News *news `cbor:"5,keyasint,omitempty"` // to the lead, like Mismatches; the others are from it
+	News *news `cbor:"5,keyasint,omitempty"` // to the lead, like Mismatches and Matches; the others are from it
 
 	Refer    *referral   `cbor:"6,keyasint,omitempty"`
 	Steps    []step      `cbor:"7,keyasint,omitempty"`
@@ -60,9 +60,11 @@ type message struct {
 	Mismatches map[string]exchange.Dept `cbor:"12,keyasint,omitempty"`
 	// Extend has the needs and legal bases that an extension replaces.
 	Extend *referral `cbor:"13,keyasint,omitempty"`
+	// Matches tells the lead which holder has the name of a party. It needs the feature 0.6.
+	Matches map[string]exchange.Dept `cbor:"14,keyasint,omitempty"`
 }
 
-func (m message) forLead() bool { return m.News != nil || len(m.Mismatches) > 0 }
+func (m message) forLead() bool { return m.News != nil || len(m.Mismatches)+len(m.Matches) > 0 }
 
 type lineRef struct {
 	Basis string         `cbor:"1,keyasint"`

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
 )
 
@@ -29,7 +27,8 @@ type nameCheck struct {
 	Reported   bool     `cbor:"8,keyasint,omitempty"` // a mismatch was sent to the lead
 }
 
-// A nameResult is a holder's verdict on a name, or its confirmation by two officers.
+// A nameResult is a holder's verdict on a name, or the confirmation by which two officers overrule one. With the state
+// NameUnchecked and a reason, it vouches for a name that holders may still compare.
 type nameResult struct {
 	State    cases.NameState    `cbor:"1,keyasint"`
 	Holder   exchange.Dept      `cbor:"2,keyasint,omitempty"`
@@ -41,6 +40,17 @@ type nameResult struct {
 // failed reports whether a holder has been asked, and has not accepted the name.
 func (n nameResult) failed() bool {
 	return n.State == cases.NameDiffers || n.State == cases.NameIncomparable || n.State == cases.NameRefused
+}
+
+// decided reports whether a holder has compared the name, or officers have overruled it.
+func (n nameResult) decided() bool { return n.State.Cleared() || n.failed() }
+
+// vouched reports whether two officers or the party have shown whose number it is, and no holder has compared the name.
+func (n nameResult) vouched() bool { return n.State == cases.NameUnchecked && n.Reason != "" }
+
+// proven reports whether the party has vouched, by a login or with their own key.
+func (n nameResult) proven() bool {
+	return n.vouched() && (n.Reason == cases.ByLogin || n.Reason == cases.ByOwnKey)
 }
 
 // planNameChecks notes once which needs can compare each party's name. Officers sign the requests, so these must not
@@ -100,23 +110,29 @@ func (r *record) carriesName(n *need) bool {
 	return slices.Contains(c.Needs, n.ID) && c.Result.State != cases.NameConfirmed
 }
 
-// heldByLead reports whether this department waits for the lead of a joint case to clear a name.
+// heldByLead reports whether this department waits for the lead of a joint case to clear a name. If the lead cannot
+// compare it, this department checks it itself.
 func (r *record) heldByLead(party string) bool {
-	state := r.nameCheck(party).Lead.State
-	return !r.leads() && state != "" && !state.Cleared()
+	lead := r.nameCheck(party).Lead
+	return !r.leads() && (lead.failed() || lead.State == cases.NamePending)
 }
 
 // nameOf returns the state of a party's name.
 func (r *record) nameOf(party string) nameResult {
-	switch c := r.nameCheck(party); {
+	c := r.nameCheck(party)
+	switch {
 	case r.heldByLead(party):
 		return c.Lead
-	case c.Result.State != "":
+	case c.Result.decided():
 		return c.Result
 	case !r.leads() && c.Lead.State == cases.NameMatched:
 		return c.Lead
-	case r.State != cases.Closed && slices.ContainsFunc(r.ownNeedsOf(party), r.canStillCompare):
+	case !c.Result.proven() && r.State != cases.Closed && slices.ContainsFunc(r.ownNeedsOf(party), r.canStillCompare):
 		return nameResult{State: cases.NamePending}
+	case c.Result.vouched():
+		confirmed := c.Result
+		confirmed.State = cases.NameConfirmed
+		return confirmed
 	}
 	return nameResult{State: cases.NameUnchecked}
 }
@@ -156,17 +172,25 @@ func (s *Service) checkName(ctx context.Context, r *record, party string, got *a
 		}
 	}
 	for _, n := range append(first, last...) {
-		if r.State != cases.Open || r.nameOf(party).State.Cleared() || ctx.Err() != nil {
+		if r.State != cases.Open || !r.awaitsVerdict(party) || ctx.Err() != nil {
 			break
 		}
-		if !n.requested() || !r.mayRequest(n) {
+		if !n.requested() || !r.carriesName(n) || !r.mayRequest(n) {
 			continue
 		}
 		tried = append(tried, n)
 		err = errors.Join(err, s.registerAndRequest(ctx, r, r.basis(n.Basis), []*need{n}, got))
+		if r.nameCheck(party).Result.proven() && r.deniedForName(n) && n.verdict != cases.NameDiffers {
+			return nil, errors.Join(err, s.stopComparing(ctx, r, party))
+		}
 		r.noteName(n)
 	}
 	return tried, errors.Join(err, ctx.Err())
+}
+
+// awaitsVerdict reports whether the requests that compare a party's name go first.
+func (r *record) awaitsVerdict(party string) bool {
+	return !r.nameOf(party).State.Cleared() || r.nameCheck(party).Result.proven()
 }
 
 // verdictOf returns what a response says about the name in its request. "No record" says nothing.
@@ -197,57 +221,10 @@ func (r *record) noteName(n *need) {
 	c := r.nameCheck(n.Party)
 	revised := c.Result.failed() && c.DecidedBy == n.ID &&
 		(c.Result.State != cases.NameDiffers || n.verdict == cases.NameMatched)
-	if c.Result.State == "" || n.verdict == cases.NameDiffers || revised {
+	first := !c.Result.decided() && (!c.Result.proven() || n.verdict == cases.NameMatched)
+	if first || n.verdict == cases.NameDiffers || revised {
 		c.Result = nameResult{State: n.verdict, Holder: n.Holder}
 		c.DecidedBy = n.ID
 	}
 	n.verdict = ""
-}
-
-// doubtedParty returns a party whose name keeps this department from deciding, or nil.
-func (r *record) doubtedParty() *person {
-	return find(r.People, func(p *person) bool { return !r.nameOf(p.Party).State.Cleared() })
-}
-
-// heldBack reports whether a need's response came before the name failed, and so may be about somebody else.
-func (r *record) heldBack(n *need) bool { return n.answered() && r.nameOf(n.Party).failed() }
-
-func (r *record) reportName(party string, l lang.Language) *cases.NameCheck {
-	name := r.nameOf(party)
-	out := &cases.NameCheck{State: name.State, Holder: name.Holder, Reason: name.Reason,
-		Confirmable: r.confirmable(party)}
-	for _, t := range name.Officers {
-		out.Officers = append(out.Officers, t.Operator)
-	}
-	if name.At != 0 {
-		out.At = time.Unix(name.At, 0).UTC()
-	}
-	switch {
-	case r.State == cases.Closed:
-	case r.heldByLead(party):
-		out.Remedy = lang.Text{ZH: "请等待牵头部门核对姓名。", EN: "Wait for the lead department to check the name."}.In(l)
-	default:
-		out.Remedy = nameRemedies()[name.State].In(l)
-	}
-	return out
-}
-
-func nameRemedies() map[cases.NameState]lang.Text {
-	return map[cases.NameState]lang.Text{
-		cases.NameUnchecked: {ZH: "本办件的材料均无法核对姓名，请对照证件核对姓名和号码。",
-			EN: "No material of this case could check the name. Compare name and number with the document."},
-		cases.NamePending: {ZH: "提供部门核对姓名后，才查询其余材料。",
-			EN: "The other materials are requested once a holder has checked the name."},
-		cases.NameDiffers: {ZH: "该号码登记的是另一个姓名。如录入有误，请办结后用新的办件编号重新受理；" +
-			"如系改名或者生僻字，请两名工作人员对照证件确认。",
-			EN: "This number is registered under another name. After a typing error, close the case and start " +
-				"again with a new case number. For a changed name or a rare character, " +
-				"two officers confirm from the document."},
-		cases.NameIncomparable: {ZH: "姓名含生僻字或者登记不全，无法比对。请先核对号码，再由两名工作人员对照证件确认。",
-			EN: "A rare character or an incomplete record prevents the comparison. " +
-				"Check the number; then two officers confirm from the document."},
-		cases.NameRefused: {ZH: "对该号码的比对次数已用完，提供部门不再核对任何姓名。请两名工作人员对照证件确认。",
-			EN: "The holder's quota for this number is spent, so it checks no name. " +
-				"Two officers confirm from the document."},
-	}
 }

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/normalize"
 )
 
 // deniedForName reports whether a need may succeed if it is requested without the name.
@@ -15,18 +17,60 @@ func (r *record) deniedForName(n *need) bool {
 	return r.carriesName(n) && r.retriable(n) && slices.Contains(codes, exchange.Code(n.Cause))
 }
 
-// confirmable reports whether officers may confirm a name. They cannot do so instead of asking a holder.
-func (r *record) confirmable(party string) bool {
-	return r.State == cases.Open && !r.heldByLead(party) &&
-		(r.nameOf(party).failed() || slices.ContainsFunc(r.ownNeedsOf(party), r.deniedForName))
+// rejected reports whether a holder has refused a request for the party's name.
+func (r *record) rejected(party string) bool {
+	return r.nameOf(party).failed() || slices.ContainsFunc(r.ownNeedsOf(party), r.deniedForName)
 }
 
-// checkConfirmations returns the results that confirmations give, by party. Repeating one is no error.
+// confirmable reports whether officers may confirm a name. They cannot do so instead of asking a holder.
+func (r *record) confirmable(party string) bool {
+	return r.State == cases.Open && r.person(party) != nil && !r.heldByLead(party) &&
+		(r.rejected(party) || r.nameOf(party).State == cases.NameUnchecked)
+}
+
+// vouch keeps a result that vouches for a name, unless the name has a stronger one.
+func (c *nameCheck) vouch(result nameResult) {
+	if result.vouched() && !c.Result.decided() && !c.Result.proven() {
+		c.Result = result
+	}
+}
+
+// noteProof clears a party who has signed their own sheet by a login or with their key. A deputy's proves nothing
+// about the party's number.
+func (r *record) noteProof(signed cases.SignedSheet, now time.Time) {
+	reasons := map[string]cases.NameReason{"authenticated": cases.ByLogin, "subject_key": cases.ByOwnKey}
+	if signerField(signed) == "" {
+		proof := nameResult{State: cases.NameUnchecked, Reason: reasons[signed.Channel], At: now.Unix()}
+		r.nameCheck(signed.Party).vouch(proof)
+	}
+}
+
+// confirmInAdvance enters the confirmations that come with an application.
+func (s *Service) confirmInAdvance(ctx context.Context, r *record, list []cases.NameConfirmation) error {
+	for i, c := range list {
+		at := fmt.Sprintf("/names/%d", i)
+		if r.person(c.Party) == nil {
+			return invalid(at+"/party", "see parties in the plan", "the plan has no such party")
+		}
+		if c.Reason != cases.NotCompared {
+			return invalid(at+"/reason", "use not-compared", "no holder has rejected the name yet")
+		}
+		result, err := s.checkOfficers(ctx, r, c)
+		if err != nil {
+			return under(at, err)
+		}
+		r.nameCheck(c.Party).vouch(result)
+	}
+	return nil
+}
+
+// checkConfirmations returns the results that the confirmations of an update give, by party. Repeating one is no error.
 func (s *Service) checkConfirmations(ctx context.Context, r *record, list []cases.NameConfirmation) (
 	map[string]nameResult, error) {
 	results := map[string]nameResult{}
 	for i, c := range list {
-		if r.nameOf(c.Party).State == cases.NameConfirmed {
+		known := r.nameCheck(c.Party).Result
+		if known.State == cases.NameConfirmed || known.vouched() && c.Reason == cases.NotCompared {
 			continue
 		}
 		result, err := s.checkConfirmation(ctx, r, c)
@@ -39,44 +83,92 @@ func (s *Service) checkConfirmations(ctx context.Context, r *record, list []case
 }
 
 func (s *Service) checkConfirmation(ctx context.Context, r *record, c cases.NameConfirmation) (nameResult, error) {
-	switch {
+	overruling := []cases.NameReason{cases.RareCharacter, cases.ChangedName, cases.QuotaSpent}
+	switch rejected := r.rejected(c.Party); {
 	case !r.confirmable(c.Party):
 		return nameResult{}, invalid("/party", "see nameCheck.confirmable in the case's parties",
-			"no holder has rejected the name of such a party at this department")
-	case !slices.Contains([]cases.NameReason{cases.RareCharacter, cases.ChangedName, cases.QuotaSpent}, c.Reason):
+			"this department has no such party whose name waits for a confirmation")
+	case !rejected && c.Reason != cases.NotCompared:
+		return nameResult{}, invalid("/reason", "use not-compared", "no holder has rejected the name")
+	case rejected && !slices.Contains(overruling, c.Reason):
 		return nameResult{}, invalid("/reason", "use rare-character, changed-name or quota",
-			"reason is missing or unknown")
+			"a holder has rejected the name, and reason does not say why it is right all the same")
 	case c.Reason == cases.QuotaSpent && r.nameOf(c.Party).State == cases.NameDiffers:
 		return nameResult{}, invalid("/reason", "check the name and the number against the document",
 			"the holder has compared the name, and it differs")
+	}
+	return s.checkOfficers(ctx, r, c)
+}
+
+// checkOfficers returns the result of a confirmation, if two officers have made it and have read the party's number.
+func (s *Service) checkOfficers(ctx context.Context, r *record, c cases.NameConfirmation) (nameResult, error) {
+	first := r.person(c.Party).Subject
+	second := first
+	second.ID = c.Number
+	switch {
 	case len(c.Officers) != 2:
 		return nameResult{}, invalid("/officers", "name the two officers who saw the identity document",
 			"a confirmation needs two officers")
+	case c.Number == "":
+		return nameResult{}, invalid("/number",
+			"have the second officer enter it from the document, without seeing the first entry", "number is missing")
+	case !normalize.Subject(second, s.party.Population).Same(first):
+		return nameResult{}, invalid("/number",
+			"enter it again; if the first entry is the wrong one, close the case and plan a corrected one",
+			"the second officer's number is not the one that the case has for %s", c.Party)
 	}
 	officers, err := s.witnesses(ctx, r, c.Officers)
-	return nameResult{State: cases.NameConfirmed, Reason: c.Reason, Officers: officers, At: s.party.Clock().Unix()}, err
+	result := nameResult{State: cases.NameConfirmed, Reason: c.Reason, Officers: officers, At: s.party.Clock().Unix()}
+	if c.Reason == cases.NotCompared {
+		result.State = cases.NameUnchecked
+	}
+	return result, err
 }
 
-// recordConfirmations puts confirmations on the ledger, under each officer and the person, and then applies them.
-func (s *Service) recordConfirmations(ctx context.Context, r *record, results map[string]nameResult) error {
-	for party, result := range results {
-		for _, officer := range result.Officers {
-			v := viewing("show", r.System, officer.Operator)
-			v.For["case"] = string(r.Number)
-			v.For["name-confirmed"] = string(result.Reason)
-			if err := s.cfg.Audit(ctx, v, r.person(party).Subject.Key()); err != nil {
-				return err
-			}
+// auditConfirmation puts a confirmation on the ledger, under each officer and the person.
+func (s *Service) auditConfirmation(ctx context.Context, r *record, c cases.NameConfirmation) error {
+	return concurrently(c.Officers, func(officer exchange.Operator) error {
+		v := viewing("show", r.System, officer)
+		v.For["case"] = string(r.Number)
+		v.For["name-confirmed"] = string(c.Reason)
+		return s.cfg.Audit(ctx, v, r.person(c.Party).Subject.Key())
+	})
+}
+
+// recordConfirmations audits and applies those confirmations of an update that have a result.
+func (s *Service) recordConfirmations(ctx context.Context, r *record, list []cases.NameConfirmation,
+	results map[string]nameResult) error {
+	for _, c := range list {
+		result, isNew := results[c.Party]
+		if !isNew {
+			continue
 		}
-		if err := s.confirm(ctx, r, party, result); err != nil {
+		if err := s.auditConfirmation(ctx, r, c); err != nil {
 			return err
 		}
+		if err := s.confirm(ctx, r, c.Party, result); err != nil {
+			return err
+		}
+		r.emit(exchange.EventCaseChanged)
 	}
 	return nil
 }
 
-// confirm replaces the requests that state a party's name with requests that do not.
+// confirm applies a confirmation. One that overrules a holder ends the comparisons.
 func (s *Service) confirm(ctx context.Context, r *record, party string, result nameResult) error {
+	if result.vouched() {
+		r.nameCheck(party).vouch(result)
+		return nil
+	}
+	if err := s.stopComparing(ctx, r, party); err != nil {
+		return err
+	}
+	r.nameCheck(party).Result = result
+	return nil
+}
+
+// stopComparing replaces the requests that state a party's name with requests that do not.
+func (s *Service) stopComparing(ctx context.Context, r *record, party string) error {
 	for _, n := range r.ownNeedsOf(party) {
 		waiting := r.carriesName(n) && n.requested() && r.staffFor(n).Operator != ""
 		if !waiting && !r.deniedForName(n) {
@@ -96,8 +188,7 @@ func (s *Service) confirm(ctx context.Context, r *record, party string, result n
 			signed.Attempt = n.Attempt
 		}
 	}
-	r.nameCheck(party).Result = result
-	r.emit(exchange.EventCaseChanged)
+	r.nameCheck(party).Needs = nil
 	return nil
 }
 

@@ -6,26 +6,39 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )
+
+// nameToSend returns the lead's result as the other departments get it.
+func (j *Joint) nameToSend(r *record, party string) nameResult {
+	name := r.nameOf(party)
+	switch own := r.nameCheck(party).Result; {
+	case name.State.Cleared() && own.vouched(): // as confirmed, it would turn their comparisons off
+		return own
+	case name.State == cases.NameUnchecked && !j.party.Ledger.Enabled(ledger.Feature06):
+		return nameResult{State: cases.NamePending} // a node of 0.5.0 takes an unchecked name for cleared
+	}
+	return name
+}
 
 // namesFor returns the lead's results for the parties that another department knows.
 func (j *Joint) namesFor(r *record, dept exchange.Dept) map[string]nameResult {
 	names := map[string]nameResult{}
 	for _, p := range r.People {
 		if r.involves(dept, &p) {
-			names[p.Party] = r.nameOf(p.Party)
+			names[p.Party] = j.nameToSend(r, p.Party)
 		}
 	}
 	return names
 }
 
 // markNamesSent notes the lead's current results, and reports whether one has changed.
-func (r *record) markNamesSent() (changed bool) {
+func (j *Joint) markNamesSent(r *record) (changed bool) {
 	for i := range r.Names {
 		c := &r.Names[i]
-		name := r.nameOf(c.Party)
-		changed = changed || name.State != c.Lead.State
+		name := j.nameToSend(r, c.Party)
+		changed = changed || name.State != c.Lead.State || name.Reason != c.Lead.Reason
 		c.Lead = name
 	}
 	return changed
@@ -33,7 +46,7 @@ func (r *record) markNamesSent() (changed bool) {
 
 // forwardNames sends changed results to the departments that still have work in a joint case.
 func (j *Joint) forwardNames(r *record) {
-	if !r.leads() || len(r.Peers) == 0 || !r.markNamesSent() {
+	if !r.leads() || len(r.Peers) == 0 || !j.markNamesSent(r) {
 		return
 	}
 	for _, p := range r.Peers {
@@ -44,48 +57,63 @@ func (j *Joint) forwardNames(r *record) {
 	}
 }
 
-// receiveNames applies the lead's results. A confirmation turns this department's own comparisons off, so it counts
-// only if two people on the lead's roster have made it.
+// receiveNames applies the lead's results.
 func (j *Joint) receiveNames(ctx context.Context, r *record, names map[string]nameResult) error {
 	if err := j.service.planNameChecks(ctx, r); err != nil {
 		return err
 	}
 	for party, name := range names {
 		c := r.nameCheck(party)
-		if name.State != c.Lead.State && r.System != "" {
-			r.emit(exchange.EventCaseChanged)
-		}
+		before := r.nameOf(party).State
 		c.Lead = name
-		if name.State != cases.NameConfirmed || c.Result.State == cases.NameConfirmed || len(name.Officers) != 2 {
-			continue
-		}
-		pair := authority.Collection{Officer: name.Officers[0].Operator, Second: name.Officers[1].Operator}
-		witnessed, err := j.witnessedByLead(ctx, r.Matter.Lead, pair, name.Officers)
-		if err == nil && witnessed {
+		counts, err := j.countsHere(ctx, r, name)
+		if err == nil && counts && c.Result.State != cases.NameConfirmed {
 			err = j.service.confirm(ctx, r, party, name)
 		}
 		if err != nil {
 			return err
 		}
+		if r.nameOf(party).State != before && r.System != "" {
+			r.emit(exchange.EventCaseChanged)
+		}
 	}
 	return nil
 }
 
-// reportMismatches tells the lead, once, about each name that differs at this department.
-func (j *Joint) reportMismatches(r *record) {
+// countsHere reports whether a result of the lead is the party's own proof, or a confirmation by two people on the
+// lead's roster.
+func (j *Joint) countsHere(ctx context.Context, r *record, name nameResult) (bool, error) {
+	if name.State != cases.NameConfirmed && !name.vouched() || len(name.Officers) != 2 {
+		return name.proven(), nil
+	}
+	pair := authority.Collection{Officer: name.Officers[0].Operator, Second: name.Officers[1].Operator}
+	return j.witnessedByLead(ctx, r.Matter.Lead, pair, name.Officers)
+}
+
+// reportVerdicts tells the lead, once, about each name that differs at this department, and about each that matches
+// here while the lead has not cleared it.
+func (j *Joint) reportVerdicts(r *record) {
 	if r.leads() {
 		return
 	}
 	for i := range r.Names {
-		if c := &r.Names[i]; c.Result.State == cases.NameDiffers && !c.Reported {
+		c := &r.Names[i]
+		holders := map[string]exchange.Dept{c.Party: c.Result.Holder}
+		sent := func(m message) bool { return m.Matches[c.Party] != "" }
+		switch {
+		case c.Result.State == cases.NameDiffers && !c.Reported:
 			c.Reported = true
-			r.send(r.Matter.Lead, message{Mismatches: map[string]exchange.Dept{c.Party: c.Result.Holder}})
+			r.send(r.Matter.Lead, message{Mismatches: holders})
+		case c.Result.State != cases.NameMatched || c.Lead.State != cases.NameUnchecked || c.Lead.vouched():
+		case slices.ContainsFunc(r.Outbox, sent) || slices.ContainsFunc(r.Delivered, sent):
+		case j.party.Ledger.Enabled(ledger.Feature06):
+			r.send(r.Matter.Lead, message{Matches: holders})
 		}
 	}
 }
 
-// receiveMismatches makes another department's mismatches the lead's own, which only its officers can confirm.
-func (j *Joint) receiveMismatches(ctx context.Context, r *record, from exchange.Dept,
+// receiveVerdicts makes another department's verdicts the lead's own. Only its officers can overrule a mismatch.
+func (j *Joint) receiveVerdicts(ctx context.Context, r *record, from exchange.Dept, state cases.NameState,
 	holders map[string]exchange.Dept) error {
 	if err := j.service.planNameChecks(ctx, r); err != nil {
 		return err
@@ -95,8 +123,9 @@ func (j *Joint) receiveMismatches(ctx context.Context, r *record, from exchange.
 		if !slices.ContainsFunc(r.Needs, asked) {
 			return invalid("", "", "the sender requests nothing about this party from this holder")
 		}
-		if c := r.nameCheck(party); c.Result.State != cases.NameConfirmed {
-			c.Result = nameResult{State: cases.NameDiffers, Holder: holder}
+		c := r.nameCheck(party)
+		if !c.Result.decided() || state == cases.NameDiffers && c.Result.State != cases.NameConfirmed {
+			c.Result = nameResult{State: state, Holder: holder}
 			c.DecidedBy = ""
 			r.Ready = false
 			r.emit(exchange.EventCaseChanged)

@@ -59,14 +59,10 @@ func (s *Service) partyCase(ctx context.Context, who exchange.Subject, id ledger
 	c := PartyCase{ID: id.String(), Created: time.Unix(r.Created, 0).UTC(), Ready: r.Ready,
 		MatterTitle: lang.Text(r.Matter.Title), NeedTitles: map[string]lang.Text{}, StepTitles: map[string]lang.Text{}}
 	c.Progress, err = s.progress(ctx, r, p, lang.ZH)
-	name := r.nameOf(p.Party)
-	c.Name = name.State
+	c.Name = r.nameFor(p)
 	c.Bring = slices.DeleteFunc(c.Bring, func(b cases.Bring) bool {
-		return name.failed() || r.need(b.Ref).Cause == cause(exchange.DenyUnsigned) // the clerk has to act
+		return r.need(b.Ref).Cause == cause(exchange.DenyUnsigned) // the clerk has to act
 	})
-	if name.failed() {
-		c.Steps = pendingWithdrawals(c.Steps)
-	}
 	for _, b := range c.Bring {
 		c.NeedTitles[b.Need] = lang.Text(r.spec(b.Need).Title)
 	}
@@ -94,10 +90,18 @@ func (s *Service) NameIn(m exchange.Matter, number exchange.Case, who exchange.S
 	list, err := s.cited(number)
 	for _, r := range list {
 		if p := r.personOf(who); p != nil && r.Matter.Matter == m {
-			return r.nameOf(p.Party).State, nil
+			return r.nameFor(p), nil
 		}
 	}
 	return "", err
+}
+
+// nameFor returns the state of a name for the owner of its number. It is empty if an earlier release did not check it.
+func (r *record) nameFor(p *person) cases.NameState {
+	if state := r.nameOf(p.Party).State; state.Cleared() || r.hiddenFrom(p.Party) {
+		return state
+	}
+	return ""
 }
 
 func (r *record) personOf(who exchange.Subject) *person {

@@ -39,6 +39,11 @@ func (s *Service) Plan(ctx context.Context, by cases.Caller, p cases.Plan) (case
 	if err != nil {
 		return cases.Case{}, err
 	}
+	return s.finishPlan(ctx, by, r, p)
+}
+
+// finishPlan decides what a new draft requests, writes its sheets and stores it.
+func (s *Service) finishPlan(ctx context.Context, by cases.Caller, r *record, p cases.Plan) (_ cases.Case, err error) {
 	if !s.plans.Take(by.System, s.party.Clock()) {
 		return cases.Case{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
 			Msg:  fmt.Sprintf("this system has reached today's limit of %d plans", maxDailyPlans),

@@ -39,8 +39,10 @@ func (j *Joint) Receive(ctx context.Context, from exchange.Dept, sealed []byte) 
 	if r.State == cases.Open && p.isNew(j.party.Engine, m) || m.Close && r.awaitsLead() {
 		if m.News != nil {
 			err = j.receiveNews(ctx, r, from, *m.News, signed)
-		} else if m.forLead() {
-			err = j.receiveMismatches(ctx, r, from, m.Mismatches)
+		} else if len(m.Mismatches) > 0 {
+			err = j.receiveVerdicts(ctx, r, from, cases.NameDiffers, m.Mismatches)
+		} else if len(m.Matches) > 0 {
+			err = j.receiveVerdicts(ctx, r, from, cases.NameMatched, m.Matches)
 		} else {
 			err = j.receiveOrder(ctx, r, m)
 		}

@@ -93,7 +93,7 @@ func (j *Joint) startJoint(ctx context.Context, r *record) error {
 			st.Staff, err = r.Staff, j.setStep(r, st, cases.Accepted, "")
 		}
 	}
-	r.markNamesSent()
+	j.markNamesSent(r)
 	for _, dept := range r.departments()[1:] {
 		if err == nil {
 			err = j.refer(r, dept)

@@ -78,9 +78,14 @@ func (s *Service) Progress(ctx context.Context, by cases.Caller, q cases.Lookup)
 
 func (s *Service) progress(ctx context.Context, r *record, p *person, l lang.Language) (cases.Progress, error) {
 	steps, err := s.reportSteps(ctx, r, l)
-	return cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
-		Lead: r.Matter.Lead, State: r.State, Steps: append([]cases.Step{}, steps...), Decision: r.decisionFor(p),
-		Bring: slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })}, err
+	out := cases.Progress{Matter: r.Matter.Matter, Title: title(r.Matter.Title, l), Case: r.Number,
+		Lead: r.Matter.Lead, State: r.State, Steps: pendingWithdrawals(steps), Bring: []cases.Bring{}}
+	if !r.hiddenFrom(p.Party) {
+		out.Steps = append([]cases.Step{}, steps...)
+		out.Decision = r.Decision.report()
+		out.Bring = slices.DeleteFunc(r.toBring(l), func(b cases.Bring) bool { return b.Party != p.Party })
+	}
+	return out, err
 }
 
 func (r *record) summary(now time.Time, l lang.Language) cases.Summary {
@@ -201,7 +206,7 @@ func (r *record) toBring(l lang.Language) []cases.Bring {
 		spec := r.spec(n.ID)
 		// A corrected value is requested again; nobody has to bring it.
 		if r.State != cases.Closed && !n.Status.Satisfied() && n.Status != cases.Waiting && n.Cause != corrected &&
-			n.Cause != nameConfirmed && (!r.stepEnded(n) || r.lacks(n)) {
+			n.Cause != nameConfirmed && !r.heldBack(n) && (!r.stepEnded(n) || r.lacks(n)) {
 			list = append(list, cases.Bring{Ref: n.ref(), Title: title(spec.Title, l), Required: !spec.Optional,
 				Department: r.obtainer(n.ID)})
 		}

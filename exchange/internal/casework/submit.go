@@ -64,6 +64,9 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 			return under(fmt.Sprintf("/sheets/%d", i), err)
 		}
 	}
+	if err := s.confirmInAdvance(ctx, r, a.Names); err != nil {
+		return err
+	}
 	r.declineUncovered()
 	if r.Extends != nil && find(r.Needs, (*need).requested) == nil {
 		return invalid("/plan", "delete the draft; the earlier consents last until their end",
@@ -109,6 +112,10 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 	}
 	defer s.lockScans(r)()
 	if err := s.checkScans(r, a.Sheets); err != nil {
+		return err
+	}
+	audit := func(c cases.NameConfirmation) error { return s.auditConfirmation(ctx, r, c) }
+	if err := concurrently(a.Names, audit); err != nil {
 		return err
 	}
 	return store(law)
@@ -214,6 +221,7 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		return invalid("/channel", "use the channel window or authenticated",
 			"a digital signature is accepted only on a sheet that agrees to at least one request")
 	}
+	r.noteProof(signed, s.party.Clock())
 	return nil
 }
 

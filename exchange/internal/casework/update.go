@@ -53,7 +53,7 @@ func (s *Service) update(ctx context.Context, by cases.Caller, r *record, u case
 	if err := s.checkCounterDuties(r, by, retried); err != nil {
 		return cases.Case{}, err
 	}
-	if err := s.recordConfirmations(ctx, r, confirmed); err != nil {
+	if err := s.recordConfirmations(ctx, r, u.Names, confirmed); err != nil {
 		return cases.Case{}, err
 	}
 	r.forwardForm(u.Form)
@@ -115,6 +115,8 @@ func (r *record) supply(list []cases.Material) error {
 		case m.Reason != "":
 			n.Reason = m.Reason
 		case !shareable || n.Status == cases.Supplied:
+		case r.heldBack(n): // its cause would tell the response
+			n.Reason = string(awaitsName)
 		case n.inUse() || n.Cause == notSubmitted:
 			return invalid(at+"/reason", `say why paper was taken, for example "own-choice"`,
 				"this material can be shared, and must not be demanded from the person")

@@ -62,10 +62,8 @@ type NameCheck cases.NameState
 // Differs reports whether a holder has the number under another name.
 func (n NameCheck) Differs() bool { return cases.NameState(n) == cases.NameDiffers }
 
-// Failed reports whether the name differs or could not be compared. Either stops the case.
-func (n NameCheck) Failed() bool {
-	return n.Differs() || cases.NameState(n) == cases.NameIncomparable || cases.NameState(n) == cases.NameRefused
-}
+// Failed reports whether the name differs or has not been verified. Either stops the case.
+func (n NameCheck) Failed() bool { return n != "" && !cases.NameState(n).Cleared() }
 
 // An Item is a catalogue item. Here and elsewhere, a name is the identifier if nobody has published one.
 type Item struct {

@@ -137,7 +137,9 @@ func (c counter) confirmation(t *testing.T) {
 `)
 	c.PublishMatters(t, demo.Minzheng)
 	civil := counter{c.Cluster, c.Clients[demo.Minzheng]}
-	got := must(civil.SubmitCase(t.Context(), demo.SignOnPaper(civil.planForWife(t, "000714003000", "MZ-CASE-1"))))(t)
+	a := demo.SignOnPaper(civil.planForWife(t, "000714003000", "MZ-CASE-1"))
+	a.Names = confirmName(demo.Wife(), cases.NotCompared, handler, supervisor).Names // she has no record
+	got := must(civil.SubmitCase(t.Context(), a))(t)
 	wantNeed(t, got, "applicant", "homes", cases.Waiting, "confirmation-pending")
 	wait.For(t, "the person confirms", func() error {
 		_, err := c.Confirm(t.Context(), got.Parties[0].Sheet.Lines[0].Authority,

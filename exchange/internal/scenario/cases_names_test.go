@@ -2,11 +2,13 @@ package scenario_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 )
 
@@ -17,8 +19,10 @@ func wantName(t *testing.T, c cases.Case, want cases.NameState) {
 	}
 }
 
-func confirmName(reason cases.NameReason, officers ...exchange.Operator) cases.Update {
-	return cases.Update{Names: []cases.NameConfirmation{{Party: "applicant", Reason: reason, Officers: officers}}}
+// confirmName is the confirmation of officers who have read the number of who on the applicant's document.
+func confirmName(who exchange.Subject, reason cases.NameReason, officers ...exchange.Operator) cases.Update {
+	return cases.Update{Names: []cases.NameConfirmation{
+		{Party: "applicant", Reason: reason, Officers: officers, Number: who.ID}}}
 }
 
 // underName plans a case with the husband's number, and takes paper for some needs.
@@ -40,9 +44,9 @@ func (c counter) wrongName(t *testing.T) {
 		wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
 	}
 	for pointer, u := range map[string]cases.Update{
-		"/names/0/officers":   confirmName(cases.ChangedName, handler),
-		"/names/0/officers/1": confirmName(cases.ChangedName, handler, handler),
-		"/names/0/reason":     confirmName(cases.QuotaSpent, handler, supervisor),
+		"/names/0/officers":   confirmName(demo.Husband(), cases.ChangedName, handler),
+		"/names/0/officers/1": confirmName(demo.Husband(), cases.ChangedName, handler, handler),
+		"/names/0/reason":     confirmName(demo.Husband(), cases.QuotaSpent, handler, supervisor),
 	} {
 		_, err := c.UpdateCase(t.Context(), got.ID, u)
 		wantError(t, err, exchange.CodeField, pointer)
@@ -66,7 +70,7 @@ func (c counter) wrongName(t *testing.T) {
 
 func (c counter) rareCharacter(t *testing.T) {
 	scan := []string{strings.Repeat("d8", 32)}
-	confirmation := confirmName(cases.RareCharacter, handler, supervisor)
+	confirmation := confirmName(demo.Husband(), cases.RareCharacter, handler, supervisor)
 	a := c.underName(t, "ZJ-CASE-71", "李浩\ue863", "contributions", "income")
 	a.Sheets[0].Evidence = scan
 	got := must(c.SubmitCase(t.Context(), a))(t)
@@ -85,7 +89,7 @@ func (c counter) rareCharacter(t *testing.T) {
 	a = c.underName(t, "ZJ-CASE-72", demo.HusbandName, "household", "contributions", "income")
 	a.Sheets[0].Evidence = scan
 	got = must(c.SubmitCase(t.Context(), a))(t)
-	wantName(t, got, cases.NameUnchecked)
+	wantName(t, got, cases.NameConfirmed)
 	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
 	if !got.Parties[0].Sheet.EvidenceReused {
 		t.Error("the reused scan is not marked")
@@ -125,12 +129,13 @@ func (c counter) nameQuota(t *testing.T) {
 	wantName(t, wrong, cases.NameDiffers)
 	got := submit(14, demo.ElderName)
 	wantName(t, got, cases.NameRefused)
-	got = must(c.UpdateCase(t.Context(), got.ID, confirmName(cases.QuotaSpent, handler, supervisor)))(t)
+	got = must(c.UpdateCase(t.Context(), got.ID, confirmName(demo.Elder(), cases.QuotaSpent, handler, supervisor)))(t)
 	wantNeed(t, got, "applicant", "household", cases.Fetched, "")
 
 	nobody := exchange.Subject{Kind: exchange.Person, ID: "990102197506120017"}
 	got = c.submitFor(t, demo.StoryMatter, "ZJ-CASE-60", "张三", nobody)
-	wantName(t, got, cases.NameUnchecked)
+	c.wantNothingShown(t, got)
+	got = must(c.UpdateCase(t.Context(), got.ID, confirmName(nobody, cases.NotCompared, handler, supervisor)))(t)
 	wantNeed(t, got, "applicant", "household", cases.MustBring, "record-missing")
 }
 
@@ -156,14 +161,15 @@ steps:
 	_, err := joint.report(t, demo.Zhujian, cases.Report{Step: "fund", State: cases.Decided, Result: cases.Approved})
 	wantError(t, err, exchange.CodeCaseState, "")
 
-	must(lead.UpdateCase(t.Context(), got.ID, confirmName(cases.ChangedName, handler, supervisor)))(t)
+	must(lead.UpdateCase(t.Context(), got.ID, confirmName(demo.Husband(), cases.ChangedName, handler, supervisor)))(t)
 	other := counter{c.Cluster, c.Clients[demo.Zhujian]}
 	referral = other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
 	wantName(t, referral, cases.NameConfirmed)
 	must(lead.CloseCase(t.Context(), got.ID, handler))(t)
 }
 
-// lateMismatch replaces a denied optional check with paper, so that a material arrives before the name fails.
+// lateMismatch replaces a denied optional check with paper and a confirmation, so that a material arrives before the
+// name fails.
 func (c counter) lateMismatch(t *testing.T) {
 	c.WriteMatter(t, demo.Zhujian, "public-rental-housing.yaml",
 		oneApplicant("000725001000", "zhujian", "housing-eligibility")+
@@ -191,14 +197,21 @@ steps:
 	retry := cases.Update{Retry: []cases.Ref{got.Needs[2].Ref}, Operator: handler, Supervisor: supervisor}
 	wantNeed(t, update(retry), "applicant", "marriage", cases.Waiting, "name-check")
 	update(cases.Update{Materials: []cases.Material{{Ref: got.Needs[0].Ref}}})
-	wantNeed(t, update(retry), "applicant", "marriage", cases.Fetched, "")
+	wantNeed(t, update(retry), "applicant", "marriage", cases.Waiting, "name-check")
+	got = update(confirmName(demo.Husband(), cases.NotCompared, handler, supervisor))
+	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+	fetched := got.Needs[2].Exchange
 	must(c.ReportStep(t.Context(), got.ID, approval))(t)
 	got = must(c.ReportStep(t.Context(), got.ID, cases.Report{Step: "last", State: cases.Accepted, Staff: staff}))(t)
 	wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
 	if got.Needs[2].Answer != nil || got.Form[0].Value != "" {
 		t.Errorf("a stranger's material is shown: %+v", got)
 	}
-	got = update(confirmName(cases.ChangedName, handler, supervisor))
+	_, err = c.Answer(t.Context(), fetched)
+	wantError(t, err, exchange.CodeCaseState, "")
+	_, err = c.ResponseCertificate(t.Context(), fetched, "en")
+	wantError(t, err, exchange.CodeCaseState, "")
+	got = update(confirmName(demo.Husband(), cases.ChangedName, handler, supervisor))
 	if got.Form[0].Value != demo.WifeName {
 		t.Errorf("after the confirmation: %+v", got.Form)
 	}
@@ -215,10 +228,138 @@ steps:
 `)
 	c.PublishMatters(t, demo.Weijian)
 	got := c.submitFor(t, demo.BirthMatter, "WJ-CASE-20", "张三", demo.Wife())
-	wantName(t, got, cases.NameUnchecked)
+	wantName(t, got, cases.NameConfirmed) // in advance, which must not keep the other department from comparing it
 	referral := birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
-	must(c.UpdateCase(t.Context(), got.ID, confirmName(cases.ChangedName, handler, supervisor)))(t)
+	must(c.UpdateCase(t.Context(), got.ID, confirmName(demo.Wife(), cases.ChangedName, handler, supervisor)))(t)
 	other := counter{c.Cluster, c.Clients[demo.Gongan]}
 	other.await(t, referral.ID, "the confirmation arrives", func(c cases.Case) bool { return c.Ready })
+
+	unconfirmed := demo.SignOnPaper(c.planForWife(t, demo.BirthMatter, "WJ-CASE-21"))
+	unconfirmed.Names = nil
+	got = must(c.SubmitCase(t.Context(), unconfirmed))(t)
+	wantName(t, got, cases.NameUnchecked)
+	referral = birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
+	wantNeed(t, referral, "applicant", "marriage", cases.Fetched, "")
+	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameMatched)
+}
+
+// uncheckedJoint has no department that can compare the name.
+func (c counter) uncheckedJoint(t *testing.T) {
+	c.WriteMatter(t, demo.Renshe, "retirement.yaml", oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+`
+  - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent, step: fund}
+steps:
+  - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3, purpose: housing-eligibility}
+`)
+	c.PublishMatters(t, demo.Renshe)
+	lead, other := counter{c.Cluster, c.Clients[demo.Renshe]}, counter{c.Cluster, c.Clients[demo.Zhujian]}
+	a := demo.SignOnPaper(lead.planForWife(t, demo.RetirementMatter, "RS-CASE-2"))
+	names := a.Names
+	a.Names = nil
+	got := must(lead.SubmitCase(t.Context(), a))(t)
+	joint := birth{lead, got.ID, got.Case}
+	referral := joint.accept(t, demo.Zhujian, "fund")
+	wantName(t, referral, cases.NameUnchecked)
+	wantNeed(t, referral, "applicant", "marriage", cases.Waiting, "name-check")
+	_, err := joint.report(t, demo.Zhujian, cases.Report{Step: "fund", State: cases.Decided, Result: cases.Approved})
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	must(lead.UpdateCase(t.Context(), got.ID, cases.Update{Names: names}))(t)
+	other.awaitStatus(t, referral.ID, "applicant", "marriage", cases.Denied) // no rule names this matter
+	paper := cases.Update{Materials: []cases.Material{{Ref: referral.Needs[0].Ref}}}
+	must(other.UpdateCase(t.Context(), referral.ID, paper))(t)
+	joint.approve(t, demo.Zhujian, "fund")
+	must(lead.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Approved}))(t)
+}
+
+// wantNothingShown requires that an unchecked name keeps every response from the applicant, and stops the approval.
+func (c counter) wantNothingShown(t *testing.T, got cases.Case) {
+	t.Helper()
+	wantName(t, got, cases.NameUnchecked)
+	for _, n := range got.Needs {
+		if n.Answer != nil || n.Exchange != "" || n.Cause == "record-missing" {
+			t.Errorf("a response is shown: %+v", n)
+		}
+		if n.Cause == "name-check" && slices.ContainsFunc(got.Bring, func(b cases.Bring) bool { return b.Ref == n.Ref }) {
+			t.Errorf("the list of what to bring tells the response for %s", n.Need)
+		}
+	}
+	_, err := c.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Approved})
+	wantError(t, err, exchange.CodeCaseState, "")
+}
+
+// mistypedNumber has the wife apply under her husband's number, and tick only the line that compares no name.
+func (c counter) mistypedNumber(t *testing.T) {
+	draft := c.alone(t, "ZJ-CASE-74", func(p *cases.Plan) {
+		p.Parties[0].Subject = demo.Husband()
+		onPaper("contributions", "income")(p)
+	})
+	a := demo.SignOnPaper(draft)
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	byDocument := confirmName(demo.Wife(), cases.NotCompared, handler, supervisor)
+	early := a
+	early.Names = byDocument.Names
+	_, err := c.SubmitCase(t.Context(), early)
+	wantError(t, err, exchange.CodeField, "/names/0/number")
+
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	c.wantNothingShown(t, got)
+	for pointer, u := range map[string]cases.Update{
+		"/names/0/number":     byDocument,
+		"/names/0/reason":     confirmName(demo.Husband(), cases.ChangedName, handler, supervisor),
+		"/names/0/officers/1": confirmName(demo.Husband(), cases.NotCompared, handler, handler),
+	} {
+		_, err := c.UpdateCase(t.Context(), got.ID, u)
+		wantError(t, err, exchange.CodeField, pointer)
+	}
+	around := exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history", Subject: demo.Husband(),
+		Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}}, Purpose: "housing-eligibility",
+		Matter: got.Matter, Case: got.Case, Operator: handler,
+		Authority: lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian).Authority}
+	_, err = c.Ask(t.Context(), client.NewKey(), around)
+	wantError(t, err, exchange.CodeCaseState, "")
+
+	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
+	a = demo.SignOnPaper(extension)
+	a.Names = nil
+	untick(&a.Sheets[0], lineOf(t, extension.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	c.wantNothingShown(t, must(c.SubmitCase(t.Context(), a))(t))
+
+	must(c.DecideCase(t.Context(), got.ID, cases.Closing{Operator: handler, Result: cases.Rejected, Reason: "no"}))(t)
+	stranger := must(c.CaseProgress(t.Context(), cases.Lookup{Case: got.Case, Subject: demo.Husband()}))(t)
+	if n := len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)); n > 0 || stranger.Decision != nil {
+		t.Errorf("%d accesses; the number's owner sees %+v", n, stranger.Decision)
+	}
+}
+
+// vouchedFor confirms names in advance, and has people prove their numbers by a login.
+func (c counter) vouchedFor(t *testing.T) {
+	a := c.underName(t, "ZJ-CASE-75", "张三", "contributions", "income")
+	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	wantName(t, got, cases.NameDiffers)
+	wantNeed(t, got, "applicant", "marriage", cases.Waiting, "name-check")
+
+	loggedIn := func(number exchange.Case, name string, agent *exchange.Deputy, paper ...string) cases.Case {
+		a := c.underName(t, number, name, append(paper, "contributions", "income")...)
+		a.Names = nil
+		a.Sheets[0].Channel = "authenticated"
+		a.Sheets[0].Officers = nil
+		a.Sheets[0].Agent = agent
+		return must(c.SubmitCase(t.Context(), a))(t)
+	}
+	for _, got := range []cases.Case{loggedIn("ZJ-CASE-76", demo.HusbandName, nil, "household"),
+		loggedIn("ZJ-CASE-77", "李浩\ue863", nil)} {
+		wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+		name, household := got.Parties[0].NameCheck, needOf(t, got, "applicant", "household")
+		if name.State != cases.NameConfirmed || name.Reason != cases.ByLogin || !household.Status.Satisfied() {
+			t.Errorf("%s: the name is %+v, and the household %+v", got.Case, name, household)
+		}
+	}
+	wantName(t, loggedIn("ZJ-CASE-78", "张三", nil), cases.NameDiffers)
+	agent := &exchange.Deputy{Subject: demo.Wife(), Evidence: []string{strings.Repeat("e1", 32)},
+		Mandate: &exchange.Mandate{Matter: demo.StoryMatter, Items: []exchange.Item{"civil/marriage-history"},
+			NotBefore: c.Now().AddDate(0, 0, -1), NotAfter: c.Now().AddDate(0, 2, 0)}}
+	c.wantNothingShown(t, loggedIn("ZJ-CASE-79", demo.HusbandName, agent, "household"))
 }

@@ -167,6 +167,8 @@ func TestPrivacyCases(t *testing.T) {
 	t.Run("digital signature and withdrawal", c.digitalSignature)
 	t.Run("wrong name", c.wrongName)
 	t.Run("rare character and reused scan", c.rareCharacter)
+	t.Run("mistyped number", c.mistypedNumber)
+	t.Run("confirmation in advance, and logins", c.vouchedFor)
 	t.Run("correction", c.correction)
 	t.Run("recall", c.recall)
 	t.Run("denial and another operator", c.denial)

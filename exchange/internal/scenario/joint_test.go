@@ -45,6 +45,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	t.Run("a register confirms the signer once, fails, and blocks her", housing.registeredSigner)
 	t.Run("an heir", housing.heir)
 	t.Run("a wrong name holds every department", lead.jointName)
+	t.Run("an unchecked name holds every department", lead.uncheckedJoint)
 	t.Run("another department is down, and restored", lead.otherRestored)
 	t.Run("a restore keeps the rest of a narrowed consent", lead.narrowedAndRestored)
 	t.Run("the lead is restored", lead.leadRestored)

@@ -19,6 +19,7 @@ type planView struct {
 	matter.Definition
 	Slots    []partySlot
 	Optional []web.Option // steps
+	Corrects string       // the id of the case that the new one replaces, if any
 }
 
 // A partySlot is the fields for one person.
@@ -41,7 +42,15 @@ func (r counter) newCase() error {
 		return web.NotFound()
 	}
 	v := newPlanView(r.Request, all[i])
-	r.Form.Default(url.Values{"case": {web.Date(r.Clock()) + "-" + rand.Text()[:6]}})
+	v.Corrects = r.Query("corrects")
+	if v.Corrects != "" && !r.Posted() {
+		if err := r.prefill(v); err != nil {
+			return err
+		}
+	}
+	if r.Form.Get("case") == "" {
+		r.Form.Default(url.Values{"case": {web.Date(r.Clock()) + "-" + rand.Text()[:6]}})
+	}
 	if r.Posted() {
 		r.endInquiry()
 		if err = r.Read(r.Context(), func() error { return r.plan(v) }); err == nil {
@@ -105,9 +114,16 @@ func (r counter) plan(v planView) error {
 	if err := r.Form.Refused(); err != nil {
 		return err
 	}
-	draft, err := r.desk.Plan(r.Context(), r.desk.Caller, p)
+	draft, err := r.draft(v, p)
 	if exchange.Is(err, exchange.Conflict) {
 		return web.Invalid("case", "counter.cannot-plan")
 	}
 	return r.Done(caseAddress(draft.ID), r.explain(err, places...))
+}
+
+func (r counter) draft(v planView, p cases.Plan) (cases.Case, error) {
+	if v.Corrects != "" {
+		return r.desk.Correct(r.Context(), v.Corrects, p)
+	}
+	return r.desk.Plan(r.Context(), r.desk.Caller, p)
 }

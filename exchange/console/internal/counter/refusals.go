@@ -61,7 +61,8 @@ func (r counter) explain(err error, places ...place) error {
 	fields := map[string]string{"/case": "case", "/notAfter": "ends", "/parties/n/name": "name",
 		"/parties/n/subject": "number", "/sheets/n": "deputy", "/sheets/n/guardian": "number",
 		"/sheets/n/evidence": "scan", "/names/n/reason": "name-reason", "/witness": "witness",
-		"/supervisor": "supervisor", "/reason": "reason", "/result": "result", "/heirs/n": "relative"}
+		"/supervisor": "supervisor", "/reason": "reason", "/result": "result", "/heirs/n": "relative",
+		"/names/n/number": "again"}
 	i, err := strconv.Atoi(strings.TrimPrefix(pointerIndex.FindString(pointer), "/"))
 	if err == nil && i < len(places) {
 		if places[i].name == nil { // the label names it
@@ -75,15 +76,13 @@ func (r counter) explain(err error, places ...place) error {
 var signerPointer = regexp.MustCompile(`^/\w+/(\d+)/(guardian|representative|agent|relative)(/evidence)?$`)
 
 // explainApplication is explain for a submission. It puts what a register has said beside the signer's field.
-func (r counter) explainApplication(err error, sheets, heirs []place) error {
+func (r counter) explainApplication(err error, byList map[string][]place) error {
 	if err == nil {
 		return nil
 	}
 	e := exchange.AsError(err)
-	places := sheets
-	if strings.HasPrefix(e.Pointer, "/heirs") {
-		places = heirs
-	}
+	list, _, _ := strings.Cut(strings.TrimPrefix(e.Pointer, "/"), "/")
+	places := byList[list]
 	match := signerPointer.FindStringSubmatch(e.Pointer)
 	if match == nil || e.Kind == exchange.Invalid && match[3] == "" {
 		return r.explain(err, places...)

@@ -114,16 +114,22 @@ func (r counter) signedSheet(m exchange.Matter, p casework.PersonView) (s cases.
 // submit opens a draft once the staff have signed its requests and a witness has confirmed its sheets and duties.
 func (r counter) submit(v casework.View) error {
 	a := cases.Application{Plan: v.ID, Staff: r.staff()}
-	var sheets, heirs []place
+	places := map[string][]place{} // by the application's list
 	var witnessed []signing.Field
 	for _, p := range v.People {
+		own := place{p.Name, p.Party.Party + "-"}
+		if name, ok := r.confirmedInAdvance(p.Party); ok {
+			a.Names = append(a.Names, name)
+			places["names"] = append(places["names"], own)
+			witnessed = append(witnessed, enteredAgain(p.Party))
+		}
 		if len(p.ForHeir) > 0 {
 			heir, fields, err := r.heir(v, p)
 			if err != nil {
 				return err
 			}
 			a.Heirs = append(a.Heirs, heir)
-			heirs = append(heirs, place{p.Name, p.Party.Party + "-"})
+			places["heirs"] = append(places["heirs"], own)
 			witnessed = append(witnessed, fields...)
 		}
 		if p.Sheet == nil {
@@ -135,7 +141,7 @@ func (r counter) submit(v casework.View) error {
 			return err
 		}
 		a.Sheets = append(a.Sheets, sheet)
-		sheets = append(sheets, place{p.Name, p.Party.Party + "-"})
+		places["sheets"] = append(places["sheets"], own)
 		witnessed = append(witnessed, r.witnessFields(p, sheet)...)
 	}
 	requests, err := r.batchRequests(v, cases.ForApplication, "", &a.Signatures)
@@ -160,11 +166,11 @@ func (r counter) submit(v casework.View) error {
 	case conflict:
 		return web.Invalid("", "counter.number-taken")
 	case err != nil:
-		return r.explainApplication(err, sheets, heirs)
+		return r.explainApplication(err, places)
 	}
 	return r.collect(requests, func(ctx context.Context) (string, error) {
 		_, err := r.desk.Submit(ctx, r.desk.Caller, a)
-		return caseAddress(cmp.Or(v.Extends, v.ID)), r.explainApplication(err, sheets, heirs)
+		return caseAddress(cmp.Or(v.Extends, v.ID)), r.explainApplication(err, places)
 	})
 }
 

@@ -38,6 +38,7 @@ func TestWorkbench(t *testing.T) {
 	w.job("from nothing", shareFromNothing)
 	w.job("counter family", counterFamily)
 	w.job("counter name", counterName)
+	w.job("counter mistyped", counterMistyped)
 	w.job("counter heir", counterHeir)
 	w.job("counter steps", counterSteps)
 	w.job("counter pending", counterPending)

@@ -50,7 +50,8 @@ func (s *simulation) submitCase(st step) {
 	}
 	for range st.attempts() {
 		_, err := s.system(requester).SubmitCase(s.ctx, cases.Application{Plan: c.id,
-			Staff: cases.Staff{Operator: exchange.Operator(c.clerk)}, Sheets: []cases.SignedSheet{sheet}})
+			Staff: cases.Staff{Operator: exchange.Operator(c.clerk)}, Sheets: []cases.SignedSheet{sheet},
+			Names: fromDocument(c.person, witnesses())})
 		if err != nil && s.operators[c.clerk].suspended {
 			return
 		}
@@ -99,7 +100,7 @@ func (s *simulation) updateCase(st step) {
 		u = oneOf(s.rand, u,
 			cases.Update{Materials: []cases.Material{{Ref: cases.Ref{Party: "applicant", Need: "home"}}}},
 			cases.Update{Names: []cases.NameConfirmation{
-				{Party: "applicant", Reason: cases.ChangedName, Officers: st.officers()}}})
+				{Party: "applicant", Reason: cases.ChangedName, Officers: st.officers(), Number: c.person.id}}})
 	}
 	if c.flaw != nil {
 		s.wrongNames[c.person]++
@@ -206,9 +207,6 @@ func (s *simulation) closeCase(c *caseFile) {
 			cases.Closing{Operator: witnesses()[0], Result: want.Result, Reason: want.Reason}))
 	}
 	c.closed = true
-	if c.flaw != nil { // a case under a wrong name need not be on the person's list
-		return
-	}
 	type listed struct {
 		Number   string
 		Closed   bool
@@ -217,7 +215,11 @@ func (s *simulation) closeCase(c *caseFile) {
 	var list struct{ Data struct{ Cases []listed } }
 	s.sync()
 	s.portalOf(c.person).get("/api/v1/cases").decode(&list)
-	if !slices.Contains(list.Data.Cases, listed{c.number, true, want}) {
+	shown := slices.Contains(list.Data.Cases, listed{c.number, true, want})
+	if c.flaw != nil && shown && want.Result != "" {
+		s.violate(entitled, "a stranger reads a case's decision in the portal", c.number)
+	}
+	if c.flaw == nil && !shown {
 		s.violate(truthful, "the portal does not show how a case has ended", fmt.Sprint(c.number, want, list.Data))
 	}
 }

@@ -72,6 +72,7 @@ func (s *simulation) counterCase(st step) {
 	if !c.declined {
 		form = url.Values{"witness": {witness}, "applicant-agreed": {"1", "2"}}
 	}
+	form.Set("applicant-again", c.person.id)
 	present := []*browser{s.officer(requester, witness)}
 	if st.slip == "no witness" {
 		c.flaw = &prohibition{twoSign, "no witness has signed"}

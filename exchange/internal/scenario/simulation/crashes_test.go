@@ -114,7 +114,8 @@ func (s *simulation) crashInCase(st step) {
 	sheet := draft.Parties[0].Sheet
 	application := cases.Application{Plan: c.id, Staff: cases.Staff{Operator: exchange.Operator(c.clerk)},
 		Sheets: []cases.SignedSheet{{Party: "applicant", Root: sheet.Root, Agreed: sheet.Numbers(), Channel: "window",
-			Evidence: []string{hashOf(c.number)}, Officers: witnesses()}}}
+			Evidence: []string{hashOf(c.number)}, Officers: witnesses()}},
+		Names: fromDocument(c.person, witnesses())}
 	submit := func(ctx context.Context) error {
 		_, err := s.system(requester).SubmitCase(ctx, application)
 		return err

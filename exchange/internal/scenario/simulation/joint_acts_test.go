@@ -61,7 +61,7 @@ func (s *simulation) submitJoint(st step, m jointMatter, clerk, declined string)
 		}
 	}
 	got := must(lead.SubmitCase(s.ctx, cases.Application{Plan: draft.ID, Sheets: []cases.SignedSheet{sheet},
-		Staff: cases.Staff{Operator: exchange.Operator(clerk)}}))
+		Staff: cases.Staff{Operator: exchange.Operator(clerk)}, Names: fromDocument(c.person, witnesses())}))
 	c.lead.id = got.ID
 	for _, p := range c.parts() {
 		l := lineFor(got, cases.MainLine, p.dept)

@@ -34,6 +34,7 @@ func actions() []action {
 		{"emergency", 3, (*s).emergency, []string{"other person", "one officer"}},
 		{"submit a case", 7, (*s).submitCase, []string{"wrong name", "twice", "one officer"}},
 		{"counter case", 9, (*s).counterCase, []string{"wrong name", "no witness", "no document", "old scan"}},
+		{"apply without a comparison", 3, (*s).applyUncompared, []string{"wrong number", "wrong number", "one officer"}},
 		{"view a case", 10, (*s).viewCase, nil},
 		{"download a case's certificate", 4, (*s).downloadCaseCertificate, nil},
 		{"update a case", 4, (*s).updateCase, []string{"one officer"}},

@@ -44,6 +44,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
 		Mount: func(f *Frontends) {
 			f.API.Matters, f.API.Cases = matters, service
+			f.API.CaseNames = service
 			f.API.Certificates = certificates
 			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches, certificates}
 			f.Peer.Joint = service.Joint()

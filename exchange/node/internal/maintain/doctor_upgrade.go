@@ -82,6 +82,9 @@ func (d *doctor) upgrade(ctx context.Context) {
 		d.addMessage("upgrade", FindingOK, "", exchange.Messagef(
 			"upgrade one node at a time: the ledger has every feature that this version requires"))
 	}
+	if d.otherProgram {
+		d.uncomparedNames(ctx)
+	}
 	if d.otherProgram && d.status.Standby != nil {
 		d.addMessage("standby", FindingWarn, ReasonUpgradeStep, exchange.Messagef(
 			"upgrade both hosts, one directly after the other: an older host cannot take over from a newer one"))

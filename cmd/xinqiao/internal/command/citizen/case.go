@@ -73,7 +73,7 @@ A party who has died has no sheet: give --deceased, --relative, --kinship, --int
 					"sheets", apiform.Each(parseSheet)),
 				apiform.EvidenceField("evidence"),
 				apiform.WitnessesField("officers"),
-				material, value, signatureField(),
+				material, value, signatureField(), confirmNameField(), numberField(),
 				cli.NewField("deceased", "`party` who has died", "heir.deceased", apiform.Text()),
 				cli.NewField("relative", "`party` who applies as their near relative", "heir.relative", apiform.Text()),
 				cli.NewField("kinship", "`relation` to the deceased: spouse, parent, child, …", "heir.kinship",
@@ -93,15 +93,13 @@ A party who has died has no sheet: give --deceased, --relative, --kinship, --int
 			Fields: []cli.Field{apiform.CursorField()}},
 		{Use: "update ID", Short: "Add materials or form values to a case, retry a need, or take the case over",
 			Example: `  xinqiao case update ID --material applicant/lease --retry spouse/income
+  xinqiao case update ID --confirm-name applicant=not-compared:op-1,op-2 --number-file applicant=number.txt
   xinqiao case update ID --operator op-2`,
-			Method: http.MethodPost, Path: path + "/{id}/updates", Print: cli.Decoded(printCase),
+			Method: http.MethodPost, Path: path + "/{id}/updates", Print: cli.Decoded(printCase), Finish: addNumbers,
 			Fields: []cli.Field{material, value,
 				cli.NewField("retry", "a need to request again, as `PARTY/NEED`; repeatable", "retry",
 					apiform.Each(parseRef)),
-				cli.NewField("confirm-name",
-					"a name that two officers saw on the document, as `PARTY=REASON:OFFICER,OFFICER`; repeatable",
-					"names", apiform.Each(parseNameConfirmation)),
-				operatorField(), supervisorField(), signatureField()}},
+				confirmNameField(), numberField(), operatorField(), supervisorField(), signatureField()}},
 		{Use: "withdraw ID", Short: "Withdraw one line of a consent sheet",
 			Example: "  xinqiao case withdraw ID --party spouse --line 3 --officer op-1",
 			Method:  http.MethodPost, Path: path + "/{id}/withdrawal", Print: cli.Decoded(printCase),
@@ -189,18 +187,6 @@ func parseFormValue(text string) (cases.FormValue, error) {
 	return cases.FormValue{Party: ref.Party, Field: ref.Need, Value: value}, err
 }
 
-func parseNameConfirmation(text string) (cases.NameConfirmation, error) {
-	party, rest, _ := strings.Cut(text, "=")
-	reason, officers, _ := strings.Cut(rest, ":")
-	first, second, ok := strings.Cut(officers, ",")
-	if !ok {
-		return cases.NameConfirmation{}, errors.New(
-			"want PARTY=REASON:OFFICER,OFFICER; the reason is rare-character, changed-name or quota")
-	}
-	return cases.NameConfirmation{Party: party, Reason: cases.NameReason(reason),
-		Officers: []exchange.Operator{exchange.Operator(first), exchange.Operator(second)}}, nil
-}
-
 func parseSheet(text string) (api.SignedSheet, error) {
 	party, rest, named := strings.Cut(text, "=")
 	root, numbers, listed := strings.Cut(rest, ":")
@@ -219,7 +205,10 @@ func parseSheet(text string) (api.SignedSheet, error) {
 }
 
 // witnessSheets gives the evidence and the officers to each sheet that a flag describes, and the officers to an heir.
-func witnessSheets(_ context.Context, _ *client.Client, form map[string]any) error {
+func witnessSheets(ctx context.Context, c *client.Client, form map[string]any) error {
+	if err := addNumbers(ctx, c, form); err != nil {
+		return err
+	}
 	if heir, given := form["heir"].(map[string]any); given {
 		heir["officers"] = form["officers"]
 		others, _ := form["heirs"].([]any)

@@ -23,6 +23,15 @@ public final class CaseApplication extends Body<CaseApplication> {
                 "officers", officers));
     }
 
+    /**
+     * Confirms a party's name, in case no holder can compare it. The second officer enters the number from the
+     * identity document, without seeing the first entry.
+     */
+    public CaseApplication confirmName(String party, String number, String... officers) {
+        return add("names", Json.object("party", party, "reason", "not-compared", "number", number,
+                "officers", officers));
+    }
+
     private static String[] hashes(byte[] scan) {
         return new String[] {Hex.toHexString(Sm.hash(scan))};
     }

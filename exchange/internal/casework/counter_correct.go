@@ -1,0 +1,108 @@
+package casework
+
+import (
+	"context"
+	"time"
+
+	"xinqiao/exchange/cases"
+	"xinqiao/policy/matter"
+)
+
+// Sheets, legal bases and requests all name a party, so a case with a mistyped name or number cannot be changed. It is
+// replaced by a new one, which its parties sign again.
+
+// Entered returns the plan of one of the counter's drafts or open cases, as the clerk has entered it.
+func (d Desk) Entered(ctx context.Context, id string) (cases.Plan, error) {
+	r, err := d.correctable(id)
+	if err != nil {
+		return cases.Plan{}, err
+	}
+	law, err := d.party.Law(ctx)
+	if err != nil {
+		return cases.Plan{}, err
+	}
+	p := cases.Plan{Matter: r.Matter.Matter, Lang: string(r.Lang)}
+	if r.State == cases.Draft { // a number can be submitted only once
+		p.Case = r.Number
+	}
+	if end := time.Unix(r.NotAfter, 0); len(r.Extensions) == 0 && end.Before(r.consentsEnd(law, time.Time{})) {
+		p.NotAfter = end
+	}
+	for _, party := range r.People {
+		p.Parties = append(p.Parties, cases.Person{Role: party.Role, Name: party.Name, Subject: party.Subject})
+	}
+	for _, n := range r.Needs {
+		if r.spec(n.ID).Origin == matter.Deposit && n.Holder != "" {
+			p.Deposits = append(p.Deposits, cases.Deposited{Ref: n.ref(), Holder: n.Holder})
+		}
+	}
+	for _, st := range r.Steps {
+		if st.State == cases.Skipped {
+			p.Without = append(p.Without, st.ID)
+		}
+	}
+	if r.State == cases.Open {
+		err = d.recordView(ctx, r, nil)
+	}
+	return p, err
+}
+
+func (d Desk) correctable(id string) (*record, error) {
+	r, err := d.get(d.Caller, id)
+	if err == nil && (r.System != d.Caller.System || r.State == cases.Closed || r.Extends != nil) {
+		err = noCase()
+	}
+	return r, err
+}
+
+// Correct plans a case in the place of another, which it then closes without a decision. The new draft keeps the
+// form values and the papers of the old case.
+func (d Desk) Correct(ctx context.Context, id string, p cases.Plan) (cases.Case, error) {
+	old, err := d.correctable(id)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	r, err := d.newDraft(ctx, d.Caller, p)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	r.keepEntries(old)
+	draft, err := d.finishPlan(ctx, d.Caller, r, p)
+	if err != nil {
+		return cases.Case{}, err
+	}
+	_, err = d.Close(ctx, d.Caller, id, cases.Closing{Operator: d.Clerk.Operator})
+	if err != nil && d.isClosed(old) {
+		err = nil // the node completes the closing by itself
+	}
+	return draft, err
+}
+
+func (d Desk) isClosed(r *record) bool {
+	stored, err := d.load(r.ID)
+	return err == nil && stored.State == cases.Closed
+}
+
+// keepEntries copies what people have handed in or stated. It leaves out what came from a register under a number
+// that has now changed, and any value that amends a response, since the new case does not have that response.
+func (r *record) keepEntries(old *record) {
+	for _, was := range old.Needs {
+		n := r.need(was.ref())
+		if n == nil || was.Status != cases.Supplied {
+			continue
+		}
+		sameNumber := r.person(n.Party).Subject.Same(old.person(n.Party).Subject)
+		if origin := r.spec(n.ID).Origin; sameNumber || origin == matter.Upload || origin == matter.Declared {
+			n.set(cases.Supplied, "")
+			n.Reason = was.Reason
+			n.Values = was.Values
+		}
+	}
+	for _, v := range old.Form {
+		source := old.need(cases.Ref{Party: v.Party, Need: old.field(v.Party, v.Field).Need})
+		amends := source != nil && source.Exchange != "" && source.Status != cases.Denied
+		if r.field(v.Party, v.Field) != nil && !amends {
+			r.Form = append(r.Form, v)
+		}
+	}
+}

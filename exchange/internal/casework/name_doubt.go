@@ -1,0 +1,63 @@
+package casework
+
+import (
+	"xinqiao/exchange/cases"
+)
+
+// Until a party's name is cleared, their number may be a stranger's. This file says what is kept from the applicant
+// and from that stranger meanwhile.
+
+// doubtedParty returns a party whose name keeps this department from deciding, or nil.
+func (r *record) doubtedParty() *person {
+	return find(r.People, func(p *person) bool { return !r.nameOf(p.Party).State.Cleared() })
+}
+
+func errNameInDoubt(party string) error {
+	return conflict("see nameCheck in the case's parties", "the case is stopped: the name of %s is not cleared", party)
+}
+
+// heldBack reports whether a need's response may be about a stranger: it came before the name failed, or it is the
+// "no record" that left the name unchecked.
+func (r *record) heldBack(n *need) bool {
+	name := r.nameOf(n.Party)
+	absent := n.Status == cases.NoRecord || n.Cause == recordMissing || n.Cause == tooOld
+	return n.answered() && name.failed() || absent && !name.State.Cleared() && r.carriesName(n)
+}
+
+// hiddenFrom reports whether the owner of a party's number is kept from the progress and the decision of the case.
+func (r *record) hiddenFrom(party string) bool {
+	name := r.nameOf(party)
+	closedByEarlierRelease := r.State == cases.Closed && r.nameCheck(party).Result.State == ""
+	return name.failed() || !name.State.Cleared() && !closedByEarlierRelease
+}
+
+// keepDoubts notes, when a case is closed, the names that nobody has cleared.
+func (r *record) keepDoubts() {
+	for i := range r.Names {
+		if c := &r.Names[i]; c.Result.State == "" {
+			c.Result.State = cases.NameUnchecked
+		}
+	}
+}
+
+// CheckBasis refuses a calling system's own request on a legal basis of a case, while the case itself may not use it.
+func (s *Service) CheckBasis(authority string) error {
+	r, err := s.openCaseWith(authority)
+	if r == nil {
+		return err
+	}
+	b := find(r.Bases, func(b *basis) bool { return b.Authority == authority })
+	if b != nil && !r.nameOf(b.Party).State.Cleared() {
+		return errNameInDoubt(b.Party)
+	}
+	return nil
+}
+
+// CheckResponse refuses a calling system's own read of a response that its case holds back.
+func (s *Service) CheckResponse(response string) error {
+	r, n, err := s.needOf(response)
+	if n != nil && r.heldBack(n) {
+		return errNameInDoubt(n.Party)
+	}
+	return err
+}
