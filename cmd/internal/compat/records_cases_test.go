@@ -37,6 +37,13 @@ func (r *records) submit(dept string, draft cases.Case) cases.Case {
 	return c
 }
 
+// ignoreUnchecked is ignore for a release that checked no names. Its open cases now wait for a confirmation.
+func (r *records) ignoreUnchecked(paths ...string) {
+	if !r.release.since("0.4.0") {
+		r.ignore(paths...)
+	}
+}
+
 // writeCases closes the demo's case, and adds an open case and a draft that reuse the deposit.
 func (r *records) writeCases() {
 	sh, lease := r.system(r.installed, "zhujian"), cases.Ref{Party: "applicant", Need: "lease"}
@@ -60,9 +67,11 @@ func (r *records) writeCases() {
 	r.recordAPI("zhujian", "/cases/"+closed, "", `"closed"`)
 	r.recordAPI("zhujian", "/cases/"+open.ID, "", `"fetched"`, `"reused"`, "示例路1号")
 	r.ignore(".licence.position") // the ledger's size at the time of the read
+	r.ignoreUnchecked(".ready")
 	r.recordAPI("zhujian", "/cases/"+draft.ID, "", `"draft"`)
 	r.ignore(".toSign[0].root", ".toSign[0].requests[0].statement") // the unsent request gains the name
 	r.recordAPI("zhujian", "/cases", "", "OPEN-1", "JOINT-1")
+	r.ignoreUnchecked(".ready")
 	r.unfinished = append(r.unfinished, func() {
 		submitted := r.submit("zhujian", draft)
 		if name := submitted.Parties[0].NameCheck; name == nil || name.State != cases.NameMatched {
@@ -77,7 +86,8 @@ func (r *records) writeCases() {
 // approved once two officers have confirmed the name.
 func (r *records) writeUncheckedCase() {
 	p := demo.HousingPlan("UNCHECKED-1")
-	p.Parties, p.Materials = p.Parties[:1], p.Materials[:1]
+	p.Parties = []cases.Person{{Role: "applicant", Name: demo.HusbandName, Subject: demo.Husband()}}
+	p.Materials = p.Materials[:1]
 	for _, need := range []string{"household", "contributions", "income"} {
 		paper := cases.Material{Ref: cases.Ref{Party: "applicant", Need: need}, Reason: "own-choice"}
 		p.Materials = append(p.Materials, paper)
@@ -86,7 +96,7 @@ func (r *records) writeUncheckedCase() {
 	application.Names = nil
 	_, err := r.sdk("zhujian").SubmitCase(r.t.Context(), application)
 	check(r.t, err)
-	r.recordAPI("zhujian", "/cases/"+application.Plan, "", `"fetched"`, demo.HusbandName)
+	r.recordAPI("zhujian", "/cases/"+application.Plan, "", `"fetched"`, demo.WifeName)
 	r.ignore(".nameCheck")
 	r.unfinished = append(r.unfinished, func() {
 		sh := r.system(r.installed, "zhujian")
@@ -94,7 +104,7 @@ func (r *records) writeUncheckedCase() {
 		if _, err := sh.try(approve, application.Plan); err == nil || !strings.Contains(err.Error(), "not cleared") {
 			r.t.Errorf("the approval of a case with an unchecked name: %v", err)
 		}
-		sh.write("number", demo.Wife().ID)
+		sh.write("number", demo.Husband().ID)
 		sh.run("xinqiao case update %s --confirm-name applicant=not-compared:op-0417,op-0502 "+
 			"--number-file applicant=number", application.Plan)
 		sh.run(approve, application.Plan)
@@ -119,6 +129,7 @@ func (r *records) writeJointCase() {
 	r.ignore(".toSign[0].root", ".toSign[0].requests[0].statement") // the unsent request gains the name
 	r.recordAPI(centre, "/cases/"+c.ID, "", `"referred"`, `"history"`)
 	r.ignore(".anchor") // renewed after midnight
+	r.ignoreUnchecked(".ready")
 	r.unfinished = append(r.unfinished, func() {
 		report("zhujian", referral, "fund", "accepted")
 		r.awaitStep(centre, c.ID, "fund", "accepted")

@@ -224,6 +224,7 @@ func (r *records) writeComplaints() {
 	r.recordPortal("/complaints", "未经同意", "已核实", "用途不明", sealed)
 	r.recordPortal("/cases/"+closedCase, "等候太久")
 	r.recordPortal("/cases", "OPEN-1", "JOINT-1")
+	r.ignoreUnchecked(".ready", ".steps")
 	r.recordPortal("/deposits", "deposit/lease")
 	r.recordPortal("/topics", "轮候名单")
 	r.recordAPI(centre, "/feedback/"+open, "", `"open"`)

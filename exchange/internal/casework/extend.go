@@ -147,12 +147,11 @@ func (r *record) replaceSheet(p *person, next *sheet) {
 		return
 	}
 	p.Earlier = append(p.Earlier, *old)
-	numbers := p.numbering()
 	for i, l := range old.Lines {
 		if b := r.basis(l.Basis); l.State == agreed && (b == nil || len(r.needsOn(b)) > 0) {
 			_, l.Carried, _ = strings.Cut(old.lineText(i), ". ")
 			if next.Lines[0].Number > 0 { // a stored draft may have been printed with its positions as numbers
-				l.Number = numbers.assign(l)
+				l.Number = old.number(i)
 			}
 			next.Lines = append(next.Lines, l)
 		}

@@ -48,7 +48,7 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 		p := &r.People[i]
 		sh := &sheet{Version: w.Version(), Withdrawal: w.Withdrawal()}
 		if extended != nil {
-			sh.numbering = new(extended.person(p.Party).numbering())
+			sh.numbering = newNumbering(r, extended, p.Party)
 		}
 		sh.addText(w.Header(p.Name, p.Subject))
 		var duties []string

@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -126,6 +127,20 @@ func (c counter) optionalNeeds(t *testing.T) {
 	if n := len(accessesIn(t, c.Cluster, demo.Zhujian, got.Case)); n != 2 || !got.Ready {
 		t.Errorf("%d accesses, ready = %t; want 2 and true", n, got.Ready)
 	}
+	const line = ". 住建向民政查询："
+	wantReceipt(t, got, "1"+line+"未同意", "2"+line+"已同意", "3"+line+"已撤回")
+
+	// The lines of one holder stay apart in an extension, also when one of them drops out.
+	paper := cases.Material{Ref: cases.Ref{Party: "applicant", Need: "spouse"}}
+	must(c.UpdateCase(t.Context(), got.ID, cases.Update{Materials: []cases.Material{paper}}))(t)
+	extension := demo.SignOnPaper(c.planExtension(t, got.ID))
+	if numbers := extension.Sheets[0].Agreed; !slices.Equal(numbers, []int{2, 3}) {
+		t.Fatalf("the extension's sheet has the lines %v", numbers)
+	}
+	extension.Sheets[0].Agreed = []int{2}
+	got = must(c.SubmitCase(t.Context(), extension))(t)
+	wantNeed(t, got, "applicant", "registry", cases.Declined, "withdrawn")
+	wantReceipt(t, got, "2"+line+"已同意", "3"+line+"未同意")
 	must(c.CloseCase(t.Context(), got.ID, handler))(t)
 }
 

@@ -18,16 +18,14 @@ type Recorded struct {
 
 // Receipt returns what a person takes home. recorded has the consents by their IDs.
 //
-// After an extension, the new sheet and an earlier one can each have a line for the same permission. The receipt has
+// After an extension, the new sheet and an earlier one can each have a line with the same number. The receipt has
 // one line for both, which says what is in force.
 func (w SheetWriter) Receipt(sheet cases.Sheet, recorded map[string]Recorded) string {
 	rest := slices.Clone(sheet.Lines)
 	slices.SortStableFunc(rest, func(a, b cases.Line) int { return force(b) - force(a) })
 	var groups [][]cases.Line
 	for _, l := range rest {
-		i := slices.IndexFunc(groups, func(g []cases.Line) bool {
-			return g[0].Kind == l.Kind && g[0].Provider == l.Provider && g[0].Recipient == l.Recipient
-		})
+		i := slices.IndexFunc(groups, func(g []cases.Line) bool { return g[0].Number == l.Number })
 		switch {
 		case i < 0:
 			groups = append(groups, []cases.Line{l})
@@ -46,7 +44,7 @@ func (w SheetWriter) Receipt(sheet cases.Sheet, recorded map[string]Recorded) st
 // force ranks the states of a line. An empty box changes nothing, so it counts least.
 func force(l cases.Line) int { return slices.Index([]string{"withdrawn", "agreed"}, l.State) }
 
-// receiptLine words lines that have the same permission and state.
+// receiptLine words lines that have the same number and state.
 func (w SheetWriter) receiptLine(same []cases.Line, recorded map[string]Recorded) string {
 	first := same[0]
 	what := fill(w.form.Lines[first.Kind], "requester", w.dept(first.Recipient), "holder", w.dept(first.Provider))
