@@ -99,6 +99,7 @@ func TestLifeOfAConsent(t *testing.T) {
 		rapid.Check(t, func(t *rapid.T) {
 			n++
 			f := w.form(3)
+			f.Evidence = []string{w.newScan()}
 			f.Case, f.NotAfter = exchange.Case(fmt.Sprint("ZJ-LIFE-", n)), w.now().Add(3*time.Hour)
 			info, err := w.sites[asker].broker.Register(w.t.Context(), "counter", string(f.Case), f)
 			if err != nil {

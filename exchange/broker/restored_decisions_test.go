@@ -380,9 +380,13 @@ func refusalsAfterRestore(t *testing.T, w *world) {
 
 func registrationsAfterRestore(t *testing.T, w *world) {
 	b, form := w.backUp(), w.form(5)
+	register := func(key string) exchange.AuthorityInfo {
+		form.Evidence = []string{fmt.Sprintf("%x", w.engine.Sum([]byte(key)))}
+		return must[exchange.AuthorityInfo](t)(w.register(key, form))
+	}
 	ids := map[string]string{}
 	for _, key := range []string{"withdrawn", "narrowed", "untouched"} {
-		ids[key] = must[exchange.AuthorityInfo](t)(w.register(key, form)).ID
+		ids[key] = register(key).ID
 	}
 	requester := w.sites[asker].broker
 	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["withdrawn"], atWindow, "moved"))
@@ -390,17 +394,17 @@ func registrationsAfterRestore(t *testing.T, w *world) {
 	b.putBack()
 	for key, want := range map[string]policy.AuthorityState{"withdrawn": policy.StateWithdrawn,
 		"narrowed": policy.StateInvalid, "untouched": policy.StateActive} {
-		info := must[exchange.AuthorityInfo](t)(w.register(key, form))
+		info := register(key)
 		if info.State != string(want) || (info.ID == ids[key]) == (key == "untouched") {
 			t.Errorf("a retry of the %s consent %s: %+v", key, ids[key], info)
 		}
 	}
 	requester = w.sites[asker].broker
 	must[exchange.AuthorityInfo](t)(requester.Withdraw(t.Context(), "counter", ids["untouched"], atWindow, "moved"))
-	if info := must[exchange.AuthorityInfo](t)(w.register("untouched", form)); info.State != "withdrawn" {
+	if info := register("untouched"); info.State != "withdrawn" {
 		t.Errorf("the withdrawal of a lost consent has left its replacement %s", info.State)
 	}
-	if info := must[exchange.AuthorityInfo](t)(w.register("new", form)); info.State != string(policy.StateActive) {
+	if info := register("new"); info.State != string(policy.StateActive) {
 		t.Errorf("a new consent: %+v", info)
 	}
 }

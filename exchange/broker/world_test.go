@@ -537,7 +537,9 @@ func (w *world) form(reads uint32) exchange.ConsentForm {
 // consent registers one and returns its id.
 func (w *world) consent(reads uint32) string {
 	w.t.Helper()
-	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), w.form(reads))).ID
+	f := w.form(reads)
+	f.Evidence = []string{w.newScan()}
+	return must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", rand.Text(), f)).ID
 }
 
 func question(authorityID string) exchange.Question {

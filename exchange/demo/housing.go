@@ -29,7 +29,7 @@ func HousingPlan(number exchange.Case) cases.Plan {
 }
 
 // SignOnPaper returns the application in which everybody has ticked every line of a draft at the counter. The two
-// officers confirm the names that no holder can compare.
+// officers confirm the names that no holder can compare. Each sheet's own hash stands for that of its scan.
 func SignOnPaper(draft cases.Case) cases.Application {
 	a := cases.Application{Plan: draft.ID, Staff: cases.Staff{Operator: operator}}
 	officers := []exchange.Operator{operator, "op-0502"}
@@ -40,7 +40,7 @@ func SignOnPaper(draft cases.Case) cases.Application {
 		}
 		if p.Sheet != nil {
 			a.Sheets = append(a.Sheets, cases.SignedSheet{Party: p.Party, Root: p.Sheet.Root, Agreed: p.Sheet.Numbers(),
-				Channel: "window", Evidence: []string{strings.Repeat("a5", 32)}, Officers: slices.Clone(officers)})
+				Channel: "window", Evidence: []string{p.Sheet.Root}, Officers: slices.Clone(officers)})
 		}
 	}
 	return a

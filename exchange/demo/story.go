@@ -3,6 +3,7 @@ package demo
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -190,7 +191,12 @@ func consentFor(subject exchange.Subject, number exchange.Case, reads uint32) ex
 		NotAfter: time.Now().Add(72 * time.Hour), MaxReads: reads}
 	return exchange.ConsentForm{Covered: covered, Channel: "window", Officers: []exchange.Operator{operator, "op-0502"},
 		Notice:   Told(),
-		Evidence: []string{strings.Repeat("a5", 32)}}
+		Evidence: NewScan()}
+}
+
+// NewScan returns the evidence of a sheet that has just been signed: the hash of a file that nobody has sent before.
+func NewScan() []string {
+	return []string{fmt.Sprintf("%x", gm.Emmansun().Sum([]byte(rand.Text())))}
 }
 
 func valuesOf(item exchange.Item, fields ...exchange.Field) (views []exchange.ItemView) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -147,7 +146,7 @@ func form(subject exchange.Subject, number exchange.Case, reads uint32) exchange
 		Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: value("marital_status")}, {Item: demo.MarriageRecord, View: value("spouse_name")}}},
 		Channel:  "window",
 		Notice:   demo.Told(),
-		Evidence: []string{strings.Repeat("a5", 32)}, Officers: []exchange.Operator{handler, reviewer}}
+		Evidence: demo.NewScan(), Officers: []exchange.Operator{handler, reviewer}}
 }
 
 func question(subject exchange.Subject, number exchange.Case, authority string) exchange.Question {

@@ -39,14 +39,18 @@ func writeExchanges(c demoCluster) *exchanges {
 
 const married = "已婚"
 
+// registerCommand takes the number of the consent's case, and that of the case for which its sheet was scanned.
+const registerCommand = `xinqiao consent register --provider minzheng --case %s --reads 10
+	--view civil/marriage-record:marital_status --subject-file subject.txt --matter 000725001000
+	--purpose housing-eligibility --officer op-0417 --officer op-0502 --evidence %s.scan --get id`
+
 // registerConsent returns a request under a new consent.
 func (e *exchanges) registerConsent(number exchange.Case) exchange.Question {
 	sh := e.system(e.release, "zhujian")
 	subject := exchange.Subject{Kind: exchange.Person, ID: "990102199208250017"}
 	sh.write("subject.txt", subject.ID)
-	consent := sh.run(`xinqiao consent register --provider minzheng --case %s --reads 10
-		--view civil/marriage-record:marital_status --subject-file subject.txt --matter 000725001000
-		--purpose housing-eligibility --officer op-0417 --officer op-0502 --evidence subject.txt --get id`, number)
+	sh.write(string(number)+".scan", string(number))
+	consent := sh.run(registerCommand, number, number)
 	return exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: subject, Case: number,
 		Authority: consent, Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}},
 		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Operator: "op-0417"}
@@ -127,4 +131,13 @@ func (e *exchanges) requireKept() {
 	}
 	e.requireResult(e.ask(client.NewKey(), e.valid), married)
 	e.requireResult(e.ask(client.NewKey(), e.withdrawn), string(exchange.DenyWithdrawn))
+}
+
+// requireScanRefused sends the scan of the consent that was withdrawn under the release again.
+func (e *exchanges) requireScanRefused() {
+	e.t.Helper()
+	_, err := e.system(e.current, "zhujian").try(registerCommand, "STORED-3", e.withdrawn.Case)
+	if !strings.Contains(fmt.Sprint(err), "has withdrawn") {
+		e.t.Errorf("a new consent on the withdrawn scan: %v", err)
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,6 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -174,13 +174,14 @@ func (w *worker) register() (consent, bool) {
 		Case: c.number, Purposes: []exchange.Purpose{"eligibility"}, NotAfter: time.Now().Add(time.Hour),
 		MaxReads: 1000,
 		Views:    []exchange.ItemView{{Item: w.item, View: exchange.View{Field: "origin", Mode: exchange.Value}}}}
+	scan := demo.NewScan()
 	info, ok := persist(w, "register", func(ctx context.Context) (exchange.AuthorityInfo, error) {
 		notice, _, err := w.api.Notice(ctx, covered, "")
 		if err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
 		return w.api.Register(ctx, key, exchange.ConsentForm{Covered: covered, Notice: notice, Channel: "window",
-			Officers: []exchange.Operator{"op-1", "op-2"}, Evidence: []string{strings.Repeat("a5", 32)}})
+			Officers: []exchange.Operator{"op-1", "op-2"}, Evidence: scan})
 	})
 	c.id, w.receipts = info.ID, append(w.receipts, info.Receipt)
 	return c, ok

@@ -86,6 +86,7 @@ func upgradeLaterRelease(c demoCluster, isLast bool) {
 		requireSame("the upgrade")
 	}
 	work.requireFinished()
+	work.requireScanRefused()
 	c.stop("zhujian")
 	c.requireIndexContinued("zhujian", index)
 	c.start(c.current, "zhujian")
@@ -95,6 +96,7 @@ func upgradeLaterRelease(c demoCluster, isLast bool) {
 	c.awaitVote("minzheng")
 	c.restoreBackup(c.current, "zhujian")
 	requireSame("the restore")
+	work.requireScanRefused()
 	for _, resume := range r.unfinished {
 		resume()
 	}

@@ -114,7 +114,7 @@ func (s *Service) release(ctx context.Context, r *record, b *basis) error {
 	}
 	var err error
 	if b.live() {
-		_, err = s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, "case-closed")
+		err = s.cfg.Consents.Release(ctx, r.System, b.Authority, "case-closed")
 	}
 	err = errors.Join(err, s.cfg.Consents.CloseCase(ctx, r.Number, b.Provider, r.person(b.Party).Subject))
 	b.Ended = b.Ended || err == nil
@@ -138,8 +138,7 @@ func (s *Service) dropUnwanted(ctx context.Context, r *record, b *basis) error {
 	if len(r.needsOn(b)) == 0 {
 		reason = "case-extended"
 	}
-	_, err := s.cfg.Consents.Withdraw(ctx, r.System, b.Authority, exchange.Heard{LoggedIn: true}, reason)
-	return err
+	return s.cfg.Consents.Release(ctx, r.System, b.Authority, reason)
 }
 
 // Withdraw takes back one line of a sheet. When it returns without an error, no node releases anything on that line.
@@ -192,7 +191,7 @@ func (s *Service) withdrawLine(ctx context.Context, r *record, l line, heard exc
 		if err := s.endConsent(ctx, r, b, l.Kind, heard); err != nil {
 			return err
 		}
-		if b.narrows(l.Kind) { // no event tells a restored case of a narrowing
+		if b.narrows(l.Kind) || !b.Registered { // no event tells a restored case of these
 			r.Unmarked = append(r.Unmarked, l)
 		}
 		return nil

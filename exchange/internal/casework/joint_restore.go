@@ -33,6 +33,9 @@ const caseLost = "case-lost"
 func (j *Joint) markLines(ctx context.Context, r *record) error {
 	for len(r.Unmarked) > 0 {
 		l := r.Unmarked[0]
+		if err := j.service.withdrawScans(ctx, r, l); err != nil {
+			return err
+		}
 		mark := lifecycle.Mark{Topic: lineTopic, ID: r.markID(l), Value: int64(slices.Index(markedLines(), l.Kind))}
 		if err := j.party.Mark(ctx, mark); err != nil {
 			return err

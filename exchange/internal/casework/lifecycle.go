@@ -29,9 +29,8 @@ func (s *Service) Owner() lifecycle.Owner {
 				"联办办件由其他部门重新发送转交和报告；牵头部门丢失的办件，其他部门自动办结各自的部分。"},
 		Repeat: lang.Text{
 			EN: "Have the client systems repeat their changes and closings. For a newer case, the parties must sign " +
-				"a new sheet: do not send the old scan, because they may have withdrawn that consent.",
-			ZH: "请业务系统重做其变更和办结。较新的办件须由当事人重新签署：" +
-				"请勿提交原来的扫描件，因为当事人可能已经撤回同意。"},
+				"a new sheet.",
+			ZH: "请业务系统重做其变更和办结。较新的办件须由当事人重新签署。"},
 		Reconcile: s.reconcile,
 		Expire:    s.Expire,
 		Every:     time.Hour,

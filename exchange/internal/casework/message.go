@@ -168,6 +168,9 @@ func (j *Joint) deliver(ctx context.Context, id ledger.ID, to exchange.Dept) err
 			return refusal
 		}
 		j.party.Crash("joint-after-send")
+		if err := j.markReferredScans(ctx, *m); err != nil {
+			return err
+		}
 		if err := j.delivered(id, *m, refusal); err != nil {
 			return err
 		}

@@ -300,6 +300,9 @@ func (j *Joint) checkReferredConsent(ctx context.Context, r *record, b *basis, w
 	if err == nil {
 		err = j.cfg.Consents.CheckSheet(ctx, *c)
 	}
+	if err == nil {
+		err = j.checkReferredScans(ctx, r, b)
+	}
 	if err != nil && !final(err) {
 		return err
 	}

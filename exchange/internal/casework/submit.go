@@ -118,6 +118,9 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 	if err := concurrently(a.Names, audit); err != nil {
 		return err
 	}
+	if err := s.storeReferredScans(r); err != nil {
+		return err
+	}
 	return store(law)
 }
 
@@ -240,6 +243,9 @@ func (s *Service) checkSigner(ctx context.Context, r *record, law profile.Profil
 		return invalid("/officers", "name the two officers who were present", "a sheet on paper needs two witnesses")
 	case signed.Guardian == nil && policy.AgeOf(law, p.Subject, time.Unix(r.Created, 0)) == policy.Child:
 		return invalid("/guardian", "name the guardian who signed", "%s is under %d", p.Party, law.ConsentAge)
+	}
+	if err := s.cfg.Consents.CheckScans(ctx, p.Subject, signed.Evidence); err != nil {
+		return err
 	}
 	p.Sheet.Evidence = signed.Evidence
 	p.Sheet.Witnesses, err = s.witnesses(ctx, r, signed.Officers)

@@ -167,7 +167,7 @@ func (w eventsWorld) consent(by *client.Client, holder exchange.Dept, item excha
 	view := exchange.View{Field: field, Mode: exchange.Value}
 	q := exchange.Question{Holder: holder, Item: item, Subject: s, Views: []exchange.View{view}, Operator: "op-0417",
 		Purpose: demo.StoryPurpose, Matter: demo.StoryMatter, Case: exchange.Case("CANARY-" + client.NewKey()[:8])}
-	form := exchange.ConsentForm{Channel: "authenticated", Evidence: []string{strings.Repeat("5a", 32)},
+	form := exchange.ConsentForm{Channel: "authenticated", Evidence: demo.NewScan(),
 		Covered: exchange.Covered{Provider: holder, Subject: s, Matter: q.Matter, Case: q.Case, Periodic: periodic,
 			Purposes: []exchange.Purpose{q.Purpose}, Views: []exchange.ItemView{{Item: item, View: view}},
 			NotAfter: time.Now().Add(24 * time.Hour), MaxReads: reads}}

@@ -53,7 +53,7 @@ func listsOpen(t *testing.T, c *nodetest.Cluster, requester, holder exchange.Dep
 	if requester != demo.Zhujian {
 		q.Purpose, q.Matter = "social-subsidy", "000714003000"
 	}
-	form := exchange.ConsentForm{Channel: "authenticated", Evidence: []string{strings.Repeat("5a", 32)},
+	form := exchange.ConsentForm{Channel: "authenticated", Evidence: demo.NewScan(),
 		Covered: exchange.Covered{Provider: holder, Subject: s, Matter: q.Matter,
 			Case: q.Case, Purposes: []exchange.Purpose{q.Purpose}, NotAfter: c.Now().Add(time.Hour),
 			MaxReads: demo.ReadsPerConsent}}

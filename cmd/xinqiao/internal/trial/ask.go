@@ -79,7 +79,7 @@ func (q Query) request(number exchange.Case, authority string) api.Question {
 // consent returns a consent at a service counter. An organisation is represented by a person of a district that does
 // not exist.
 func (t Trial) consent(scope api.Covered, notice json.RawMessage) (consent, error) {
-	papers := gm.Emmansun().Sum([]byte(placeholder))
+	papers := gm.Emmansun().Sum([]byte(placeholder + string(scope.Case))) // a withdrawal ends the use of a scan
 	c := consent{Notice: notice, Consent: api.Consent{Covered: scope, Channel: "window",
 		Evidence: []string{fmt.Sprintf("%x", papers[:])}, Officers: []exchange.Operator{"op-1", "op-2"}}}
 	if scope.Subject.Kind != exchange.Organisation {

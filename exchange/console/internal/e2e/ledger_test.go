@@ -40,7 +40,7 @@ func newTraffic(w world) traffic {
 			Purposes: []exchange.Purpose{demo.StoryPurpose}, NotAfter: time.Now().Add(72 * time.Hour), MaxReads: 5,
 			Views: []exchange.ItemView{{Item: demo.MarriageRecord, View: view}}},
 		Channel: "window", Officers: []exchange.Operator{clerk, "op-0502"}, Notice: demo.Told(),
-		Evidence: []string{strings.Repeat("a5", 32)}})
+		Evidence: demo.NewScan()})
 	if err != nil {
 		w.t.Fatal(err)
 	}

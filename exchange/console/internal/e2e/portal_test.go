@@ -104,7 +104,7 @@ func (b *tab) inspectPrint() {
 }
 
 func counterConsent() (channel string, officers []exchange.Operator, evidence []string) {
-	return "window", []exchange.Operator{clerk, "op-0502"}, []string{strings.Repeat("a5", 32)}
+	return "window", []exchange.Operator{clerk, "op-0502"}, demo.NewScan()
 }
 
 func (c *city) withdrawConsent(b *tab) {

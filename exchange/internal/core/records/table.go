@@ -92,6 +92,8 @@ type Table[T any] interface {
 	Find(match func(*T) bool) (key []byte, found T, err error)
 	// Raw returns a view of the ciphertexts, for scans that need only the keys.
 	Raw() Plain[[]byte]
+	// Derive is Timed.Derive. fn gets the ciphertext, so that it can pass over the records of another table by their keys.
+	Derive(name string, fn func(key, sealed []byte) ([]Change, error))
 }
 
 type encrypted[T any] struct{ bucket }
@@ -141,3 +143,7 @@ func (t *encrypted[T]) Find(match func(*T) bool) (key []byte, found T, err error
 }
 
 func (t *encrypted[T]) Raw() Plain[[]byte] { return Plain[[]byte]{t.bucket, Bytes[[]byte]()} }
+
+func (t *encrypted[T]) Derive(name string, fn func(key, sealed []byte) ([]Change, error)) {
+	t.db.addMigration(name, t.bucket, fn)
+}

@@ -355,6 +355,9 @@ func (m *Manager) newConsent(ctx context.Context, system string, id ledger.ID, f
 			return registered{}, err
 		}
 	}
+	if err := m.CheckScans(ctx, f.Subject, f.Evidence); err != nil {
+		return registered{}, err
+	}
 	if err := m.confirmDeputies(ctx, &f); err != nil {
 		return registered{}, err
 	}
@@ -402,9 +405,14 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 		}
 		return m.party.DB.Commit(append(with, stored)...)
 	}
-	entry, err := m.party.EncodedFactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set, Provider: record.Provider,
-		Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter, MaxReads: record.Use.MaxReads, Commitment: commitment})
-	return registered{Key: id.String(), Entry: entry, save: save}, err
+	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id.String(), Action: ledger.Set,
+		Provider: record.Provider, Grantee: m.party.Self, NotBefore: record.NotBefore, NotAfter: record.NotAfter,
+		MaxReads: record.Use.MaxReads, Commitment: commitment})
+	if err := m.hideScan(&entry, record); err != nil {
+		return registered{}, err
+	}
+	encoded, err := entry.Encode()
+	return registered{Key: id.String(), Entry: encoded, save: save}, err
 }
 
 // AttachAuthority opens the authority record to the holder. One that this node
@@ -494,40 +502,62 @@ type withdrawal struct {
 	System string    `cbor:"1,keyasint"`
 	Reason string    `cbor:"2,keyasint"`
 	Entry  ledger.ID `cbor:"3,keyasint"`
+	// Released is set if this department no longer needed the authority, and the subject has withdrawn nothing.
+	Released bool `cbor:"4,keyasint,omitempty"`
 }
+
+func withdrawalKey(id string) []byte { return []byte("withdrawal " + id) }
 
 // Withdraw records that the subject takes the authority back. Once it returns,
 // no node commits or releases another access that rests on it. Withdrawing
 // again is no error. The reason stays with this department, sealed.
 func (m *Manager) Withdraw(ctx context.Context, system, id string, from exchange.Heard, reason string) (exchange.AuthorityInfo, error) {
-	return m.end(ctx, system, id, reason, func(info exchange.AuthorityInfo) error {
-		return m.cfg.Views.RecordStatement(ctx, system, from, "withdrawn", info)
+	return m.endOn(ctx, id, from, withdrawal{System: system, Reason: reason})
+}
+
+// Release is Withdraw for a legal basis that this department no longer needs. The scans of a consent stay usable.
+func (m *Manager) Release(ctx context.Context, system, id, reason string) error {
+	_, err := m.endOn(ctx, id, exchange.Heard{LoggedIn: true}, withdrawal{System: system, Reason: reason, Released: true})
+	return err
+}
+
+// endOn is end, once the statement that it rests on is recorded.
+func (m *Manager) endOn(ctx context.Context, id string, from exchange.Heard, w withdrawal) (
+	exchange.AuthorityInfo, error) {
+	return m.end(ctx, id, w, func(info exchange.AuthorityInfo) error {
+		return m.cfg.Views.RecordStatement(ctx, w.System, from, "withdrawn", info)
 	})
 }
 
 // end is Withdraw, on whatever word first accepts.
-func (m *Manager) end(ctx context.Context, system, id, reason string, first func(exchange.AuthorityInfo) error) (exchange.AuthorityInfo, error) {
+func (m *Manager) end(ctx context.Context, id string, w withdrawal, first func(exchange.AuthorityInfo) error) (
+	exchange.AuthorityInfo, error) {
 	defer m.party.DB.Lock("withdraw\x00" + id)()
 	info, err := m.ledgerStatus(ctx, id)
-	if err != nil || ended(info) {
+	if err != nil || ended(info) && w.Released {
 		return info, err
+	}
+	if ended(info) {
+		return info, m.forgetRelease(id)
 	}
 	if err := first(info); err != nil {
 		return info, err
 	}
-	if err := m.endReplacement(ctx, system, id, reason); err != nil {
+	if err := m.endReplacement(ctx, id, w); err != nil {
 		return info, err
 	}
 	entry := m.party.FactEntry(ledger.FactChange{Type: ledger.FactAuthority, Key: id, Action: ledger.Withdraw,
 		Provider: info.Provider, Grantee: info.Grantee})
-	if err := m.withdrawals.Put([]byte("withdrawal "+id), withdrawal{System: system, Reason: reason, Entry: entry.ID}); err != nil {
+	w.Entry = entry.ID
+	if err := m.withdrawals.Put(withdrawalKey(id), w); err != nil {
 		return info, err
 	}
 	placed, err := m.party.Ledger.Append(ctx, entry)
 	if err != nil {
 		return info, party.LedgerError("broker.Withdraw", err)
 	}
-	m.party.Log.Info("authority withdrawn", "system", system, "authority", id, "index", placed.Index, "result", placed.Result.String())
+	m.party.Log.Info("authority withdrawn", "system", w.System, "authority", id, "index", placed.Index,
+		"result", placed.Result.String())
 	// An entry that came second is refused too, and then the state says so.
 	if info, err = m.ledgerStatus(ctx, id); err == nil && !ended(info) {
 		return info, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Withdraw",

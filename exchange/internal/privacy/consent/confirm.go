@@ -211,7 +211,7 @@ func (m *Manager) Confirm(ctx context.Context, system, id string, r exchange.Rep
 			return info, err
 		}
 		// Before the answer itself: the ledger orders a withdrawal against accesses.
-		if info, err = m.end(ctx, system, id, "denied", byTheirOwnWord); err != nil {
+		if info, err = m.end(ctx, id, withdrawal{System: system, Reason: "denied"}, byTheirOwnWord); err != nil {
 			return info, err
 		}
 	}

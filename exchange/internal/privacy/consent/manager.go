@@ -54,6 +54,7 @@ type Manager struct {
 	refusals      records.Table[refusal]
 	bySubject     records.Table[[]given]
 	owners        records.Table[exchange.Unit] // the unit that registered a legal basis
+	scans         records.Table[scanLink]
 
 	keyTimers *records.Timers // when a registration expires
 	states    inquiryStates
@@ -72,7 +73,9 @@ func New(p *party.Party, cfg Config) *Manager {
 		refusals:      records.NewTable[refusal](p.DB, "authority", records.Indefinite, records.Kept),
 		bySubject:     records.NewTable[[]given](p.DB, "authority", records.Indefinite, records.Kept),
 		owners:        records.NewTable[exchange.Unit](p.DB, "authority", records.Indefinite, records.Kept),
+		scans:         records.NewTable[scanLink](p.DB, "authority", records.Indefinite, records.Kept),
 	}
+	m.authorities.Derive("consent-scans", m.linkStored)
 	m.keyTimers = records.NewTimers("registration-key", m.registrations, m.backfillKey)
 	m.states = newInquiryStates(p.DB, m.inquiries)
 	return m

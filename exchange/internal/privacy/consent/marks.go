@@ -38,5 +38,5 @@ func (m *Manager) reconcile(ctx context.Context, restore lifecycle.Restore) ([]s
 	})
 	errRegistrations := m.recoverRegistrations(ctx, restore.Entries)
 	errNarrowings := m.regainNarrowings(ctx, restore.Entries)
-	return nil, errors.Join(errRefusals, errWithdrawals, errRegistrations, errNarrowings)
+	return nil, errors.Join(errRefusals, errWithdrawals, errRegistrations, errNarrowings, m.replayScans(restore))
 }

@@ -128,7 +128,7 @@ func (m *Manager) supersede(ctx context.Context, id string, record []byte, first
 	}
 	if len(present.Wider()) >= ledger.MaxNarrowings || len(own.Narrower) >= 4*ledger.MaxNarrowings {
 		return c, &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeStale, Op: "broker.Narrow",
-			Msg: "the consent was narrowed too often", Hint: "withdraw it and register another"}
+			Msg: "the consent was narrowed too often", Hint: "withdraw it, and have the person sign another"}
 	}
 	if err := first(); err != nil {
 		return c, err

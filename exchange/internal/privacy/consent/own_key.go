@@ -98,7 +98,7 @@ func (m *Manager) WithdrawSigned(ctx context.Context, system, id string, s excha
 			"the signature does not match this withdrawal", err)
 	}
 	defer m.party.DB.Lock(ownLock(s.Nonce))()
-	info, err := m.end(ctx, system, id, signedReason, byTheirOwnWord)
+	info, err := m.end(ctx, id, withdrawal{System: system, Reason: signedReason}, byTheirOwnWord)
 	if !exchange.Is(err, exchange.NotFound) {
 		return info, err
 	}

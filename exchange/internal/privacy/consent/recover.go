@@ -85,7 +85,7 @@ func (m *Manager) RefuseLost(ctx context.Context, op, id string) error {
 	}
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeLost, Op: op, Pointer: "/authority",
 		Msg:  "this legal basis was lost when the node was restored from an older backup",
-		Hint: "withdraw it and register it again with a new idempotency key"}
+		Hint: "register it again with a new idempotency key, and then withdraw the lost one"}
 }
 
 // refuseLostResponse fails for an exhausted legal basis if a restore has lost one of its responses. The request may be

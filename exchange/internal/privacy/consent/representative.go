@@ -138,6 +138,9 @@ func (m *Manager) prepareGiven(ctx context.Context, system string, r authority.R
 			return registered{}, err
 		}
 	}
+	if err := m.MarkScans(ctx, r); err != nil {
+		return registered{}, err
+	}
 	return m.prepareRecord(r.ID, r)
 }
 

@@ -46,13 +46,13 @@ func (t retryTag) putInto(encoded []byte) ([]byte, error) {
 	return entry.Encode()
 }
 
-// recoverRegistrations stores, by their tags, this department's registrations from a ledger index on.
+// recoverRegistrations stores, by their tags, this department's registrations from a ledger index on, and the links
+// of their scans.
 func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
 	var changes []records.Change
 	err := m.party.EachOwnEntry(ctx, from, func(_ ledger.Leaf, e ledger.Entry) error {
 		f := e.Fact
-		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces != 0 ||
-			f.NotAfter <= m.party.Clock().Unix() {
+		if f == nil || f.Type != ledger.FactAuthority || f.Action != ledger.Set || f.Replaces != 0 {
 			return nil
 		}
 		stored, err := m.recoveredRegistration(e)
@@ -70,6 +70,10 @@ func (m *Manager) recoverRegistrations(ctx context.Context, from uint64) error {
 }
 
 func (m *Manager) recoveredRegistration(e ledger.Entry) ([]records.Change, error) {
+	link, err := m.recoveredLink(e)
+	if err != nil || e.Fact.NotAfter <= m.party.Clock().Unix() {
+		return link, err
+	}
 	encoded, err := e.Encode()
 	if err != nil {
 		return nil, err
@@ -77,7 +81,7 @@ func (m *Manager) recoveredRegistration(e ledger.Entry) ([]records.Change, error
 	key := retryTag(e.ID[retryTagAt:]).key()
 	r := registered{Key: e.Fact.Key, Entry: encoded}
 	stored, err := m.registrations.Set(key, r)
-	return []records.Change{stored, m.keyTimers.Set(m.keyTimer(key, r))}, err
+	return append(link, stored, m.keyTimers.Set(m.keyTimer(key, r))), err
 }
 
 // registeredBefore returns the legal basis of a registration that a restore has lost, if it has come back from its
@@ -111,7 +115,7 @@ func (m *Manager) noteReplacement(tag retryTag, r registered) error {
 
 // endReplacement withdraws what a retry has registered in the place of a lost legal basis. The person's receipt still
 // has the ID of the lost one.
-func (m *Manager) endReplacement(ctx context.Context, system, id, reason string) error {
+func (m *Manager) endReplacement(ctx context.Context, id string, w withdrawal) error {
 	f, err := m.fact(ctx, id)
 	if err != nil || f == nil || f.Grantee != m.party.Self {
 		return err
@@ -127,7 +131,7 @@ func (m *Manager) endReplacement(ctx context.Context, system, id, reason string)
 	if err != nil || !restored || r.Key == id {
 		return err
 	}
-	if _, err := m.end(ctx, system, r.Key, reason, byTheirOwnWord); !exchange.Is(err, exchange.NotFound) {
+	if _, err := m.end(ctx, r.Key, w, byTheirOwnWord); !exchange.Is(err, exchange.NotFound) {
 		return err
 	}
 	return nil

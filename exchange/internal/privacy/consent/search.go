@@ -28,10 +28,14 @@ func (m *Manager) givenKey(s exchange.Subject) ([]byte, error) {
 // maxGiven is how many consents of one person are found: more than anybody gives one department.
 const maxGiven = 1000
 
-// keepGiven makes a consent findable by its subject, in one transaction with the other changes. Those that have ended
-// make room.
+// keepGiven makes a consent findable by its subject and its scans, in one transaction with the other changes. Those that
+// have ended make room.
 func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Change) error {
 	key, err := m.givenKey(r.Subject)
+	if err != nil {
+		return err
+	}
+	links, err := m.LinkScans(r)
 	if err != nil {
 		return err
 	}
@@ -42,7 +46,7 @@ func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Ch
 	}
 	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= m.party.Clock().Unix() })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
-	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], with...)
+	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], append(links, with...)...)
 }
 
 // Search lists the consents of a person that this department has registered and that can still be

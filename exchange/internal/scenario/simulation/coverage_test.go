@@ -18,6 +18,7 @@ func prerequisites() map[string]string {
 		"sign a match": "prepare a match", "cancel a match": "prepare a match", "read the hits": "sign a match",
 		"confirm the hits": "sign a match", "cancel a watch": "watch", "revoke": "issue",
 		"erase an access": "request", "dispose": "request", "review": "request",
+		"retry an old scan": "reuse a withdrawn scan",
 	}
 }
 

@@ -52,8 +52,9 @@ func (s *simulation) covered(b *basis) exchange.Covered {
 }
 
 func (s *simulation) consentForm(b *basis, officers []exchange.Operator) exchange.ConsentForm {
+	b.scan = cmp.Or(b.scan, hashOf(client.NewKey()))
 	form := exchange.ConsentForm{Covered: s.covered(b), Channel: "window", Officers: officers, Notice: demo.Told(),
-		Evidence: []string{hashOf(b.number)}}
+		Evidence: []string{b.scan}}
 	if b.guardian != (person{}) {
 		form.Guardian = &exchange.Deputy{Subject: b.guardian.subject()}
 		if !s.families[b.person].adult {

@@ -85,6 +85,7 @@ type basis struct {
 	narrowed         bool   // it no longer covers the fields that have a value
 	unconfirmed      bool   // it waits for its holder's confirmation
 	deferral         int    // the hours for which its requests defer their notices
+	scan             string // the hash of a consent's signed form
 }
 
 // A caseFile is a submitted case.

@@ -98,7 +98,7 @@ func actions() []action {
 		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"repair", 3, (*s).repairAll, nil},
 	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), endpointActions(),
-		outageActions())
+		scanActions(), outageActions())
 }
 
 // outageActions may run while a member is down. Any other action first starts that member.

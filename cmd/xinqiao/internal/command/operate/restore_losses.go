@@ -81,8 +81,8 @@ func printListedLosses(cmd *cobra.Command, w io.Writer, r node.Restored) {
 func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 	switch kind {
 	case "legal-basis":
-		cli.Printf(cmd, w, "%s: no remaining access used its current version; withdraw it, "+
-			"and register again what it now covers\n", kind)
+		cli.Printf(cmd, w, "%s: no remaining access used its current version; register again what it now covers, "+
+			"and then withdraw the lost one\n", kind)
 	case "licence":
 		cli.Printf(cmd, w, "%s: issued after this copy, then revoked, replaced or suspended; it stays so\n", kind)
 	case "licence-version":
