@@ -302,6 +302,10 @@ func (s *simulation) tables(dept string) map[exchange.Item]source.Table {
 		t := source.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
 		if it.kind != tableItem {
 			t.Subject = "citizen_no"
+		} else { // or a remark would withhold its row
+			never := source.ColumnContract{InForce: []source.Literal{"*"}, Confirmed: true}
+			t.Options = &source.Options{Contract: &source.Contract{
+				Columns: map[string]source.ColumnContract{"remark": never}}}
 		}
 		if it.kind == classifiedItem {
 			t.Options = &source.Options{Contract: s.contract(it)}
