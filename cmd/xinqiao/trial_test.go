@@ -103,6 +103,7 @@ func TestTrial(t *testing.T) {
 	sh.holdAndRecall()
 	sh.ownMatter()
 	sh.matchRolls()
+	sh.comparesBirthDates()
 
 	// The check characters are valid, but the district does not exist.
 	const person, company = "990102198808080036", "91990100MA1A00022M"

@@ -117,6 +117,7 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 		}
 	}
 	lookup.OriginOf(ctx).Load = load
+	lookup.OriginOf(ctx).BirthDates = origin.BirthDates
 	if dataTime.IsZero() {
 		return result
 	}
