@@ -64,7 +64,9 @@ func (r *records) applyJointly(m jointMatter, number exchange.Case) (c cases.Cas
 	c, err := r.sdk(m.lead).SubmitCase(r.t.Context(), application)
 	check(r.t, err)
 	if names != nil {
-		referral := r.awaitOpenCase(centre, func(s cases.Summary) bool { return s.Case == number && s.Lead == m.lead })
+		referral := r.awaitOpenCase(centre, func(s cases.Summary) bool {
+			return s.Case == number && s.Matter == m.plan.Matter
+		})
 		wait.For(r.t, "the centre confirms the name", func() error { // the lead's result may be on its way
 			_, err := r.client(centre).UpdateCase(r.t.Context(), referral, cases.Update{Names: names})
 			return err

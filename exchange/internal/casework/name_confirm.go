@@ -102,9 +102,6 @@ func (s *Service) checkConfirmation(ctx context.Context, r *record, c cases.Name
 
 // checkOfficers returns the result of a confirmation, if two officers have made it and have read the party's number.
 func (s *Service) checkOfficers(ctx context.Context, r *record, c cases.NameConfirmation) (nameResult, error) {
-	first := r.person(c.Party).Subject
-	second := first
-	second.ID = c.Number
 	switch {
 	case len(c.Officers) != 2:
 		return nameResult{}, invalid("/officers", "name the two officers who saw the identity document",
@@ -112,7 +109,7 @@ func (s *Service) checkOfficers(ctx context.Context, r *record, c cases.NameConf
 	case c.Number == "":
 		return nameResult{}, invalid("/number",
 			"have the second officer enter it from the document, without seeing the first entry", "number is missing")
-	case !normalize.Subject(second, s.party.Population).Same(first):
+	case !s.isNumberOf(r.person(c.Party).Subject, c.Number):
 		return nameResult{}, invalid("/number",
 			"enter it again; if the first entry is the wrong one, close the case and plan a corrected one",
 			"the second officer's number is not the one that the case has for %s", c.Party)
@@ -123,6 +120,13 @@ func (s *Service) checkOfficers(ctx context.Context, r *record, c cases.NameConf
 		result.State = cases.NameUnchecked
 	}
 	return result, err
+}
+
+// isNumberOf reports whether a typed text is the number on a subject's document, or the subject's key.
+func (s *Service) isNumberOf(who exchange.Subject, typed string) bool {
+	again := who
+	again.ID = typed
+	return normalize.Subject(again, s.party.Population).Same(who) || typed == who.Key()
 }
 
 // auditConfirmation puts a confirmation on the ledger, under each officer and the person.

@@ -1,6 +1,9 @@
 package casework
 
 import (
+	"slices"
+
+	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 )
 
@@ -51,6 +54,19 @@ func (s *Service) CheckBasis(authority string) error {
 		return errNameInDoubt(b.Party)
 	}
 	return nil
+}
+
+// CheckInCase refuses a request on a consent whose case was lost in a restore, and with it the check of the name.
+func (s *Service) CheckInCase(number exchange.Case, consent string) error {
+	if _, inOpenCase, err := s.lookUp([]byte(refPrefix + consent)); inOpenCase || err != nil {
+		return err
+	}
+	list, err := s.cited(number)
+	has := func(r *record) bool { return find(r.Bases, func(b *basis) bool { return b.Authority == consent }) != nil }
+	if err != nil || slices.ContainsFunc(list, has) {
+		return err
+	}
+	return conflict("plan the case again, and have new sheets signed", "the case of this consent was lost in a restore")
 }
 
 // CheckResponse refuses a calling system's own read of a response that its case holds back.

@@ -289,6 +289,17 @@ func (c counter) wantNothingShown(t *testing.T, got cases.Case) {
 	wantError(t, err, exchange.CodeCaseState, "")
 }
 
+// wantNoWayAround has the calling system itself request the marriage record on a case's consent.
+func (c counter) wantNoWayAround(t *testing.T, got cases.Case) {
+	t.Helper()
+	p := got.Parties[0]
+	_, err := c.Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history",
+		Subject: p.Subject, Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}},
+		Purpose: "housing-eligibility", Matter: got.Matter, Case: got.Case, Operator: handler,
+		Authority: lineOf(t, p, cases.MainLine, demo.Minzheng, demo.Zhujian).Authority})
+	wantError(t, err, exchange.CodeCaseState, "")
+}
+
 // mistypedNumber has the wife apply under her husband's number, and tick only the line that compares no name.
 func (c counter) mistypedNumber(t *testing.T) {
 	draft := c.alone(t, "ZJ-CASE-74", func(p *cases.Plan) {
@@ -313,12 +324,7 @@ func (c counter) mistypedNumber(t *testing.T) {
 		_, err := c.UpdateCase(t.Context(), got.ID, u)
 		wantError(t, err, exchange.CodeField, pointer)
 	}
-	around := exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history", Subject: demo.Husband(),
-		Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}}, Purpose: "housing-eligibility",
-		Matter: got.Matter, Case: got.Case, Operator: handler,
-		Authority: lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian).Authority}
-	_, err = c.Ask(t.Context(), client.NewKey(), around)
-	wantError(t, err, exchange.CodeCaseState, "")
+	c.wantNoWayAround(t, got)
 
 	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 	a = demo.SignOnPaper(extension)

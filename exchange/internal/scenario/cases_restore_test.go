@@ -56,10 +56,11 @@ func (c counter) restored(t *testing.T) {
 	pending := demo.SignOnPaper(kiosk.alone(t, "ZJ-CASE-91", nil))
 	var rounds atomic.Int32
 	stored, proceed := make(chan struct{}), make(chan struct{})
+	noteStored := sync.OnceFunc(func() { close(stored) })
 	hook := func(_ exchange.Dept, point string) {
 		switch point {
 		case "case-after-store":
-			close(stored)
+			noteStored()
 			<-proceed
 		case "case-after-requests":
 			rounds.Add(1)
@@ -90,6 +91,7 @@ func (c counter) restored(t *testing.T) {
 		Supervisor: c.supervisor(t)}))(t)
 	rejection := cases.Closing{Operator: handler, Result: cases.Rejected, Reason: "income above the limit"}
 	rejected = must(c.DecideCase(ctx, rejected.ID, rejection))(t)
+	lost := must(c.SubmitCase(ctx, c.underName(t, "ZJ-CASE-94", demo.HusbandName, "contributions", "income")))(t)
 	wantWatchRefused := c.cancelWatch(t)
 	c.Stop(t, demo.Shuiwu)
 	restore()
@@ -112,6 +114,7 @@ func (c counter) restored(t *testing.T) {
 		t.Errorf("holds: %v", holds)
 	}
 	c.awaitsHolder(t, open)
+	c.wantNoWayAround(t, lost)
 
 	before := rounds.Load()
 	wait.Until(t, "the node has continued the pending case", func() bool { return rounds.Load() > before })

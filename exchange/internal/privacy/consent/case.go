@@ -126,12 +126,18 @@ func (m *Manager) WithdrawCase(ctx context.Context, fact string, holder exchange
 // AttachCase adds the proof of its case to a request, if the case is open. It takes the subject from the attached legal
 // basis, so that a request about somebody else is denied for the scope of that basis, and not for its case.
 func (m *Manager) AttachCase(r *grounds.Request) error {
-	subject := r.Subject
+	basis := authority.Record{Subject: r.Subject}
 	if r.Authority != nil {
 		if record, err := authority.Decode(r.Authority.Record); err == nil {
-			subject = record.Subject
+			basis = record
 		}
 	}
+	if basis.Sheet != nil && m.CheckInCase != nil {
+		if err := m.CheckInCase(basis.Case, ledger.ID(basis.ID).String()); err != nil {
+			return err
+		}
+	}
+	subject := basis.Subject
 	names, err := m.caseNames(r.Case.Case, r.Holder, subject)
 	for i := 0; err == nil && i < len(names); i++ {
 		var rec caseRecord

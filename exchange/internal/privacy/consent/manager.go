@@ -32,6 +32,8 @@ type Manager struct {
 	unitBulk  party.DailyQuota // bulk work, by unit
 	// Admit, if set, reports whether a request under a case number may rest on a case fact. Set it before any request.
 	Admit func(c exchange.Case, holder exchange.Dept, s exchange.Subject, fact string) (bool, error)
+	// CheckInCase, if set, refuses a request on a sheet's consent that no case has. Set it before any request.
+	CheckInCase func(c exchange.Case, consent string) error
 	// Custody, if set, relates responses and queued requests to their cases. Set it before any request.
 	Custody Custody
 	// CheckBlocks, if set, implements Unblocked. Set it with Registers.

@@ -35,6 +35,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
 		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
 	b.Broker.Consents().Admit = service.Admit
+	b.Broker.Consents().CheckInCase = service.CheckInCase
 	b.Broker.Consents().Custody = service
 	b.Broker.Consents().HasStep = matters.HasStep
 	certificates := newCertificates(b, privacy, service)

@@ -45,7 +45,7 @@ func (l *Ledger) permit(ctx context.Context, index uint64, r admin.EraseRequest)
 	}
 	signers, err := approval.Verify(l.host.ID.Engine, l.host.Ledger.Origin(), self, member, l.host.Clock())
 	if err != nil {
-		return permit{}, unapproved(err.Error())
+		return permit{}, unapproved("the approval is incomplete or no longer valid: " + err.Error())
 	}
 	return permit{reason: r.Reason, signers: signers}, nil
 }
