@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -27,16 +28,20 @@ func (s *simulation) correctMaterial(c *jointCase, p *part) {
 	holder := p.item.holder
 	filed := must(s.system(p.dept).FileCorrection(s.ctx, exchange.CorrectionForm{Exchange: p.response, Field: "value",
 		Value: "another", Evidence: []string{hashOf(c.number)}, Wish: "This is wrong."}))
+	check(s.soon(func() error { // the holder takes what its source has at the request's arrival for the wrong value
+		arrived := func(c exchange.Correction) bool { return c.ID == filed.ID && c.Item != "" }
+		if !slices.ContainsFunc(must(call(s.town, holder, admin.ListCorrections, admin.None{})), arrived) {
+			return errors.New("the holder lacks the request's detail")
+		}
+		return nil
+	}))
 	s.deliverChange(record{p.item, c.person})
 	s.corrected[record{p.item, c.person}] = true
 	done := admin.CorrectionAct{ID: filed.ID, Answer: &exchange.CorrectionRuling{State: exchange.CorrectionDone}}
 	if _, err := call(s.town, p.dept, admin.Correct, done); err == nil {
 		s.violate(entitled, "a requester has answered its own correction", filed)
 	}
-	check(s.soon(func() error { // the request's detail reaches the holder after its entry
-		_, err := call(s.town, holder, admin.Correct, done)
-		return err
-	}))
+	must(call(s.town, holder, admin.Correct, done))
 	s.requireInvalid(c, p, "its correction")
 	s.requireRetracted(c, p, verify.Corrected)
 	s.observeNone("the list of corrections", fmt.Sprint(filter(
