@@ -66,6 +66,9 @@ func (s *simulation) answerQuestion(st step) {
 	must(call(s.town, holder, admin.PublishCatalogue, admin.None{})) // after a restore, the file may differ
 	s.deliverChange(st.record())
 	defer func() {
+		if s.ctx.Err() != nil { // its own failure would hide the cause
+			return
+		}
 		s.writeConfig(holder)
 		must(call(s.town, holder, admin.ReloadSources, admin.None{}))
 		s.deliverChange(st.record())

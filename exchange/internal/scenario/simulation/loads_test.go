@@ -8,7 +8,9 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"xinqiao/exchange"
@@ -83,9 +85,11 @@ func (s *simulation) deliverChange(r record) {
 
 // endWithChange is deliverChange for a defer. If the step has timed out, its own failure would hide the cause.
 func (s *simulation) endWithChange(r record) {
-	if s.ctx.Err() == nil {
-		s.deliverChange(r)
+	if s.ctx.Err() != nil {
+		return
 	}
+	s.deliverChange(r)
+	s.acceptUncompared(r.item.holder)
 }
 
 func withoutRows(text, having string) string {
@@ -336,4 +340,20 @@ func (s *simulation) putExportBack(st step) {
 	old.state = "valid"
 	s.exports[st.item] = older
 	s.askNow(st)
+}
+
+// acceptUncompared follows doctor's advice for each export that a host cannot compare with the previous one, because it
+// has taken over before it had copied the record of that export's rows.
+func (s *simulation) acceptUncompared(dept string) {
+	if dept != s.paired {
+		return
+	}
+	must(call(s.town, dept, admin.ProbeSources, admin.None{}))
+	advice := regexp.MustCompile(`previous export are no longer known.*source accept (\S+) --rows (\d+)`)
+	for _, symptom := range s.symptoms(dept) {
+		if m := advice.FindStringSubmatch(symptom); m != nil {
+			must(call(s.town, dept, admin.AcceptSource,
+				admin.SourceAcceptance{Item: exchange.Item(m[1]), Rows: must(strconv.Atoi(m[2]))}))
+		}
+	}
 }

@@ -84,6 +84,7 @@ func (s *simulation) takeOver(st step) {
 
 // retryDecisions tries a department's latest erasures and disposals, its contract and a search, after its recovery.
 func (s *simulation) retryDecisions(st step, dept string) {
+	s.acceptUncompared(dept)
 	ended := filter(s.ended, func(r *response) bool { return slices.Contains(r.parties(), dept) })
 	for _, r := range ended[max(0, len(ended)-4):] {
 		s.tryEnded(r)
