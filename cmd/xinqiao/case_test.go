@@ -89,7 +89,7 @@ func checkResumed(t *testing.T, c nodetest.Processes, draft cases.Case, total in
 	})
 	c.Sync(t, demo.Gongan)
 	for kind, want := range map[string]int{"access": total, "authority": 2 * total, "case": 2 * total,
-		"statement": total} {
+		"statement": 2 * total} { // the referral, and the mark of its consent's scan
 		rows, _, err := c.Client(demo.Gongan).Search(t.Context(), exchange.LedgerQuery{Kind: kind})
 		if err != nil || len(rows) != want {
 			t.Errorf("%d entries of the kind %s, want %d: %v", len(rows), kind, want, err)

@@ -38,8 +38,8 @@ func TestSandbox(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Run("examples", func(t *testing.T) { s.sendExamples(t, doc) })
 	t.Run("missing parts of a consent", func(t *testing.T) { s.omitFromConsent(t, doc) })
+	t.Run("examples", func(t *testing.T) { s.sendExamples(t, doc) }) // they withdraw that consent
 	t.Run("pending", s.askPending)
 	t.Run("endpoints", s.callEndpoints)
 	t.Run("client from the OpenAPI document", s.runGeneratedClient)

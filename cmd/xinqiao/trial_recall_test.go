@@ -73,8 +73,9 @@ func (sh terminal) holdAndRecall() {
 		`"name": "测一", "subject": {"kind": "person", "id": "`+wife+`"}}]}`)
 	submitted := post("/api/v1/cases", fmt.Sprintf(`{"plan": %q, `+
 		`"operator": "op-1", "sheets": [{"party": "applicant", `+
-		`"root": %q, "agreed": [1], "channel": "window", "evidence": [%q], "officers": ["op-1", "op-2"]}]}`,
-		draft.ID, draft.Parties[0].Sheet.Root, strings.Repeat("a5", 32)))
+		`"root": %q, "agreed": [1], "channel": "window", "evidence": [%q], "officers": ["op-1", "op-2"]}], `+
+		`"names": [{"party": "applicant", "reason": "not-compared", "officers": ["op-1", "op-2"], "number": %q}]}`,
+		draft.ID, draft.Parties[0].Sheet.Root, strings.Repeat("a5", 32), wife))
 	if !submitted.Ready || submitted.Needs[0].Status != cases.NoRecord {
 		sh.t.Fatalf("%+v", submitted.Needs)
 	}

@@ -414,6 +414,10 @@ func (s *agingSite) checkRefusedRenewals() {
 	renew("root", "the certificate is revoked")
 	s.stop(s.depts...)
 	s.write("crl.pem", lists)
+	for _, dept := range s.depts { // otherwise a node that has seen the revocation refuses to go back
+		s.check(os.RemoveAll(s.path(dept + "/crl-numbers.json")))
+		s.check(os.RemoveAll(s.path(dept + "/data/crl-numbers.json")))
+	}
 	s.start(s.depts...)
 	s.ready()
 }

@@ -1308,13 +1308,13 @@ paths:
                   agreed: [1, 2, 3, 4, 5]
                   channel: window
                   officers: [op-0417, op-0502]
-                  evidence: ['a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5']
+                  evidence: ['b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6']
                 - party: spouse
                   root: 'd7f40ba892643255d2a7cb2cb0bbc31422f81d7647b4c8b4ec2611be0944e3c9'
                   agreed: [1, 2, 3, 4, 5]
                   channel: window
                   officers: [op-0417, op-0502]
-                  evidence: ['a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5']
+                  evidence: ['b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6b6']
       responses:
         '201':
           description: The case.

@@ -30,7 +30,8 @@ func listNumberFiles(c Config) [2]string {
 func (r *Revocations) CheckNumbers(c Config) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, path := range listNumberFiles(c) {
+	files := listNumberFiles(c)
+	for _, path := range files {
 		raw, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
@@ -44,8 +45,8 @@ func (r *Revocations) CheckNumbers(c Config) error {
 		}
 		for key, before := range used {
 			if r.lists[key] == nil {
-				return fmt.Errorf("%w: the CRL from %q is missing; install it or, if that CA is retired, delete %s",
-					cert.ErrListOlder, before.Issuer, path)
+				return fmt.Errorf("%w: the CRL from %q is missing; install it or, if that CA is retired, "+
+					"delete %s and %s", cert.ErrListOlder, before.Issuer, files[0], files[1])
 			}
 			if err := r.lists[key].Follows(before.Number); err != nil {
 				return fmt.Errorf("%w; install the CA's latest CRL", err)
