@@ -62,7 +62,9 @@ func (s *Service) CheckInCase(number exchange.Case, consent string) error {
 		return err
 	}
 	list, err := s.cited(number)
-	has := func(r *record) bool { return find(r.Bases, func(b *basis) bool { return b.Authority == consent }) != nil }
+	has := func(r *record) bool {
+		return find(r.Bases, func(b *basis) bool { return b.Authority == consent }) != nil
+	}
 	if err != nil || slices.ContainsFunc(list, has) {
 		return err
 	}
