@@ -33,7 +33,7 @@ func subsidy(t *testing.T, c nodetest.Processes, i int) exchange.Question {
 		t.Fatal(err)
 	}
 	form, q := people.Subsidy(i)
-	form.Evidence = []string{fmt.Sprintf("%064x", i)} // a second call repeats the registration
+	form.Evidence = []string{fmt.Sprintf("%064x", i+1)} // a second call repeats the registration
 	info, err := c.Client(demo.Renshe).Register(t.Context(), fmt.Sprintf("consent-%d", i), form)
 	if err != nil {
 		t.Fatal(err)

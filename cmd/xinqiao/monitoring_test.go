@@ -51,7 +51,7 @@ func TestMonitoring(t *testing.T) {
 	if a := askUntil(t.Context(), t, c, "question-second", q); a.Outcome != exchange.Allowed {
 		t.Fatalf("%+v", a)
 	}
-	other := subsidy(t, c, 2)
+	other := subsidy(t, c, 9)
 	for i := 2; i < 20; i++ { // a holder reports the times of its decisions 20 at once
 		askUntil(t.Context(), t, c, fmt.Sprint("question-", i), []exchange.Question{q, other}[i/demo.ReadsPerConsent])
 	}
