@@ -23,7 +23,8 @@ func SuspendedSince(v *ledger.View, base *policy.Baseline, dept exchange.Dept, i
 		if next.Version <= index {
 			continue
 		}
-		earlier := slices.DeleteFunc(slices.Clone(reviews), func(f *ledger.Fact) bool { return f.Version >= next.Version })
+		isLater := func(f *ledger.Fact) bool { return f.Version >= next.Version }
+		earlier := slices.DeleteFunc(slices.Clone(reviews), isLater)
 		if suspended, err := suspendedAt(next.Time, earlier); suspended || err != nil {
 			return suspended, err
 		}

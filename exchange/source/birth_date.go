@@ -14,7 +14,8 @@ import (
 // reportsBirthDates reports whether the holder needs the birth dates of a column that is no field. It compares them
 // with the date that a request states beside a passport or a permit. A row about several people does not say whose it is.
 func (m *mapping) reportsBirthDates() bool {
-	isField := slices.ContainsFunc(m.Fields, func(f exchange.CatalogueField) bool { return reading.IsBirthDate(f.Title) })
+	isBirthDate := func(f exchange.CatalogueField) bool { return reading.IsBirthDate(f.Title) }
+	isField := slices.ContainsFunc(m.Fields, isBirthDate)
 	return m.documents != nil && len(m.otherSubjects) == 0 && !m.IsMatch() && !isField
 }
 

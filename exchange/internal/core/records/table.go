@@ -92,7 +92,7 @@ type Table[T any] interface {
 	Find(match func(*T) bool) (key []byte, found T, err error)
 	// Raw returns a view of the ciphertexts, for scans that need only the keys.
 	Raw() Plain[[]byte]
-	// Derive is Timed.Derive. fn gets the ciphertext, so that it can pass over the records of another table by their keys.
+	// Derive is Timed.Derive. fn gets the ciphertext, so that it can skip the records of another table by their keys.
 	Derive(name string, fn func(key, sealed []byte) ([]Change, error))
 }
 

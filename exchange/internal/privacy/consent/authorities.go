@@ -517,7 +517,8 @@ func (m *Manager) Withdraw(ctx context.Context, system, id string, from exchange
 
 // Release is Withdraw for a legal basis that this department no longer needs. The scans of a consent stay usable.
 func (m *Manager) Release(ctx context.Context, system, id, reason string) error {
-	_, err := m.endOn(ctx, id, exchange.Heard{LoggedIn: true}, withdrawal{System: system, Reason: reason, Released: true})
+	release := withdrawal{System: system, Reason: reason, Released: true}
+	_, err := m.endOn(ctx, id, exchange.Heard{LoggedIn: true}, release)
 	return err
 }
 

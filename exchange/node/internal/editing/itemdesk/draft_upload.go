@@ -29,7 +29,8 @@ func (d *Desk) seal(w *draft) error {
 	if err != nil {
 		return err
 	}
-	err = durable.Replace(w.sealedPath(), 0o600, func(out io.Writer) error { return d.streamOf(w).Seal(out, plain) }, nil)
+	write := func(out io.Writer) error { return d.streamOf(w).Seal(out, plain) }
+	err = durable.Replace(w.sealedPath(), 0o600, write, nil)
 	return errors.Join(err, plain.Close(), os.Remove(w.path))
 }
 

@@ -45,7 +45,8 @@ func WithdrawItem(ctx context.Context, p *Publisher, item exchange.Item, editFil
 }
 
 // deleteUnreadCopies only logs a failure, because the publication has succeeded.
-func (p *Publisher) deleteUnreadCopies(ctx context.Context, former sources.Exports, published []exchange.CatalogueItem) {
+func (p *Publisher) deleteUnreadCopies(ctx context.Context, former sources.Exports,
+	published []exchange.CatalogueItem) {
 	if err := p.sources.DeleteUnreadCopies(ctx, former, published); err != nil {
 		p.host.Log.Warn("failed to delete the copy of an export that is no longer read; delete it by hand", "err", err)
 	}
