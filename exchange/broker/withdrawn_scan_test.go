@@ -137,10 +137,12 @@ func scanOfGuardian(t *testing.T, w *world) {
 func scansAreUnlinkable(t *testing.T, w *world) {
 	scan := w.newScan()
 	carrier := func() []byte {
-		f := must[*ledger.Fact](t)(w.sites[asker].broker.party.Fact(t.Context(), ledger.FactAuthority, w.consentOn(scan)))
+		id := w.consentOn(scan)
+		f := must[*ledger.Fact](t)(w.sites[asker].broker.party.Fact(t.Context(), ledger.FactAuthority, id))
 		return f.Entry[4:8]
 	}
-	if first := carrier(); bytes.Equal(first, carrier()) && bytes.Equal(first, carrier()) {
+	first, second, third := carrier(), carrier(), carrier()
+	if bytes.Equal(first, second) && bytes.Equal(first, third) {
 		t.Errorf("three entries have %x", first)
 	}
 }
