@@ -73,6 +73,8 @@ func TestSQLServerQuery(t *testing.T) {
 			case 0x03:
 				requests <- body
 				_ = writeTDS(c, 4, slices.Concat(metadata, row, done))
+			case 0x06: // an attention, by which the driver may cancel a call when the test ends; it has no body
+				_ = writeTDS(c, 4, append([]byte{0xfd, 0x20}, make([]byte, 11)...))
 			default:
 				// A transaction request: note its type, and respond with an ID.
 				requests <- body[binary.LittleEndian.Uint32(body):][:1]
