@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/ledger"
-	"xinqiao/ledger/durable"
+	"xinqiao/policy/rule"
 )
 
 type erasureFlags struct {
@@ -56,23 +56,13 @@ func (f *erasureFlags) sign(cmd *cobra.Command, path string) error {
 	}
 	cli.Notef(cmd, "Permanent erasure of the details of entry %d\nReason: %s (%s)\n\n", x.Form.Entry, x.Form.Reason,
 		x.Form.Reason.Basis())
-	if f.keys.Keyring == "" {
-		cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
+	signed, err := f.keys.SignInto(cmd, path, &x.Bundle, func(by rule.Signer) error {
+		if err := x.Sign(by, standing.Member(cfg.Department).Administrators, cli.Now(cmd)); err != nil {
+			return cli.Hint(err, "the owner and the security administrator each run xinqiao ledger sign-erasure")
+		}
 		return nil
-	}
-	keys, err := f.keys.Open(gm.Emmansun())
-	if err != nil {
-		return err
-	}
-	defer keys.Close()
-	if err := x.Sign(keys, standing.Member(cfg.Department).Administrators, cli.Now(cmd)); err != nil {
-		return cli.Hint(err, "the owner and the security administrator each run xinqiao ledger sign-erasure")
-	}
-	content, err := x.Bundle.Encode()
-	if err != nil {
-		return err
-	}
-	if err := durable.Replace(path, 0o644, durable.Bytes(content), nil); err != nil {
+	})
+	if !signed {
 		return err
 	}
 	cli.Notef(cmd, "%d of 2 signatures. With both, run xinqiao ledger erase %d --reason %s --approval %s\n",

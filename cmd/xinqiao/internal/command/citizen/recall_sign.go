@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/normalize"
-	"xinqiao/ledger/durable"
+	"xinqiao/policy/rule"
 )
 
 type recallFlags struct {
@@ -68,23 +68,14 @@ func (f *recallFlags) signRecall(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return cli.UsageError(cmd, err)
 	}
-	if printRecallForm(cmd, cmd.ErrOrStderr(), r.Form); f.keys.Keyring == "" {
-		cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
+	printRecallForm(cmd, cmd.ErrOrStderr(), r.Form)
+	signed, err := f.keys.SignInto(cmd, path, &r.Bundle, func(by rule.Signer) error {
+		if err := r.Sign(by, standing.Member(cfg.Department).Administrators, time.Now()); err != nil {
+			return cli.Hint(err, "the owner and the security administrator each run xinqiao recall sign")
+		}
 		return nil
-	}
-	keys, err := f.keys.Open(gm.Emmansun())
-	if err != nil {
-		return err
-	}
-	defer keys.Close()
-	if err := r.Sign(keys, standing.Member(cfg.Department).Administrators, time.Now()); err != nil {
-		return cli.Hint(err, "the owner and the security administrator each run xinqiao recall sign")
-	}
-	content, err := r.Bundle.Encode()
-	if err == nil {
-		err = durable.Replace(path, 0o644, durable.Bytes(content), nil)
-	}
-	if err != nil {
+	})
+	if !signed {
 		return err
 	}
 	cli.Notef(cmd, "%d of 2 signatures. With both, run xinqiao recall publish %s\n",
