@@ -48,12 +48,10 @@ func (s *Set) DeleteUnreadCopies(ctx context.Context, former Exports, published 
 		return err
 	}
 	for item, path := range former {
-		if slices.ContainsFunc(read, func(other string) bool { return isSameFile(path, other) }) ||
-			!fileedit.IsOwnCopy(path) {
+		if isAmong(path, read) || !fileedit.IsOwnCopy(path) {
 			continue
 		}
-		err = errors.Join(err, s.deleteCopy(path, read))
-		s.host.Log.Info("deleting the node's copy of an export that is no longer read", "item", item, "path", path)
+		err = errors.Join(err, s.deleteUpload(path, read), removeCopy(s.host, item, path))
 	}
 	return errors.Join(err, s.retire())
 }
@@ -81,24 +79,32 @@ func (s *Set) stillRead(ctx context.Context, former Exports, published []exchang
 	return paths, nil
 }
 
-func isSameFile(a, b string) bool {
-	first, firstErr := os.Stat(a)
-	second, secondErr := os.Stat(b)
-	return firstErr == nil && secondErr == nil && os.SameFile(first, second)
+// isAmong reports whether one of the paths leads to the same file.
+func isAmong(path string, paths []string) bool {
+	file, err := os.Stat(path)
+	return err == nil && slices.ContainsFunc(paths, func(path string) bool {
+		other, err := os.Stat(path)
+		return err == nil && os.SameFile(file, other)
+	})
 }
 
-// deleteCopy also deletes the upload in the vault, from which the copy would be installed again, unless one of the
-// exports that are still read has the same content.
-func (s *Set) deleteCopy(path string, read []string) (err error) {
+// deleteUpload deletes the upload in the vault, from which a copy would be installed again, unless one of the exports
+// that are still read has the same content.
+func (s *Set) deleteUpload(path string, read []string) error {
 	x, _ := loads.ReadExport(path)
 	shared := slices.ContainsFunc(read, func(path string) bool {
 		other, _ := loads.ReadExport(path)
 		return other.Hash == x.Hash
 	})
-	if !shared {
-		err = s.disk.Uploads.Delete(x.Hash)
+	if shared {
+		return nil
 	}
-	return errors.Join(err, os.Remove(path), os.Remove(path+".sm3"))
+	return s.disk.Uploads.Delete(x.Hash)
+}
+
+func removeCopy(h *host.Host, item exchange.Item, path string) error {
+	h.Log.Info("deleting the node's copy of an export that is no longer read", "item", item, "path", path)
+	return errors.Join(os.Remove(path), os.Remove(path+".sm3"))
 }
 
 // retire stops watching the exports that Retired names, and deletes their indexes.

@@ -26,14 +26,15 @@ func (x *exports) busy(h *host.Host) bool {
 
 // WatchExports checks the exports whenever they or the configuration change, until ctx ends.
 func (p *Passive) WatchExports(ctx context.Context) {
+	installed := sources.Installed{}
 	for ; ctx.Err() == nil; host.Sleep(ctx, heartbeatEvery) {
 		if p.begun.Load() && p.exports.busy(p.host) {
-			p.exports.check(ctx, p.host)
+			p.exports.check(ctx, p.host, installed)
 		}
 	}
 }
 
-func (x *exports) check(ctx context.Context, h *host.Host) {
+func (x *exports) check(ctx context.Context, h *host.Host, installed sources.Installed) {
 	files := stamps{}
 	defer x.loads.Store(sources.LoadsRevision(h))
 	defer x.checked.Store(&files)
@@ -46,6 +47,9 @@ func (x *exports) check(ctx context.Context, h *host.Host) {
 	var outdated []string
 	if err == nil {
 		outdated, err = sources.Prepare(ctx, h, c)
+		if err := installed.DeleteUnread(h, c); err != nil {
+			h.Log.Warn("failed to delete the copy of an export that is no longer read; delete it by hand", "err", err)
+		}
 	}
 	if x.outdated.Store(int64(len(outdated))); len(outdated) > 0 {
 		err = exchange.Errorf("the standby's exports are missing or older than the active host's: %s",
