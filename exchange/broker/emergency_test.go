@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -411,4 +412,29 @@ func TestSuspensionEndsStoredResponses(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSuspensionEndsAttachments(t *testing.T) {
+	t.Parallel()
+	newCast(t).play(t, func(t *testing.T, w *world) {
+		_, file := w.issueScan()
+		f := w.urgent("120-1")
+		f.Views = []exchange.ItemView{{Item: marriage, View: value(scanned)}}
+		emergency := must[exchange.AuthorityInfo](t)(w.declare(f)).ID
+		q := question(emergency)
+		q.Views = []exchange.View{value(scanned)}
+		a := must[exchange.Answer](t)(w.askWith("scan", q))
+		b := w.sites[asker].broker
+		begun := must[*Copy](t)(b.Copy(t.Context(), "counter", a.ID, scanned))
+		w.decree(verdict(t, emergency, authority.Unjustified))
+		for name, err := range map[string]error{
+			"a new download":        second(b.Copy(t.Context(), "counter", a.ID, scanned)),
+			"a download in hand":    begun.WriteFrom(t.Context(), io.Discard, 0),
+			"a piece at the holder": second(w.sites[holder].broker.Piece(t.Context(), asker, w.pieceOf(a, file, 0))),
+		} {
+			if err == nil || exchange.AsError(err).Code != exchange.DenyEmergency {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+	})
 }

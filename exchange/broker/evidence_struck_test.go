@@ -212,7 +212,8 @@ func TestLiesAboutEmergencies(t *testing.T) {
 				w.lies(test.lie)
 				q := question(id)
 				q.Views = []exchange.View{value("spouse_name")}
-				if _, err := w.askWith("lied to", q); err == nil || exchange.AsError(err).Code != exchange.DenyEmergency {
+				_, err := w.askWith("lied to", q)
+				if err == nil || exchange.AsError(err).Code != exchange.DenyEmergency {
 					t.Errorf("the requester's node accepts the response: %v", err)
 				}
 				if test.want == "" {

@@ -42,8 +42,8 @@ func partOf(content []byte) exchange.Part {
 	return exchange.Part{Hash: hex.EncodeToString(whole[:]), Size: int64(len(content)), Type: "application/pdf", Pieces: hex.EncodeToString(list[:]), CRC: crc32.ChecksumIEEE(content)}
 }
 
-// withScan has 民政 issue a licence with a scan, and 住建 get an answer that names it.
-func (w *world) withScan() (a exchange.Answer, content []byte, file exchange.Part) {
+// issueScan has 民政 issue a licence with a scan.
+func (w *world) issueScan() (content []byte, file exchange.Part) {
 	w.t.Helper()
 	content, file = scan()
 	w.licences(scanned)
@@ -51,6 +51,13 @@ func (w *world) withScan() (a exchange.Answer, content []byte, file exchange.Par
 	f := licenceForm("A1", "married")
 	f.Fields[2] = exchange.LicenceField{Field: scanned, Value: file.String()}
 	w.issueLicence(f)
+	return content, file
+}
+
+// withScan is issueScan, and has 住建 get an answer that names the scan.
+func (w *world) withScan() (a exchange.Answer, content []byte, file exchange.Part) {
+	w.t.Helper()
+	content, file = w.issueScan()
 	g := w.form(9)
 	g.Views = append(g.Views, exchange.ItemView{Item: marriage, View: value(scanned)})
 	q := question(must[exchange.AuthorityInfo](w.t)(w.sites[asker].broker.Register(w.t.Context(), "counter", "scan", g)).ID)

@@ -18,9 +18,13 @@ func (d *doctor) uncomparedNames(ctx context.Context) {
 		return // other findings report a node that does not serve
 	}
 	matters, _ := admin.ListMatters().Call(ctx, client, admin.None{})
+	d.warnOfUncompared(matters, s.Catalogue)
+}
+
+func (d *doctor) warnOfUncompared(matters []matter.Definition, catalogue *governance.CatalogueStanding) {
 	for _, m := range matters {
 		for _, p := range m.Parties {
-			if m.Lead == d.cfg.Department && !comparesName(m, p.Role, s.Catalogue) {
+			if m.Lead == d.cfg.Department && !comparesName(m, p.Role, catalogue) {
 				d.addMessage("matter "+string(m.Matter), FindingWarn, ReasonUpgradeStep, exchange.Messagef(
 					"no item compares the name of the party %s: after the upgrade, each case waits until two "+
 						"officers confirm it; see xinqiao manual integrate/cases", p.Role))
