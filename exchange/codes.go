@@ -97,7 +97,7 @@ const (
 	DenyBadMessage   Code = "XQ-DENY-BAD-MESSAGE"  // an authenticated department sent an unacceptable request
 	DenyJudges       Code = "XQ-DENY-JUDGES"       // the two evaluators disagree, or one failed
 	DenyMaterial     Code = "XQ-DENY-MATERIAL"     // the material is revoked or its status is unknown
-	DenyIdentity     Code = "XQ-DENY-IDENTITY"     // the name or birth date is not the record's, or the source cannot tell whose record is meant
+	DenyIdentity     Code = "XQ-DENY-IDENTITY"     // another name or birth date, or an unclear record
 	DenyUnknownItem  Code = "XQ-DENY-UNKNOWN-ITEM" // the holder's catalogue has no such item
 	DenyUndetermined Code = "XQ-DENY-UNDETERMINED" // a fact needed for the decision could not be read
 )

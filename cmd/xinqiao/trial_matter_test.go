@@ -56,7 +56,7 @@ func (sh terminal) ownMatter() {
 
 	sh.expect(`sed 's/applicant, child/applicant/; /birth_date: value/s/consent/deceased/'`+edited, "Published")
 	out = sh.expect("xinqiao case plan --form parties.json --matter 000799001000 --case TRIAL-HEIR " + connection)
-	child := regexp.MustCompile(`\d{17}[\dX]`).FindAllString(files["parties.json"], -1)[1] // as the filed papers have it
+	child := regexp.MustCompile(`\d{17}[\dX]`).FindAllString(files["parties.json"], -1)[1] // as on the papers
 	sh.expect("echo "+child+" | xinqiao case submit --plan "+regexp.MustCompile(`\b[0-9a-f]{32}\b`).FindString(out)+
 		" --confirm-name child=not-compared:op-1,op-2 --number-file child=-"+
 		" --sheet applicant="+regexp.MustCompile(`[0-9a-f]{64}`).FindString(out)+":1 --evidence signed.json"+

@@ -12,7 +12,8 @@ import (
 )
 
 // reportsBirthDates reports whether the holder needs the birth dates of a column that is no field. It compares them
-// with the date that a request states beside a passport or a permit. A row about several people does not say whose it is.
+// with the date that a request states beside a passport or a permit. A row about several people does not say whose it
+// is.
 func (m *mapping) reportsBirthDates() bool {
 	isBirthDate := func(f exchange.CatalogueField) bool { return reading.IsBirthDate(f.Title) }
 	isField := slices.ContainsFunc(m.Fields, isBirthDate)

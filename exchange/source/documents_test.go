@@ -100,7 +100,8 @@ func TestServiceWithDocuments(t *testing.T) {
 func wantBirthDates(t *testing.T, dept *source.Department, key string, want ...string) {
 	t.Helper()
 	var origin lookup.Origin
-	_, err := dept.Fetch(lookup.WithOrigin(t.Context(), &origin), permit(t, "minzheng", marriage), exchange.PersonOf(key))
+	ctx := lookup.WithOrigin(t.Context(), &origin)
+	_, err := dept.Fetch(ctx, permit(t, "minzheng", marriage), exchange.PersonOf(key))
 	if err != nil || !slices.Equal(origin.BirthDates, want) {
 		t.Errorf("%s: birth dates %q, want %q; %v", key, origin.BirthDates, want, err)
 	}

@@ -15,7 +15,8 @@ func TestRowTravelsInTheText(t *testing.T) {
 			t.Errorf("%q is sent as %q, and read as %v and %q: %v", text, wish, gotRow, gotText, err)
 		}
 	}
-	for _, wish := range []string{"", "row 3: too low", "row {}: x", "row null: x", `row {"a":1}: x`, `row {"a":"b"} x`} {
+	for _, wish := range []string{"", "row 3: too low", "row {}: x", "row null: x", `row {"a":1}: x`,
+		`row {"a":"b"} x`} {
 		if row, text := Cut(wish); row != nil || text != wish {
 			t.Errorf("%q is read as %v and %q", wish, row, text)
 		}

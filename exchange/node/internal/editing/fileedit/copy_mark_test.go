@@ -12,7 +12,8 @@ import (
 func TestHalfADeliveryIsNoOwnCopy(t *testing.T) {
 	path, copied := filepath.Join(t.TempDir(), "a.csv"), time.Now().Add(-time.Hour)
 	write := func(content string, modified time.Time) {
-		if err := errors.Join(os.WriteFile(path, []byte(content), 0o600), os.Chtimes(path, modified, modified)); err != nil {
+		err := errors.Join(os.WriteFile(path, []byte(content), 0o600), os.Chtimes(path, modified, modified))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
