@@ -1,18 +1,20 @@
 package api
 
+import "xinqiao/exchange"
+
 // CaseNames keeps a calling system from going around a case in which a party's name is not cleared.
 type CaseNames interface {
-	// CheckBasis refuses a request on a legal basis that such a case has for the party.
-	CheckBasis(authority string) error
+	// CheckRequest refuses a request about the party under the number of such a case.
+	CheckRequest(number exchange.Case, who exchange.Subject) error
 	// CheckResponse refuses a read of a response that such a case holds back.
 	CheckResponse(id string) error
 }
 
-func (s *server) checkBasis(authority string) error {
+func (s *server) checkRequest(q exchange.Question) error {
 	if s.cfg.CaseNames == nil {
 		return nil
 	}
-	return s.cfg.CaseNames.CheckBasis(authority)
+	return s.cfg.CaseNames.CheckRequest(q.Case, q.Subject)
 }
 
 func (s *server) checkResponse(id string) error {

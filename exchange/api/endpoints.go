@@ -92,13 +92,13 @@ func (s *server) callEndpoint(w http.ResponseWriter, r *http.Request, sys System
 	if err != nil {
 		return err
 	}
+	if err := s.checkRequest(q); err != nil {
+		return v.call.Locate(err)
+	}
 	if v.endpoint.IsDuty() {
 		q.Authority, err = s.registerCall(r.Context(), sys, key, v.endpoint.Duty(q))
 	} else {
 		err = s.checkConsent(r.Context(), v.call, q.Authority)
-	}
-	if err == nil {
-		err = s.checkBasis(q.Authority)
 	}
 	if err != nil {
 		return v.call.Locate(err)

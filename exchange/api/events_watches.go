@@ -45,7 +45,7 @@ func (s *server) createWatch(r call, key string, in Question) (any, error) {
 	if err := q.Check(s.cfg.PopulationOf(q.Subject)); err != nil {
 		return nil, err
 	}
-	if err := s.checkBasis(q.Authority); err != nil {
+	if err := s.checkRequest(q); err != nil {
 		return nil, err
 	}
 	watch, err := s.cfg.Events.Watches().Create(r.Context(), r.sys.Name, key, q)

@@ -62,7 +62,7 @@ func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
 	if err := noun.Check(s.cfg.PopulationOf(noun.Subject)); err != nil {
 		return err
 	}
-	if err := s.checkBasis(noun.Authority); err != nil {
+	if err := s.checkRequest(noun); err != nil {
 		return err
 	}
 	ask := s.cfg.Exchanges.Ask
@@ -138,6 +138,9 @@ func checkReleasable(a exchange.Answer) error {
 }
 
 func (s *server) receipt(r call) (any, error) {
+	if err := s.checkResponse(r.id); err != nil {
+		return nil, err
+	}
 	a, err := s.cfg.Exchanges.Answered(r.Context(), r.sys.Name, r.id)
 	if err != nil {
 		return nil, err

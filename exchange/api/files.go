@@ -12,8 +12,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// pathFile returns the exchange and the field in a file's URL.
-func pathFile(r *http.Request) (id string, field exchange.Field, err error) {
+// requestedFile returns the exchange and the field in a file's URL, unless a case holds the response back.
+func (s *server) requestedFile(r *http.Request) (id string, field exchange.Field, err error) {
 	if id, err = pathID(r); err != nil {
 		return "", "", err
 	}
@@ -21,11 +21,11 @@ func pathFile(r *http.Request) (id string, field exchange.Field, err error) {
 	if _, _, ok := field.CutRow(); !ok {
 		return "", "", invalid(exchange.CodeField, "", "the field name in the URL is malformed")
 	}
-	return id, field, nil
+	return id, field, s.checkResponse(id)
 }
 
 func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, field, err := pathFile(r)
+	id, field, err := s.requestedFile(r)
 	if err != nil {
 		return err
 	}

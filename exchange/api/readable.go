@@ -23,7 +23,7 @@ func (s *server) readableFile(w http.ResponseWriter, r *http.Request, sys System
 		return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 			Msg: "this node makes no readable copies"}
 	}
-	id, field, err := pathFile(r)
+	id, field, err := s.requestedFile(r)
 	if err != nil {
 		return err
 	}

@@ -74,6 +74,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	defer cancel()
 	unread := s.reread(ctx, r, got)
 	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.joint.noteOverdue(r))
+	failure = errors.Join(failure, s.markRejections(ctx, r))
 	if r.State == cases.Open {
 		failure = errors.Join(failure, s.joint.markLines(ctx, r))
 		s.joint.forwardNames(r)
@@ -192,7 +193,7 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 	case b.Registered || b.Ended:
 		return nil
 	case b.Consent != nil:
-		err = s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
+		err = s.registerConsent(ctx, r, b)
 	case slices.ContainsFunc(needs, takenOn):
 		err = s.registerDuty(ctx, r, b)
 	case r.leads() && r.State == cases.Open && slices.ContainsFunc(needs, r.awaitsStep):
@@ -216,6 +217,19 @@ func (s *Service) register(ctx context.Context, r *record, b *basis) (err error)
 }
 
 func (r *record) awaitsStep(n *need) bool { return n.requested() && !r.stepEnded(n) }
+
+func (s *Service) registerConsent(ctx context.Context, r *record, b *basis) error {
+	err := s.checkScansAgain(ctx, r, b)
+	for _, n := range r.needsOn(b) {
+		if n.requested() && final(err) {
+			n.set(cases.MustBring, consentWithdrawn)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.cfg.Consents.RegisterSheet(ctx, r.System, r.Unit, *b.Consent)
+}
 
 func (s *Service) registerDuty(ctx context.Context, r *record, b *basis) error {
 	planned, err := ledger.ParseID(b.ID)

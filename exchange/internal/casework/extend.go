@@ -88,6 +88,9 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases
 		return err
 	}
 	r.Extensions = append(r.Extensions, extension{Plan: draft.ID, Submitted: draft.Submitted, Witness: witness})
+	if err := s.storeScanLinks(r); err != nil {
+		return err
+	}
 	scans, err := s.indexScans(*r)
 	if err != nil {
 		return err

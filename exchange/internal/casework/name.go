@@ -25,6 +25,8 @@ type nameCheck struct {
 	// Statements are the signed confirmations of two clerks at the counter.
 	Statements [][]byte `cbor:"7,keyasint,omitempty"`
 	Reported   bool     `cbor:"8,keyasint,omitempty"` // a mismatch was sent to the lead
+
+	Marked cases.NameState `cbor:"9,keyasint,omitempty"` // the rejection that the ledger has a mark of
 }
 
 // A nameResult is a holder's verdict on a name, or the confirmation by which two officers overrule one. With the state
@@ -225,6 +227,9 @@ func (r *record) noteName(n *need) {
 	if first || n.verdict == cases.NameDiffers || revised {
 		c.Result = nameResult{State: n.verdict, Holder: n.Holder}
 		c.DecidedBy = n.ID
+	}
+	if !c.Result.failed() {
+		c.Marked = ""
 	}
 	n.verdict = ""
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"xinqiao/exchange"
@@ -35,14 +36,27 @@ func (c *nameCheck) vouch(result nameResult) {
 	}
 }
 
-// noteProof clears a party who has signed their own sheet by a login or with their key. A deputy's proves nothing
-// about the party's number.
-func (r *record) noteProof(signed cases.SignedSheet, now time.Time) {
+// noteProofs clears the parties who have agreed to something on their own sheet, by a login or with their key. A
+// deputy's proves nothing about the party's number.
+func (r *record) noteProofs(sheets []cases.SignedSheet, now time.Time) {
 	reasons := map[string]cases.NameReason{"authenticated": cases.ByLogin, "subject_key": cases.ByOwnKey}
-	if signerField(signed) == "" {
-		proof := nameResult{State: cases.NameUnchecked, Reason: reasons[signed.Channel], At: now.Unix()}
-		r.nameCheck(signed.Party).vouch(proof)
+	own := slices.DeleteFunc(slices.Clone(sheets), func(s cases.SignedSheet) bool { return signerField(s) != "" })
+	for _, signed := range own {
+		if r.person(signed.Party).Sheet.agreesToAny() && (signed.Signature != nil || hasOwnEvidence(signed, own)) {
+			proof := nameResult{State: cases.NameUnchecked, Reason: reasons[signed.Channel], At: now.Unix()}
+			r.nameCheck(signed.Party).vouch(proof)
+		}
 	}
+}
+
+// hasOwnEvidence reports whether a sheet has evidence that no other has. One login cannot prove two people's numbers.
+func hasOwnEvidence(signed cases.SignedSheet, all []cases.SignedSheet) bool {
+	return slices.ContainsFunc(signed.Evidence, func(hash string) bool {
+		isSame := func(other string) bool { return strings.EqualFold(other, hash) }
+		return !slices.ContainsFunc(all, func(other cases.SignedSheet) bool {
+			return other.Party != signed.Party && slices.ContainsFunc(other.Evidence, isSame)
+		})
+	})
 }
 
 // confirmInAdvance enters the confirmations that come with an application.

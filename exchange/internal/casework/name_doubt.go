@@ -43,17 +43,17 @@ func (r *record) keepDoubts() {
 	}
 }
 
-// CheckBasis refuses a calling system's own request on a legal basis of a case, while the case itself may not use it.
-func (s *Service) CheckBasis(authority string) error {
-	r, err := s.openCaseWith(authority)
-	if r == nil {
-		return err
+// CheckRequest refuses a calling system's own request under the number of an open case, while the case itself may not
+// ask about that person. It does not matter on which legal basis.
+func (s *Service) CheckRequest(number exchange.Case, who exchange.Subject) error {
+	list, err := s.cited(number)
+	for _, r := range list {
+		p := find(r.People, func(p *person) bool { return p.Subject.Same(who) })
+		if r.State == cases.Open && p != nil && !r.nameOf(p.Party).State.Cleared() {
+			return errNameInDoubt(p.Party)
+		}
 	}
-	b := find(r.Bases, func(b *basis) bool { return b.Authority == authority })
-	if b != nil && !r.nameOf(b.Party).State.Cleared() {
-		return errNameInDoubt(b.Party)
-	}
-	return nil
+	return err
 }
 
 // CheckInCase refuses a request on a consent whose case was lost in a restore, and with it the check of the name.

@@ -301,7 +301,7 @@ func (j *Joint) checkReferredConsent(ctx context.Context, r *record, b *basis, w
 		err = j.cfg.Consents.CheckSheet(ctx, *c)
 	}
 	if err == nil {
-		err = j.checkReferredScans(ctx, r, b)
+		err = j.service.checkScansAgain(ctx, r, b)
 	}
 	if err != nil && !final(err) {
 		return err

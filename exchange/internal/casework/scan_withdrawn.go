@@ -11,15 +11,25 @@ import (
 )
 
 // The scan of a withdrawn consent supports no new one; package consent enforces that for the consents that this
-// department registers. This file adds what only the parties of a joint case know.
+// department registers. This file adds what only a case knows.
 
-// linkReferredScans returns the changes that link a case's scans to the consents which other departments register.
-func (s *Service) linkReferredScans(r record) (changes []records.Change, _ error) {
+// linkScans returns the links that no registration at this department makes: from a consent's scans if another
+// department registers it, and from the scans that an extension has replaced.
+//
+// The latter need no mark. A restore that loses them also forgets that the extension was no withdrawal.
+func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
 	for _, b := range r.Bases {
-		if b.Consent == nil || b.Grantee == r.Self {
+		if b.Consent == nil {
 			continue
 		}
-		links, err := s.cfg.Consents.LinkScans(*b.Consent)
+		var scans []string
+		if b.Grantee != r.Self {
+			scans = consent.Scans(*b.Consent)
+		}
+		for _, replaced := range r.person(b.Party).Earlier {
+			scans = append(scans, replaced.Evidence...)
+		}
+		links, err := s.cfg.Consents.LinkScans(b.Consent.Subject, scans, b.Consent.ID)
 		if err != nil {
 			return nil, err
 		}
@@ -28,16 +38,16 @@ func (s *Service) linkReferredScans(r record) (changes []records.Change, _ error
 	return changes, nil
 }
 
-// storeReferredScans may precede the case itself, because a link to a consent that is never registered has no effect.
-func (s *Service) storeReferredScans(r *record) error {
-	links, err := s.linkReferredScans(*r)
+// storeScanLinks may precede the case itself, because a link to a consent that is never registered has no effect.
+func (s *Service) storeScanLinks(r *record) error {
+	links, err := s.linkScans(*r)
 	if err != nil || len(links) == 0 {
 		return err
 	}
 	return s.cfg.DB.Commit(links...)
 }
 
-// markReferredScans lets those links survive a restore, once a message has handed their consents over.
+// markReferredScans lets the links of referred consents survive a restore, once a message has handed them over.
 func (j *Joint) markReferredScans(ctx context.Context, sent message) error {
 	f := cmp.Or(sent.Refer, sent.Extend)
 	if f == nil {
@@ -54,21 +64,18 @@ func (j *Joint) markReferredScans(ctx context.Context, sent message) error {
 	return nil
 }
 
-// withdrawScans withdraws the scans of the sheets that have a line. The line may be a referral, or its department may
-// never register its consent.
+// withdrawScans withdraws the scans of the people who have agreed to a line, on any of their sheets. The line may be a
+// referral, or its department may never register its consent.
 func (s *Service) withdrawScans(ctx context.Context, r *record, l line) error {
 	isLine := func(other line) bool {
 		wasAgreed := other.State == agreed || other.State == withdrawn
-		return wasAgreed && other.Carried == "" && other.Basis == l.Basis && other.Recipient == l.Recipient
+		return wasAgreed && other.Basis == l.Basis && other.Recipient == l.Recipient
 	}
 	for _, p := range r.People {
-		if p.Sheet == nil {
+		if p.Sheet == nil || !slices.ContainsFunc(p.Sheet.Lines, isLine) {
 			continue
 		}
 		for _, sh := range append(slices.Clone(p.Earlier), *p.Sheet) {
-			if !slices.ContainsFunc(sh.Lines, isLine) {
-				continue
-			}
 			if err := s.cfg.Consents.WithdrawScans(ctx, p.Subject, sh.Evidence); err != nil {
 				return err
 			}
@@ -77,17 +84,30 @@ func (s *Service) withdrawScans(ctx context.Context, r *record, l line) error {
 	return nil
 }
 
-// checkReferredScans refuses a referred consent on a scan that was withdrawn here, which the lead may not know. A
-// referral that is repeated after a restore has consents that are not new, and one of them may be withdrawn.
-func (j *Joint) checkReferredScans(ctx context.Context, r *record, b *basis) error {
-	if f, err := j.party.Fact(ctx, ledger.FactAuthority, b.Authority); f != nil || err != nil {
+// checkScansAgain refuses a signed consent whose scan has been withdrawn elsewhere: in another case while the consent
+// waited for the name check, or at this department without the lead's knowledge. A consent that is on the ledger
+// already, as after a crash or a restore, is not new.
+func (s *Service) checkScansAgain(ctx context.Context, r *record, b *basis) error {
+	refusal := s.cfg.Consents.CheckScans(ctx, b.Consent.Subject, consent.Scans(*b.Consent), r.givenWith(b)...)
+	if !final(refusal) {
+		return refusal
+	}
+	if f, err := s.party.Fact(ctx, ledger.FactAuthority, b.Authority); f != nil || err != nil {
 		return err
 	}
-	var together []ledger.ID
-	for _, other := range r.Bases {
-		if other.Consent != nil {
-			together = append(together, other.Consent.ID)
+	return refusal
+}
+
+// givenWith returns the consents of a case, whose withdrawal leaves the other lines of their sheet in force.
+func (r *record) givenWith(b *basis) (consents []ledger.ID) {
+	for i := range r.Bases { // without a copy, because the others may be registered meanwhile
+		if other := r.Bases[i].Consent; other != nil {
+			consents = append(consents, other.ID)
 		}
 	}
-	return j.cfg.Consents.CheckScans(ctx, b.Consent.Subject, consent.Scans(*b.Consent), together...)
+	isWithdrawn := func(l line) bool { return l.State == withdrawn }
+	if sh := r.person(b.Party).Sheet; sh != nil && slices.ContainsFunc(sh.Lines, isWithdrawn) {
+		consents = append(consents, ledger.ID{}) // stands for what withdrawScans has recorded
+	}
+	return consents
 }

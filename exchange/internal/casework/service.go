@@ -97,7 +97,7 @@ func New(cfg Config) *Service {
 	s.cases.Derive("case-people", s.indexPeople)
 	s.cases.Derive("case-numbers", s.indexNumber)
 	s.cases.Derive("case-scans", s.indexScans)
-	s.cases.Derive("case-referred-scans", s.linkReferredScans)
+	s.cases.Derive("case-scan-links", s.linkScans)
 	s.cases.Derive("case-warnings", s.scheduleWarning)
 	s.cases.Derive("case-withdrawals", s.joint.scheduleWithdrawals)
 	s.due = jobs.NewQueue(s.dueAt, s.party.Clock, jobs.Options[time.Time]{

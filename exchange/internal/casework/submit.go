@@ -64,6 +64,7 @@ func (s *Service) apply(ctx context.Context, r *record, law profile.Profile, a c
 			return under(fmt.Sprintf("/sheets/%d", i), err)
 		}
 	}
+	r.noteProofs(a.Sheets, s.party.Clock())
 	if err := s.confirmInAdvance(ctx, r, a.Names); err != nil {
 		return err
 	}
@@ -118,7 +119,7 @@ func (s *Service) admit(ctx context.Context, by cases.Caller, r *record, a cases
 	if err := concurrently(a.Names, audit); err != nil {
 		return err
 	}
-	if err := s.storeReferredScans(r); err != nil {
+	if err := s.storeScanLinks(r); err != nil {
 		return err
 	}
 	return store(law)
@@ -180,12 +181,16 @@ func (r *record) readChoices(sheets []cases.SignedSheet) error {
 	return nil
 }
 
+func (sh *sheet) agreesToAny() bool {
+	return slices.ContainsFunc(sh.Lines, func(l line) bool { return l.State == agreed })
+}
+
 // readConsents turns each ticked main line of a sheet into a record that its grantee can register.
 func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profile, signed cases.SignedSheet,
 	clerk exchange.Operator) error {
 	p := r.person(signed.Party)
 	sh := p.Sheet
-	if find(sh.Lines, func(l *line) bool { return l.State == agreed }) == nil {
+	if !sh.agreesToAny() {
 		return nil
 	}
 	if err := s.checkSigner(ctx, r, law, p, signed); err != nil {
@@ -224,7 +229,6 @@ func (s *Service) readConsents(ctx context.Context, r *record, law profile.Profi
 		return invalid("/channel", "use the channel window or authenticated",
 			"a digital signature is accepted only on a sheet that agrees to at least one request")
 	}
-	r.noteProof(signed, s.party.Clock())
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -96,6 +97,100 @@ func (c counter) rareCharacter(t *testing.T) {
 	}
 	_, err = c.UpdateCase(t.Context(), got.ID, confirmation)
 	wantError(t, err, exchange.CodeField, "/names/0/party")
+}
+
+// scanOfWaitingCase has a person withdraw one line while two cases with the same scan wait for her name. The line's own
+// case goes on with its other lines.
+func (c counter) scanOfWaitingCase(t *testing.T) {
+	submit := func(number exchange.Case) cases.Case {
+		a := c.underName(t, number, demo.HusbandName, "household", "contributions")
+		a.Names = nil
+		a.Sheets[0].Evidence = []string{strings.Repeat("d9", 32)}
+		return must(c.SubmitCase(t.Context(), a))(t)
+	}
+	first, second := submit("ZJ-CASE-61"), submit("ZJ-CASE-62")
+	income := lineOf(t, first.Parties[0], cases.MainLine, demo.Shuiwu, demo.Zhujian)
+	must(c.WithdrawLine(t.Context(), first.ID,
+		cases.Withdrawal{Party: "applicant", Line: income.Number, Officer: handler}))(t)
+	confirmation := confirmName(demo.Husband(), cases.NotCompared, handler, supervisor)
+	first = must(c.UpdateCase(t.Context(), first.ID, confirmation))(t)
+	wantNeed(t, first, "applicant", "marriage", cases.Fetched, "")
+	second = must(c.UpdateCase(t.Context(), second.ID, confirmation))(t)
+	for _, need := range []string{"marriage", "income"} {
+		wantNeed(t, second, "applicant", need, cases.MustBring, "withdrawn")
+	}
+	if rows := accessesIn(t, c.Cluster, demo.Zhujian, second.Case); len(rows) > 0 {
+		t.Errorf("data was fetched on a withdrawn scan: %+v", rows)
+	}
+	must(c.CloseCase(t.Context(), second.ID, handler))(t)
+}
+
+// replacedScan has a person extend her case with a new sheet, and then withdraw one of its consents at the holder.
+func (c counter) replacedScan(t *testing.T) {
+	submit := func(number exchange.Case) (cases.Case, error) {
+		a := c.underName(t, number, demo.HusbandName, "contributions", "income")
+		a.Sheets[0].Evidence = []string{strings.Repeat("da", 32)}
+		return c.SubmitCase(t.Context(), a)
+	}
+	got := must(submit("ZJ-CASE-64"))(t)
+	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
+	got = must(c.SubmitCase(t.Context(), demo.SignOnPaper(extension)))(t)
+	must(submit("ZJ-CASE-65"))(t) // an extension is no withdrawal
+	marriage := lineOf(t, got.Parties[0], cases.MainLine, demo.Minzheng, demo.Zhujian)
+	must(c.Clients[demo.Minzheng].Withdraw(t.Context(), marriage.Authority, handler, "requested"))(t)
+	_, err := submit("ZJ-CASE-66")
+	wantError(t, err, exchange.CodeField, "/sheets/0/evidence")
+}
+
+// sharedLogin has a couple's sheets come with the proof of one login, and no line on which a holder compares names.
+func (c counter) sharedLogin(t *testing.T) {
+	draft := must(c.PlanCase(t.Context(), demo.HousingPlan("ZJ-CASE-67")))(t)
+	a := demo.SignOnPaper(draft)
+	a.Names = nil
+	proof := demo.NewScan()
+	for i := range a.Sheets {
+		a.Sheets[i].Channel = "authenticated"
+		a.Sheets[i].Officers = nil
+		a.Sheets[i].Evidence = proof
+		a.Sheets[i].Agreed = []int{lineOf(t, draft.Parties[i], cases.MainLine, demo.Minzheng, demo.Zhujian).Number}
+	}
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	c.wantNothingShown(t, got)
+	if name := got.Parties[1].NameCheck; name.State != cases.NameUnchecked {
+		t.Errorf("the spouse's name is %+v", name)
+	}
+}
+
+// rejectLater submits a case under a wrong name that officers have confirmed. reject has a holder compare it after all.
+func (c counter) rejectLater(t *testing.T) (got cases.Case, reject func()) {
+	a := c.underName(t, "ZJ-CASE-68", "张三", "contributions", "income")
+	draft := must(c.Case(t.Context(), a.Plan))(t)
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian))
+	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
+	got = must(c.SubmitCase(t.Context(), a))(t)
+	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+	return got, func() {
+		extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
+		a := demo.SignOnPaper(extension)
+		a.Names = nil
+		a.Sheets[0].Agreed = []int{lineOf(t, extension.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian).Number}
+		wantName(t, must(c.SubmitCase(t.Context(), a))(t), cases.NameDiffers)
+	}
+}
+
+// ownKey has the wife prove her number with her key, in a case in which no holder compares her name.
+func (c counter) ownKey(t *testing.T) {
+	draft := c.alone(t, "ZJ-CASE-63", onPaper("household", "contributions", "income"))
+	sheet := draft.Parties[0].Sheet
+	own := must(c.SignOwn("", sheet.ToSign(sheet.Numbers())))(t)
+	signed := cases.SignedSheet{Party: "applicant", Root: sheet.Root, Agreed: sheet.Numbers(), Channel: "subject_key",
+		Certificate: own.Certificate, Signature: own.Value}
+	a := cases.Application{Plan: draft.ID, Staff: cases.Staff{Operator: handler}, Sheets: []cases.SignedSheet{signed}}
+	got := must(c.SubmitCase(t.Context(), a))(t)
+	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+	if name := got.Parties[0].NameCheck; name.State != cases.NameConfirmed || name.Reason != cases.ByOwnKey {
+		t.Errorf("the name is %+v", name)
+	}
 }
 
 func (c counter) submitFor(t *testing.T, m exchange.Matter, number, name string, who exchange.Subject) cases.Case {
@@ -211,6 +306,12 @@ steps:
 	wantError(t, err, exchange.CodeCaseState, "")
 	_, err = c.ResponseCertificate(t.Context(), fetched, "en")
 	wantError(t, err, exchange.CodeCaseState, "")
+	for _, path := range []string{"/receipt", "/files/scan.1", "/files/scan.1/readable"} {
+		status, body := c.Call(t, demo.Zhujian, "GET", "/api/v1/exchanges/"+fetched+path, "", nil)
+		if !bytes.Contains(body, []byte(exchange.CodeCaseState)) {
+			t.Errorf("%s: status %d: %s", path, status, body)
+		}
+	}
 	got = update(confirmName(demo.Husband(), cases.ChangedName, handler, supervisor))
 	if got.Form[0].Value != demo.WifeName {
 		t.Errorf("after the confirmation: %+v", got.Form)
@@ -246,7 +347,8 @@ steps:
 
 // uncheckedJoint has no department that can compare the name.
 func (c counter) uncheckedJoint(t *testing.T) {
-	c.WriteMatter(t, demo.Renshe, "retirement.yaml", oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+`
+	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+`
   - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
      holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent, step: fund}
 steps:
@@ -281,7 +383,8 @@ func (c counter) wantNothingShown(t *testing.T, got cases.Case) {
 		if n.Answer != nil || n.Exchange != "" || n.Cause == "record-missing" {
 			t.Errorf("a response is shown: %+v", n)
 		}
-		if n.Cause == "name-check" && slices.ContainsFunc(got.Bring, func(b cases.Bring) bool { return b.Ref == n.Ref }) {
+		listed := slices.ContainsFunc(got.Bring, func(b cases.Bring) bool { return b.Ref == n.Ref })
+		if n.Cause == "name-check" && listed {
 			t.Errorf("the list of what to bring tells the response for %s", n.Need)
 		}
 	}
@@ -293,8 +396,9 @@ func (c counter) wantNothingShown(t *testing.T, got cases.Case) {
 func (c counter) wantNoWayAround(t *testing.T, got cases.Case) {
 	t.Helper()
 	p := got.Parties[0]
-	_, err := c.Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history",
-		Subject: p.Subject, Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}},
+	_, err := c.Ask(t.Context(), client.NewKey(), exchange.Question{Holder: demo.Minzheng,
+		Item: "civil/marriage-history", Subject: p.Subject,
+		Views:   []exchange.View{{Field: "spouse_name", Mode: exchange.Value}},
 		Purpose: "housing-eligibility", Matter: got.Matter, Case: got.Case, Operator: handler,
 		Authority: lineOf(t, p, cases.MainLine, demo.Minzheng, demo.Zhujian).Authority})
 	wantError(t, err, exchange.CodeCaseState, "")
@@ -325,6 +429,12 @@ func (c counter) mistypedNumber(t *testing.T) {
 		wantError(t, err, exchange.CodeField, pointer)
 	}
 	c.wantNoWayAround(t, got)
+	q := exchange.Question{Holder: demo.Minzheng, Item: "civil/marriage-history", Subject: demo.Husband(),
+		Views: []exchange.View{{Field: "spouse_name", Mode: exchange.Value}}, Purpose: "housing-eligibility",
+		Matter: got.Matter, Case: got.Case, Operator: handler}
+	q.Authority = must(c.Register(t.Context(), client.NewKey(), subjectsConsent(q)))(t).ID
+	_, err = c.Ask(t.Context(), client.NewKey(), q) // on a consent that the case does not have
+	wantError(t, err, exchange.CodeCaseState, "")
 
 	extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 	a = demo.SignOnPaper(extension)

@@ -51,6 +51,8 @@ func (c counter) restored(t *testing.T) {
 
 	rejected := must(c.SubmitCase(ctx, demo.SignOnPaper(c.alone(t, "ZJ-CASE-92", nil))))(t)
 
+	mistyped, rejectName := c.rejectLater(t)
+
 	// The backup has a case that has sent nothing yet. Its system then loses its access.
 	kiosk, remove := c.addKiosk(t)
 	pending := demo.SignOnPaper(kiosk.alone(t, "ZJ-CASE-91", nil))
@@ -93,10 +95,15 @@ func (c counter) restored(t *testing.T) {
 	rejected = must(c.DecideCase(ctx, rejected.ID, rejection))(t)
 	lost := must(c.SubmitCase(ctx, c.underName(t, "ZJ-CASE-94", demo.HusbandName, "contributions", "income")))(t)
 	wantWatchRefused := c.cancelWatch(t)
+	rejectName()
 	c.Stop(t, demo.Shuiwu)
 	restore()
 	c.wantStillClosed(t, rejected, rejection)
 	wantWatchRefused()
+	wantName(t, must(c.Case(ctx, mistyped.ID))(t), cases.NameDiffers)
+	_, err = c.Answer(ctx, needOf(t, mistyped, "applicant", "marriage").Exchange)
+	wantError(t, err, exchange.CodeCaseState, "")
+	c.wantNoWayAround(t, mistyped)
 
 	wait.Until(t, "the disposed response is gone", func() bool {
 		_, err := c.Answer(ctx, marriage.ID)

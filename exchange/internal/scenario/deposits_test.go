@@ -37,7 +37,7 @@ func depositsLease(t *testing.T, c *client.Client, who exchange.Subject, scan st
 		KeepUntil: nodetest.Now().AddDate(1, 0,
 			0), Fields: []exchange.LicenceField{{Field: "address", Value: depositsAddress},
 			{Field: "ends_on", Value: "2031-05-31"}, {Field: "scan", Value: file}},
-		Consent: exchange.KeepConsent{Channel: "window", Evidence: []string{strings.Repeat("a5", 32)},
+		Consent: exchange.KeepConsent{Channel: "window", Evidence: demo.NewScan(),
 			Officers: []exchange.Operator{"op-0417", "op-0502"}}}
 }
 
@@ -183,6 +183,7 @@ func TestPrivacyDeposits(t *testing.T) {
 			all[1].EndedAt.IsZero() || all[1].Consent.Channel != "window" {
 			t.Errorf("%+v", all)
 		}
+		depositsFormRefused(t, keeper, form)
 		anew := keep("third-lease", depositsLease(t, keeper, demo.Wife(), depositsScan))
 		if _, err := keeper.WithdrawDeposit(ctx, anew.ID); err != nil {
 			t.Errorf("the same scan, deposited and withdrawn again: %v", err)
@@ -216,7 +217,35 @@ func TestPrivacyDeposits(t *testing.T) {
 	})
 	t.Run("restore", func(t *testing.T) { depositsRestore(t, c, emptyVault) })
 	t.Run("rolled-back rows", func(t *testing.T) { depositsRolledBack(t, c) })
+	t.Run("a guardian's proof", func(t *testing.T) { depositsOfChild(t, keeper) })
 	subjectsNowhere(t, c, depositsAddress, "canary-of-a-lease", "2031-05-31", demo.Wife().ID)
+}
+
+// depositsFormRefused sends the signed form of a withdrawn deposit again, with a deposit and with a plain consent.
+func depositsFormRefused(t *testing.T, keeper *client.Client, form exchange.DepositForm) {
+	t.Helper()
+	_, err := keeper.Deposit(t.Context(), client.NewKey(), form)
+	wantError(t, err, exchange.CodeField, "/consent/evidence")
+	consent := subjectsConsent(exchange.Question{Holder: demo.Gongan, Item: demo.HouseholdRecord, Subject: form.Subject,
+		Case: "RS-1", Matter: demo.RetirementMatter, Purpose: "retirement",
+		Views: []exchange.View{{Field: "name", Mode: exchange.Value}}})
+	consent.Evidence = form.Consent.Evidence
+	_, err = keeper.Register(t.Context(), client.NewKey(), consent)
+	wantError(t, err, exchange.CodeField, "/evidence")
+}
+
+// depositsOfChild withdraws a child's deposit. The guardian's proof stays usable, but only beside a new form.
+func depositsOfChild(t *testing.T, keeper *client.Client) {
+	proof := demo.NewScan()
+	for range 2 {
+		form := depositsLease(t, keeper, demo.Child(), depositsScan)
+		form.Consent.Guardian = new(demo.Wife())
+		form.Consent.Evidence = slices.Concat(proof, form.Consent.Evidence)
+		d := must(keeper.Deposit(t.Context(), client.NewKey(), form))(t)
+		must(keeper.WithdrawDeposit(t.Context(), d.ID))(t)
+		_, err := keeper.Deposit(t.Context(), client.NewKey(), form)
+		wantError(t, err, exchange.CodeField, "/consent/evidence")
+	}
 }
 
 func depositsFetched(t *testing.T, c *nodetest.Cluster) {
@@ -253,7 +282,8 @@ func depositsOfferLease(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) {
 // depositsRestore checks that a restore keeps a withdrawal, and needs no confirmation if no deposit is lost.
 func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
-	d := must(keeper.Deposit(ctx, "fourth-lease", depositsLease(t, keeper, demo.Wife(), depositsScan)))(t)
+	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
+	d := must(keeper.Deposit(ctx, "fourth-lease", form))(t)
 	restore := backUp(t, c, demo.Renshe)
 	access := depositsReuse(t, housing).Receipt.Index
 	withdrawn := must(keeper.WithdrawDeposit(ctx, d.ID))(t)
@@ -271,6 +301,7 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	if got := must(keeper.Deposits(ctx, search))(t)[0]; got.EndedAt.Sub(withdrawn.EndedAt).Abs() > 5*time.Second {
 		t.Errorf("withdrawn at %v, but after the restore at %v", withdrawn.EndedAt, got.EndedAt)
 	}
+	depositsFormRefused(t, keeper, form)
 
 	must(keeper.Deposit(ctx, "lost-lease", depositsLease(t, keeper, demo.Husband(), depositsScan)))(t)
 	restore()

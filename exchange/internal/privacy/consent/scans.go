@@ -66,14 +66,16 @@ func Scans(r authority.Record) (hashes []string) {
 	return hashes
 }
 
-// LinkScans returns the changes that link the scans of a consent to it. The consent may be another department's.
-func (m *Manager) LinkScans(r authority.Record) (changes []records.Change, _ error) {
-	tags, err := m.scanTags(r.Subject, Scans(r))
+// LinkScans returns the changes after which a person's scans are withdrawn together with a consent, which may be
+// another department's. With a zero ID they are withdrawn at once.
+func (m *Manager) LinkScans(who exchange.Subject, hashes []string, consent ledger.ID) (
+	changes []records.Change, _ error) {
+	tags, err := m.scanTags(who, hashes)
 	if err != nil {
 		return nil, err
 	}
 	for _, tag := range tags {
-		link, err := m.setLink(tag.short(), scanLink{Tag: tag, Consent: r.ID})
+		link, err := m.setLink(tag.short(), scanLink{Tag: tag, Consent: consent})
 		if err != nil {
 			return nil, err
 		}
@@ -95,11 +97,12 @@ func (m *Manager) linkStored(key, sealed []byte) ([]records.Change, error) {
 	if err != nil {
 		return nil, nil // a damaged record must not keep the node from starting
 	}
-	return m.LinkScans(r)
+	return m.LinkScans(r.Subject, Scans(r), r.ID)
 }
 
 // CheckScans refuses the scans of a new consent if the person has withdrawn what they agreed to on one of them. The
-// consents in sameSheet were given together with the new one, and do not count.
+// consents in sameSheet were given together with the new one, and do not count. With a zero ID among them, neither does
+// WithdrawScans.
 func (m *Manager) CheckScans(ctx context.Context, who exchange.Subject, hashes []string, sameSheet ...ledger.ID) error {
 	links, err := m.linksOf(who, hashes)
 	if err != nil {

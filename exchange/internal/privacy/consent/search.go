@@ -28,14 +28,14 @@ func (m *Manager) givenKey(s exchange.Subject) ([]byte, error) {
 // maxGiven is how many consents of one person are found: more than anybody gives one department.
 const maxGiven = 1000
 
-// keepGiven makes a consent findable by its subject and its scans, in one transaction with the other changes. Those that
-// have ended make room.
+// keepGiven makes a consent findable by its subject and its scans, in one transaction with the other changes. Those
+// that have ended make room.
 func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Change) error {
 	key, err := m.givenKey(r.Subject)
 	if err != nil {
 		return err
 	}
-	links, err := m.LinkScans(r)
+	links, err := m.LinkScans(r.Subject, Scans(r), r.ID)
 	if err != nil {
 		return err
 	}

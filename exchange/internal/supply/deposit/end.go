@@ -47,6 +47,9 @@ func (k *Keeper) end(ctx context.Context, system string, id ledger.ID, d *deposi
 		if _, err := k.cfg.Licences.Change(ctx, system, revoke); err != nil && !exchange.Is(err, exchange.NotFound) {
 			return err
 		}
+		if err := k.cfg.Scans.WithdrawScans(ctx, d.Form.Subject, d.Form.Consent.Evidence); err != nil {
+			return err
+		}
 	}
 	if err := k.cfg.Licences.Purge(ctx, d.Licence); err != nil {
 		return err

@@ -87,6 +87,9 @@ func (k *Keeper) admit(ctx context.Context, id ledger.ID, d *deposit) error {
 	if err := k.checkConsent(ctx, d.Form, now); err != nil {
 		return err
 	}
+	if err := k.checkScans(ctx, d.Form); err != nil {
+		return err
+	}
 	if err := k.refuseFetched(d.Form.Fields); err != nil {
 		return err
 	}

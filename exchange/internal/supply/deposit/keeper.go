@@ -22,6 +22,7 @@ type Config struct {
 	Party    *party.Party
 	DB       *records.DB
 	Licences *licence.Registry
+	Scans    Scans
 	// Audit records that a person's data was read.
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns how long the proof of a consent outlasts a deposit that ended at a time.
@@ -40,8 +41,10 @@ type Keeper struct {
 
 // New returns a Keeper and declares its table.
 func New(cfg Config) *Keeper {
-	return &Keeper{cfg: cfg,
+	k := &Keeper{cfg: cfg,
 		table: records.NewTimed[record](cfg.DB, store.KindDeposit, records.UntilExpired, records.Kept)}
+	k.table.Derive("deposit-scans", k.withdrawStoredScans)
+	return k
 }
 
 // The first byte of a key says what its record is.

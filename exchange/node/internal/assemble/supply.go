@@ -42,6 +42,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	licence.TrustSeals(b.Broker.Licences(), b.Host.ID.SealRoots)
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
 		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardianFor,
+		Scans: b.Broker.Consents(),
 		CheckHold: func(item exchange.Item) error {
 			return b.Broker.Recovery().CheckHold(recovery.HoldItem + string(item))
 		}})
