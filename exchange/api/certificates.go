@@ -22,7 +22,7 @@ type Certificates interface {
 func certificateRoutes() []route {
 	available := func(c *Config, _ System) bool { return c.Certificates != nil }
 	ofResponse := func(s *server, r call, l lang.Language) ([]byte, error) {
-		if err := s.checkResponse(r.id); err != nil {
+		if err := s.checkResponse(r.Context(), r.id); err != nil {
 			return nil, err
 		}
 		return s.cfg.Certificates.OfResponse(r.Context(), r.sys.Name, r.id, l)

@@ -94,7 +94,7 @@ func (s *server) answered(w http.ResponseWriter, r *http.Request, sys System) er
 	if err != nil {
 		return err
 	}
-	if err := s.checkResponse(id); err != nil {
+	if err := s.checkResponse(r.Context(), id); err != nil {
 		return err
 	}
 	a, err := s.cfg.Exchanges.Answered(r.Context(), sys.Name, id)
@@ -138,7 +138,7 @@ func checkReleasable(a exchange.Answer) error {
 }
 
 func (s *server) receipt(r call) (any, error) {
-	if err := s.checkResponse(r.id); err != nil {
+	if err := s.checkResponse(r.Context(), r.id); err != nil {
 		return nil, err
 	}
 	a, err := s.cfg.Exchanges.Answered(r.Context(), r.sys.Name, r.id)

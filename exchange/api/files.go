@@ -21,7 +21,7 @@ func (s *server) requestedFile(r *http.Request) (id string, field exchange.Field
 	if _, _, ok := field.CutRow(); !ok {
 		return "", "", invalid(exchange.CodeField, "", "the field name in the URL is malformed")
 	}
-	return id, field, s.checkResponse(id)
+	return id, field, s.checkResponse(r.Context(), id)
 }
 
 func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error {

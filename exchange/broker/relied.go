@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
@@ -55,4 +56,18 @@ func Relied(ctx context.Context, b *Broker, id string) (exchange.Answer, error) 
 	}
 	return exchange.Answer{ID: id, Holder: a.Holder, Item: a.Item, Receipt: receipt},
 		checkContent(ctx, b, entry, a, &exchange.Answer{})
+}
+
+// RequestOf returns the request of a stored response. It is empty for an unknown, denied or erased one.
+func RequestOf(ctx context.Context, b *Broker, id string) (none grounds.Request, _ error) {
+	key, _ := ledger.ParseID(id) // no response has the zero ID
+	stored, ok, err := b.tables.answers.Get(key[:])
+	if err != nil || !ok || stored.Answer.Outcome == exchange.Refused {
+		return none, err
+	}
+	_, entry, err := b.party.Receipt(ctx, stored.Author, stored.Entry)
+	if err != nil {
+		return none, err
+	}
+	return sentRequest(b.party, entry)
 }

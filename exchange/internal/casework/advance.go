@@ -74,7 +74,7 @@ func (s *Service) advance(ctx context.Context, r *record) (*answers, error) {
 	defer cancel()
 	unread := s.reread(ctx, r, got)
 	failure = errors.Join(failure, unread, r.whyAwaited(), s.combineNotices(r, before), s.joint.noteOverdue(r))
-	failure = errors.Join(failure, s.markRejections(ctx, r))
+	failure = errors.Join(failure, s.followRejections(ctx, r))
 	if r.State == cases.Open {
 		failure = errors.Join(failure, s.joint.markLines(ctx, r))
 		s.joint.forwardNames(r)

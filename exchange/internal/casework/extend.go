@@ -88,9 +88,6 @@ func (s *Service) storeExtension(ctx context.Context, r, draft *record, by cases
 		return err
 	}
 	r.Extensions = append(r.Extensions, extension{Plan: draft.ID, Submitted: draft.Submitted, Witness: witness})
-	if err := s.storeScanLinks(r); err != nil {
-		return err
-	}
 	scans, err := s.indexScans(*r)
 	if err != nil {
 		return err
@@ -135,6 +132,9 @@ func (s *Service) renew(ctx context.Context, r, next *record) error {
 	r.Ready = false
 	r.Pause = 0
 	r.emit(exchange.EventCaseChanged)
+	if err := s.storeScanLinks(r); err != nil {
+		return err
+	}
 	return s.replanNames(ctx, r, next.Needs)
 }
 

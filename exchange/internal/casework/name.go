@@ -228,8 +228,5 @@ func (r *record) noteName(n *need) {
 		c.Result = nameResult{State: n.verdict, Holder: n.Holder}
 		c.DecidedBy = n.ID
 	}
-	if !c.Result.failed() {
-		c.Marked = ""
-	}
 	n.verdict = ""
 }

@@ -1,6 +1,7 @@
 package casework
 
 import (
+	"context"
 	"slices"
 
 	"xinqiao/exchange"
@@ -46,10 +47,13 @@ func (r *record) keepDoubts() {
 // CheckRequest refuses a calling system's own request under the number of an open case, while the case itself may not
 // ask about that person. It does not matter on which legal basis.
 func (s *Service) CheckRequest(number exchange.Case, who exchange.Subject) error {
+	return s.refuseIf(number, who, func(name nameResult) bool { return !name.State.Cleared() })
+}
+
+func (s *Service) refuseIf(number exchange.Case, who exchange.Subject, doubted func(nameResult) bool) error {
 	list, err := s.cited(number)
 	for _, r := range list {
-		p := find(r.People, func(p *person) bool { return p.Subject.Same(who) })
-		if r.State == cases.Open && p != nil && !r.nameOf(p.Party).State.Cleared() {
+		if p := r.personOf(who); r.State == cases.Open && p != nil && doubted(r.nameOf(p.Party)) {
 			return errNameInDoubt(p.Party)
 		}
 	}
@@ -71,11 +75,19 @@ func (s *Service) CheckInCase(number exchange.Case, consent string) error {
 	return conflict("plan the case again, and have new sheets signed", "the case of this consent was lost in a restore")
 }
 
-// CheckResponse refuses a calling system's own read of a response that its case holds back.
-func (s *Service) CheckResponse(response string) error {
+// CheckResponse refuses a calling system's own use of a response that its case holds back. A case also holds back the
+// responses to the system's own requests under its number, once a holder has rejected the name.
+func (s *Service) CheckResponse(ctx context.Context, response string) error {
 	r, n, err := s.needOf(response)
 	if n != nil && r.heldBack(n) {
 		return errNameInDoubt(n.Party)
 	}
-	return err
+	if n != nil || err != nil {
+		return err
+	}
+	q, err := s.cfg.RequestOf(ctx, response)
+	if err != nil || q.Item == "" {
+		return err
+	}
+	return s.refuseIf(q.Case.Case, q.Subject, nameResult.failed)
 }

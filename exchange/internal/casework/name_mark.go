@@ -10,50 +10,86 @@ import (
 )
 
 // A backup may have a name as cleared that a holder has rejected since. Each rejection is therefore marked, so that a
-// restore does not show a stranger's data again. Another department's rejection comes back with its messages.
-const (
-	nameTopic = "name" // the value is the position of the need, followed by stateBits that index markedNames
-	stateBits = 8
-)
+// restore does not show a stranger's data again.
+const nameTopic = "name"
 
 // markedNames is stored by position, so it may only grow at its end.
 func markedNames() []cases.NameState {
 	return []cases.NameState{cases.NameDiffers, cases.NameIncomparable, cases.NameRefused}
 }
 
-// markRejections puts the new rejections of a case on the ledger. The caller holds the lock, and saves the case.
-func (s *Service) markRejections(ctx context.Context, r *record) error {
-	for i := range r.Names {
-		c := &r.Names[i]
-		at := slices.IndexFunc(r.Needs, func(n need) bool { return n.Party == c.Party && n.ID == c.DecidedBy })
-		if !c.Result.failed() || c.Marked == c.Result.State || at < 0 {
-			continue
+// A rejection is the value of a mark. Its fields are positions.
+type rejection struct {
+	party uint16 // in record.People
+	need  int16  // in record.Needs, or -1 if another department has asked the holder
+	state uint8  // in markedNames
+}
+
+func (x rejection) encode() int64 {
+	return int64(x.party)<<24 | int64(uint16(x.need))<<8 | int64(x.state)
+}
+
+func decodeRejection(value int64) rejection {
+	return rejection{party: uint16(value >> 24), need: int16(value >> 8), state: uint8(value)}
+}
+
+// followRejections acts once on each name that has failed. The caller holds the lock, and saves the case.
+func (s *Service) followRejections(ctx context.Context, r *record) error {
+	for i, p := range r.People {
+		c, name := r.nameCheck(p.Party), r.nameOf(p.Party)
+		if !name.failed() {
+			c.Marked = ""
+		} else if c.Marked != name.State {
+			if err := s.followRejection(ctx, r, i); err != nil {
+				return err
+			}
+			c.Marked = name.State
 		}
-		value := at<<stateBits | slices.Index(markedNames(), c.Result.State)
-		if err := s.party.Mark(ctx, lifecycle.Mark{Topic: nameTopic, ID: r.ID, Value: int64(value)}); err != nil {
-			return err
-		}
-		c.Marked = c.Result.State
 	}
 	return nil
 }
 
-// rejectAgain stops a case whose rejection a restore has undone. Officers repeat a later confirmation.
+// followRejection marks a party's rejection, and ends the watches on somebody who has another name.
+func (s *Service) followRejection(ctx context.Context, r *record, at int) error {
+	p := r.People[at]
+	state := r.nameOf(p.Party).State
+	decisive := func(n need) bool {
+		return n.Party == p.Party && n.ID == r.nameCheck(p.Party).DecidedBy && !r.heldByLead(p.Party)
+	}
+	x := rejection{party: uint16(at), need: int16(slices.IndexFunc(r.Needs, decisive)),
+		state: uint8(slices.Index(markedNames(), state))}
+	if err := s.party.Mark(ctx, lifecycle.Mark{Topic: nameTopic, ID: r.ID, Value: x.encode()}); err != nil {
+		return err
+	}
+	if state != cases.NameDiffers {
+		return nil
+	}
+	return s.cfg.CancelWatches(ctx, r.Number, p.Subject)
+}
+
+// rejectAgain stops a case whose rejection a restore has undone. A later confirmation has to be repeated.
 func (s *Service) rejectAgain(mark lifecycle.Mark) error {
-	at := int(mark.Value >> stateBits)
-	state := int(mark.Value & (1<<stateBits - 1))
+	x := decodeRejection(mark.Value)
 	return s.joint.changeOpen(mark.ID, func(r *record) error {
-		if at < 0 || at >= len(r.Needs) || state >= len(markedNames()) {
+		if int(x.party) >= len(r.People) || int(x.need) >= len(r.Needs) || int(x.state) >= len(markedNames()) {
 			return nil
 		}
-		n := &r.Needs[at]
-		c := r.nameCheck(n.Party)
-		if c.Result.State == cases.NameConfirmed { // the officers have overruled it
+		c := r.nameCheck(r.People[x.party].Party)
+		result := nameResult{State: markedNames()[x.state]}
+		switch {
+		case c.Result.State == cases.NameConfirmed: // the officers have overruled it
 			return nil
+		case x.need >= 0:
+			result.Holder = r.Needs[x.need].Holder
+			c.Result = result
+			c.DecidedBy = r.Needs[x.need].ID
+		case r.leads():
+			c.Result = result
+			c.DecidedBy = ""
+		default:
+			c.Lead = result
 		}
-		c.Result = nameResult{State: markedNames()[state], Holder: n.Holder}
-		c.DecidedBy = n.ID
-		c.Marked = c.Result.State
+		c.Marked = result.State
 		r.Ready = false
 		r.emit(exchange.EventCaseChanged)
 		return nil

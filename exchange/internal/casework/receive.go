@@ -47,6 +47,7 @@ func (j *Joint) Receive(ctx context.Context, from exchange.Dept, sealed []byte) 
 			err = j.receiveOrder(ctx, r, m)
 		}
 		if err == nil {
+			_ = j.service.followRejections(ctx, r) // a rejection counts even without the ledger; advance retries
 			err = j.service.save(r, j.party.Clock())
 		}
 	}

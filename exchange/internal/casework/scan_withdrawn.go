@@ -13,8 +13,8 @@ import (
 // The scan of a withdrawn consent supports no new one; package consent enforces that for the consents that this
 // department registers. This file adds what only a case knows.
 
-// linkScans returns the links that no registration at this department makes: from a consent's scans if another
-// department registers it, and from the scans that an extension has replaced.
+// linkScans returns the links that no registration at this department makes: those of the consents that other
+// departments register, and those between one person's sheets after an extension.
 //
 // The latter need no mark. A restore that loses them also forgets that the extension was no withdrawal.
 func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
@@ -22,12 +22,9 @@ func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
 		if b.Consent == nil {
 			continue
 		}
-		var scans []string
-		if b.Grantee != r.Self {
-			scans = consent.Scans(*b.Consent)
-		}
-		for _, replaced := range r.person(b.Party).Earlier {
-			scans = append(scans, replaced.Evidence...)
+		scans := r.scansOf(b.Party)
+		if own := consent.Scans(*b.Consent); b.Grantee == r.Self {
+			scans = slices.DeleteFunc(scans, func(hash string) bool { return slices.Contains(own, hash) })
 		}
 		links, err := s.cfg.Consents.LinkScans(b.Consent.Subject, scans, b.Consent.ID)
 		if err != nil {
@@ -36,6 +33,16 @@ func (s *Service) linkScans(r record) (changes []records.Change, _ error) {
 		changes = append(changes, links...)
 	}
 	return changes, nil
+}
+
+// scansOf returns the scans of all consents that a party has given in a case.
+func (r *record) scansOf(party string) (hashes []string) {
+	for _, b := range r.Bases {
+		if b.Party == party && b.Consent != nil {
+			hashes = union(hashes, consent.Scans(*b.Consent)...)
+		}
+	}
+	return hashes
 }
 
 // storeScanLinks may precede the case itself, because a link to a consent that is never registered has no effect.

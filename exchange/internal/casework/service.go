@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
@@ -51,6 +52,10 @@ type Config struct {
 	Recalled func(context.Context, exchange.Answer) (bool, error)
 	// Relied is broker.Relied.
 	Relied func(ctx context.Context, response string) (exchange.Answer, error)
+	// RequestOf is broker.RequestOf.
+	RequestOf func(ctx context.Context, response string) (grounds.Request, error)
+	// CancelWatches ends the watches on a subject under a case's number.
+	CancelWatches func(ctx context.Context, number exchange.Case, who exchange.Subject) error
 	// Audit records a clerk's read, or an officer's confirmation of a name.
 	Audit func(ctx context.Context, v exchange.Viewing, subject string) error
 	// KeptUntil returns until when the record of a case that was opened at a time is kept.

@@ -10,6 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -184,4 +185,12 @@ func (c counter) jointExtension(t *testing.T) {
 		cases.Withdrawal{Party: "mother", Line: referral.Number, Officer: handler}))(t)
 	counter{c.Cluster, c.Clients[demo.Shuiwu]}.wantConsent(t,
 		lineOf(t, got.Parties[1], cases.MainLine, demo.Weijian, demo.Shuiwu).Authority, "withdrawn")
+
+	must(police.Withdraw(t.Context(), marriage.Authority, handler, "requested"))(t)
+	again := subjectsConsent(exchange.Question{Holder: demo.Minzheng, Item: demo.MarriageRecord, Subject: demo.Wife(),
+		Views: []exchange.View{{Field: "marital_status", Mode: exchange.Value}}, Matter: demo.BirthMatter,
+		Purpose: "birth-registration", Case: "GA-30"})
+	again.Evidence = []string{first.Parties[0].Sheet.Root} // the scan that the extension has replaced
+	_, err = police.Register(t.Context(), client.NewKey(), again)
+	wantError(t, err, exchange.CodeField, "/evidence")
 }

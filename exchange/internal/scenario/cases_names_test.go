@@ -169,12 +169,32 @@ func (c counter) rejectLater(t *testing.T) (got cases.Case, reject func()) {
 	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
 	got = must(c.SubmitCase(t.Context(), a))(t)
 	wantNeed(t, got, "applicant", "marriage", cases.Fetched, "")
+	q := exchange.Question{Holder: demo.Renshe, Item: demo.InsuranceRecord, Subject: demo.Husband(),
+		Views: []exchange.View{{Field: "status", Mode: exchange.Value}}, Purpose: demo.StoryPurpose,
+		Matter: got.Matter, Case: got.Case, Operator: handler}
+	form := subjectsConsent(q)
+	form.Periodic = true
+	form.Channel = "authenticated"
+	form.Officers = nil
+	notice, _, err := c.Notice(t.Context(), form.Covered, "")
+	form.Notice = must(notice, err)(t)
+	q.Authority = must(c.Register(t.Context(), client.NewKey(), form))(t).ID
+	separate := must(c.Ask(t.Context(), client.NewKey(), q))(t)
+	watch := must(c.CreateWatch(t.Context(), client.NewKey(), q))(t)
 	return got, func() {
 		extension := must(c.PlanCase(t.Context(), cases.Plan{Extends: got.ID}))(t)
 		a := demo.SignOnPaper(extension)
 		a.Names = nil
 		a.Sheets[0].Agreed = []int{lineOf(t, extension.Parties[0], cases.MainLine, demo.Gongan, demo.Zhujian).Number}
 		wantName(t, must(c.SubmitCase(t.Context(), a))(t), cases.NameDiffers)
+		if now := must(c.Watch(t.Context(), watch.ID))(t); now.State != exchange.WatchCancelled {
+			t.Errorf("the watch on the stranger is %s", now.State)
+		}
+		_, err := c.Answer(t.Context(), separate.ID)
+		wantError(t, err, exchange.CodeCaseState, "")
+		_, err = c.FileCorrection(t.Context(), exchange.CorrectionForm{Exchange: separate.ID, Field: "status",
+			Value: "x", Evidence: demo.NewScan(), Wish: "请更正"})
+		wantError(t, err, exchange.CodeCaseState, "")
 	}
 }
 
@@ -330,7 +350,10 @@ steps:
 	c.PublishMatters(t, demo.Weijian)
 	got := c.submitFor(t, demo.BirthMatter, "WJ-CASE-20", "张三", demo.Wife())
 	wantName(t, got, cases.NameConfirmed) // in advance, which must not keep the other department from comparing it
+	restore := c.backUp(t, demo.Weijian)
 	referral := birth{c, got.ID, got.Case}.accept(t, demo.Gongan, "register")
+	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
+	restore()
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameDiffers)
 	must(c.UpdateCase(t.Context(), got.ID, confirmName(demo.Wife(), cases.ChangedName, handler, supervisor)))(t)
 	other := counter{c.Cluster, c.Clients[demo.Gongan]}

@@ -37,6 +37,8 @@ type own struct {
 	Received uint64              `cbor:"18,keyasint,omitempty"` // the ledger index of the last access received
 
 	Unchecked bool `cbor:"19,keyasint,omitempty"` // since a restore
+
+	Case exchange.Case `cbor:"20,keyasint,omitempty"` // empty in a watch of release 0.5.0
 }
 
 func ownKey(id ledger.ID) string { return ownPrefix + string(id[:]) }
@@ -48,7 +50,7 @@ func (w own) answerBy() time.Time {
 
 func (w own) summary() *summary {
 	s := &summary{peer: w.Holder, owner: "system " + w.System, system: w.System, basis: w.Basis, unsent: w.Unsent,
-		unchecked: w.Unchecked}
+		unchecked: w.Unchecked, number: w.Case}
 	if s.ended = w.Ended != 0; s.ended {
 		s.deadline = party.FromMillis(w.Ended).Add(event.Retention)
 	} else if w.State == exchange.WatchPending {
@@ -59,6 +61,7 @@ func (w own) summary() *summary {
 
 func (w *own) end(state exchange.WatchState, now time.Time) {
 	w.State, w.Ended, w.Request, w.Unsent = state, now.UnixMilli(), nil, state != exchange.WatchDenied
+	w.Case = ""
 }
 
 func (w own) event(t exchange.EventType) []event.Draft {
@@ -133,7 +136,7 @@ func (s *Service) loadOrSign(ctx context.Context, id ledger.ID, system string, q
 		return w, err
 	}
 	w = own{ID: id, System: system, Question: question, Holder: q.Holder, Item: q.Item, Fields: fieldsOf(q.Views),
-		State: exchange.WatchPending, Created: s.party.Clock().UnixMilli()}
+		State: exchange.WatchPending, Created: s.party.Clock().UnixMilli(), Case: q.Case}
 	if err := s.checkRoom(w.summary().owner); err != nil {
 		return w, err
 	}

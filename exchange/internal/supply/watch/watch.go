@@ -102,6 +102,7 @@ type summary struct {
 	peer      exchange.Dept
 	owner     string // "system NAME" or "department NAME"
 	system    string
+	number    exchange.Case // at the requester
 	basis     basis
 	tag       gm.Digest // of subject and item, at the holder
 	unsent    bool      // a message or a change is waiting

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/internal/casework/definition"
@@ -30,10 +31,15 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
 	duties := b.Host.Config.CounterDuties
 	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
+	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
+		return broker.RequestOf(ctx, b.Broker, id)
+	}
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: duties == nil || *duties})
+		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: duties == nil || *duties,
+		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
+	b.Service.OnCorrection(service.CheckResponse)
 	b.Broker.Consents().Admit = service.Admit
 	b.Broker.Consents().CheckInCase = service.CheckInCase
 	b.Broker.Consents().Custody = service

@@ -28,10 +28,21 @@ func (c corrections) stored(ctx context.Context, p exchange.Page) ([]exchange.Co
 	return c.service.broker.Corrections(ctx, p)
 }
 
+// OnCorrection sets a function that is called before a holder is asked to correct a response. An error stops that. Call
+// it before the service is in use.
+func (s *Service) OnCorrection(fn func(ctx context.Context, response string) error) {
+	s.onCorrection = fn
+}
+
 // FileCorrection asks a holder to correct a value.
 func (c corrections) FileCorrection(ctx context.Context, system string, f exchange.CorrectionForm) (exchange.Correction, error) {
 	if !c.service.cluster.Current() {
 		return exchange.Correction{}, cluster.NotCurrent("node.FileCorrection")
+	}
+	if c.service.onCorrection != nil {
+		if err := c.service.onCorrection(ctx, f.Exchange); err != nil {
+			return exchange.Correction{}, err
+		}
 	}
 	return c.service.broker.FileCorrection(ctx, system, f)
 }

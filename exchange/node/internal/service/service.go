@@ -22,6 +22,8 @@ type Service struct {
 	query     *query.Ledger
 	publisher *publish.Publisher
 	onCopy    func(exchange.Part) error
+
+	onCorrection func(ctx context.Context, response string) error
 }
 
 // New returns the service of a node.
