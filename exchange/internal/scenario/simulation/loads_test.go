@@ -349,7 +349,12 @@ func (s *simulation) acceptUncompared(dept string) {
 		return
 	}
 	must(call(s.town, dept, admin.ProbeSources, admin.None{}))
-	advice := regexp.MustCompile(`previous export are no longer known.*source accept (\S+) --rows (\d+)`)
+	s.acceptExports(dept, "previous export are no longer known")
+}
+
+// acceptExports runs the command that doctor advises for each export that is held with this cause.
+func (s *simulation) acceptExports(dept, cause string) {
+	advice := regexp.MustCompile(cause + `.*source accept (\S+) --rows (\d+)`)
 	for _, symptom := range s.symptoms(dept) {
 		if m := advice.FindStringSubmatch(symptom); m != nil {
 			must(call(s.town, dept, admin.AcceptSource,

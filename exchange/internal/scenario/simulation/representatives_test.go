@@ -143,6 +143,7 @@ func (s *simulation) changeParent(st step) {
 	f := s.families[p.child]
 	f.parent = s.strangerTo(p.child)
 	s.deliver(f.register, s.parentsText(f.register))
+	s.acceptExports(f.register.holder, "has already replaced this one") // the register may have had these rows before
 	s.useRights(p)
 }
 
