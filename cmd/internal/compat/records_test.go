@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"path"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -43,6 +44,7 @@ func writeRecords(c demoCluster) *records {
 	}
 	r.writeDelivery()
 	r.writeDeposit()
+	r.withdrawDeposit()
 	r.writeDeadLetter(r.writeWatch)
 	if c.release.since("0.3.0") {
 		r.writeRecalls()
@@ -110,6 +112,22 @@ func (r *records) writeDeposit() {
 		--officer op-0417 --officer op-0502 --get id`, time.Now().AddDate(1, 0, 0).Format(time.DateOnly))
 	r.recordAPI(centre, "/deposits/search", fmt.Sprintf(`{"subject": {"kind": "person", "id": %q},
 		"channel": "window", "officer": "op-0417"}`, demo.Wife().ID), id)
+}
+
+// withdrawDeposit has the release withdraw a deposit, whose signed form the current version must refuse.
+func (r *records) withdrawDeposit() {
+	sh := r.system(r.installed, centre)
+	sh.write("elder.txt", demo.Elder().ID)
+	sh.write("withdrawn.form", "a signed form")
+	add := fmt.Sprintf(`xinqiao deposit add --item deposit/lease --subject-file elder.txt --provenance submitted
+		--until 365d --field address=示例路2号 --field ends_on=%s --file scan=lease.pdf --evidence withdrawn.form
+		--officer op-0417 --officer op-0502 --get id`, time.Now().AddDate(1, 0, 0).Format(time.DateOnly))
+	sh.run("xinqiao deposit withdraw %s", sh.run("%s", add))
+	r.unfinished = append(r.unfinished, func() {
+		if _, err := sh.try("%s", add); !strings.Contains(fmt.Sprint(err), "has withdrawn") {
+			r.t.Errorf("a new deposit on the withdrawn form: %v", err)
+		}
+	})
 }
 
 func (r *records) writeWatch() {

@@ -368,6 +368,47 @@ steps:
 	wantName(t, must(c.Case(t.Context(), got.ID))(t), cases.NameMatched)
 }
 
+// mismatchAtLead has another department lose the lead's mismatch in a restore, while the lead cannot repeat it.
+func (c counter) mismatchAtLead(t *testing.T) {
+	c.WriteMatter(t, demo.Renshe, "retirement.yaml",
+		oneApplicant(string(demo.RetirementMatter), "renshe", "retirement")+householdNeed+
+			`views: {name: value}, step: own}
+  - {id: marriage, title: {zh: 婚姻, en: Marriage}, parties: [applicant], type: marriage-certificate, origin: exchange,
+     holder: minzheng, item: civil/marriage-history, views: {spouse_name: value}, basis: consent, step: fund}
+steps:
+  - {id: own, title: {zh: 核定, en: Pension}, department: renshe, working_days: 3}
+  - {id: fund, title: {zh: 提取, en: Fund}, department: zhujian, working_days: 3, purpose: housing-eligibility}
+`)
+	c.PublishMatters(t, demo.Renshe)
+	lead, other := counter{c.Cluster, c.Clients[demo.Renshe]}, counter{c.Cluster, c.Clients[demo.Zhujian]}
+	draft := must(lead.PlanCase(t.Context(), cases.Plan{Matter: demo.RetirementMatter, Case: "RS-CASE-3",
+		Parties: []cases.Person{{Role: "applicant", Name: "张三", Subject: demo.Husband()}}}))(t)
+	a := demo.SignOnPaper(draft)
+	untick(&a.Sheets[0], lineOf(t, draft.Parties[0], cases.MainLine, demo.Gongan, demo.Renshe))
+	a.Names = confirmName(demo.Husband(), cases.NotCompared, handler, supervisor).Names
+	got := must(lead.SubmitCase(t.Context(), a))(t)
+	referral := birth{lead, got.ID, got.Case}.accept(t, demo.Zhujian, "fund")
+	wantName(t, referral, cases.NameConfirmed)
+	awaitName := func(want cases.NameState) {
+		other.await(t, referral.ID, "the lead's result arrives", func(c cases.Case) bool {
+			return c.Parties[0].NameCheck.State == want
+		})
+	}
+
+	restore := c.backUp(t, demo.Zhujian)
+	extension := demo.SignOnPaper(lead.planExtension(t, got.ID))
+	wantName(t, must(lead.SubmitCase(t.Context(), extension))(t), cases.NameDiffers)
+	awaitName(cases.NameDiffers)
+	c.Stop(t, demo.Renshe)
+	restore()
+	wantName(t, must(other.Case(t.Context(), referral.ID))(t), cases.NameDiffers)
+
+	c.Start(t, demo.Renshe)
+	c.Ready(t)
+	must(lead.UpdateCase(t.Context(), got.ID, confirmName(demo.Husband(), cases.ChangedName, handler, supervisor)))(t)
+	awaitName(cases.NameConfirmed)
+}
+
 // uncheckedJoint has no department that can compare the name.
 func (c counter) uncheckedJoint(t *testing.T) {
 	c.WriteMatter(t, demo.Renshe, "retirement.yaml",

@@ -56,6 +56,7 @@ func TestPrivacyJointCases(t *testing.T) {
 	wantError(t, err, exchange.CodeNotFound, "")
 	t.Run("extension", lead.jointExtension)
 	t.Run("a mismatch reaches the lead", lead.mismatchElsewhere)
+	t.Run("a restored department keeps the lead's mismatch", lead.mismatchAtLead)
 	findCanaries(t, c, demo.Wife().ID, demo.Newborn().ID, demo.NewbornName, canaryPhone, "WJ-CASE-")
 }
 
