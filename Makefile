@@ -192,13 +192,13 @@ tagged: .ci/node_modules/.package-lock.json
 trials:
 	@$(MAKE) --no-print-directory -j2 chaos failover bitflip decisions SECONDS=60 FULL=false FLIPS=150 SEED=20261217
 
-# Checks that download tools or depend on a vulnerability database.
+# Checks that download tools or depend on a vulnerability database. NICE lowers the priority of those that stay offline.
 check: vet check-js
 	@echo 'go mod verify'
 	@go mod verify
 	@echo 'staticcheck'
-	@go run $(STATICCHECK) -tags $(TAGS),compat ./... ./.ci/testsum
-	@go run -exec 'env $(WASM)' $(STATICCHECK) -tests=false $(WASM_PACKAGES)
+	@go run -exec 'env $(NICE)' $(STATICCHECK) -tags $(TAGS),compat ./... ./.ci/testsum
+	@go run -exec 'env $(WASM) $(NICE)' $(STATICCHECK) -tests=false $(WASM_PACKAGES)
 	@echo 'oapi-codegen: what integrators make of the contract'
 	@.ci/generate
 	@echo 'govulncheck'
@@ -206,8 +206,8 @@ check: vet check-js
 
 check-js: .ci/node_modules/.package-lock.json
 	@echo 'eslint, tsc'
-	@.ci/node_modules/.bin/eslint --config .ci/eslint.config.mjs --max-warnings 0 .
-	@.ci/node_modules/.bin/tsc --project .ci
+	@$(NICE) .ci/node_modules/.bin/eslint --config .ci/eslint.config.mjs --max-warnings 0 .
+	@$(NICE) .ci/node_modules/.bin/tsc --project .ci
 
 .ci/node_modules/.package-lock.json: .ci/package-lock.json
 	@cd .ci && npm ci
