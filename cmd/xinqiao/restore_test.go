@@ -410,7 +410,7 @@ func changeSystems(t *testing.T, c nodetest.Processes, p *people) {
 	if err := c.Kill(t.Context(), demo.Renshe); err != nil {
 		t.Fatal(err)
 	}
-	configure("portal-3", token)
+	configure("portal-3", strings.Repeat("c7", 32))
 	p.start(append(voters, demo.Renshe)...)
 
 	var got []string

@@ -2,7 +2,7 @@ package admin
 
 import "xinqiao/exchange"
 
-// A RestoreHold is something that a restored node has turned off or limited.
+// A RestoreHold is something that a node has turned off or limited after a restore, or because a file may be older.
 type RestoreHold struct {
 	Name   string     `json:"name"`
 	Reason HoldReason `json:"reason"`
@@ -15,7 +15,8 @@ type HoldReason string
 const (
 	HoldReplaced   HoldReason = "replaced"   // the ledger has newer credentials for the system
 	HoldRemoved    HoldReason = "removed"    // the ledger no longer lists the system
-	HoldNarrowed   HoldReason = "narrowed"   // the ledger's scopes, expiry, rate and unit apply
+	HoldFormer     HoldReason = "former"     // the configuration has credentials that were replaced or removed
+	HoldNarrowed   HoldReason = "narrowed"   // the reduced scopes, expiry, rate and unit apply
 	HoldUnrecorded HoldReason = "unrecorded" // the ledger does not know the system's credentials
 	HoldItem       HoldReason = "item"       // licences may be lost
 	HoldIssuing    HoldReason = "issuing"    // the identifier of a revoked licence is unknown

@@ -70,18 +70,19 @@ func (f *founder) administrators(dir string) (list []exchange.Administrator, err
 }
 
 // SignRules has the owner and the security administrator sign what has changed in the
-// site's rules, one after the other, as xinqiao policy sign does.
+// site's rules, one after the other, as xinqiao policy sign --bring-back does.
 func (s Site) SignRules(standing node.Standing, now time.Time) error {
 	return s.sign(func(keys *keyring.Keyring) error {
 		list, err := node.Signings(gm.Emmansun(), s.Dept, filepath.Join(filepath.Dir(s.Config), "rules"), standing, now, now.Add(year))
 		for i := range list {
+			list[i].ConfirmRevived()
 			err = errors.Join(err, list[i].Sign(keys))
 		}
 		return err
 	})
 }
 
-// SignRoster has them sign who may ask, as xinqiao roster sign does; nil operators are those
+// SignRoster has them sign who may ask, as xinqiao roster sign --bring-back does; nil operators are those
 // of the site's configuration.
 func (s Site) SignRoster(operators []node.Operator, standing node.Standing, now time.Time) error {
 	c, err := node.Load(s.Config)
@@ -96,6 +97,7 @@ func (s Site) SignRoster(operators []node.Operator, standing node.Standing, now 
 		if err != nil || next == nil {
 			return err
 		}
+		next.ConfirmRevived()
 		return next.Sign(keys)
 	})
 }

@@ -46,6 +46,7 @@ func (s Site) SignMatters(standing governance.Standing, now time.Time) error {
 		if err != nil || next == nil {
 			return err
 		}
+		next.ConfirmRevived()
 		return next.Sign(keys)
 	})
 }

@@ -105,6 +105,7 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 	if err != nil || next == nil {
 		return nil, err
 	}
+	next.Revived = d.revivedPeople(next, was, tickets, reinstate)
 	r := &RosterSigning{Signing: *next, Change: rosterChange(was, tickets, staff.struck, reinstate), tickets: tickets,
 		touched: touchedBy(was, tickets, reinstate)}
 	for _, t := range tickets {

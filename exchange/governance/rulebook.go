@@ -114,6 +114,8 @@ type HeldBundle struct {
 	Content []byte `json:"content,omitempty"` // with all files; none unless it is in force, and signed by who has to
 	// Struck are the digests of those who were suspended, of the roster.
 	Struck [][]byte `json:"struck,omitempty"`
+	// Former are the digests of the Provisions that earlier versions had, and this one lacks.
+	Former []string `json:"former,omitempty"`
 }
 
 // Suspended returns Struck as a set.

@@ -36,13 +36,17 @@ type Signing struct {
 	Last     map[string][]byte // what it replaces, as its signatures prove; nil when there is nothing
 	Before   uint64            // the version of that, or 0. Versions go up by one: see rule.PublishWithin
 	Second   bool              // another administrator has signed it already
+	// Revived names the operators, rule settings or files that it gives a value that an earlier version had and a
+	// later one removed. Sign then needs ConfirmRevived.
+	Revived []string
 
-	next   rule.Signed
-	last   *rule.Signed // nil without Last
-	dir    string
-	engine gm.Engine
-	now    time.Time
-	known  []exchange.Administrator // none where the standing does not have the department yet
+	confirmed bool
+	next      rule.Signed
+	last      *rule.Signed // nil without Last
+	dir       string
+	engine    gm.Engine
+	now       time.Time
+	known     []exchange.Administrator // none where the standing does not have the department yet
 }
 
 // RenewalWindow is how long before its end a bundle may be signed again without a change.
@@ -149,6 +153,9 @@ func (d drafts) next(kind rule.Kind, files map[string][]byte) (*Signing, error) 
 		next.last = &last
 	}
 	next.Manifest = m
+	if kind != rule.KindRoster && kind != rule.KindSystems {
+		next.Revived = d.revivedInFiles(next)
+	}
 	if next.next, err = newBundle(d.engine, m, files); err != nil {
 		return nil, err
 	}
@@ -202,6 +209,9 @@ func (s *Signing) Sign(by rule.Signer) error {
 		return a.Key == me && a.SignsAt(s.now) && (a.Role == exchange.OwnerAdmin || a.Role == exchange.SecurityAdmin)
 	}) {
 		return ErrNotSigner
+	}
+	if len(s.Revived) > 0 && !s.confirmed {
+		return ErrRevives
 	}
 	if err := checkSignatures(s.dir, s.next); err != nil {
 		return err

@@ -60,6 +60,9 @@ const (
 	ReasonSystemList     = maintain.ReasonSystemList
 )
 
+// ReasonCatalogueRefused means that neither a start nor catalogue publish would publish the catalogue file.
+const ReasonCatalogueRefused = maintain.ReasonCatalogueRefused
+
 // ReasonOutdated means that a signed file is older than the version on the ledger.
 const ReasonOutdated = maintain.ReasonOutdated
 

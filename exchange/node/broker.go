@@ -83,7 +83,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 	if n.query, err = query.Open(h, n.cluster, n.broker); err != nil {
 		return err
 	}
-	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, items)
+	n.publisher = publish.New(h, n.cluster, n.broker, n.sources, n.newDB(), items)
 	n.publisher.SystemsDraft = signedSystems{n}.draft
 	n.publisher.Matters().Endpoints = systemEndpoints{n}.uses
 	n.service = service.New(h, n.cluster, n.broker, n.query, n.publisher)

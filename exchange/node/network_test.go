@@ -83,6 +83,8 @@ func TestAdministration(t *testing.T) {
 		{"units", units},
 		{"rosters", rosters},
 		{"catalogue and rules while they are used", activations},
+		{"an older catalogue", olderCatalogue},
+		{"older rules and operators", olderSignedFiles},
 		{"published and read", publishedAndRead},
 		{"licences", licences},
 		{"exported as a range", exportsRanges},

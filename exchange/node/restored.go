@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/internal/supply/licence"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/exchange/node/internal/systemlog"
@@ -181,7 +182,7 @@ func (r *restored) run(ctx context.Context) {
 		return
 	}
 	if holds, _ := r.holds(ctx); len(holds) > 0 { // it fails if the node is stopping
-		h.Log.Warn("holds after a restore await action: run xinqiao hold list", "holds", holds)
+		h.Log.Warn("holds await action: run xinqiao hold list", "holds", holds)
 	}
 }
 
@@ -240,6 +241,9 @@ func (r *restored) filter(c host.Config, confirmed string) (systemlog.Filtered, 
 	if err == nil && r.compared && r.state.Load().RestoredAt != 0 {
 		filtered, err = r.guard.Filter(systems, confirmed)
 	}
+	if err == nil && r.compared {
+		filtered, err = r.guard.HoldFormer(r.node.systemLog, filtered, confirmed)
+	}
 	if err != nil {
 		return filtered, err
 	}
@@ -254,13 +258,19 @@ func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 	list := append([]admin.RestoreHold{}, r.systems.Load().Holds...)
 	for _, name := range state.Holds {
 		kind, _, _ := strings.Cut(name, ":")
-		list = append(list, admin.RestoreHold{Name: name, Reason: admin.HoldReason(kind)})
+		if reason := admin.HoldReason(kind); reason != admin.HoldWithdrawn { // 0.5.0 stored those too
+			list = append(list, admin.RestoreHold{Name: name, Reason: reason})
+		}
+	}
+	withdrawn, unknown := r.node.publisher.Withdrawals.Held(ctx)
+	for _, item := range withdrawn {
+		list = append(list, admin.RestoreHold{Name: publish.WithdrawnHold + string(item), Reason: admin.HoldWithdrawn})
 	}
 	items, unread := r.node.sources.HeldContracts(ctx)
 	for _, item := range items {
 		list = append(list, admin.RestoreHold{Name: contractHold + string(item), Reason: admin.HoldContract})
 	}
-	return list, errors.Join(err, unread)
+	return list, errors.Join(err, unknown, unread)
 }
 
 func (r *restored) confirm(ctx context.Context, by admin.Principal, name string) ([]admin.RestoreHold, error) {
@@ -278,6 +288,8 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 			Hint: "configure its current or new credentials, or delete it, and run xinqiao system reload"}
 	case list[i].Reason == admin.HoldContract:
 		err = r.node.sources.ConfirmContract(ctx, exchange.Item(strings.TrimPrefix(name, contractHold)), by.Name)
+	case list[i].Reason == admin.HoldWithdrawn:
+		err = r.node.publisher.Withdrawals.Confirm(ctx, exchange.Item(strings.TrimPrefix(name, publish.WithdrawnHold)))
 	case strings.HasPrefix(name, systemlog.HoldPrefix):
 		_, err = r.node.applySystems(r.config, name)
 	default:
@@ -288,7 +300,7 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 	if err != nil {
 		return nil, err
 	}
-	r.node.host.Log.Info("hold after a restore confirmed", "hold", name, "by", by.Name)
+	r.node.host.Log.Info("hold confirmed", "hold", name, "by", by.Name)
 	return r.holds(ctx)
 }
 
@@ -309,7 +321,7 @@ func (r *restored) remark(code exchange.Code, language string) string {
 		text := lang.Text{ZH: "；本节点已从 %s 的备份恢复，此后至恢复前的记录已丢失",
 			EN: "; this node was restored from a backup of %s and lost the records made in between"}
 		return fmt.Sprintf(text.In(lang.Of(language)), time.UnixMilli(state.BackupAt).UTC().Format(time.RFC3339))
-	case code == exchange.CodeCredentials && len(r.systems.Load().Holds) > 0:
+	case code == exchange.CodeCredentials && state.RestoredAt != 0 && len(r.systems.Load().Holds) > 0:
 		return lang.Text{ZH: "；本节点已从备份恢复，部分系统须由管理员重新配置",
 			EN: "; this node was restored from a backup, and some systems await its administrator"}.In(lang.Of(language))
 	}

@@ -125,6 +125,7 @@ func (n *network) reinstate(t *testing.T, id exchange.Operator, more ...node.Ope
 		next, err := node.NextRosterReinstating(gm.Emmansun(), cfg, s, nodetest.Now(), nodetest.Now().AddDate(1, 0, 0),
 			id)
 		check(err)
+		next.ConfirmRevived() // one of more may have been removed by another scenario
 		check(errors.Join(next.Sign(keys), keys.Close()))
 	}
 	_, err = n.Nodes[demo.Zhujian].PublishRoster(soon(t))

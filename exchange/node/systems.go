@@ -97,6 +97,9 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	if n.restored.config = cfg; n.restored.compared {
 		n.systemLog.Note(filtered)
 	}
+	if err := n.restored.guard.Remember(filtered); err != nil { // that must not keep a stolen token in use
+		n.host.Log.Warn("failed to note the calling systems in the records", "err", err)
+	}
 	c := compareSystems(before, next)
 	for _, s := range next {
 		listed := slices.Contains(c.Added, s.Name) || slices.Contains(c.Changed, s.Name)

@@ -79,6 +79,7 @@ func (l endpointList) followsTheList(a, b string) {
 	l.want("[aa] []")
 	l.wantBrokenAtHolder("legacy/aa")
 	l.reload("exchange", a, changed)
+	l.confirmHold(l.t, l.dept, "system:legacy")
 	l.want("[aa] [bb]")
 	l.restartWithoutFiles()
 	l.want("[aa] [bb]")
@@ -123,7 +124,7 @@ func (l endpointList) holdsAfterRestore(a, b string) {
 	if c := l.reload("exchange", a, b); fmt.Sprint(c.Withheld) != "[{legacy bb on-hold}]" {
 		t.Errorf("reload: %+v", c)
 	}
-	got(admin.ConfirmRestoreHold().Call(soon(t), l.Admin(t, l.dept), "system:legacy"))(t)
+	l.confirmHold(t, l.dept, "system:legacy")
 	l.want("[aa bb] []")
 	wait.Until(t, "the restored node votes", func() bool { return !replica.Rejoining(filepath.Join(data, "raft")) })
 }

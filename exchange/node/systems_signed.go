@@ -7,6 +7,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/service"
+	"xinqiao/exchange/node/internal/systemlog"
 	"xinqiao/ledger"
 )
 
@@ -16,7 +17,7 @@ type signedSystems struct{ node *Node }
 // draft returns the list to be signed for the configuration file, unless a reload would refuse its systems.
 func (s signedSystems) draft() ([]byte, error) {
 	if holds := s.node.restored.systems.Load().Holds; len(holds) > 0 { // a hold must not become a signed decision
-		return nil, fmt.Errorf("%s is on hold since a restore: resolve that first (xinqiao hold list)", holds[0].Name)
+		return nil, fmt.Errorf("%s is on hold: resolve that first (xinqiao hold list)", holds[0].Name)
 	}
 	h := s.node.host
 	cfg, err := h.Operators.Load(host.ConfigFile(h.Config))
@@ -32,6 +33,15 @@ func (s signedSystems) draft() ([]byte, error) {
 	}
 	if err := s.node.api.CheckSystems(systems); err != nil {
 		return nil, err
+	}
+	// The file may not have been reloaded yet.
+	filtered, err := s.node.restored.guard.HoldFormer(s.node.systemLog, systemlog.Filtered{Admitted: systems}, "")
+	if err != nil {
+		return nil, err
+	}
+	if len(filtered.Holds) > 0 {
+		return nil, fmt.Errorf("%s would get back what it has lost: run xinqiao system reload, and resolve its hold",
+			filtered.Holds[0].Name)
 	}
 	return s.node.systemLog.Draft(systems)
 }

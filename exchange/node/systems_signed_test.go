@@ -64,14 +64,20 @@ func signedSystems(t *testing.T, n *network, dept exchange.Dept) {
 	l.want(http.StatusOK, "after a typo")
 	l.reload("ledger")
 	l.reload("catalogue")
+	l.confirmHold(t, dept, "system:archive")
 	l.want(http.StatusForbidden, "a scope removed and put back")
 
 	l.reload("")
 	l.want(http.StatusUnauthorized, "removed")
 	l.configure("catalogue")
+	standing := got(admin.Standing().Call(soon(t), n.Admin(t, dept), admin.StandingQuery{Rules: true}))(t)
+	if !strings.Contains(standing.Rules.SystemsError, "resolve its hold") {
+		t.Error("a removed system can be signed again without a confirmation")
+	}
 	check(t, l.publish())
 	l.want(http.StatusUnauthorized, "the old signatures published again")
 	l.restartWithoutFiles()
+	l.confirmHold(t, dept, "system:archive") // that does not replace the signatures
 	l.want(http.StatusUnauthorized, "after a restart")
 	findings := node.Doctor(t.Context(), n.Site(dept).Config, n.Options(dept))
 	if !slices.ContainsFunc(findings, func(f node.Finding) bool {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
@@ -125,7 +126,17 @@ func TestSystemsComeAndGo(t *testing.T) {
 		}
 	}
 	step("certificates: [second.pem]", node.SystemsChange{Changed: archive}, 401, 200)
-	step("certificates: [second.pem]"+token, node.SystemsChange{Changed: archive}, 401, 401)
-	step("certificates: [second.pem]", node.SystemsChange{Changed: archive, Looser: archive}, 401, 200)
+	held := []admin.RestoreHold{{Name: "system:archive", Reason: admin.HoldFormer}}
+	step("certificates: [first.pem]", node.SystemsChange{Removed: archive, Holds: held}, 401, 401)
+	step("certificates: [second.pem]", node.SystemsChange{Added: archive}, 401, 200)
+	step("certificates: [first.pem, second.pem]"+token, node.SystemsChange{Removed: archive, Holds: held}, 401, 401)
+	n.confirmHold(t, demo.Zhujian, "system:archive")
+	step("certificates: [second.pem, first.pem]", node.SystemsChange{Changed: archive, Looser: archive}, 200, 200)
 	step("", node.SystemsChange{Removed: archive}, 401, 401)
+	step("certificates: [second.pem]", node.SystemsChange{Holds: held}, 401, 401)
+	n.Stop(t, demo.Zhujian)
+	n.Start(t, demo.Zhujian)
+	if list := got(n.Nodes[demo.Zhujian].Systems(t.Context()))(t); len(list) != 1 {
+		t.Errorf("a restart has admitted the removed system: %+v", list)
+	}
 }

@@ -3,6 +3,7 @@ package rule
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,7 +32,7 @@ func SettingChanges(before, after Bundle) []SettingChange {
 		}
 	}
 	for key, value := range next {
-		if _, existed := old[key]; !existed {
+		if _, existed := old[key]; !existed && value != "" {
 			changes = append(changes, SettingChange{key.source, key.name, "", value})
 		}
 	}
@@ -41,16 +42,37 @@ func SettingChanges(before, after Bundle) []SettingChange {
 	return changes
 }
 
+// Provisions yields each setting of a rule with its value, which is empty if it is not set. For a list of what the rule
+// permits, such as a field's views or a recipient's roles, it yields each element, so a shorter list has nothing new.
+func Provisions(r policy.Rule) iter.Seq2[string, string] {
+	return func(yield func(string, string) bool) {
+		for key, value := range settingsOf(Bundle{Rules: []policy.Rule{r}}) {
+			values := []string{value}
+			if isPermissionList(key.name) {
+				values = strings.Split(value, ", ")
+			}
+			for _, v := range values {
+				if !yield(key.name, v) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func isPermissionList(setting string) bool {
+	return setting == "purposes" || setting == "basis" || strings.HasPrefix(setting, "fields.") ||
+		strings.HasSuffix(setting, ".matters") || strings.HasSuffix(setting, ".roles")
+}
+
 type settingKey struct{ source, name string }
 
-// settings maps each setting that is set to its canonical text.
+// settings maps each setting to its canonical text, which is empty if it is not set.
 type settings map[settingKey]string
 
 func (s settings) add(source, prefix string, values map[string]string) {
 	for name, value := range values {
-		if value != "" {
-			s[settingKey{source, prefix + name}] = value
-		}
+		s[settingKey{source, prefix + name}] = value
 	}
 }
 

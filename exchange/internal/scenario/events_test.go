@@ -625,7 +625,9 @@ func eventsWatchWithoutReporter(w eventsWorld, insurance func(bool, uint32) (exc
 		w.t.Errorf("a watch that nobody would report to: %v", err)
 	}
 	w.must(os.WriteFile(w.Site(demo.Renshe).Config, before, 0o600))
-	must(holder.ReloadSystems(ctx))(w.t)
+	for _, hold := range must(holder.ReloadSystems(ctx))(w.t).Holds {
+		must(admin.ConfirmRestoreHold().Call(ctx, w.Admin(w.t, demo.Renshe), hold.Name))(w.t)
+	}
 	watch := must(counter.CreateWatch(ctx, "unreported", q))(w.t)
 	if watch.State != exchange.WatchActive {
 		w.t.Errorf("the retry gives %+v", watch)

@@ -82,6 +82,9 @@ func (w workbench) refuseWithdrawnCode(file string) {
 	code := string(demo.MarriageRecord)
 	publish := func() { must(admin.PublishCatalogue().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), admin.None{})) }
 	defer publish()
+	defer func() {
+		must(admin.ConfirmRestoreHold().Call(w.t.Context(), w.Admin(w.t, demo.Minzheng), "withdrawn:"+code))
+	}()
 	defer w.editFile(w.Config(w.t, demo.Minzheng).Catalogue, code, code+"-renamed")()
 	publish()
 	w.b.open("/console/items/new")

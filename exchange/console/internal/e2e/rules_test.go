@@ -229,8 +229,24 @@ func breakAndRepair(w workbench) {
 
 	replacePurpose("social-subsidy", "housing-eligibility")
 	b.lacks(`id="breaks"`)
-	w.signPreview()
-	w.countersign(demo.Minzheng, exchange.SecurityAdmin, rulesPage)
+	signRevival := func() { // each signer must confirm that the purpose comes back
+		b.require("#revives")
+		b.click("#sign")
+		b.wants("请先勾选确认")
+		if b.has("#back") {
+			b.click("#back")
+		}
+		b.fill("[name=revived]", "")
+		b.inspect("rule-revives")
+		b.click("#sign")
+		w.s.sign(b)
+	}
+	signRevival()
+	w.as(demo.Minzheng, exchange.SecurityAdmin)
+	b.open(rulesPage)
+	signRevival()
+	b.wants("版已发布")
+	w.Sync(w.t)
 	b.open("/console/")
 	b.lacks(fault)
 }

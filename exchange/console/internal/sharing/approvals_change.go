@@ -39,6 +39,8 @@ type changeView struct {
 	People   []rosterRow
 	NewItems []itemReading // that get their first rule
 	NewKey   bool          // somebody on the roster gets a key that they did not have
+
+	Unconfirmed bool // the officer has tried to sign a preview without confirming what it brings back
 }
 
 // A rosterRow is a person whose place on the roster changes.
@@ -167,6 +169,8 @@ func (c *pages) decideChange(r *web.Request) error {
 		return c.undoChange(r, change)
 	case !change.WaitsFor(r.Role):
 		return approval.ErrChanged
+	case !confirmsRevived(r, change):
+		return approval.ErrRevives
 	case change.Stage != approval.Unpublished:
 		return c.requestBundleSignature(r, change)
 	}
@@ -176,7 +180,29 @@ func (c *pages) decideChange(r *web.Request) error {
 	return r.Done(r.URL.Path, r.Fault)
 }
 
+// confirmsRevived reports whether the officer has ticked the box for what the change brings back, if it has one.
+func confirmsRevived(r *web.Request, change approval.Change) bool {
+	return len(change.Revived) == 0 || r.Form.Chosen("revived", "yes")
+}
+
+// RevivedNames lists what the change brings back.
+func (v changeView) RevivedNames() []string {
+	if v.Kind != rule.KindRoster {
+		return v.Revived
+	}
+	var names []string
+	for _, p := range v.People {
+		if _, found := slices.BinarySearch(v.Revived, string(p.ID)); found {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
 func (c *pages) requestBundleSignature(r *web.Request, change approval.Change) error {
+	if confirmsRevived(r, change) {
+		change.ConfirmRevived()
+	}
 	return r.Await(signing.Request{Payload: change.PayloadFor(r.Officer),
 		Run: func(ctx context.Context, by exchange.Administrator, sig gm.Signature) (string, error) {
 			return changeAddress(change.Kind), explainEdit(r, c.Approvals.Sign(ctx, change, by, sig))

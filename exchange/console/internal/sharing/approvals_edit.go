@@ -46,14 +46,16 @@ func (c *pages) editPage(r *web.Request, page string, form any, revision string,
 		return r.Sign(s, func(ctx context.Context, signed signing.Signed) (string, error) {
 			return "/console/" + string(change.Kind), explainEdit(r, change.Save(ctx, signed))
 		})
-	case step == "sign" && r.Posted():
+	case step == "sign" && r.Posted() && confirmsRevived(r, change):
 		return c.requestBundleSignature(r, change)
 	case r.Hold():
 		return nil
 	}
 	v, err := c.viewChange(r, change)
 	v.Preview = true
+	v.Unconfirmed = step == "sign" && !confirmsRevived(r, change)
 	r.Form.Del("step") // the preview repeats the other fields
+	r.Form.Del("revived")
 	return r.Render("approvals_change", v, err)
 }
 

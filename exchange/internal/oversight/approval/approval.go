@@ -30,6 +30,7 @@ const (
 	ErrUnpublished refusal = "approvals.error.unpublished" // the bundle is signed but not published
 	ErrDuplicate   refusal = "apply.error.duplicate"       // the same application is pending
 	ErrUnchanged   refusal = "edit.error.unchanged"
+	ErrRevives     refusal = "approvals.error.revives" // the signer has not confirmed what the change brings back
 	ErrTooLarge    refusal = "edit.error.too-large"
 	ErrOverlap     refusal = "rules.error.overlap"      // another rule has the same item, department and purpose
 	ErrUnitInUse   refusal = "roster.error.unit-in-use" // a calling system's unit would have no operators

@@ -35,11 +35,12 @@ const (
 type Change struct {
 	Kind     rule.Kind
 	Stage    Stage
-	Version  uint64 // that waits, or the current one; 0 if there is none
-	Problem  error  // of Broken
-	Revision string // changes with the texts and with each signature
-	Renewal  bool   // the texts are unchanged, and their signatures expire soon
-	Outdated bool   // the signed file is older than the ledger's version, as after a restore
+	Version  uint64   // that waits, or the current one; 0 if there is none
+	Problem  error    // of Broken
+	Revision string   // changes with the texts and with each signature
+	Renewal  bool     // the texts are unchanged, and their signatures expire soon
+	Outdated bool     // the signed file is older than the ledger's version, as after a restore
+	Revived  []string // see governance.Signing
 	Since    time.Time
 	Due      time.Time              // zero without a deadline
 	First    exchange.Administrator // who has signed, of HalfSigned
@@ -63,8 +64,9 @@ type Change struct {
 
 	edit *Edit // nil for what the files say
 
-	sign func(rule.Signer) error
-	next *governance.Signing // of Unsigned and HalfSigned
+	confirmed bool
+	sign      func(rule.Signer) error
+	next      *governance.Signing // of Unsigned and HalfSigned
 
 	bundle  rule.Bundle     // what the rules or the restrictions would be
 	staffed []exchange.Role // in which anybody would serve
@@ -82,6 +84,9 @@ func (c Change) WaitsFor(role exchange.AdminRole) bool {
 	return signs(role) && !c.Refused() &&
 		(c.Stage == Unsigned || c.Stage == Unpublished || c.Stage == HalfSigned && c.First.Role != role)
 }
+
+// ConfirmRevived notes that the signer has seen Revived, and agrees. Without it, Sign refuses such a change.
+func (c *Change) ConfirmRevived() { c.confirmed = true }
 
 // PayloadFor returns what an administrator's signer page receives. Of a large roster it has only the people who change,
 // unless the administrator has not signed the previous version, and so has to read it all.
@@ -258,6 +263,7 @@ func (s *Service) parse(c *Change, next *governance.Signing, standing governance
 func (s *Service) describe(c *Change, next *governance.Signing, attached signing.Change,
 	standing governance.Standing) (err error) {
 	c.next = next
+	c.Revived = next.Revived
 	bundle, previous := next.Bundle()
 	attached.Files, attached.Previous = next.Files, previous
 	if c.Payload, err = signing.NewBundlePayload(bundle.Manifest, attached); err != nil {
@@ -309,6 +315,10 @@ func (s *Service) Sign(ctx context.Context, c Change, by exchange.Administrator,
 	if c.sign == nil || c.Refused() {
 		return ErrChanged
 	}
+	if len(c.Revived) > 0 && !c.confirmed {
+		return ErrRevives
+	}
+	c.next.ConfirmRevived()
 	if err = s.apply(ctx, c); err == nil {
 		err = c.sign(presigned{key, sig})
 	}

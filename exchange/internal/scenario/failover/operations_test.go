@@ -123,7 +123,7 @@ func (s *suite) rotateKey(t *testing.T, h *host) (holds func() error) {
 // withdrawItem publishes an item that the load does not need, and withdraws it.
 func (s *suite) withdrawItem(t *testing.T, h *host) (holds func() error) {
 	extra := demo.Catalogue(holder)[0]
-	extra.Item = "civil/withdrawn-record"
+	extra.Item = exchange.Item(fmt.Sprint("civil/withdrawn-", s.random.Uint32())) // that of an earlier trial is held
 	publish := func(ctx context.Context, h *host) (admin.CatalogueChange, error) {
 		return admin.PublishCatalogue().Call(ctx, h.socket, admin.None{})
 	}

@@ -64,6 +64,7 @@ func (s *simulation) publishRules(dept string, signers []exchange.AdminRole) err
 	for _, role := range signers {
 		for _, change := range must(node.Signings(gm.Emmansun(), exchange.Dept(dept), s.config(dept).Rules, standing,
 			s.Now(), s.Now().AddDate(0, 6, 0))) {
+			change.ConfirmRevived()
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))
 		}
 	}
@@ -87,6 +88,7 @@ func (s *simulation) publishRoster(dept string, signers []exchange.AdminRole, re
 			return err
 		}
 		if change != nil {
+			change.ConfirmRevived()
 			checkSigned(change.Sign(s.keysOf(dept, string(role))))
 		}
 	}

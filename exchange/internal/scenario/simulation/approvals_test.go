@@ -27,6 +27,9 @@ func (s *simulation) submitAs(dept string, role exchange.AdminRole, address stri
 	b := s.officer(dept, string(role)).logIn()
 	form := b.get(address).ok().form()
 	maps.Copy(form, typed)
+	if typed.Get("step") == "sign" { // the files may have a change with one signature, which returns to earlier roles
+		form.Set("revived", "yes")
+	}
 	result, done := b.collect(b.post(address, form))
 	if !done {
 		check(result)

@@ -49,6 +49,9 @@ func (s *simulation) changeContract(st step) {
 func (s *simulation) loadContracts(dept string) {
 	s.writeConfig(dept)
 	must(call(s.town, dept, admin.ReloadSources, admin.None{}))
+	for _, it := range filter(itemsOf(classifiedItem), func(it item) bool { return it.holder == dept }) {
+		s.confirmReturn(dept, it.contractHold())
+	}
 	must(call(s.town, dept, admin.ProbeSources, admin.None{}))
 }
 

@@ -71,6 +71,7 @@ func (s *simulation) answerQuestion(st step) {
 		}
 		s.writeConfig(holder)
 		must(call(s.town, holder, admin.ReloadSources, admin.None{}))
+		s.confirmReturn(holder, st.item.contractHold())
 		s.deliverChange(st.record())
 	}()
 	s.deliver(st.item, withStatus(s.exports[st.item], st.person))

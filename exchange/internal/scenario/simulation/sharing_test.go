@@ -168,6 +168,7 @@ func (s *simulation) offerFields(it, narrowed item) {
 	s.narrowed = narrowed
 	s.writeConfig(it.holder)
 	s.reviseEntry(it, func(e *exchange.CatalogueItem) { e.Fields = s.fieldsOffered(it) })
+	s.confirmReturn(it.holder, it.contractHold())
 }
 
 // reviseItem has the holder offer less of a field, and then all of it again together with another field.

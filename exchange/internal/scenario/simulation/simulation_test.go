@@ -20,7 +20,7 @@ import (
 
 const (
 	fixedSeed  = 20261217
-	fixedSteps = 321 // one round
+	fixedSteps = 323 // one round
 	// patience only ends a step that would hang. It is no assertion about speed.
 	patience = 90 * time.Second
 )

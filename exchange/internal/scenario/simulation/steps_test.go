@@ -96,6 +96,7 @@ func actions() []action {
 		{"try the tokens", 4, (*s).tryTokens, nil},
 		{"back up", 1, (*s).backUp, nil},
 		{"restart", 1, (*s).restart, nil},
+		{"put older files back", 2, (*s).putOlderFilesBack, nil},
 		{"restore the centre", 1, (*s).restoreCentre, nil},
 		{"repair", 3, (*s).repairAll, nil},
 	}, hostActions(), consentActions(), officerActions(), jointActions(), sharingActions(), endpointActions(),

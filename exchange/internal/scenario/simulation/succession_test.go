@@ -68,6 +68,7 @@ func (s *simulation) publishEntry(entry exchange.CatalogueItem) {
 	items, _, err := governance.ReadCatalogue(path, entry.Holder)
 	check(err)
 	writeFile(path, must(json.Marshal(append(items, entry))))
+	s.confirmReturn(string(entry.Holder), "withdrawn:"+string(entry.Item))
 	must(call(s.town, string(entry.Holder), admin.PublishCatalogue, admin.None{}))
 }
 

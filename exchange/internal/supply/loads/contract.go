@@ -2,9 +2,11 @@ package loads
 
 import (
 	"context"
+	"errors"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/ledger"
 )
 
 // A KnownContract is the last contract on the ledger that the node has used, or whose replacement a person has
@@ -12,17 +14,18 @@ import (
 type KnownContract struct {
 	Contract   gm.Digest `cbor:"1,keyasint"`
 	RestoredAt int64     `cbor:"2,keyasint,omitempty"` // the node's last restore before that, Unix ms
+	Confirmed  gm.Digest `cbor:"3,keyasint,omitzero"`  // the contract that a person has allowed to replace it
 }
 
 func knownKey(item exchange.Item) []byte { return []byte("contract-known/" + item) }
 
-// noteContract stores that the node knows the contract of e.
-func (r *Recorder) noteContract(e entry) error {
+// noteContract stores that the node knows the contract of e, and which one may replace it even if it is older.
+func (r *Recorder) noteContract(e entry, confirmed gm.Digest) error {
 	restoredAt, err := r.RestoredAt()
 	if err != nil {
 		return err
 	}
-	next := KnownContract{e.Contract, restoredAt}
+	next := KnownContract{e.Contract, restoredAt, confirmed}
 	if known, _, err := r.Known.Get(knownKey(e.Item)); err == nil && known == next {
 		return nil
 	}
@@ -34,24 +37,34 @@ func (r *Recorder) mayBeOlder(last entry, contract gm.Digest) (bool, error) {
 	if last.version == 0 || last.Contract == contract {
 		return false, nil
 	}
-	if s := r.state(last.Item).serving.Load(); s != nil && s.data.Contract == last.Contract {
-		return false, nil // this process has used the ledger's contract, so the other one is an edit
-	}
 	known, found, err := r.Known.Get(knownKey(last.Item))
-	if err != nil || found && known.Contract != last.Contract {
+	if err != nil {
 		return true, err
 	}
-	if err := r.AwaitCheck(); err != nil {
-		return true, err
+	state := r.state(last.Item)
+	if s := state.serving.Load(); s == nil || s.data.Contract != last.Contract { // the records may be older too
+		if found && known.Contract != last.Contract {
+			return true, nil
+		}
+		if err := r.AwaitCheck(); err != nil {
+			return true, err
+		}
+		restoredAt, err := r.RestoredAt()
+		if err != nil || !found && restoredAt != 0 {
+			return true, err
+		}
+		if known.RestoredAt != restoredAt {
+			known.Confirmed = gm.Digest{} // the contract may have been used and replaced again since the backup
+		}
 	}
-	switch restoredAt, err := r.RestoredAt(); {
-	case err != nil, !found && restoredAt != 0:
-		return true, err
-	case found && known.RestoredAt == restoredAt:
+	if known.Confirmed == contract || state.signers.Load() != nil {
 		return false, nil
 	}
-	// The records are those of an earlier release, or were restored beside a configuration of unknown age.
-	return r.hasEntry(last, func(earlier entry) bool { return earlier.Contract == contract })
+	older, err := r.hasEntry(last, func(earlier entry) bool { return earlier.Contract == contract })
+	if errors.Is(err, ledger.ErrArchived) { // or no contract could change once the ledger is pruned
+		return false, nil
+	}
+	return older, err
 }
 
 // checkContract fails if an item is on hold. The caller has the item's turn.
@@ -85,14 +98,14 @@ func (r *Recorder) IsHeld(ctx context.Context, item exchange.Item, contract gm.D
 	return r.mayBeOlder(last, contract)
 }
 
-// ConfirmContract lets the configured contract replace the ledger's, as any edit of the configuration does.
-func (r *Recorder) ConfirmContract(ctx context.Context, item exchange.Item) error {
+// ConfirmContract lets a contract replace the ledger's.
+func (r *Recorder) ConfirmContract(ctx context.Context, item exchange.Item, contract gm.Digest) error {
 	return r.inTurn(ctx, item, func(s *state) error {
 		last, err := r.latest(ctx, item)
 		if err != nil {
 			return err
 		}
 		s.hold.Store(nil)
-		return r.noteContract(last)
+		return r.noteContract(last, contract)
 	})
 }

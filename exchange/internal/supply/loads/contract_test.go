@@ -11,22 +11,29 @@ import (
 func TestWhichContractIsHeld(t *testing.T) {
 	// In a script, a digit starts the host with that contract. An upgrade brings records without a known contract.
 	for script, want := range map[string]bool{
-		"1 2 1":                               false,
-		"1 backup 2 restore 1":                true,
-		"1 backup 2 restore 1 1":              true,
-		"1 backup 2 restore 3":                true,
-		"1 backup 2 restore 2":                false,
-		"1 backup 2 restore 1 2":              false,
-		"1 backup 2 restore 2 1":              false,
-		"1 backup 2 restore backup restore 1": true,
-		"1 backup 2 rollback 1":               true,
-		"1 backup restore 1":                  false,
-		"1 backup restore 2":                  false,
-		"1 backup 2 1 restore 1":              false,
-		"1 2 backup restore 1":                true,
-		"backup 2 restore 1":                  true,
-		"1 upgrade 2":                         false,
-		"1 2 upgrade 1":                       true,
+		"1 2 1":             true,
+		"1 2 3":             false,
+		"1 2 3 1":           true,
+		"1 2 1 2":           false,
+		"1 2 1 confirm 1":   false,
+		"1 2 3 1 confirm 2": true,
+		"1 2 1 confirm 1 2": true,
+		"1 2 1 confirm backup 1 2 confirm 2 restore 1": true,
+		"1 backup 2 restore 1":                         true,
+		"1 backup 2 restore 1 1":                       true,
+		"1 backup 2 restore 3":                         true,
+		"1 backup 2 restore 2":                         false,
+		"1 backup 2 restore 1 2":                       false,
+		"1 backup 2 restore 2 1":                       true,
+		"1 backup 2 restore backup restore 1":          true,
+		"1 backup 2 rollback 1":                        true,
+		"1 backup restore 1":                           false,
+		"1 backup restore 2":                           false,
+		"1 backup 2 1 confirm 1 restore 1":             false,
+		"1 2 backup restore 1":                         true,
+		"backup 2 restore 1":                           true,
+		"1 upgrade 2":                                  false,
+		"1 2 upgrade 1":                                true,
 	} {
 		for _, source := range []string{"database", "export", "new export"} {
 			t.Run(script+"/"+source, func(t *testing.T) {
@@ -48,7 +55,7 @@ func TestWhichContractIsHeld(t *testing.T) {
 				if acceptErr == nil || confirmErr == nil || len(m.leaves) != entries {
 					t.Error("accepting the data has ended the hold")
 				}
-				check(t, m.recorder.ConfirmContract(t.Context(), item))
+				check(t, m.recorder.ConfirmContract(t.Context(), item, m.contract))
 				check(t, m.follow(script[len(script)-1:], false))
 			})
 		}
@@ -67,6 +74,8 @@ func (m *machine) follow(script string, deliver bool) (err error) {
 			m.stored = maps.Clone(backup)
 		case "rollback": // that the node does not notice otherwise
 			m.stored = maps.Clone(backup)
+		case "confirm":
+			check(m.t, m.recorder.ConfirmContract(m.t.Context(), item, m.contract))
 		case "upgrade":
 			clear(m.stored)
 		default:

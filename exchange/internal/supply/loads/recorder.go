@@ -289,7 +289,7 @@ func (r *Recorder) serve(e entry, now Loaded) {
 			r.Log.Warn("failed to note the export in use", "item", e.Item, "err", err)
 		}
 	}
-	if err := r.noteContract(e); err != nil { // after a restart, an edit may need a confirmation
+	if err := r.noteContract(e, gm.Digest{}); err != nil { // after a restart, an edit may need a confirmation
 		r.Log.Warn("failed to note the contract in use", "item", e.Item, "err", err)
 	}
 	s := r.state(e.Item)

@@ -3,12 +3,14 @@ package maintain
 import (
 	"context"
 
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/policy/rule"
 )
 
-// ReasonRestoreHold means that something is off since a restore.
+// ReasonRestoreHold means that something is off since a restore, or because a file may be older.
 const ReasonRestoreHold Reason = "restore-hold"
 
 // ReasonRestoreAwaits means that a restored node still lacks the access details of another member.
@@ -16,6 +18,27 @@ const ReasonRestoreAwaits Reason = "restore-awaits"
 
 // ReasonOutdated means that a signed file is older than the version on the ledger.
 const ReasonOutdated Reason = "signed-outdated"
+
+// ReasonCatalogueRefused means that neither a start nor catalogue publish would publish the catalogue file.
+const ReasonCatalogueRefused Reason = "catalogue-refused"
+
+// refusedCatalogue compares a running node's catalogue file with the ledger.
+func (d *doctor) refusedCatalogue(ctx context.Context) {
+	s, err := admin.Standing().Call(ctx, admin.NewClient(d.cfg.Data), admin.StandingQuery{Catalogue: true})
+	items, _, unread := governance.ReadCatalogue(d.cfg.Catalogue, d.cfg.Department)
+	if err != nil || unread != nil || s.Catalogue == nil {
+		return // other findings report those
+	}
+	var published []exchange.CatalogueItem
+	for _, e := range s.Catalogue.Items {
+		if e.Holder == d.cfg.Department {
+			published = append(published, e.CatalogueItem)
+		}
+	}
+	if _, err := publish.CompareCatalogues(published, items); err != nil {
+		d.add("catalogue", FindingWarn, ReasonCatalogueRefused, err.Error())
+	}
+}
 
 // outdatedFiles compares a running node's signed files with the ledger. The ledger's rules apply anyway, but operators
 // need their tickets from the roster's files.

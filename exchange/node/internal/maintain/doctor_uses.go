@@ -28,6 +28,7 @@ func (d *doctor) published(ctx context.Context) {
 		return // other findings report a node that does not serve
 	}
 	d.outdatedFiles(s)
+	d.refusedCatalogue(ctx)
 	d.brokenUses(s)
 	d.endpoints(s)
 	d.baselineNeeds(s)

@@ -112,7 +112,7 @@ func (s *Set) HeldContracts(ctx context.Context) (items []exchange.Item, err err
 // ConfirmContract ends the hold on an item's contract. If the source is down, a later request records the contract.
 func (s *Set) ConfirmContract(ctx context.Context, item exchange.Item, by string) error {
 	defer s.Loads.ApproveContract(item, []string{by})()
-	if err := s.Loads.ConfirmContract(ctx, item); err != nil {
+	if err := s.Loads.ConfirmContract(ctx, item, s.Contract(item)); err != nil {
 		return err
 	}
 	s.RecordLoads(ctx)

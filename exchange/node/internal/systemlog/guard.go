@@ -21,10 +21,12 @@ const HoldPrefix = "system:"
 
 // A Guard keeps a restored configuration from giving a system more than the ledger recorded last. It follows
 // credentials, not names: each one that was configured at the restore is suspect until its system matches the ledger or
-// is confirmed. The caller serialises the calls.
+// is confirmed. HoldFormer does the same for an older configuration beside current records. The caller serialises the
+// calls.
 type Guard struct {
-	host  *host.Host
-	table records.Table[guardState]
+	host    *host.Host
+	table   records.Table[guardState]
+	history records.Table[history]
 }
 
 type guardState struct {
@@ -39,9 +41,10 @@ type guardState struct {
 
 const guardKey = "systems"
 
-// NewGuard declares the guard's table. It needs no running node.
+// NewGuard declares the guard's tables. It needs no running node.
 func NewGuard(h *host.Host, db *records.DB) Guard {
-	return Guard{h, records.NewTable[guardState](db, "restore", records.Indefinite, records.Kept)}
+	return Guard{h, records.NewTable[guardState](db, "restore", records.Indefinite, records.Kept),
+		records.NewTable[history](db, "restore", records.Indefinite, records.Kept)}
 }
 
 func (g Guard) credentials(s api.System) (list []gm.Digest) {
@@ -103,10 +106,15 @@ func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 	for _, s := range state.Recorded.Systems {
 		state.Standing = append(state.Standing, s.Name)
 	}
-	return g.table.Put([]byte(guardKey), state)
+	h, err := g.readHistory(l)
+	if err != nil {
+		return err
+	}
+	h.resume(state.Recorded)
+	return errors.Join(g.history.Put([]byte(historyKey), h), g.table.Put([]byte(guardKey), state))
 }
 
-// Filtered is a configuration after Guard.Filter and Log.Limit.
+// Filtered is a configuration after Guard.Filter, Guard.HoldFormer and Log.Limit.
 type Filtered struct {
 	Admitted []api.System
 	Holds    []admin.RestoreHold
@@ -116,6 +124,7 @@ type Filtered struct {
 	Withheld []admin.WithheldEndpoint // of the admitted systems
 
 	narrowing narrowing
+	history   *history // with these systems as the current ones
 	// standing are the ledger's records of systems that wait on a hold. They stay recorded, because a hold is no
 	// decision: a later restore would otherwise take their current credentials for revoked.
 	standing []system

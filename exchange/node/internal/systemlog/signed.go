@@ -98,7 +98,8 @@ func (l *Log) Limit(in Filtered) (Filtered, error) {
 	if err != nil || c.version == 0 && c.invalid == nil {
 		return in, err
 	}
-	out := Filtered{Holds: in.Holds, Waiting: in.Waiting, Withheld: in.Withheld, standing: in.standing}
+	out := Filtered{Holds: in.Holds, Waiting: in.Waiting, Withheld: in.Withheld, standing: in.standing,
+		history: in.history}
 	out.Signed.Version = c.version
 	if c.invalid != nil {
 		out.Signed.Invalid = c.invalid.Error()

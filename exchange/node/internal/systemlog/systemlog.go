@@ -87,6 +87,19 @@ func (l *Log) lastQueued() (snapshot, bool) {
 	return l.pending[len(l.pending)-1], true
 }
 
+// last returns the newest snapshot, whether it is queued or on the ledger. It needs no quorum.
+func (l *Log) last() (snapshot, error) {
+	l.mu.Lock()
+	snap, queued := l.lastQueued()
+	l.mu.Unlock()
+	f := l.host.Ledger.AppliedFact(ledger.FactSystems, l.host.Config.Department)
+	if queued || f == nil {
+		return snap, nil
+	}
+	err := canon.Unmarshal(f.Content, &snap)
+	return snap, err
+}
+
 // discard empties the queue. After a rollback, its snapshots would record revoked credentials as current.
 func (l *Log) discard() error {
 	l.mu.Lock()

@@ -10,7 +10,7 @@ import (
 )
 
 func newHoldCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore"}, newHoldList(),
+	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore or because of an older file"}, newHoldList(),
 		newHoldConfirm())
 }
 
@@ -48,9 +48,12 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			cli.Printf(cmd, w, "%s: refused, because its credentials were replaced or removed after the backup\n"+
 				"  configure its current or new credentials, or delete it; then run xinqiao system reload\n", h.Name)
 			continue
+		case admin.HoldFormer:
+			cli.Printf(cmd, w, "%s: refused, because the configuration has credentials that were replaced or removed\n"+
+				"  put the current configuration back and reload, or check that they should work again\n", h.Name)
 		case admin.HoldNarrowed:
-			cli.Printf(cmd, w, "%s: limited to the ledger's scopes, expiry, rate and unit\n"+
-				"  configure these and reload, or check that it should have more\n", h.Name)
+			cli.Printf(cmd, w, "%s: does not get back the scopes, endpoints, expiry, rate or unit that it has lost\n"+
+				"  configure the current ones and reload, or check that it should have more\n", h.Name)
 		case admin.HoldUnrecorded:
 			cli.Printf(cmd, w, "%s: refused, because the ledger does not record its credentials\n"+
 				"  check that it was not changed or removed after the backup\n", h.Name)
@@ -61,7 +64,7 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			cli.Printf(cmd, w, "%s: gives no data, because its contract may be older than the one on the ledger\n"+
 				"  configure the current contract and reload, or have the owner check this one\n", h.Name)
 		case admin.HoldWithdrawn:
-			cli.Printf(cmd, w, "%s: withdrawn after the backup, so the restored catalogue file cannot be published\n"+
+			cli.Printf(cmd, w, "%s: withdrawn, so a catalogue file that has it cannot be published\n"+
 				"  delete the item from that file and publish it, or check that it should be offered again\n", h.Name)
 		case admin.HoldNotices:
 			cli.Printf(cmd, w, "%s: no notice is listed as due, because deferrals since the backup may be lost\n"+

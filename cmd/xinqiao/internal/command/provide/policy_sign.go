@@ -110,13 +110,16 @@ the node, its operator could show you a different text from the one you sign.`,
 
 // signingFlags are those of who signs, and until when.
 type signingFlags struct {
-	keys  keystore.Flags
-	until string
+	keys      keystore.Flags
+	until     string
+	bringBack bool
 }
 
 func (w *signingFlags) add(cmd *cobra.Command) {
 	w.keys.AddSigner(cmd)
 	cmd.Flags().StringVar(&w.until, "until", "", "expiry date, set by the first signer (default: in one year)")
+	cmd.Flags().BoolVar(&w.bringBack, "bring-back", false,
+		"sign although the change brings back what an earlier one removed; both signers give it")
 }
 
 func (w *signingFlags) end(cmd *cobra.Command) (time.Time, error) {
@@ -138,6 +141,11 @@ type signing struct {
 
 // sign signs what was shown, if there is a keyring; xinqiao WHAT publish is what comes after the second.
 func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) error {
+	for _, s := range list { // first, so that no bundle is signed if one is refused
+		if err := w.checkRevived(cmd, s.Signing); err != nil {
+			return err
+		}
+	}
 	if w.keys.Keyring == "" {
 		cli.Notef(cmd, "Nothing was signed: add --keyring to sign.\n")
 		return nil
@@ -171,6 +179,21 @@ func (w *signingFlags) sign(cmd *cobra.Command, what string, list []signing) err
 	if done == 0 {
 		return cli.Hint(governance.ErrSignedAlready, "ask the owner or the security administrator to sign it")
 	}
+	return nil
+}
+
+// checkRevived lists what a change brings back, and refuses to sign it without --bring-back.
+func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) error {
+	if len(s.Revived) == 0 {
+		return nil
+	}
+	cli.Printf(cmd, cmd.OutOrStdout(), "!! This may bring back what was removed or replaced: %s\n",
+		cli.Visible(strings.Join(s.Revived, ", ")))
+	if !w.bringBack && w.keys.Keyring != "" {
+		return cli.Hint(errors.New("nothing was signed, because the files may be an older copy"),
+			"put the current files back; or, if all of that should apply again, add --bring-back")
+	}
+	s.ConfirmRevived()
 	return nil
 }
 

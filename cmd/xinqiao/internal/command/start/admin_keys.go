@@ -52,8 +52,12 @@ func (d adminKeys) signAll(ctx context.Context, run func(context.Context, string
 	for _, what := range append([]string{"policy", "roster"}, more...) {
 		sign := func(role string) error {
 			f := d.flags(role)
-			_, err := run(ctx, "", what, "sign", "--config", config,
-				"--keyring", f.Keyring, "--passphrase-file", f.PassphraseFile)
+			args := []string{what, "sign", "--config", config, "--keyring", f.Keyring,
+				"--passphrase-file", f.PassphraseFile}
+			if what == "matter" { // the user has just named its file, which may have an earlier text
+				args = append(args, "--bring-back")
+			}
+			_, err := run(ctx, "", args...)
 			return err
 		}
 		// The owner is refused if the user has already signed with that key. The second signature then completes the

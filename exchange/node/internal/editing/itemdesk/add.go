@@ -203,6 +203,9 @@ func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []filee
 		return err
 	}
 	w.final = c
+	if err := d.Publisher.Withdrawals.Confirm(ctx, c.Entry.Item); err != nil { // its code may have been used before
+		return err
+	}
 	if _, err := d.Publisher.PublishCatalogue(ctx); err != nil {
 		d.Host.Log.Warn("failed to publish a signed item", "item", c.Entry.Item, "err", err)
 		return offer.Refuse("unpublished", "")

@@ -36,20 +36,11 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	}
 	reading, stop := context.WithTimeout(ctx, admin.Timeout)
 	defer stop()
-	if err := p.checkMaterialTypes(reading, items); err != nil {
+	r, err := p.reviewCatalogue(reading, items)
+	if err := cmp.Or(err, r.refusal); err != nil {
 		return admin.CatalogueChange{}, err
 	}
-	parts, err := p.catalogueParts(reading)
-	if err != nil {
-		return admin.CatalogueChange{}, err
-	}
-	change, err := CompareCatalogues(slices.Concat(parts...), items)
-	if err != nil {
-		return admin.CatalogueChange{}, err
-	}
-	if err := (withdrawals{p}).refuse(change.Added); err != nil {
-		return admin.CatalogueChange{}, err
-	}
+	change := r.change
 	if err := p.host.ReplicateFiles(); err != nil {
 		return admin.CatalogueChange{}, err
 	}
@@ -71,7 +62,7 @@ func (p *Publisher) PublishCatalogue(ctx context.Context) (admin.CatalogueChange
 	p.deleteUnreadCopies(ctx, p.exports, items)
 	p.exports = sources.ExportsOf(host.Config{Sources: p.sources.Configs()}, items)
 	p.host.Log.Info("catalogue in force", "added", len(change.Added), "changed", len(change.Changed), "removed", len(change.Removed))
-	return change, errors.Join(withdrawals{p}.release(), os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config)))
+	return change, os.RemoveAll(host.RestoredCatalogueMarker(p.host.Config))
 }
 
 // HasEdits reports whether the catalogue or the sources on file differ from those in force, so that publishing one
@@ -90,25 +81,68 @@ func (p *Publisher) HasEdits(ctx context.Context) (bool, error) {
 		!reflect.DeepEqual(onFile.Sources, p.sources.Configs()), err
 }
 
-// publishAtStart is publishItems, unless the file may be from a backup: it would offer again what was
-// taken out or narrowed since.
-func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
-	if _, err := os.Stat(host.RestoredCatalogueMarker(p.host.Config)); errors.Is(err, os.ErrNotExist) {
-		return p.publishItems(ctx, items)
-	}
-	if err := p.cluster.SyncWithLeader(ctx); err != nil {
-		return err
+// A catalogueReview is the result of comparing a catalogue file with the ledger.
+type catalogueReview struct {
+	published []exchange.CatalogueItem
+	change    admin.CatalogueChange
+	refusal   error // why the file must not be published
+}
+
+// reviewCatalogue makes the checks of every publication. Its error means that they could not be made.
+func (p *Publisher) reviewCatalogue(ctx context.Context, items []exchange.CatalogueItem) (r catalogueReview, _ error) {
+	base, _, err := p.workingDays(ctx)
+	if err != nil {
+		return r, err
 	}
 	parts, err := p.catalogueParts(ctx)
 	if err != nil {
+		return r, err
+	}
+	withdrawn, err := p.Withdrawals.among(ctx, items)
+	if err != nil {
+		return r, err
+	}
+	r.published = slices.Concat(parts...)
+	r.change, r.refusal = CompareCatalogues(r.published, items)
+	r.refusal = cmp.Or(checkMaterialTypes(base, items), r.refusal)
+	if r.refusal == nil && len(withdrawn) > 0 {
+		r.refusal = withdrawnError(withdrawn[0])
+	}
+	return r, nil
+}
+
+// publishAtStart is publishItems, unless PublishCatalogue would refuse the file, or it may be from a backup. The
+// ledger's catalogue then stays in force.
+func (p *Publisher) publishAtStart(ctx context.Context, items []exchange.CatalogueItem) error {
+	if err := p.cluster.SyncWithLeader(ctx); err != nil {
 		return err
 	}
-	if c, err := CompareCatalogues(slices.Concat(parts...), items); err != nil || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 {
+	r, err := p.reviewCatalogue(ctx, items)
+	if err != nil {
+		return err
+	}
+	marker := host.RestoredCatalogueMarker(p.host.Config)
+	_, err = os.Stat(marker)
+	restored := !errors.Is(err, os.ErrNotExist)
+	switch c := r.change; {
+	case restored && r.refusal == nil && len(c.Added)+len(c.Changed)+len(c.Removed) == 0:
+		return os.Remove(marker)
+	case restored:
 		p.host.Log.Warn("the restored catalogue file differs from the ledger's, which still applies: " +
 			"update it and run xinqiao catalogue publish")
 		return nil
+	case r.refusal == nil:
+		return p.publishItems(ctx, items)
 	}
-	return os.Remove(host.RestoredCatalogueMarker(p.host.Config))
+	p.host.Log.Warn("the catalogue file is not published, and the ledger's still applies: "+
+		"correct it and run xinqiao catalogue publish", "err", r.refusal)
+	p.catalogues.Lock()
+	p.inForce = r.published
+	p.catalogues.Unlock()
+	if _, err := p.ReloadSources(ctx); err != nil { // they were opened for the file's items
+		p.host.Log.Warn("failed to open the sources for the ledger's catalogue", "err", err)
+	}
+	return nil
 }
 
 // CompareCatalogues tells what is new, and refuses another content under an old version:

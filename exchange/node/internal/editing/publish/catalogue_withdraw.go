@@ -27,6 +27,9 @@ func WithdrawItem(ctx context.Context, p *Publisher, item exchange.Item, editFil
 	if err != nil {
 		return err
 	}
+	if _, err := p.Withdrawals.update(ctx, ""); err != nil { // the entry that has offered the item may be archived
+		return err
+	}
 	if err := editFile(); err != nil {
 		return err
 	}

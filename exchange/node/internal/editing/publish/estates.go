@@ -30,6 +30,10 @@ func (p *Publisher) estateStanding(ctx context.Context) (governance.Standing, er
 		return s, err
 	}
 	s.Rules = own.Rules
+	for kind, held := range s.Rules.Bundles { // they are for this department's signers only
+		held.Former = nil
+		s.Rules.Bundles[kind] = held
+	}
 	inForce, err := p.matters.Definitions(ctx)
 	if err != nil {
 		return s, err

@@ -15,17 +15,20 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/casework/definition"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
+	"xinqiao/policy/rule"
 )
 
 // Publisher keeps this department's facts on the ledger in line with its files.
 type Publisher struct {
 	// SystemsDraft returns the configured calling systems as they would be signed. Set it before the first call.
 	SystemsDraft func() ([]byte, error)
+	Withdrawals  *Withdrawals
 
 	host    *host.Host
 	cluster *cluster.Cluster
@@ -33,6 +36,7 @@ type Publisher struct {
 	sources *sources.Set
 	matters *definition.Registry
 	held    heldDocuments
+	former  *formerProvisions
 
 	staff      atomic.Pointer[[]authority.Ticket] // the operators whom a request may name
 	published  atomic.Bool                        // PublishInitial has succeeded
@@ -46,10 +50,13 @@ type Publisher struct {
 }
 
 // New returns a publisher for the catalogue items that s was opened with, and loads the signed roster.
-func New(
-	h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, items []exchange.CatalogueItem,
-) *Publisher {
+func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, s *sources.Set, db *records.DB,
+	items []exchange.CatalogueItem) *Publisher {
 	p := &Publisher{host: h, cluster: c, broker: b, sources: s, matters: definition.New(b.Party()), inForce: items}
+	p.Withdrawals = &Withdrawals{host: h,
+		table: records.NewTable[offered](db, "restore", records.Indefinite, records.Kept)}
+	p.former = &formerProvisions{host: h, cached: map[rule.Kind]provisions{},
+		table: records.NewTable[provisions](db, "restore", records.Indefinite, records.Kept)}
 	p.exports = sources.ExportsOf(h.Config, items)
 	if err := p.openRoster(); err != nil {
 		h.Log.Warn("nobody can ask", "err", err)

@@ -61,11 +61,7 @@ func (p *Publisher) publishMatters(ctx context.Context, change *publication) err
 func heldKinds() []rule.Kind { return append(governance.BundleKinds(), rule.KindMatters) }
 
 // checkMaterialTypes refuses an item whose material type the baseline does not list. The guard would overlook it.
-func (p *Publisher) checkMaterialTypes(ctx context.Context, items []exchange.CatalogueItem) error {
-	base, _, err := p.workingDays(ctx)
-	if err != nil {
-		return err
-	}
+func checkMaterialTypes(base *policy.Baseline, items []exchange.CatalogueItem) error {
 	for _, c := range items {
 		listed := slices.ContainsFunc(base.Materials, func(t policy.Term) bool { return t.Code == c.MaterialType })
 		if c.MaterialType != "" && !listed {

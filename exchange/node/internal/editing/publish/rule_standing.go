@@ -83,6 +83,11 @@ func (p *Publisher) RuleStanding(ctx context.Context) (governance.Standing, erro
 		if f.In(now) {
 			held.Content = p.held.get(f, member, func() []byte { return p.verifiedBundle(f, member, now) })
 		}
+		if kind != rule.KindSystems { // systemlog.Guard holds those before they can be signed
+			if held.Former, err = p.former.of(kind, f); err != nil {
+				return s, err
+			}
+		}
 		if kind == rule.KindRoster {
 			for i := range struck {
 				held.Struck = append(held.Struck, struck[i][:])
