@@ -129,7 +129,9 @@ func TestKeyringLife(t *testing.T) {
 	}
 	refuses(5, "the key is in use")
 	refuses(6, "the key is in use")
-	mustKeyring(t, with("retire", "--key-id", rows[0].Key)...)
+	refuses(0, "nobody has confirmed the loss")
+	refuses(1, "nobody has confirmed the loss")
+	mustKeyring(t, with("retire", "--key-id", rows[0].Key, "--accept-loss")...)
 	if got := states(listedKeys(t, at...)); got != "enc tag* local name* sign* enc* tag local*" {
 		t.Errorf("after a retirement: %s", got)
 	}

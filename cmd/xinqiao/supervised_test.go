@@ -208,5 +208,5 @@ func (h *handmade) retiresAuthorityKeyAfterRenewal() {
 	h.run("member", "submit", "--config", "minzheng/node.yaml", "renewal.xq")
 	h.standing()
 	h.run(retire(0, "--standing", "standing.json")...)
-	h.run(retire(1)...) // without --standing
+	h.run(retire(1, "--accept-loss")...) // without --standing
 }

@@ -15,12 +15,14 @@ import (
 func newKeyringRetire() *cobra.Command {
 	var f keystore.Flags
 	var name string
+	var accept bool
 	cmd := keystore.DeviceCommand(&cobra.Command{
 		Use:   "retire --keyring FILE --key-id KEY",
 		Short: "Destroy a private key that is no longer needed",
 		Long: `Permanently destroy a private signing or encryption key. Give the full key ID from xinqiao keyring
 show. The command refuses a key that is in use. If stored data may still need the key, it says what
-would be lost and, on a terminal, asks before it goes on. Existing backups still contain the key.`,
+would be lost, and goes on only if you confirm on a terminal or give --accept-loss. Existing backups
+still contain the key.`,
 		Example: "  xinqiao keyring retire --keyring minzheng/keys.xq --key-id 0123456789abcdef0123456789abcdef",
 	}, &f)
 	certs := addKeyUseFlags(cmd)
@@ -41,7 +43,7 @@ would be lost and, on a terminal, asks before it goes on. Existing backups still
 		if err := checkUnused(use, key); err != nil {
 			return err
 		}
-		if err := confirmLosses(cmd, losses(cmd, use, key)); err != nil {
+		if err := confirmLosses(cmd, losses(cmd, use, key), accept); err != nil {
 			return err
 		}
 		if err := k.Retire(key.Public); err != nil {
@@ -53,6 +55,7 @@ would be lost and, on a terminal, asks before it goes on. Existing backups still
 		return cli.ShowJSON(cmd, map[string]string{"retired": key.ID.String(), "kind": key.Kind.String()})
 	}
 	cli.OutputFlag(cmd)
+	cmd.Flags().BoolVar(&accept, "accept-loss", false, "destroy the key without asking, even if stored data needs it")
 	cli.RequiredString(cmd, &name, "key-id", "key ID, all 32 digits")
 	return cmd
 }
@@ -110,14 +113,18 @@ func losses(cmd *cobra.Command, use keyUse, key keyring.Key) (list []string) {
 	return list
 }
 
-// confirmLosses prints the losses. On a terminal, it then asks whether to go on.
-func confirmLosses(cmd *cobra.Command, losses []string) error {
+// confirmLosses prints the losses. Unless a flag has accepted them, a person must do so on a terminal.
+func confirmLosses(cmd *cobra.Command, losses []string, accepted bool) error {
 	for _, loss := range losses {
 		cli.Notef(cmd, "warning: %s\n", loss)
 	}
-	ask := cli.TerminalPrompt(cmd)
-	if len(losses) == 0 || ask == nil {
+	if len(losses) == 0 || accepted {
 		return nil
+	}
+	ask := cli.TerminalPrompt(cmd)
+	if ask == nil {
+		return cli.Hint(errors.New("the key was not destroyed, because nobody has confirmed the loss"),
+			"run the command on a terminal, or add --accept-loss")
 	}
 	answer, err := ask(cli.Sprintf(cmd, "Destroy the key? Type yes to go on."))
 	if err == nil && !strings.EqualFold(strings.TrimSpace(answer), "yes") {
