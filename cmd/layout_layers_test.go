@@ -45,10 +45,11 @@ func layers() []layer {
 		{"ledger/...", "exchange crypto/..."},
 		{formats, logic + " exchange/internal/core/memo exchange/internal/core/strictyaml"},
 		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",
-			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday" +
+			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday exchange/internal/core/fair" +
 				" exchange/internal/core/endpoint exchange/internal/core/tracing exchange/internal/core/chunks"},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable exchange/internal/core/chunks" +
-			" exchange/internal/core/document exchange/internal/core/template exchange/internal/core/tracing"},
+			" exchange/internal/core/document exchange/internal/core/template exchange/internal/core/tracing" +
+			" exchange/internal/core/fair"},
 		{"exchange/broker", logic + folders("core supply privacy")},
 		{"exchange/console/internal/web", logic + folders("core oversight")},
 		{"exchange/console/internal/view", area},

@@ -3,6 +3,7 @@ package exchange
 import (
 	"errors"
 	"strings"
+	"time"
 )
 
 // Kind classifies an Error. Kinds cross the wire between nodes and are never
@@ -54,6 +55,9 @@ type Error struct {
 	Err     error    // the cause, never shown
 	Key     *Message `json:"-"` // Msg in translatable form, if it has one
 	Peer    Dept     `json:"-"` // the other department, if the error describes its node and not this one
+
+	// RetryAfter is how long the caller should wait before a retry, if that is known.
+	RetryAfter time.Duration `json:"-"`
 }
 
 // Error describes the error for a log, cause included.

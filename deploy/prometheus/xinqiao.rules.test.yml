@@ -545,6 +545,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: xinqiao_limit_reached{instance="renshe:8443", job="xinqiao", limit="system-requests", name="counter"}
+        values: 1x3
+    alert_rule_test:
+      - {eval_time: 1m, alertname: XinqiaoLimitReached}
+      - eval_time: 3m
+        alertname: XinqiaoLimitReached
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "renshe:8443", job: xinqiao, limit: system-requests, name: counter}
+            exp_annotations:
+              summary: "Node renshe:8443: counter has reached the limit system-requests"
+              summary_zh: "节点 renshe:8443：counter 已达到上限 system-requests"
+              runbook: deploy/runbooks/XinqiaoLimitReached.md
+
+  - interval: 1m
+    input_series:
       - series: xinqiao_corrections_late{instance="minzheng:8443", job="xinqiao", turn="own"}
         values: 0 0 1x20
       - series: xinqiao_corrections_late{instance="zhujian:8443", job="xinqiao", turn="others"}

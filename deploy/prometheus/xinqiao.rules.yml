@@ -492,6 +492,16 @@ groups:
           summary_zh: "节点 {{ $labels.instance }}：配额 {{ $labels.quota }} 已用 {{ $value | humanizePercentage }}"
           runbook: deploy/runbooks/XinqiaoQuota.md
 
+      - alert: XinqiaoLimitReached
+        expr: xinqiao_limit_reached == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.instance }}: {{ $labels.name }} has reached the limit {{ $labels.limit }}"
+          summary_zh: "节点 {{ $labels.instance }}：{{ $labels.name }} 已达到上限 {{ $labels.limit }}"
+          runbook: deploy/runbooks/XinqiaoLimitReached.md
+
       # Everything else in a node's inventory.
       - alert: XinqiaoExpiry
         expr: xinqiao_expiry_timestamp_seconds{kind!="person-crl"} <= time() + 30 * 86400

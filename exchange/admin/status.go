@@ -5,6 +5,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/ledger"
 )
 
@@ -38,6 +39,8 @@ type ClusterStatus struct {
 	Expiries []Expiry `json:"expiries"` // earliest first
 	// Quotas has the department's use of each quota. Only an active host reports them.
 	Quotas []ledger.Quota `json:"quotas,omitempty"`
+	// Limits names the calling systems and holders that are at a limit, or were within about a minute.
+	Limits []fair.Reached `json:"limits,omitempty"`
 
 	WebCertificateExpires time.Time      `json:"webCertificateExpires"`
 	LastBackup            *time.Time     `json:"lastBackup"` // nil if none is recorded

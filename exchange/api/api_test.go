@@ -15,7 +15,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/nodetest/wait"
 )
 
 func problemOf(t testing.TB, w *httptest.ResponseRecorder) api.Problem {
@@ -647,33 +646,6 @@ func TestOneLineNamesNobody(t *testing.T) {
 	}
 	if fields["route"] != "/api/v1/exchanges" || fields["system"] != "portal" || fields["trace_id"] != someID {
 		t.Errorf("%v", fields)
-	}
-}
-
-func TestBusyNodeRefusesAtOnce(t *testing.T) {
-	t.Parallel()
-	r := newRig(t, func(c *api.Config) { c.MaxInFlight = 1 })
-	r.block = make(chan struct{})
-	done := make(chan int, 1)
-	go func() {
-		code := http.StatusServiceUnavailable
-		for code == http.StatusServiceUnavailable { // it may meet one of the others
-			code = r.call(t, "POST", "/api/v1/exchanges", question).Code
-		}
-		done <- code
-	}()
-	for deadline := time.Now().Add(wait.Timeout); ; {
-		w := r.call(t, "GET", "/api/v1/catalogue", "")
-		if w.Code == 503 && problemOf(t, w).Code == exchange.CodeBusy {
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatal("never busy")
-		}
-	}
-	close(r.block)
-	if code := <-done; code != 200 {
-		t.Errorf("the request in flight got %d", code)
 	}
 }
 

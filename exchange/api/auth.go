@@ -29,7 +29,10 @@ func stranger(msg string) *exchange.Error {
 
 // authenticate returns the system that sent the request. Which one a request with a signature and a
 // token comes from, or with one's certificate and another's token, would depend on who reads it.
-func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *callers) (System, *exchange.Error) {
+// It calls admit once the credentials are verified, which for a signed request is before its body is read.
+func (s *server) authenticate(
+	w http.ResponseWriter, r *http.Request, known *callers, admit func(System) error,
+) (System, *exchange.Error) {
 	signed, bearer := httpsig.Carries(r.Header), len(r.Header.Values("Authorization")) > 0
 	connected, refused := s.byCertificate(r, known)
 	sys := connected
@@ -39,7 +42,7 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 	case signed && bearer:
 		return System{}, stranger("the request carries an Authorization header and a signature; send one of them")
 	case signed:
-		sys, refused = s.bySignature(w, r, known, connected)
+		sys, refused = s.bySignature(w, r, known, connected, admit)
 	case bearer:
 		sys, refused = s.byToken(r, known)
 	case connected.Name == "":
@@ -59,6 +62,11 @@ func (s *server) authenticate(w http.ResponseWriter, r *http.Request, known *cal
 		expired := stranger("the system's access has expired")
 		expired.Hint = "ask the node's operator to extend the system's setting expires"
 		return System{}, expired
+	case signed:
+		return sys, nil
+	}
+	if err := admit(sys); err != nil {
+		return System{}, exchange.AsError(err)
 	}
 	return sys, nil
 }
@@ -119,14 +127,21 @@ func (s *server) byToken(r *http.Request, known *callers) (System, *exchange.Err
 
 // bySignature verifies the request with its body, which the handler then reads
 // from memory.
-func (s *server) bySignature(w http.ResponseWriter, r *http.Request, known *callers, connected System) (System, *exchange.Error) {
+func (s *server) bySignature(
+	w http.ResponseWriter, r *http.Request, known *callers, connected System, admit func(System) error,
+) (System, *exchange.Error) {
 	var named System
 	verifier := httpsig.Verifier{Engine: s.cfg.Engine, Host: s.cfg.Host, Replays: s.replays, Key: func(name string) (gm.PublicKey, bool) {
 		// Before a nonce is noted: who has stolen the key alone could fill the system's room for them.
 		named = known.byName[name]
 		return named.Key, !named.Key.IsZero() && named.over(connected)
 	}}
-	verified, err := verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) { return read(w, r) })
+	verified, err := verifier.Verify(s.cfg.Clock(), httpsig.Received(r, "https"), func() ([]byte, error) {
+		if err := admit(named); err != nil {
+			return nil, err
+		}
+		return read(w, r)
+	})
 	if named.Name != "" && !named.over(connected) {
 		return System{}, reconnect(w, stranger(notItsConnection))
 	}

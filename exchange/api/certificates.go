@@ -48,11 +48,9 @@ func certificateRoute(issue func(*server, call, lang.Language) ([]byte, error)) 
 		if err != nil {
 			return err
 		}
-		done, err := s.atFiles()
-		if err != nil {
+		if err := s.admitFile(r, sys); err != nil {
 			return err
 		}
-		defer done()
 		page, err := issue(s, call{Request: r, sys: sys, id: id}, l)
 		if err != nil {
 			return err

@@ -9,6 +9,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 )
 
 // Exchanges asks other departments. A denial is an Answer with a nil error; an
@@ -207,6 +208,8 @@ type Config struct {
 	CourtOrders CourtOrders
 	// Blocks is optional in the same way.
 	Blocks Blocks
+	// CallDuties is required if an endpoint has a statutory duty.
+	CallDuties CallDuties
 	// Timestamps is optional in the same way.
 	Timestamps Timestamps
 	// Read, if set, runs each handler that answers from this node's replica, or refuses while the replica is behind.
@@ -240,7 +243,10 @@ type Config struct {
 	// Observe, when not nil, is called once per request with the route's
 	// pattern, never with a path.
 	Observe func(route string, status int, seconds float64)
-	// MaxInFlight bounds concurrent requests; 0 means 256. A quarter of them may fetch files.
+	// Limits, if set, learns which systems reach a limit.
+	Limits *fair.Monitor
+	// MaxInFlight bounds concurrent requests; 0 means 256. One system may have half of them, and a quarter may
+	// transfer files.
 	MaxInFlight int
 }
 

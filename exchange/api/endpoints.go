@@ -95,8 +95,11 @@ func (s *server) callEndpoint(w http.ResponseWriter, r *http.Request, sys System
 	if err := s.checkRequest(q); err != nil {
 		return v.call.Locate(err)
 	}
+	unused := func() {}
 	if v.endpoint.IsDuty() {
-		q.Authority, err = s.registerCall(r.Context(), sys, key, v.endpoint.Duty(q))
+		duty := v.endpoint.Duty(q)
+		duty.Unit = sys.Unit
+		q.Authority, unused, err = s.cfg.CallDuties.Register(r.Context(), sys.Name, key, duty)
 	} else {
 		err = s.checkConsent(r.Context(), v.call, q.Authority)
 	}
@@ -105,6 +108,9 @@ func (s *server) callEndpoint(w http.ResponseWriter, r *http.Request, sys System
 	}
 	w.Header().Set(endpoint.AuthorityHeader, q.Authority)
 	a, err := s.cfg.Exchanges.Ask(r.Context(), sys.Name, key, q)
+	if leavesDutyUnused(a, err, hasKey(r)) {
+		unused()
+	}
 	return s.endCall(w, r, a, v.call.Locate(err))
 }
 
@@ -131,12 +137,14 @@ func mayCall(r *http.Request, sys System, e *endpoint.Endpoint) error {
 
 // endpointKey returns the idempotency key of a call's duty and exchange. No key of another route has a space.
 func endpointKey(r *http.Request, e *endpoint.Endpoint) (string, error) {
-	if len(r.Header.Values("Idempotency-Key")) == 0 {
+	if !hasKey(r) {
 		return e.Name + " " + rand.Text(), nil
 	}
 	key, err := idempotencyKey(r)
 	return e.Name + " " + key, err
 }
+
+func hasKey(r *http.Request) bool { return len(r.Header.Values("Idempotency-Key")) > 0 }
 
 // readCall returns the request that a call stands for. It checks all of it, so that a bad call registers nothing.
 func (s *server) readCall(w http.ResponseWriter, r *http.Request, v *visit) (exchange.Question, error) {
@@ -169,11 +177,6 @@ func (s *server) readCallBody(w http.ResponseWriter, r *http.Request, v *visit) 
 		return err
 	}
 	return v.call.ReadBody(raw, r.Header.Get("Content-Type"))
-}
-
-func (s *server) registerCall(ctx context.Context, sys System, key string, duty exchange.DutyForm) (string, error) {
-	registered, err := s.cfg.Authorities.RegisterDuty(ctx, sys.Name, key, duty)
-	return registered.ID, err
 }
 
 // checkConsent refuses a legal basis of another kind. One that this node does not hold goes to the holder as it would

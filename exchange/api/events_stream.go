@@ -39,7 +39,7 @@ func (s *server) stream(w http.ResponseWriter, r *http.Request, sys System) erro
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	defer s.leavePlaces()()
+	infoOf(r).releasePlaces()                                      // streams have their own limit
 	_ = http.NewResponseController(w).SetReadDeadline(time.Time{}) // a writer without deadlines needs none lifted
 	keepAlive := time.NewTicker(keepAliveEvery)
 	defer keepAlive.Stop()
@@ -62,23 +62,6 @@ func (s *server) stream(w http.ResponseWriter, r *http.Request, sys System) erro
 		}
 	}
 	return nil
-}
-
-// leavePlaces returns the request's places among the concurrent requests, because streams have their own limit.
-// serve and dispatch free a place when the handler returns, so retake must be called before.
-func (s *server) leavePlaces() (retake func()) {
-	held := []chan struct{}{s.inFlight}
-	if s.places != nil {
-		held = append(held, s.places)
-	}
-	for _, places := range held {
-		<-places
-	}
-	return func() {
-		for _, places := range held {
-			places <- struct{}{}
-		}
-	}
 }
 
 // writeFrames sends a page. A page without events becomes a keep-alive that advances the caller's Last-Event-ID, so

@@ -115,6 +115,14 @@ func (f *fake) RegisterDuty(_ context.Context, system, key string, d exchange.Du
 	return f.authority, f.err
 }
 
+// callDuties registers every call's duty anew.
+type callDuties struct{ *fake }
+
+func (c callDuties) Register(ctx context.Context, system, key string, d exchange.DutyForm) (string, func(), error) {
+	duty, err := c.RegisterDuty(ctx, system, key, d)
+	return duty.ID, func() {}, err
+}
+
 func (f *fake) RegisterDeceased(_ context.Context, system, key string, d exchange.DeceasedForm) (exchange.AuthorityInfo, error) {
 	f.system, f.key, f.dead = system, key, d
 	return f.authority, f.err
@@ -319,7 +327,8 @@ func newRig(t testing.TB, change ...func(*api.Config)) *rig {
 		Since: noon, IssuedAt: noon, ValidFrom: noon, ValidTo: noon.Add(time.Hour), Reason: "court-order", Material: someID}
 	e := gm.Emmansun()
 	cfg := api.Config{Exchanges: r, Authorities: r, Catalogue: r, Ledger: r, Notices: r, Corrections: r, Disposals: r, Licences: r, Files: r, Population: exchange.Synthetic, Explain: explain, Engine: e, CursorKey: gm.Digest{1},
-		Clock: func() time.Time { return noon }, Log: slog.New(slog.NewJSONHandler(r.log, nil)),
+		CallDuties: callDuties{r.fake},
+		Clock:      func() time.Time { return noon }, Log: slog.New(slog.NewJSONHandler(r.log, nil)),
 		Observe: func(route string, status int, _ float64) {
 			r.seeing.Lock()
 			defer r.seeing.Unlock()

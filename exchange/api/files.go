@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -29,11 +28,9 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error 
 	if err != nil {
 		return err
 	}
-	done, err := s.atFiles()
-	if err != nil {
+	if err := s.admitFile(r, sys); err != nil {
 		return err
 	}
-	defer done()
 	c, err := s.cfg.Files.Copy(r.Context(), sys.Name, id, field)
 	if err != nil {
 		return err
@@ -61,27 +58,6 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, sys System) error 
 		infoOf(r).err = err // too late for a problem: the length tells the caller that something is missing
 	}
 	return nil
-}
-
-// atFiles has a system that takes minutes over each file leave room for everybody's questions, and
-// for the files of other units. It also takes a token from each of more.
-func (s *server) atFiles(more ...chan struct{}) (done func(), err error) {
-	rooms := slices.Concat(s.files, more)
-	leave := func(rooms []chan struct{}) {
-		for _, room := range rooms {
-			<-room
-		}
-	}
-	for i, room := range rooms {
-		select {
-		case room <- struct{}{}:
-		default:
-			leave(rooms[:i])
-			return nil, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
-				Msg: "too many concurrent file transfers"}
-		}
-	}
-	return func() { leave(rooms) }, nil
 }
 
 func (s *server) upload(r call, f exchange.FileForm) (any, error) {

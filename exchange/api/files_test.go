@@ -76,7 +76,7 @@ func TestFile(t *testing.T) {
 func TestFilesLeaveRoom(t *testing.T) {
 	t.Parallel()
 	const path = "/api/v1/exchanges/" + someID + "/files/scan"
-	r := newRig(t, func(c *api.Config) { c.MaxInFlight = 8 })
+	r := newRig(t, func(c *api.Config) { c.MaxInFlight = 16 })
 	under := 0
 	r.file.then = func() {
 		under++

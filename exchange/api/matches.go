@@ -111,11 +111,9 @@ func (s *server) matchReport(w http.ResponseWriter, r *http.Request, sys System)
 	if !slices.Contains([]matches.Report{matches.Roll, matches.Hits, matches.NotSent, matches.Confirmed}, report) {
 		return invalid(exchange.CodeField, "", "the report in the URL is not roll, hits, not-sent or confirmed")
 	}
-	done, err := s.atFiles()
-	if err != nil {
+	if err := s.admitFile(r, sys); err != nil {
 		return err
 	}
-	defer done()
 	out := &csvResponse{w: w, name: string(report)}
 	err = matches.WriteCSV(patient{out, http.NewResponseController(w)}, func(row func([]string) error) error {
 		return s.cfg.Matches.Report(r.Context(), matchCaller(sys), id, report, row)

@@ -31,17 +31,17 @@ func rollTooLarge() error {
 		Hint: "keep only the columns with the number and the name, or split the roll"}
 }
 
-// admitUpload bounds the requests with long bodies. It runs before authentication, which reads a signed body.
-func (s *server) admitUpload(r *http.Request) (done func(), err error) {
+// admitUpload bounds the requests with long bodies.
+func (s *server) admitUpload(r *http.Request, sys System) error {
 	switch {
 	case r.Pattern == pieces:
-		return s.atFiles()
+		return s.admitFile(r, sys)
 	case !carriesRoll(r):
-		return func() {}, nil
+		return nil
 	case r.ContentLength > maxRollBody:
-		return nil, rollTooLarge()
+		return rollTooLarge()
 	}
-	return s.atFiles(s.rolls)
+	return s.admitFile(r, sys, s.rolls)
 }
 
 // awaitRoll extends the server's deadlines. Only a caller whose credentials are valid may get that time.

@@ -21,7 +21,7 @@ func TestRateLimitFollowsClockAndReload(t *testing.T) {
 		now = now.Add(step.elapsed)
 		allowed := 0
 		for range 10 {
-			if p.takes(System{Name: "counter", Rate: step.rate}, now) {
+			if p.takes(System{Name: "counter", Rate: step.rate}, ordinaryLane, now) {
 				allowed++
 			}
 		}

@@ -1,7 +1,9 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -17,7 +19,7 @@ func status(e *exchange.Error) int {
 	switch e.Code {
 	case exchange.CodeMethod:
 		return http.StatusMethodNotAllowed
-	case exchange.CodeRate:
+	case exchange.CodeRate, exchange.CodeDenials:
 		return http.StatusTooManyRequests
 	}
 	switch e.Kind {
@@ -52,11 +54,14 @@ func retryable(k exchange.Kind) bool {
 
 const problemType = "application/problem+json"
 
-// retryAfter is what a 503 and a 202 tell the caller to wait, in seconds.
+// retryAfter is what a 503 and a 202 tell the caller to wait, in seconds, unless the error knows better.
 const retryAfter = 2
 
 // problem writes e as a problem document. It is the only exit for errors.
 func (s *server) problem(w http.ResponseWriter, r *http.Request, e *exchange.Error) {
+	if e.RetryAfter > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(e.RetryAfter.Seconds()))))
+	}
 	s.write(w, r, s.document(r, e))
 }
 
@@ -183,7 +188,7 @@ func (s *server) write(w http.ResponseWriter, r *http.Request, p Problem) {
 	case http.StatusUnauthorized:
 		h.Set("WWW-Authenticate", `Bearer realm="xinqiao"`)
 	case http.StatusServiceUnavailable, http.StatusTooManyRequests:
-		h.Set("Retry-After", strconv.Itoa(retryAfter))
+		h.Set("Retry-After", cmp.Or(h.Get("Retry-After"), strconv.Itoa(retryAfter)))
 	}
 	if isEndpointPath(r) && writeFailure(w, r, p) {
 		return

@@ -27,11 +27,9 @@ func (s *server) readableFile(w http.ResponseWriter, r *http.Request, sys System
 	if err != nil {
 		return err
 	}
-	done, err := s.atFiles(s.readable)
-	if err != nil {
+	if err := s.admitFile(r, sys, s.readable); err != nil {
 		return err
 	}
-	defer done()
 	archive, err := s.cfg.ReadableCopies.ReadableCopy(r.Context(), sys.Name, id, field)
 	if err != nil {
 		return err

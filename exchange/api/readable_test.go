@@ -42,7 +42,7 @@ func TestReadableFile(t *testing.T) {
 	for range 2 { // the first round frees its places
 		atOnce = 0
 		w = r.call(t, "GET", path, "", "Range", "bytes=3-")
-		if w.Code != http.StatusOK || w.Body.String() != "archive" || atOnce != 4 {
+		if w.Code != http.StatusOK || w.Body.String() != "archive" || atOnce != 2 {
 			t.Errorf("%d %q, with %d at once", w.Code, w.Body, atOnce)
 		}
 	}

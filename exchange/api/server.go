@@ -17,6 +17,7 @@ import (
 
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/exchange/lang"
 )
@@ -33,15 +34,18 @@ type Handler struct {
 }
 
 type server struct {
-	cfg      Config
-	texts    map[exchange.Code]map[lang.Language]message
-	inFlight chan struct{}   // one token per request that is being served
-	files    []chan struct{} // one more in each for every file that is on its way: the unit's, then all
-	readable chan struct{}   // one token per readable copy in memory
-	rolls    chan struct{}   // one token per roll that is being uploaded
-	pace     *pace
-	replays  *httpsig.Replays
-	places   chan struct{} // one token per request of the unit's; nil of the department's
+	cfg     Config
+	texts   map[exchange.Code]map[lang.Language]message
+	pace    *pace
+	replays *httpsig.Replays
+
+	// See admit and admitFile.
+	lanes      [lanes]*fair.Pool
+	gate       *fair.Gate
+	unitPlaces *fair.Pool   // nil for the department's own systems
+	files      []*fair.Pool // the unit's, then all
+	readable   *fair.Pool   // readable copies in memory
+	rolls      *fair.Pool   // rolls that are being uploaded
 }
 
 // route is one line of the table of routes.
@@ -139,9 +143,13 @@ func New(cfg Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{cfg: cfg, texts: texts, inFlight: make(chan struct{}, cfg.MaxInFlight), files: []chan struct{}{make(chan struct{}, max(1, cfg.MaxInFlight/4))},
-		readable: make(chan struct{}, maxReadable), rolls: make(chan struct{}, maxRolls), pace: newPace(),
-		replays: httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces)}
+	s := &server{cfg: cfg, texts: texts, pace: newPace(), gate: &fair.Gate{},
+		replays:  httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces),
+		files:    []*fair.Pool{newFilePool(cfg.MaxInFlight / 4)},
+		readable: newFilePool(maxReadable), rolls: newFilePool(maxRolls)}
+	for i := range s.lanes {
+		s.lanes[i] = newRequestPool(cfg.MaxInFlight, cfg.MaxInFlight/2)
+	}
 	h := &Handler{server: s, mux: http.NewServeMux()}
 	h.callers.Store(&callers{})
 	if err := h.Admit(cfg.Systems); err != nil {
@@ -182,6 +190,8 @@ type info struct {
 	status int
 	// aboutRecord is set for a denial that depends on what the holder's source has about the subject.
 	aboutRecord bool
+
+	places []fair.Place // what the request holds
 }
 
 type infoKey struct{}
@@ -214,8 +224,7 @@ func (w *recorder) Write(p []byte) (int, error) {
 	return w.ResponseWriter.Write(p)
 }
 
-// serve wraps every request: trace id, bound on concurrency, recovery and the
-// one log line.
+// serve wraps every request: trace id, recovery and the one log line.
 func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request) {
 	start := s.cfg.Clock()
 	in := &info{trace: tracing.Continue(r.Header.Values(tracing.Header)), route: "none"}
@@ -231,6 +240,7 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 		h.Set("Connection", "close")
 	}
 	defer s.finish(r, in, start)
+	defer in.releasePlaces()
 	defer func() {
 		if p := recover(); p == http.ErrAbortHandler {
 			panic(p) // for net/http, which breaks the connection
@@ -242,13 +252,6 @@ func (s *server) serve(mux http.Handler, rw http.ResponseWriter, r *http.Request
 			}
 		}
 	}()
-	select {
-	case s.inFlight <- struct{}{}:
-		defer func() { <-s.inFlight }()
-	default:
-		s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many requests are being served"})
-		return
-	}
 	if r.URL.Path != path.Clean(r.URL.Path) { // the mux would answer with a redirect, in HTML
 		s.problem(w, r, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
 			Msg: "there is no such route"})
@@ -325,12 +328,6 @@ func (s *server) dispatch(
 			Msg: "the route does not accept this method"})
 		return
 	}
-	done, err := s.admitUpload(r)
-	if err != nil {
-		s.problem(w, r, exchange.AsError(err))
-		return
-	}
-	defer done()
 	if rt.scope != "" && s.cfg.Unavailable != nil {
 		if err := s.cfg.Unavailable(); err != nil {
 			s.problem(w, r, err)
@@ -339,50 +336,60 @@ func (s *server) dispatch(
 	}
 	known := loadCallers() // after Unavailable, which can wait while a restored node removes revoked credentials
 	visitOf(r).find(r, known)
-	var sys System
-	if rt.scope != "" {
-		var refused *exchange.Error
-		if sys, refused = s.authenticate(w, r, known); refused != nil {
-			s.problem(w, r, refused)
-			return
-		}
-		in.system = sys.Name
-		if !s.pace.takes(sys, s.cfg.Clock()) {
-			s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
-				Msg: "the system has exceeded its rate limit"})
-			return
-		}
-		if !sys.permits(rt.scope) {
-			s.problem(w, r, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
-				Msg: "the system does not have the scope " + string(rt.scope)})
-			return
-		}
-	}
-	on := known.units[sys.Unit]
-	if on.places != nil {
-		select {
-		case on.places <- struct{}{}:
-			defer func() { <-on.places }()
-		default:
-			s.problem(w, r, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Msg: "too many requests of this unit are being served"})
-			return
-		}
-	}
-	if !rt.query {
-		_, err = query(r, "")
-	}
-	if err == nil && s.cfg.Read != nil && rt.readsReplica() {
-		err = s.cfg.Read(r.Context(), func() error { return rt.handle(on, w, r, sys) })
-	} else if err == nil {
-		err = rt.handle(on, w, r, sys)
-	}
-	if err != nil {
+	if err := s.handle(w, r, rt, known); err != nil {
 		e := exchange.AsError(err)
-		if st := status(e); st >= 500 {
-			in.err = err
+		if e.Kind == exchange.Unavailable {
+			fair.Sleep(r.Context(), refusalDelay)
 		}
 		s.problem(w, r, e)
 	}
+}
+
+// handle admits a request, and runs its route. If it returns an error, nothing has been written.
+func (s *server) handle(w http.ResponseWriter, r *http.Request, rt route, known *callers) error {
+	sys, err := s.enter(w, r, rt, known)
+	if err != nil {
+		return err
+	}
+	if !rt.query {
+		if _, err := query(r, ""); err != nil {
+			return err
+		}
+	}
+	on := known.units[sys.Unit]
+	if s.cfg.Read != nil && rt.readsReplica() {
+		err = s.cfg.Read(r.Context(), func() error { return rt.handle(on, w, r, sys) })
+	} else {
+		err = rt.handle(on, w, r, sys)
+	}
+	if err != nil && status(exchange.AsError(err)) >= http.StatusInternalServerError {
+		infoOf(r).err = err
+	}
+	return err
+}
+
+// enter returns the system that may use the route now, with the request's places taken.
+func (s *server) enter(w http.ResponseWriter, r *http.Request, rt route, known *callers) (System, error) {
+	admit := func(sys System) error {
+		infoOf(r).system = sys.Name
+		return known.units[sys.Unit].admit(r, rt, sys)
+	}
+	if rt.scope == "" {
+		return System{}, admit(System{})
+	}
+	sys, refused := s.authenticate(w, r, known, admit)
+	switch {
+	case refused != nil:
+		return System{}, refused
+	case !s.pace.takes(sys, rt.lane(), s.cfg.Clock()):
+		s.cfg.Limits.Note(sys.Name, fair.SystemRate)
+		return System{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeRate,
+			Msg: "the system has exceeded its rate limit"}
+	case !sys.permits(rt.scope):
+		return System{}, &exchange.Error{Kind: exchange.Denied, Code: exchange.CodeScope,
+			Msg: "the system does not have the scope " + string(rt.scope)}
+	}
+	return sys, nil
 }
 
 // reply writes v as JSON.

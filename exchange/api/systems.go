@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/endpoint"
+	"xinqiao/exchange/internal/core/fair"
 )
 
 // Scope is what a system may use the API for.
@@ -212,7 +213,8 @@ func issuersOf(systems []System) (names *x509.CertPool) {
 func (s *server) confined(unit exchange.Unit) *server {
 	one, u := *s, s.cfg.Unit(unit)
 	one.cfg.Exchanges, one.cfg.Authorities, one.cfg.Ledger, one.cfg.Notices = u, u, u, u
-	one.places = make(chan struct{}, max(1, s.cfg.MaxInFlight/4))
-	one.files = append([]chan struct{}{make(chan struct{}, max(1, s.cfg.MaxInFlight/16))}, s.files...)
+	one.unitPlaces = newRequestPool(s.cfg.MaxInFlight/4, s.cfg.MaxInFlight/4)
+	files := max(1, s.cfg.MaxInFlight/16)
+	one.files = append([]*fair.Pool{fair.NewPool(fair.Limits{Places: files, Share: files, Reserved: 1})}, s.files...)
 	return &one
 }

@@ -3,14 +3,11 @@ package api_test
 import (
 	"net/http"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
-	"xinqiao/exchange/nodetest/wait"
 )
 
 // TestUnitsAreConfined: a unit's system is let in only with what confines it, and for nothing
@@ -67,32 +64,5 @@ func TestUnitLeavesRoomForFiles(t *testing.T) {
 	}
 	if w := r.call(t, "GET", path, "", "Authorization", towns); w.Code != http.StatusOK {
 		t.Errorf("afterwards: %d", w.Code)
-	}
-}
-
-// TestUnitLeavesPlaces: a unit whose requests all wait takes no more than its part of the node.
-func TestUnitLeavesPlaces(t *testing.T) {
-	t.Parallel()
-	r := newRig(t, withTown)
-	r.block = make(chan struct{})
-	var waiting sync.WaitGroup
-	var served, refused atomic.Int32
-	for range 6 {
-		waiting.Go(func() {
-			if w := r.call(t, "POST", "/api/v1/exchanges", question, "Authorization", towns); w.Code == http.StatusServiceUnavailable {
-				refused.Add(1)
-			} else {
-				served.Add(1)
-			}
-		})
-	}
-	wait.Until(t, "four requests are refused", func() bool { return refused.Load() >= 4 })
-	if w := r.call(t, "GET", "/api/v1/catalogue", ""); w.Code != http.StatusOK {
-		t.Errorf("the department's own system gets %d", w.Code)
-	}
-	close(r.block)
-	waiting.Wait()
-	if served.Load() != 2 {
-		t.Errorf("%d of the unit's are served, of 2", served.Load())
 	}
 }

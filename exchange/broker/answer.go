@@ -7,6 +7,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 )
@@ -26,6 +27,7 @@ func (b *Broker) Answer(ctx context.Context, from exchange.Dept, msg []byte) (_ 
 	defer cancel()
 
 	x := newIncoming(b, from, msg)
+	x.withinShare = fair.IsWithinShare(ctx)
 	ctx = x.follow(ctx)
 	defer func() { x.logAnswer(ctx, err) }()
 	defer b.cfg.ObserveAnswer.start(from, b.cfg.Clock)(&err)
@@ -71,7 +73,8 @@ type incoming struct {
 	req       request
 	rejection *exchange.Reason
 
-	staleEntry ledger.ID // of the previous decision on this request, if any; the next entry refers to it
+	withinShare bool      // the requester says that the calling system has not used up its share of denials
+	staleEntry  ledger.ID // of the previous decision on this request, if any; the next entry refers to it
 
 	// For the log.
 	trace    *tracing.Trace // set by follow

@@ -18,7 +18,7 @@ import (
 // that, so an entry never refers to a response or a detail that a crash has lost.
 func (x *incoming) prepare(d decision, r result) (p prepared, err error) {
 	if r.outcome == exchange.Refused && !r.usesQuota.hasGuesses() { // guesses have their own quota
-		if err := x.countDenial(x.from, x.digest); err != nil {
+		if err := x.countDenial(x.from, x.digest, x.withinShare); err != nil {
 			return p, err
 		}
 	}

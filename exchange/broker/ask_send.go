@@ -10,13 +10,23 @@ import (
 
 // send calls the holder's node, which runs steps 3 to 8. Nothing in its reply can be trusted yet.
 func (x *outgoing) send(ctx context.Context) (reply, error) {
-	x.cfg.Crash("requester-before-send")
-	raw, err := x.call(ctx)
+	place, err := x.admit(ctx)
 	if err != nil {
+		return reply{}, err
+	}
+	defer place.Release()
+	x.cfg.Crash("requester-before-send")
+	raw, err := x.call(x.denialShares.Mark(ctx, x.system, x.question.Holder, x.cfg.Clock()))
+	if err != nil {
+		x.noteQuota(err)
 		return reply{}, x.holderError(err)
 	}
 	x.cfg.Crash("requester-after-reply")
-	return decodeReply(raw)
+	got, err := decodeReply(raw)
+	if got.Denial != nil {
+		x.denialShares.Recorded(x.system, x.question.Holder, x.cfg.Clock())
+	}
+	return got, err
 }
 
 // holderError converts a failed call to the holder into an error for the calling system.

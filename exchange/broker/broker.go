@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
@@ -96,6 +97,8 @@ type Config struct {
 	SendDisposals func(ctx context.Context, holder exchange.Dept, message []byte) ([]byte, error)
 	// ObserveAsk and ObserveAnswer are optional. They measure this department's exchanges as requester and as holder.
 	ObserveAsk, ObserveAnswer PeerObserver
+	// Limits is optional. It learns which systems and holders reach a limit.
+	Limits *fair.Monitor
 }
 
 // Detail is what this node may read of an access that it is a party to.
@@ -144,6 +147,9 @@ type Broker struct {
 	withdrawals  *pastWithdrawals
 	earlierReads *earlierReads
 
+	holders      holderPools
+	denialShares fair.Denials
+
 	erased    chan struct{} // wakes EraseLoop
 	downloads atomic.Int32  // the calls of Copy.WriteFrom in progress
 
@@ -183,6 +189,7 @@ func New(cfg Config) *Broker {
 	b.retention, b.lapses = newRetention(p, b.tables.retained), newLapseEvents(p, b.tables, b.notices)
 	b.consents = consent.New(p, consent.Config{
 		Notices: b.notices, Views: b.views, FollowUpPercent: cfg.CallBacks, PersonRevoked: cfg.PersonRevoked,
+		Denials: &b.denialShares,
 		AwaitRecovery: func(ctx context.Context, provider exchange.Dept) error {
 			return b.recovery.Await(ctx, provider)
 		},

@@ -9,16 +9,17 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )
 
 const (
-	// denialQuota is how many denials to one requester have an entry of their own
-	// within a window; the rest has one together.
-	denialQuota  = 100
-	denialWindow = 10 * time.Minute
+	// denialQuota is how many denials to one requester have an entry of their own within a window; the rest has one
+	// together. Systems that have not used up their share get more, up to fair.DenialQuota.
+	denialQuota  = fair.DenialShare
+	denialWindow = fair.DenialWindow
 	// summariseEvery bounds how long a window that has ended waits for its summary.
 	summariseEvery = 5 * time.Second
 )
@@ -66,7 +67,11 @@ func tallyLock(requester exchange.Dept) string { return "\x00denials\x00" + stri
 
 // countDenial keeps a flood of denials from filling the ledger. It returns nil if this denial gets its own entry.
 // Beyond the quota it returns an error for the requester, and the denial is recorded in a later summary.
-func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
+func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest, withinShare bool) error {
+	quota := uint64(denialQuota)
+	if withinShare {
+		quota = fair.DenialQuota
+	}
 	defer b.db.Lock(tallyLock(requester))()
 	window := windowOf(b.cfg.Clock())
 	t, _, err := b.tables.tallies.Get(tallyKey(requester, window))
@@ -77,7 +82,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
 	if err != nil {
 		return err
 	}
-	over := t.Recorded >= denialQuota
+	over := t.Recorded >= quota
 	if !over {
 		t.Recorded++
 	} else {
@@ -97,7 +102,7 @@ func (b *Broker) countDenial(requester exchange.Dept, request gm.Digest) error {
 	b.cfg.Crash("holder-after-count")
 	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeQuota, Op: "broker.Answer",
 		Msg: fmt.Sprintf("more than %d requests of this department were denied within %v; "+
-			"this one will be counted on the ledger, as number %d", denialQuota, denialWindow, t.Counted),
+			"this one will be counted on the ledger, as number %d", quota, denialWindow, t.Counted),
 		Hint: "find out why the earlier requests were denied; " +
 			"denials are reported individually again after that period"}
 }

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 )
@@ -39,6 +40,14 @@ func (w *world) denials(to exchange.Dept) (n int) {
 		}
 	}
 	return n
+}
+
+// spendShare has the requester's system "counter" use up its share of denials.
+func (w *world) spendShare() {
+	w.flood(asker, "share", denialQuota, gm.Digest{})
+	for range denialQuota {
+		w.sites[asker].broker.denialShares.Recorded("counter", holder, w.now())
+	}
 }
 
 // flood sends the holder n requests that come to nothing, and returns the chain
@@ -132,11 +141,22 @@ func TestFloodOfDenials(t *testing.T) {
 func TestDenialQuotaOfSignedRequests(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
-		w.flood(asker, "flood", denialQuota, gm.Digest{})
+		w.spendShare()
 		q := question(ledger.ID{1}.String()) // no such consent
 		_, err := w.askWith("k", q)
 		if !exchange.Is(err, exchange.Unavailable) || exchange.AsError(err).Code != exchange.CodeQuota {
 			t.Errorf("over the quota: %v", err)
+		}
+		askAsOther := func(key string) (exchange.Answer, error) {
+			return w.sites[asker].broker.Ask(t.Context(), "other", key, q)
+		}
+		if got := must[exchange.Answer](t)(askAsOther("k")); got.Outcome != exchange.Refused {
+			t.Errorf("another system: %+v", got)
+		}
+		tallies := w.sites[holder].broker.tables.tallies
+		w.ok(tallies.Put(tallyKey(asker, windowOf(w.now())), tally{Recorded: fair.DenialQuota}))
+		if _, err := askAsOther("k2"); err == nil || exchange.AsError(err).Code != exchange.CodeQuota {
+			t.Errorf("beyond the department's quota: %v", err)
 		}
 		w.later()
 		if got := must[exchange.Answer](t)(w.askWith("k", q)); got.Outcome != exchange.Refused || len(got.Reasons) == 0 {

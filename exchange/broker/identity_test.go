@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"testing"
 
-	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -115,7 +114,7 @@ func TestNamesBeyondDenials(t *testing.T) {
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		w.publishRule("batch: 1", "probes: 1")
 		q := question(w.consent(5))
-		w.flood(asker, "flood", denialQuota+1, gm.Digest{})
+		w.spendShare()
 		q.SubjectName = spouseName
 		w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith("wrong", q)).Reasons), exchange.DenyIdentity)
 		q.SubjectName = holderName

@@ -60,7 +60,7 @@ func (n *Node) openBroker(ctx context.Context) error {
 		PersonRevoked: n.restored.checkPerson, Source: n.sources, Vault: n.sources, Stage: stage, Peer: h.Peers,
 		Store: n.pair.records(), Contact: h.Config.Contact, Notices: told, CallBacks: host.CallBackPercent(h.Config),
 		Clock: h.Clock, Log: h.Log, Observe: n.metrics.ObserveExchange, Crash: h.Crash, Stopping: ctx.Done(),
-		ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered,
+		ObserveAsk: peers.Asked, ObserveAnswer: peers.Answered, Limits: &h.Limits,
 		// The publisher and the query need the broker, so these look them up when called.
 		BodyOpened: func(author exchange.Dept, entry ledger.ID, d broker.Detail) {
 			noCase := author != h.Config.Department && n.domains.casework.Cases.Unknown(d.Case) &&

@@ -204,6 +204,7 @@ func endpoints(t *testing.T, n *network, strangers []exchange.Subject) {
 	t.Run("bad calls", c.badCalls)
 	t.Run("units", c.staysInItsUnit)
 	t.Run("retries", c.retries)
+	t.Run("denied retries", c.deniedRetries)
 }
 
 // A footprint is what one exchange leaves at its two parties.

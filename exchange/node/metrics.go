@@ -43,6 +43,7 @@ func sampleState(n *Node, s metrics.Scrape) {
 		n.backlog.sample(s)
 		n.metrics.Peers.NameMembers()
 		sampleQuotas(s, n.broker)
+		sampleLimits(s, h)
 		s.Gauge("systems_not_after_timestamp_seconds",
 			"Earliest expiry of a calling system's access, Unix time; 0 without systems.",
 			metrics.Unix(systemsEnd(n.api.Systems())))

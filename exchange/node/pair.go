@@ -112,6 +112,7 @@ func (p *pair) clusterStatus(ctx context.Context) (admin.ClusterStatus, error) {
 		s.TimestampHost = stamps.Host
 		s.TimestampTime = stamps.Newest
 		s.TimestampExpires = stamps.Expires
+		s.Limits = limitsReached(n.host)
 	}
 	if p.passive == nil && s.Fault == "" { // a host with a fault may be unable to read its ledger
 		s.Quotas = readQuotas(ctx, n.broker)

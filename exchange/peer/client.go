@@ -16,6 +16,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/chunks"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -46,6 +47,7 @@ type Client struct {
 	turns     turns
 	tenures   tenures
 	lookups   lookups
+	breaker   *breaker
 	recycled  sync.Pool // of *[]byte
 }
 
@@ -59,6 +61,7 @@ const idleTimeout = 80 * time.Second
 // NewClient returns a Client.
 func NewClient(cfg ClientConfig) *Client {
 	c := &Client{cfg: cfg, tenures: tenures{of: map[exchange.Dept]tenure{}}}
+	c.breaker = newBreaker(c.probe)
 	c.transport = &http.Transport{
 		DialContext:            c.dial,
 		DisableCompression:     true,
@@ -70,8 +73,11 @@ func NewClient(cfg ClientConfig) *Client {
 	return c
 }
 
-// Close closes idle connections.
-func (c *Client) Close() { c.transport.CloseIdleConnections() }
+// Close ends the probes of silent nodes, and closes idle connections.
+func (c *Client) Close() {
+	c.breaker.stop()
+	c.transport.CloseIdleConnections()
+}
 
 // dial is asked for a host that is the department's name: where it listens is
 // looked up, and who answers there is proven, when a connection is made. It is
@@ -357,6 +363,13 @@ func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path s
 	if int64(len(body)) > limit.in {
 		return nil, &exchange.Error{Kind: exchange.TooLarge, Code: exchange.CodeTooLarge, Op: op, Msg: fmt.Sprintf("the message is over the limit of %d bytes", limit.in)}
 	}
+	if isGuarded(path) {
+		end, err := c.breaker.begin(dept)
+		if err != nil {
+			return nil, unanswered(op, false, err)
+		}
+		defer end()
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit.within)
 	defer cancel()
 	defer context.AfterFunc(c.tenure(dept), cancel)()
@@ -364,6 +377,7 @@ func (c *Client) call(ctx context.Context, op string, dept exchange.Dept, path s
 		resp, sent, kept, err := c.send(ctx, "http://"+string(dept)+path, body)
 		if err == nil {
 			defer resp.Body.Close()
+			c.breaker.responded(dept)
 			return c.receive(op, dept, path, resp, limit.out)
 		}
 		if !sent {
@@ -393,6 +407,9 @@ func (c *Client) send(ctx context.Context, url string, body []byte) (resp *http.
 	// Only an exchange has checked the id for its subject's number.
 	if trace := tracing.From(ctx); trace != nil && req.URL.Path == pathAsk {
 		req.Header.Set(tracing.Header, trace.Traceparent())
+	}
+	if fair.IsWithinShare(ctx) {
+		req.Header.Set(withinShareHeader, "1")
 	}
 	// Not through http.Client: nodes do not redirect each other.
 	if resp, err = c.transport.RoundTrip(req); err == nil {

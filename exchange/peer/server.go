@@ -15,6 +15,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/tracing"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
@@ -229,6 +230,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	if r.URL.Path == pathAsk {
 		r = r.WithContext(tracing.With(r.Context(), tracing.Continue(r.Header.Values(tracing.Header))))
+	}
+	if r.Header.Get(withinShareHeader) != "" {
+		r = r.WithContext(fair.WithinShare(r.Context()))
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit.within)
 	defer cancel()

@@ -42,6 +42,9 @@ const (
 
 const contentType = "application/cbor"
 
+// withinShareHeader carries the mark of fair.WithinShare.
+const withinShareHeader = "Xinqiao-Within-Share"
+
 // Limits of bodies, in bytes.
 const (
 	maxAsk        = 1 << 20       // a signed request

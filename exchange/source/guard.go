@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"sync"
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/supply/lookup"
 )
 
@@ -21,7 +23,8 @@ var ErrResting error = &exchange.Error{Kind: exchange.Unavailable, Code: exchang
 // Each item of a source has its own bounds, so that one that is slow takes neither the
 // source's connections nor this node's time from the others.
 const (
-	defaultRunning = 4 // others use the source as well
+	defaultRunning = 4   // others use the source as well
+	defaultWaiting = 128 // so that half of all places hold the 64 requests that one department can send at once
 	maxRunning     = 256
 	maxWaiting     = 4096
 	tolerated      = 3 // failures in a row
@@ -32,7 +35,7 @@ const (
 type Concurrency struct {
 	// Running is how many lookups the source gets at once. The default is 4.
 	Running *int `yaml:"running,omitempty"`
-	// Waiting is how many more may wait. The default is three times Running.
+	// Waiting is how many more may wait. The default is 128, or three times Running if that is more.
 	Waiting *int `yaml:"waiting,omitempty"`
 	// PerRequester is how many of them all may be one department's. The default is half.
 	PerRequester *int `yaml:"per_requester,omitempty"`
@@ -45,7 +48,7 @@ type bounds struct{ running, waiting, perRequester int }
 func (c *Concurrency) bounds() (b bounds, err error) {
 	c = cmp.Or(c, &Concurrency{})
 	b.running = *cmp.Or(c.Running, new(defaultRunning))
-	b.waiting = *cmp.Or(c.Waiting, new(3*b.running))
+	b.waiting = *cmp.Or(c.Waiting, new(max(defaultWaiting, 3*b.running)))
 	all := b.running + b.waiting
 	b.perRequester = *cmp.Or(c.PerRequester, new((all+1)/2))
 	switch {
@@ -69,7 +72,7 @@ func running(items []*mapping) (n int) {
 
 // guard stands before one item of a source.
 type guard struct {
-	places chan struct{} // one is taken by each question in progress
+	places *fair.Pool // one is taken by each question in progress
 	bounds bounds
 
 	mu     sync.Mutex // protects what follows
@@ -79,7 +82,12 @@ type guard struct {
 	until  time.Time // nobody asks before
 }
 
-func newGuard(places chan struct{}, b bounds) guard {
+// newPlaces returns the places of an item's lookups. A free one goes to the waiting requester that has the fewest.
+func newPlaces(b bounds) *fair.Pool {
+	return fair.NewPool(fair.Limits{Places: b.running, Share: b.running, Waiting: math.MaxInt}) // guards bound the queue
+}
+
+func newGuard(places *fair.Pool, b bounds) guard {
 	return guard{places: places, bounds: b, by: map[exchange.Dept]int{}}
 }
 
@@ -94,14 +102,13 @@ func (g *guard) pass(caller context.Context, by exchange.Dept, within time.Durat
 		telling := sent && caller.Err() == nil // otherwise the error says nothing about the source
 		g.leave(by, clock(), trial, telling && answered(err), telling && !answered(err))
 	}()
-	select {
-	case g.places <- struct{}{}:
-		defer func() { <-g.places }()
-	case <-time.After(within):
+	place, err := g.places.Acquire(caller, string(by), within)
+	if errors.Is(err, fair.ErrFull) {
 		return fmt.Errorf("waited %v behind other lookups; see concurrency: %w", within, context.DeadlineExceeded)
-	case <-caller.Done():
-		return caller.Err()
+	} else if err != nil {
+		return err
 	}
+	defer place.Release()
 	sent = true
 	ctx, cancel := context.WithTimeout(caller, within)
 	defer cancel()

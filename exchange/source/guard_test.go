@@ -19,8 +19,8 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 		config *Concurrency
 		want   bounds
 	}{
-		{nil, bounds{4, 12, 8}},
-		{&Concurrency{Running: new(32)}, bounds{32, 96, 64}},
+		{nil, bounds{4, 128, 66}},
+		{&Concurrency{Running: new(64)}, bounds{64, 192, 128}},
 		{&Concurrency{Running: new(1), Waiting: new(0)}, bounds{1, 0, 1}},
 		{&Concurrency{Running: new(256), Waiting: new(4096), PerRequester: new(4352)}, bounds{256, 4096, 4352}},
 	} {
@@ -29,7 +29,7 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			g := newGuard(make(chan struct{}, b.running), b)
+			g := newGuard(newPlaces(b), b)
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			var running, refused atomic.Int32
@@ -64,7 +64,7 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 func TestFullQueueIsNoFailureOfTheSource(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := newGuard(make(chan struct{}, 1), bounds{1, 30, 30})
+		g := newGuard(newPlaces(bounds{running: 1}), bounds{1, 30, 30})
 		var abandoned atomic.Int32
 		lookUp := func() error {
 			return g.pass(t.Context(), "one", 5*time.Second, time.Now, func(ctx context.Context) error {
@@ -90,7 +90,7 @@ func TestFullQueueIsNoFailureOfTheSource(t *testing.T) {
 func TestConcurrencyIsValidated(t *testing.T) {
 	t.Parallel()
 	for i, c := range []Concurrency{{Running: new(0)}, {Running: new(257)}, {Waiting: new(-1)}, {Waiting: new(4097)},
-		{PerRequester: new(0)}, {PerRequester: new(17)}} {
+		{PerRequester: new(0)}, {PerRequester: new(133)}} {
 		items := map[exchange.Item]Question{"a/b": {Options: &Options{Concurrency: &c}}}
 		if (Config{Service: &Service{Items: items}}).Check() == nil {
 			t.Errorf("setting %d is accepted", i)

@@ -155,7 +155,7 @@ func openLive(name string, c Config, o Office) (*live, error) {
 		if m.Table == nil {
 			items = append(items, m)
 		}
-		places := make(chan struct{}, m.bounds.running)
+		places := newPlaces(m.bounds)
 		l.items[item] = &attached{mapping: m, guard: newGuard(places, m.bounds), probes: newGuard(places, m.bounds)}
 	}
 	if l.system, err = k.open(o, items); err != nil {

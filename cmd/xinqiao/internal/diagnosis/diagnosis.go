@@ -29,6 +29,8 @@ const (
 	signAndPublish = "have both administrators run xinqiao policy sign --keyring FILE, " +
 		"then run xinqiao policy publish; " +
 		"for the roster, use xinqiao roster sign --keyring FILE and xinqiao roster publish"
+	limitRunbookZH = "联系其运维人员；见 xinqiao manual runbooks/XinqiaoLimitReached"
+	limitRunbook   = "contact its operator; see xinqiao manual runbooks/XinqiaoLimitReached"
 )
 
 var adviceByReason = map[node.Reason]Advice{
@@ -177,6 +179,18 @@ var adviceByReason = map[node.Reason]Advice{
 	node.ReasonQuota: {"配额已用 80% 以上",
 		"查明是哪项工作在消耗配额；见 xinqiao manual runbooks/XinqiaoQuota",
 		"80% or more of a quota is used", "find the work that uses it; see xinqiao manual runbooks/XinqiaoQuota"},
+	node.ReasonSystemRequests: {"该业务系统的并发请求已达上限", limitRunbookZH,
+		"this system has as many requests in progress as it may", limitRunbook},
+	node.ReasonSystemRate: {"该业务系统的请求速率超过了 rate", limitRunbookZH,
+		"this system sends more requests a second than its rate allows", limitRunbook},
+	node.ReasonSystemFiles: {"该业务系统的并发文件传输已达上限", limitRunbookZH,
+		"this system has as many file transfers in progress as it may", limitRunbook},
+	node.ReasonSystemDenials: {"该业务系统被拒绝的请求过多", limitRunbookZH,
+		"a holder has denied too many requests of this system", limitRunbook},
+	node.ReasonHolderRequests: {"发往该提供部门的并发请求已达上限", limitRunbookZH,
+		"as many requests as allowed are waiting for this holder", limitRunbook},
+	node.ReasonHolderSilent: {"该部门的节点没有响应，发往它的请求会立即失败", limitRunbookZH,
+		"this department's node has stopped responding, so requests to it fail at once", limitRunbook},
 	node.ReasonVault: {"内置数据源与节点记录不符", "放回最新的文件，或运行 xinqiao licence repair：xinqiao manual operate/backup",
 		"the vault does not match the node's records",
 		"put the current files back, or run xinqiao licence repair; see xinqiao manual operate/backup"},

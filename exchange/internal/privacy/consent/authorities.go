@@ -101,8 +101,10 @@ func (m *Manager) register(ctx context.Context, op, key string, form any, c exch
 		if err := m.checkParams(ctx, op, c); err != nil {
 			return exchange.AuthorityInfo{}, err
 		}
-		if err := m.admit(ctx, op, workOf(form), c); err != nil {
-			return exchange.AuthorityInfo{}, err
+		if _, isBulkDuty := form.(exchange.DutyForm); !isBulkDuty { // which may need no new record; see newBulkDuty
+			if err := m.admit(ctx, op, workOf(form), c); err != nil {
+				return exchange.AuthorityInfo{}, err
+			}
 		}
 		id := ledger.NewID()
 		if err := m.party.CheckRequested(ctx, c.Subject); err != nil {
@@ -216,14 +218,34 @@ func (m *Manager) checkProvider(ctx context.Context, dept exchange.Dept) error {
 
 // RegisterDuty records that a statutory duty demands the access. It counts as bulk work.
 func (m *Manager) RegisterDuty(ctx context.Context, system, key string, f exchange.DutyForm) (exchange.AuthorityInfo, error) {
-	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, f, f.Covered,
-		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
+	return m.register(ctx, opRegisterDuty, dutyKey(system, key), f, f.Covered,
+		func(id ledger.ID) (registered, error) { return m.newBulkDuty(ctx, system, id, f) })
+}
+
+const opRegisterDuty = "broker.RegisterDuty"
+
+func dutyKey(system, key string) string { return "duty\x00" + system + "\x00" + key }
+
+// newBulkDuty is newDuty outside a case. It refuses while the system must wait because of its denials, and when a quota
+// is used up.
+func (m *Manager) newBulkDuty(
+	ctx context.Context, system string, id ledger.ID, f exchange.DutyForm,
+) (registered, error) {
+	if wait := m.cfg.Denials.DutyWait(system, f.Provider, m.party.Clock()); wait > 0 {
+		return registered{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeDenials, Op: opRegisterDuty,
+			Msg:        string(f.Provider) + " has recently denied too many requests of this system; no duty was registered",
+			RetryAfter: wait}
+	}
+	if err := m.admit(ctx, opRegisterDuty, workOf(f), f.Covered); err != nil {
+		return registered{}, err
+	}
+	return m.newDuty(ctx, id, f)
 }
 
 // RegisterCaseDuty is RegisterDuty for a step of a case, which has the room of counter work.
 func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
 	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
-	return m.register(ctx, "broker.RegisterDuty", "duty\x00"+system+"\x00"+key, caseDuty(f), f.Covered,
+	return m.register(ctx, opRegisterDuty, dutyKey(system, key), caseDuty(f), f.Covered,
 		func(id ledger.ID) (registered, error) { return m.newDuty(ctx, id, f) })
 }
 
@@ -232,7 +254,7 @@ func (m *Manager) RegisterCaseDuty(ctx context.Context, system, key string,
 func (m *Manager) RegisterPlannedDuty(ctx context.Context, system string, planned ledger.ID,
 	f exchange.DutyForm) (exchange.AuthorityInfo, error) {
 	key := "duty\x00" + system + "\x00case\x00" + planned.String()
-	return m.register(ctx, "broker.RegisterDuty", key, caseDuty(f), f.Covered, func(id ledger.ID) (registered, error) {
+	return m.register(ctx, opRegisterDuty, key, caseDuty(f), f.Covered, func(id ledger.ID) (registered, error) {
 		fact, errFact := m.fact(ctx, planned.String())
 		_, stored, errRecord := m.authorities.Get([]byte(planned.String()))
 		if err := cmp.Or(errFact, errRecord); err != nil {
@@ -255,7 +277,7 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 	}
 	record, err := authority.FromDuty(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
-		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "broker.RegisterDuty", Msg: err.Error(),
+		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opRegisterDuty, Msg: err.Error(),
 			Hint: "see the API description for the fields of a statutory duty", Err: err}
 	}
 	return m.prepareRecord(id, record)

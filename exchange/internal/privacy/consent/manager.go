@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
@@ -18,6 +19,7 @@ import (
 type Config struct {
 	Notices *notice.Tracker
 	Views   *viewlog.Recorder
+	Denials *fair.Denials
 	// FollowUpPercent is the share of the consents relied on whose subjects get a follow-up check.
 	FollowUpPercent uint8
 	// PersonRevoked fails unless a subject's certificate chain is known not to have been revoked at a time.

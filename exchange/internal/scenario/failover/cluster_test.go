@@ -327,14 +327,14 @@ func (c *cluster) readLedger(t *testing.T) []ledger.Recorded {
 }
 
 // build returns a directory with xinqiao and xqverify.
-func build(t *testing.T, flags ...string) string {
+func build(t testing.TB, flags ...string) string {
 	dir := t.TempDir()
 	run(t, "go", slices.Concat([]string{"build", "-o", dir}, flags,
 		[]string{"xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify"})...)
 	return dir
 }
 
-func run(t *testing.T, program string, args ...string) string {
+func run(t testing.TB, program string, args ...string) string {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput()
 	if err != nil {
@@ -343,7 +343,7 @@ func run(t *testing.T, program string, args ...string) string {
 	return string(out)
 }
 
-func replaceInFile(t *testing.T, path, old, replacement string) {
+func replaceInFile(t testing.TB, path, old, replacement string) {
 	t.Helper()
 	text := string(must(os.ReadFile(path))(t))
 	if strings.Count(text, old) != 1 {
@@ -352,13 +352,13 @@ func replaceInFile(t *testing.T, path, old, replacement string) {
 	check(t, durable.WriteFile(path, []byte(strings.Replace(text, old, replacement, 1))))
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-func must[T any](value T, err error) func(*testing.T) T {
-	return func(t *testing.T) T { t.Helper(); check(t, err); return value }
+func must[T any](value T, err error) func(testing.TB) T {
+	return func(t testing.TB) T { t.Helper(); check(t, err); return value }
 }

@@ -88,6 +88,7 @@ func (s *suite) runShort() {
 	s.trial("switch", s.holder, s.switchHosts)
 	s.trial("deaf standby", s.holder, s.deafStandby)
 	s.trial("vote at standby", s.holder, s.voteAtStandby)
+	s.trial("frozen holder", s.requester, s.freezeHolder)
 	s.partialFault(closedPorts(), asLeader)
 	s.partialFault(hungDisk(), asActive)
 	s.awaitHealthy(s.t)
@@ -108,6 +109,7 @@ func (s *suite) runAll() {
 	}
 	s.trial("deaf standby", s.holder, s.deafStandby)
 	s.trial("vote at standby", s.holder, s.voteAtStandby)
+	s.trial("frozen holder", s.requester, s.freezeHolder)
 	s.trial("only standbys vote", s.requester, s.onlyStandbysVote)
 	bothWays(func(p *pair, leads bool) {
 		s.trial("frozen active as "+role(leads), p, func(t *testing.T, p *pair) {

@@ -39,6 +39,8 @@ func (u *upload) public(id ledger.ID) exchange.Upload {
 const (
 	// maxUploads bounds the files that are on their way at once, and with it the disk that they take.
 	maxUploads = 64
+	// reservedUploads is how many a system may have even so, whatever other systems have left unfinished.
+	reservedUploads = 4
 	// stalledFor is after how long one makes room for another.
 	stalledFor = time.Hour
 )
@@ -64,21 +66,40 @@ func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileFor
 	if known || err != nil {
 		return u.public(id), err
 	}
-	open, err := r.uploading.Keys()
-	if err == nil && len(open) >= maxUploads {
+	full, err := r.uploadsFull(system)
+	if err == nil && full {
 		if err = r.dropIdle(ctx, r.uploading, stalledFor); err == nil {
-			open, err = r.uploading.Keys()
+			full, err = r.uploadsFull(system)
 		}
 	}
 	if err != nil {
 		return exchange.Upload{}, err
 	}
-	if len(open) >= maxUploads {
+	if full {
 		return exchange.Upload{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "broker.Upload",
 			Msg: "too many uploads are in progress", Hint: "finish the pending uploads, or retry in an hour"}
 	}
 	u = upload{System: system, Form: f}
 	return u.public(id), r.keepUpload(id, u)
+}
+
+// uploadsFull reports whether a system may begin no further upload.
+func (r *Registry) uploadsFull(system string) (bool, error) {
+	open, err := r.uploading.Keys()
+	if err != nil || len(open) < maxUploads {
+		return false, err
+	}
+	own := 0
+	for _, key := range open {
+		u, _, err := r.uploading.Get(key)
+		if err != nil {
+			return false, err
+		}
+		if u.System == system {
+			own++
+		}
+	}
+	return own >= reservedUploads, nil
 }
 
 // upload finds one by its id, be it on its way or whole.

@@ -19,6 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/fair"
 	"xinqiao/exchange/internal/core/priority"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/supply/manifest"
@@ -73,6 +74,7 @@ type Host struct {
 	Operators   OperatorCache
 	Subscribers Subscribers
 	Priority    *priority.Gate
+	Limits      fair.Monitor // the systems and holders that have reached a limit
 
 	// ReadOnly makes OpenStore and OpenLedger leave the data directory as it is.
 	ReadOnly bool

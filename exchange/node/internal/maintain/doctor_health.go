@@ -43,6 +43,7 @@ func (d *doctor) runningHealth() {
 		d.quorums(s.AvailableWitnesses, s.Witnesses, s.FailureTolerance)
 	}
 	d.quotas(s.Quotas)
+	d.limits(s.Limits)
 	if s.LogDropped > 0 {
 		d.add("log", FindingWarn, ReasonLogDropped, fmt.Sprint(s.LogDropped))
 	}

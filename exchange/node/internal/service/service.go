@@ -8,6 +8,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
@@ -37,6 +38,8 @@ func (s *Service) WithBackends(c api.Config) api.Config {
 	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
 	c.Authorities, c.Catalogue, c.Ledger = s.broker, s.broker, s.query.Reader(exchange.BySystem)
 	c.PopulationOf, c.Read = s.broker.Party().PopulationOf, s.cluster.Read
+	c.CallDuties = consent.NewCallDuties(s.broker.Consents())
+	c.Limits = &s.host.Limits
 	c.Unit = func(u exchange.Unit) api.Unit { return within{s, u} }
 	return c
 }
