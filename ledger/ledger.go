@@ -302,6 +302,21 @@ func (l *Ledger) now() time.Time {
 	return now
 }
 
+// Now is the later of this node's clock and ledger time. A right to read ends by it.
+func (l *Ledger) Now() time.Time {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.now()
+}
+
+// Past is the earlier of this node's clock and ledger time, which stands still while nothing is appended. What has
+// ended by it has ended, even if this node's clock has jumped ahead.
+func (l *Ledger) Past() time.Time {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return time.UnixMilli(min(l.cfg.Clock().UnixMilli(), l.state.time))
+}
+
 // Origin names the ledger.
 func (l *Ledger) Origin() string { return l.cfg.Origin }
 

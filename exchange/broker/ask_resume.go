@@ -158,7 +158,7 @@ func checkContent(ctx context.Context, b *Broker, entry ledger.Entry, a answerRe
 	default:
 		out.Licence, out.Rows = validStanding(a.Licence, at), a.publicRows(at)
 	}
-	if !b.cfg.Clock().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
+	if !b.cfg.Ledger.Now().Before(party.AddPeriod(party.FromMillis(entry.Origin), a.Retain)) {
 		return &exchange.Error{Kind: exchange.Expired, Code: exchange.CodeReleaseLate, Op: op,
 			Msg: "the retention period of the response has ended", Hint: "send a new request with a new key"}
 	}

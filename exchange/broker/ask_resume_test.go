@@ -22,6 +22,8 @@ func TestNoFetchAfterRetention(t *testing.T) {
 		w.pass(24*time.Hour - time.Millisecond)
 		w.ok(second(b.Answered(t.Context(), "counter", a.ID)))
 		w.pass(time.Millisecond)
+		w.consent(1)                           // brings the ledger to this time
+		w.clock.Add(-time.Hour.Milliseconds()) // which counts, because it is later than the clock
 		for name, err := range map[string]error{
 			"by id":   second(b.Answered(t.Context(), "counter", a.ID)),
 			"by key":  second(w.askWith("k", q)),
@@ -32,6 +34,7 @@ func TestNoFetchAfterRetention(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
+		w.clock.Add(time.Hour.Milliseconds())
 		w.wantCodes(codesIn(must[exchange.Answer](t)(w.askWith("new key", q)).Reasons))
 	})
 }

@@ -84,6 +84,8 @@ type Config struct {
 	KeepFiles    time.Duration      // how long a licence's attachments outlast its replacement, revocation or expiry
 	// CatchUp waits until this node has verified all that the leader had applied at the call. Party.Sync calls it.
 	CatchUp func(ctx context.Context) error
+	// ClockAgreed reports whether the other members agree with Clock.
+	ClockAgreed func(context.Context) bool
 	// Stopping is optional, and closed once the node begins to stop.
 	Stopping <-chan struct{}
 	// MayAsk reports whether a calling system still has access, for its queued requests.
@@ -172,7 +174,7 @@ func New(cfg Config) *Broker {
 		Signers: cfg.Signers, Openers: cfg.Openers, Authority: cfg.Authority, AuthorityKey: cfg.AuthorityKey,
 		SigningCert: cfg.SigningCert,
 		SealingCert: cfg.SealingCert, Roster: cfg.Roster, CatchUp: cfg.CatchUp, Clock: cfg.Clock, Log: cfg.Log,
-		Crash: cfg.Crash,
+		Crash: cfg.Crash, ClockAgreed: cfg.ClockAgreed,
 	})
 	b := &Broker{cfg: cfg, party: p, db: db, tables: newTables(db), erased: make(chan struct{}, 1)}
 	b.queues = newQueues(db, b.tables, cfg.Clock)

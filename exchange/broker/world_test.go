@@ -250,7 +250,8 @@ func (w *world) logger() *slog.Logger {
 // restart puts a new Broker over the same ledger and store.
 func (s *site) restart() {
 	c := s.w.cast
-	s.broker = New(Config{KeepFiles: keepFiles, LogsKept: keepLogs, Self: s.dept, Population: exchange.Synthetic, Engine: c.engine, Ledger: s.ledger, Keys: s.keys,
+	s.broker = New(Config{ClockAgreed: func(context.Context) bool { return true },
+		KeepFiles: keepFiles, LogsKept: keepLogs, Self: s.dept, Population: exchange.Synthetic, Engine: c.engine, Ledger: s.ledger, Keys: s.keys,
 		Signers: s.signers, Openers: s.openers,
 		Authority:   envelope.Recipient{ID: c.engine.Sum(c.authority.enc), Key: c.authority.keys.EncPublic()},
 		SigningCert: c.identify(cert.Signing), SealingCert: c.identify(cert.Encryption), PersonRevoked: s.w.people.revoked, Source: s.source, Vault: s.source, Stage: s.source, Peer: carrier{s.w, s.dept},

@@ -76,7 +76,8 @@ func (n *Node) openBroker(ctx context.Context) error {
 		Answers: func(s exchange.Subject, item exchange.Item, upTo ledger.ID) ([]ledger.ID, error) {
 			return n.query.AnswersAbout(s, item, upTo)
 		},
-		MayAsk: n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
+		ClockAgreed: n.cluster.Clock.Agreed,
+		MayAsk:      n.mayAsk, CatchUp: n.cluster.SyncWithLeader, KeepFiles: h.Config.Retention.FilesKept(),
 		LogsKept: h.Config.Retention.LogsUntil, Yield: h.Priority.Yield, SendDisposals: h.Peers.Disposals})
 	n.sources.RecordAs(n.broker.Party(), n.newDB(), n.broker.Recovery())
 	n.pair.active.InDoubt = n.sources.InDoubt

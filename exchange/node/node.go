@@ -175,7 +175,7 @@ func (n *Node) run(ctx context.Context) error {
 		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
-		work = append(work, part.AllJobs(n.restored.await)...)
+		work = append(work, part.AllJobs(n.restored.await, n.cluster.Clock.Agreed)...)
 	}
 	n.host.Ledger.Start(n.cluster.Replica)
 	n.wg.Go(func() {

@@ -135,9 +135,11 @@ func (r *restored) advance(ctx context.Context) {
 	jobs.Every(ctx, r.node.host.Log, time.Minute, "failed to note that the records are current", r.detector.Advance)
 }
 
-// expire deletes expired records until ctx ends. Most owners wait for the reconciliation first.
+// expire deletes expired records until ctx ends, while the other members agree with this node's clock. Most owners
+// wait for the reconciliation first.
 func (r *restored) expire(ctx context.Context) {
 	h := r.node.host
+	ctx = jobs.OnlyWhile(ctx, r.node.cluster.Clock.Agreed)
 	r.node.broker.Party().Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
 }
 

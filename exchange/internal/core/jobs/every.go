@@ -36,10 +36,26 @@ func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, wa
 		case <-tick:
 		}
 		tick = Tick(interval)
+		if !MayRun(ctx) {
+			continue
+		}
 		if err := run(ctx); err != nil && ctx.Err() == nil {
 			failures.Failed(slog.LevelWarn, warning, warning, "err", err)
 		}
 	}
+}
+
+type conditionKey struct{}
+
+// OnlyWhile returns a context under which the loops of this package skip their turns while condition is false.
+func OnlyWhile(ctx context.Context, condition func(context.Context) bool) context.Context {
+	return context.WithValue(ctx, conditionKey{}, condition)
+}
+
+// MayRun reports whether the condition of OnlyWhile is true, if ctx has one. It is for a job with a loop of its own.
+func MayRun(ctx context.Context) bool {
+	condition, has := ctx.Value(conditionKey{}).(func(context.Context) bool)
+	return !has || condition(ctx)
 }
 
 // clockPoll is how soon EveryBy notices that its clock has moved.

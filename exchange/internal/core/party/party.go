@@ -48,6 +48,8 @@ type Config struct {
 	Roster      func() []authority.Ticket
 	CatchUp     func(context.Context) error // waits until the replica has caught up with the leader
 	Clock       func() time.Time
+	// ClockAgreed reports whether the other members agree with Clock. Nothing is deleted by a clock that they do not.
+	ClockAgreed func(context.Context) bool
 	Log         *slog.Logger
 	Crash       func(point string) // fault injection
 

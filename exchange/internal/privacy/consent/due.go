@@ -94,6 +94,8 @@ func (m *Manager) review(ctx context.Context, id ledger.ID, open func(ledger.ID,
 	switch {
 	case basis == nil: // this node's ledger is behind
 		return nil, records.ErrLater
+	case over && !m.party.ClockAgreed(ctx):
+		return nil, records.ErrLater
 	case over:
 		return m.dropInquiry(id), nil
 	}

@@ -44,7 +44,8 @@ func (m *Manager) keepGiven(id ledger.ID, r authority.Record, with ...records.Ch
 	if err != nil {
 		return err
 	}
-	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= m.party.Clock().Unix() })
+	past := m.party.Ledger.Past().Unix()
+	list = slices.DeleteFunc(list, func(g given) bool { return g.ID == id || g.NotAfter <= past })
 	list = append(list, given{ID: id, NotAfter: r.NotAfter})
 	return m.bySubject.Put(key, list[max(0, len(list)-maxGiven):], append(links, with...)...)
 }

@@ -67,7 +67,7 @@ func (r *Registry) Upload(ctx context.Context, system string, f exchange.FileFor
 		return u.public(id), err
 	}
 	full, err := r.uploadsFull(system)
-	if err == nil && full {
+	if err == nil && full && r.party.ClockAgreed(ctx) {
 		if err = r.dropIdle(ctx, r.uploading, stalledFor); err == nil {
 			full, err = r.uploadsFull(system)
 		}

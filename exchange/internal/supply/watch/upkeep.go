@@ -43,7 +43,7 @@ func (s *Service) Run(ctx context.Context) {
 		case <-tick:
 			tick = jobs.Tick(time.Second)
 		}
-		if s.sweepDue.Swap(false) {
+		if jobs.MayRun(ctx) && s.sweepDue.Swap(false) {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
 				s.party.Log.Warn("failed to end watches", "err", err)
 			}

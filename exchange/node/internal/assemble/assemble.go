@@ -65,12 +65,13 @@ type Early struct {
 }
 
 // AllJobs returns the part's jobs. reconciled waits until the records agree with the ledger, and returns false if ctx
-// ends first.
-func (p Part) AllJobs(reconciled func(context.Context) bool) (all []Job) {
+// ends first. The jobs that wait for that also skip their turns while clockAgreed is false, because they end and delete
+// things by the clock.
+func (p Part) AllJobs(reconciled, clockAgreed func(context.Context) bool) (all []Job) {
 	waiting := func(job Job) Job {
 		return func(ctx context.Context) {
 			if reconciled(ctx) {
-				job(ctx)
+				job(jobs.OnlyWhile(ctx, clockAgreed))
 			}
 		}
 	}

@@ -12,7 +12,8 @@ func TestJobsWaitForTheReconciliationUnlessTheyGiveAReason(t *testing.T) {
 		var ran []string
 		job := func(name string) Job { return func(context.Context) { ran = append(ran, name) } }
 		p := Part{Jobs: []Job{job("plain")}, Early: []Early{{Run: job("no reason")}, {job("early"), "it only reads"}}}
-		for _, run := range p.AllJobs(func(context.Context) bool { return reconciled }) {
+		clockAgreed := func(context.Context) bool { return true }
+		for _, run := range p.AllJobs(func(context.Context) bool { return reconciled }, clockAgreed) {
 			run(t.Context())
 		}
 		if !slices.Equal(ran, want) {

@@ -28,8 +28,9 @@ import (
 
 // Cluster is one node's part in replication.
 type Cluster struct {
-	Replica *replica.Replica // set by Open
-	Health  *health.Monitor  // set by Open
+	Replica *replica.Replica   // set by Open
+	Health  *health.Monitor    // set by Open
+	Clock   *health.ClockCheck // set by Open
 
 	host    *host.Host
 	recheck chan struct{} // signals that a peer's admission may have changed
@@ -69,6 +70,7 @@ func (c *Cluster) Open(ctx context.Context) error {
 		return ForgottenError(err)
 	}
 	c.Health = c.newHealthMonitor()
+	c.Clock = newClockCheck(c.host)
 	c.opened.Store(true)
 	c.host.OnClose("replica", c.Replica.Shutdown)
 	if err := c.unmark(); err != nil {

@@ -29,6 +29,23 @@ func (c *Cluster) newHealthMonitor() *health.Monitor {
 		Probes:    []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
 }
 
+func newClockCheck(h *host.Host) *health.ClockCheck {
+	others := func() []exchange.Dept {
+		var voters, rest []exchange.Dept
+		for dept, m := range h.Members() {
+			switch {
+			case dept == h.Config.Department:
+			case m.Voter:
+				voters = append(voters, dept)
+			default:
+				rest = append(rest, dept)
+			}
+		}
+		return append(voters, rest...)
+	}
+	return &health.ClockCheck{Peers: h.Peers, Members: others, Clock: h.Clock, Log: h.Log}
+}
+
 // activeHosts lets the monitor, which knows departments, address Raft's servers, which are hosts.
 type activeHosts struct {
 	*replica.Replica

@@ -59,7 +59,7 @@ func (l *Ledger) checkRetention(ctx context.Context, index uint64, leaf ledger.L
 	}
 	until := l.host.Config.Retention.RecordsUntil(law, leaf.At())
 	switch {
-	case !l.host.Clock().Before(until):
+	case !l.host.Clock().Before(until) && l.broker.Party().ClockAgreed(ctx):
 		return nil
 	case p.reason == ledger.EraseRetention:
 		return fmt.Errorf("the detail of entry %d must be retained until %s", index, until.Format(time.DateOnly))

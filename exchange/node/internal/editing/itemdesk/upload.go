@@ -107,7 +107,7 @@ func (d *Desk) replaceUploads(ctx context.Context, match func(waitingUpload) boo
 	var kept []waitingUpload
 	now := d.Host.Clock()
 	for _, u := range stored {
-		if match(u) || now.After(u.Due) {
+		if match(u) || now.After(u.Due) && d.Party.ClockAgreed(ctx) {
 			unused = u.appendIfUnused(unused, reason, now)
 		} else {
 			kept = append(kept, u)
