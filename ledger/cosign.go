@@ -85,8 +85,35 @@ func (l *Ledger) openCosigned() error {
 			return err
 		}
 	}
+	if err := l.loadLastCheckpoints(); err != nil {
+		return err
+	}
 	l.cosigned.released, err = l.perhapsReleased()
 	return err
+}
+
+// loadLastCheckpoints reads each member's last checkpoint, which can prove to it that its disk was rolled back.
+func (l *Ledger) loadLastCheckpoints() (err error) {
+	if l.cosigned.by, err = l.cfg.Storage.LastCheckpoints(); err != nil || l.cosigned.size == 0 {
+		return err
+	}
+	newest, err := checkpoint.Parse(l.cosigned.note)
+	for _, c := range newest.Cosignatures {
+		l.cosigned.by[c.Name] = l.cosigned.note
+	}
+	return err
+}
+
+// absentFrom returns the cosigners of the newest checkpoint who are not among those of the next one.
+func (l *Ledger) absentFrom(next []string) (absent []string) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	for name, note := range l.cosigned.by {
+		if !slices.Contains(next, name) && string(note) == string(l.cosigned.note) {
+			absent = append(absent, name)
+		}
+	}
+	return absent
 }
 
 // holds compares a stored checkpoint with the stored tree: tiles that rot or were
@@ -241,7 +268,7 @@ func (l *Ledger) take(ctx context.Context, n checkpoint.Note, note []byte, valid
 		return fmt.Errorf("%w: of %d that are needed, %d have a time at which they can have been made", checkpoint.ErrQuorum, need, got)
 	}
 	l.sawCosignatures(n.Checkpoint, valid...)
-	if err := l.cfg.Storage.PutCheckpoint(n.Size, note); err != nil {
+	if err := l.cfg.Storage.PutCheckpoint(n.Size, note, l.absentFrom(valid)...); err != nil {
 		return l.haltWith(err)
 	}
 	l.mu.Lock()

@@ -62,7 +62,7 @@ func TestForgottenCosignature(t *testing.T) {
 }
 
 // TestNotes: a member is told the newest checkpoint, and the newest that it has
-// cosigned itself.
+// cosigned itself, also after a restart.
 func TestNotes(t *testing.T) {
 	t.Parallel()
 	inWorld(t, worldConfig{}, func(t *testing.T, w *world) {
@@ -78,6 +78,7 @@ func TestNotes(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		n = w.restart("minzheng", n.cfg.Storage)
 		if got := n.Notes("gongan"); len(got) != 2 || string(got[0]) != string(newest) || string(got[1]) != string(all) {
 			t.Errorf("gongan is told %q", got)
 		}

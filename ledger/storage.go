@@ -31,8 +31,11 @@ type Storage interface {
 	// Leaf returns the bytes of a stored leaf, or ErrNotFound.
 	Leaf(index uint64) ([]byte, error)
 	Leaves
-	// PutCheckpoint keeps the newest checkpoint that a quorum has cosigned.
-	PutCheckpoint(size uint64, note []byte) error
+	// PutCheckpoint keeps the newest checkpoint that a quorum has cosigned. The one that it replaces is kept for the
+	// absent members, who have cosigned that one and not this one.
+	PutCheckpoint(size uint64, note []byte, absent ...string) error
+	// LastCheckpoints returns the checkpoint that was last kept for each absent member, in a map that is not nil.
+	LastCheckpoints() (map[string][]byte, error)
 	// Checkpoint returns it; size 0 when there is none.
 	Checkpoint() (size uint64, note []byte, err error)
 	// PutCosigned records that this node is about to cosign; it is durable when

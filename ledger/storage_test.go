@@ -23,6 +23,7 @@ type memStorage struct {
 	tiles        map[string][]byte
 	note         []byte
 	noteSize     uint64
+	last         map[string][]byte
 	cosigned     uint64
 	cosignedRoot gm.Digest
 	fail         error  // what every write returns from now on
@@ -31,6 +32,7 @@ type memStorage struct {
 
 func newMemStorage() *memStorage {
 	m := &memStorage{frames: map[gm.Digest]FrameRecord{}, state: map[Table]map[string][]byte{}, tiles: map[string][]byte{}}
+	m.last = map[string][]byte{}
 	for _, t := range Tables() {
 		m.state[t] = map[string][]byte{}
 	}
@@ -42,7 +44,7 @@ func (m *memStorage) clone() *memStorage {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	c := &memStorage{leaves: slices.Clone(m.leaves), frames: maps.Clone(m.frames), at: m.at, state: map[Table]map[string][]byte{}, tiles: maps.Clone(m.tiles),
-		note: m.note, noteSize: m.noteSize, cosigned: m.cosigned, cosignedRoot: m.cosignedRoot}
+		note: m.note, last: maps.Clone(m.last), noteSize: m.noteSize, cosigned: m.cosigned, cosignedRoot: m.cosignedRoot}
 	for t, records := range m.state {
 		c.state[t] = maps.Clone(records)
 	}
@@ -173,11 +175,20 @@ func (m *memStorage) Frame(hash gm.Digest) ([]byte, error) {
 	return canon.Marshal(r)
 }
 
-func (m *memStorage) PutCheckpoint(size uint64, note []byte) error {
+func (m *memStorage) LastCheckpoints() (map[string][]byte, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return maps.Clone(m.last), nil
+}
+
+func (m *memStorage) PutCheckpoint(size uint64, note []byte, absent ...string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.fail != nil {
 		return m.fail
+	}
+	for _, name := range absent {
+		m.last[name] = m.note
 	}
 	m.noteSize, m.note = size, note
 	return nil

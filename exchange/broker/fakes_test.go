@@ -279,7 +279,9 @@ func (m *memLedger) Frame(hash gm.Digest) ([]byte, error) {
 	return canon.Marshal(r)
 }
 
-func (m *memLedger) PutCheckpoint(size uint64, note []byte) error {
+func (m *memLedger) LastCheckpoints() (map[string][]byte, error) { return map[string][]byte{}, nil }
+
+func (m *memLedger) PutCheckpoint(size uint64, note []byte, _ ...string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.noteSize, m.note = size, note

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"go.etcd.io/bbolt"
 
@@ -28,6 +29,7 @@ const (
 	keyPosition   = "position"
 	keyCheckpoint = "checkpoint"
 	keyCosigned   = "cosigned"
+	prefixLast    = "last/"
 )
 
 func tableOf(t ledger.Table) string { return "state-" + string(t) }
@@ -266,12 +268,17 @@ func (s *Store) Frame(hash gm.Digest) ([]byte, error) {
 
 // PutCheckpoint keeps the newest checkpoint that a quorum has cosigned; one of
 // a smaller tree than the one kept changes nothing.
-func (s *Store) PutCheckpoint(size uint64, note []byte) error {
+func (s *Store) PutCheckpoint(size uint64, note []byte, absent ...string) error {
 	value := append(be64(size), note...)
 	err := s.do(&write{apply: func(tx *bbolt.Tx) error {
-		have, _, err := readMark(tx, keyCheckpoint)
+		have, replaced, err := readMark(tx, keyCheckpoint)
 		if err != nil || have > size {
 			return err
+		}
+		for _, name := range absent {
+			if err := putCounted(tx, bucketMark, []byte(prefixLast+name), append(be64(have), replaced...)); err != nil {
+				return err
+			}
 		}
 		return putCounted(tx, bucketMark, []byte(keyCheckpoint), value)
 	}})
@@ -288,6 +295,20 @@ func (s *Store) Checkpoint() (size uint64, note []byte, err error) {
 		return err
 	})
 	return size, note, err
+}
+
+// LastCheckpoints implements ledger.Storage.
+func (s *Store) LastCheckpoints() (map[string][]byte, error) {
+	notes := map[string][]byte{}
+	err := s.view(func(tx *bbolt.Tx) error {
+		return in(tx, bucketMark).ForEach(func(key, _ []byte) (err error) {
+			if name, ok := strings.CutPrefix(string(key), prefixLast); ok {
+				_, notes[name], err = readMark(tx, string(key))
+			}
+			return err
+		})
+	})
+	return notes, err
 }
 
 // PutCosigned records that this node is about to cosign. A smaller tree than

@@ -25,6 +25,7 @@
 //	state-TABLE  the ledger's          the ledger's, one bucket for each ledger.Table
 //	mark         "checkpoint"          size (8) note
 //	mark         "cosigned"            size (8) root (32)
+//	mark         "last/" member        size (8) note: its last checkpoint, as of when it first missed one
 //	kv-bodytail  a body's              the part of a body that does not fit in half a page
 //	kv-KIND      the caller's          the caller's, one bucket for each Kind constant
 package store

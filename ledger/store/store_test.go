@@ -177,7 +177,8 @@ func TestMarks(t *testing.T) {
 		t.Errorf("an empty store has cosigned %d, %v", size, err)
 	}
 	root := gm.Digest{1, 2}
-	for _, err := range []error{s.PutCheckpoint(5, []byte("five")), s.PutCheckpoint(4, []byte("four")),
+	for _, err := range []error{s.PutCheckpoint(3, []byte("three")), s.PutCheckpoint(5, []byte("five"), "gongan"),
+		s.PutCheckpoint(4, []byte("four"), "renshe"),
 		s.PutCosigned(7, root), s.PutCosigned(7, root)} {
 		if err != nil {
 			t.Error(err)
@@ -194,6 +195,9 @@ func TestMarks(t *testing.T) {
 	s = opened(t, path, Options{})
 	if size, note, err := s.Checkpoint(); size != 5 || string(note) != "five" || err != nil {
 		t.Errorf("checkpoint %d %q, %v", size, note, err)
+	}
+	if last, err := s.LastCheckpoints(); len(last) != 1 || string(last["gongan"]) != "three" || err != nil {
+		t.Errorf("the members' last checkpoints: %q, %v", last, err)
 	}
 	if size, got, err := s.Cosigned(); size != 7 || got != root || err != nil {
 		t.Errorf("cosigned %d %x, %v", size, got, err)

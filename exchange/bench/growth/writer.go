@@ -61,14 +61,14 @@ func (m mirror) Flush(f ledger.Flush) error {
 
 // PutCheckpoint implements ledger.Storage. A cosigner also remembers the head, or it would take its own cosignature
 // for proof of a rollback.
-func (m mirror) PutCheckpoint(size uint64, note []byte) error {
+func (m mirror) PutCheckpoint(size uint64, note []byte, absent ...string) error {
 	head, err := checkpoint.Parse(note)
 	for _, dept := range cosigners() {
 		if s := m.all[dept]; s != nil && err == nil {
 			err = s.PutCosigned(size, head.Root)
 		}
 	}
-	return errors.Join(err, m.each(func(s *store.Store) error { return s.PutCheckpoint(size, note) }))
+	return errors.Join(err, m.each(func(s *store.Store) error { return s.PutCheckpoint(size, note, absent...) }))
 }
 
 // noRaft is the replicator of a ledger that gets all its frames from ApplyBatch.
