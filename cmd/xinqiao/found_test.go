@@ -137,6 +137,12 @@ func (h *handmade) certify(dept exchange.Dept) (raft, peer string) {
 	return raft, peer
 }
 
+// join checks the files that are in place, and creates the data directory.
+func (h *handmade) join(dept exchange.Dept) {
+	h.t.Helper()
+	h.run("join", "--config", string(dept)+"/node.yaml", "--offline")
+}
+
 // serve starts a department's node, or starts it again after a kill.
 func (h *handmade) serve(dept exchange.Dept) {
 	h.t.Helper()
@@ -212,6 +218,7 @@ func (h *handmade) found(depts []exchange.Dept) {
 	h.post(demo.Gongan, pki.GenesisFile, pki.TrustFile, "issuing/"+pki.CRLFile)
 	h.run("join", "--config", "gongan/node.yaml", "--from", "post/gongan")
 	for _, dept := range depts {
+		h.join(dept)
 		h.signRules(dept)
 	}
 }

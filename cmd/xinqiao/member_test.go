@@ -75,6 +75,7 @@ func TestMembersByHand(t *testing.T) {
 	h.order("set", demo.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X", "--raft", raft, "--peer", peer,
 		"--sign-cert", "renshe/sign.pem", "--enc-cert", "renshe/enc.pem", "--administrators", "renshe/administrators.yaml")
 	h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq") // again, elsewhere: it is found
+	h.join(demo.Renshe)
 	h.serve(demo.Renshe)
 	h.ready(demo.Renshe)
 	h.untilVote(demo.Renshe, node.Replicates)

@@ -94,7 +94,7 @@ func TestDamagedFiles(t *testing.T) {
 		h.votesAgain(demo.Gongan)
 	}
 	h.rescuesDeletedLedger(demo.Gongan, demo.Minzheng, demo.Zhujian)
-	h.cosignsWithoutZhujian() // the repaired node votes, and minzheng can later prove that its empty disk is not new
+	h.cosignsWithoutZhujian() // the repaired node votes
 	h.kill(demo.Gongan)
 	h.run(scrub...)
 

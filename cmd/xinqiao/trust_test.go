@@ -48,6 +48,7 @@ func TestFirstTrustFileLasts(t *testing.T) {
 	h.order("set", demo.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X",
 		"--raft", raft, "--peer", peer, "--vote", "--sign-cert", "renshe/sign.pem", "--enc-cert", "renshe/enc.pem",
 		"--administrators", "renshe/administrators.yaml")
+	h.join(demo.Renshe)
 	h.serve(demo.Renshe)
 	h.ready(demo.Renshe)
 	proven(demo.Renshe)

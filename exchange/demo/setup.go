@@ -1,10 +1,12 @@
 package demo
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -281,6 +283,9 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	if err := writeRules(d.Dept, in("rules")); err != nil {
 		return fail(err)
 	}
+	if err := createData(in("node.yaml")); err != nil {
+		return fail(err)
+	}
 	vault, err := source.OpenVault(in("vault"), keys, f.engine)
 	if err != nil {
 		return fail(err)
@@ -301,6 +306,15 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	return site, node.Admission{Dept: d.Dept, Certs: ledger.Certs{Sign: sign, Enc: enc}, Member: ledger.Member{Name: d.Name,
 		NameEN: d.NameEN, USCC: d.USCC, Voter: d.Voter, Raft: ports[0], Peer: ports[1],
 		Administrators: administrators}}, issued, nil
+}
+
+// createData does what xinqiao join does for a node's first start.
+func createData(config string) error {
+	cfg, err := node.Load(config)
+	if err != nil {
+		return err
+	}
+	return node.CreateData(context.Background(), cfg, node.Options{Log: slog.New(slog.DiscardHandler)})
 }
 
 func (f *founder) config(dept exchange.Dept, ports []string, token string) node.Config {

@@ -134,6 +134,8 @@ const (
 	ReasonDataWrite       = maintain.ReasonDataWrite
 	ReasonFileSystem      = maintain.ReasonFileSystem
 	ReasonForgotten       = maintain.ReasonForgotten
+	ReasonNoData          = maintain.ReasonNoData
+	ReasonVotersWaiting   = maintain.ReasonVotersWaiting
 	ReasonGenesis         = maintain.ReasonGenesis
 	ReasonHalfRestored    = maintain.ReasonHalfRestored
 	ReasonIndexing        = maintain.ReasonIndexing

@@ -90,9 +90,6 @@ func runSteps(steps []step) error {
 	return nil
 }
 
-// doctorWithin is how long a start waits for doctor. After that it goes on, and fails if the ledger is still in use.
-const doctorWithin = time.Minute
-
 func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) (*Node, error) {
 	run, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{host: host.New(cfg, o), cancel: cancel}
@@ -105,9 +102,9 @@ func start(ctx context.Context, cfg Config, o Options, role standby.RoleChange) 
 	defer func() { unlock() }()
 	err := runSteps([]step{
 		{"identity", n.host.OpenIdentity},
-		{"lock", func() error { // after the keys, so that a key agent that hangs does not hold up doctor
-			unlock, _ = host.LockStart(ctx, cfg, n.host.Log, doctorWithin)
-			return nil
+		{"lock", func() (err error) { // after the keys, so that a key agent that hangs does not hold up doctor
+			unlock, err = host.Lock(ctx, cfg, n.host.Log)
+			return err
 		}},
 		{"store", n.host.OpenStore},
 		{"crl", func() error { return n.host.ID.Revocations.KeepNumbers(cfg) }},

@@ -64,6 +64,12 @@ func (n *Node) stopWithin(limit time.Duration) error {
 	return n.Stop(ctx)
 }
 
+// CreateData creates the data directory of a new node, without which it does not start. It keeps an existing one, and
+// fails if the node has lost its own.
+func CreateData(ctx context.Context, c Config, o Options) error {
+	return maintain.CreateData(ctx, c, o)
+}
+
 // NeedsRepair reports whether an error of Serve comes from the node's stored data, so that another start would fail in
 // the same way.
 func NeedsRepair(err error) bool { return maintain.NeedsRepair(err) }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -140,6 +141,8 @@ type cluster struct {
 	keepLog uint64
 	fetched map[exchange.Dept]int // how often d's node was to fetch the ledger
 	offline int                   // how many of those find nobody
+
+	highWater string // optional: the directory of the nodes' marks
 }
 
 type node struct {
@@ -237,8 +240,12 @@ func newCluster(t *testing.T) *cluster {
 }
 
 func (c *cluster) config(n *node) Config {
+	mark := ""
+	if c.highWater != "" {
+		mark = filepath.Join(c.highWater, string(n.dept))
+	}
 	return Config{Self: n.dept, Dir: n.dir, Voters: c.voters, Genesis: [][]byte{[]byte("genesis")}, Members: c.peers,
-		CaughtUp: c.caughtUp, KeepLog: c.keepLog,
+		CaughtUp: c.caughtUp, KeepLog: c.keepLog, HighWater: mark,
 		CatchUp: func(_ context.Context, from exchange.Dept, manifest []byte) error {
 			return c.catchUp(n.dept, from, manifest)
 		}, Crash: func(point string) { c.crash(n.dept, point) },

@@ -34,6 +34,8 @@ type Recovery struct {
 	Self exchange.Dept
 	// Term and Index are of the last log entry that the node must have at least.
 	Term, Index uint64
+	// Applied is the AppliedIndex of the node's ledger.
+	Applied uint64
 	// Order is the frame that is committed before any other.
 	Order []byte
 }
@@ -87,12 +89,11 @@ func (rec Recovery) write(dir string, log *wal.WAL, snapshot *raft.SnapshotMeta,
 		if err := replaceFile(path, rec.Order, func(string) {}); err != nil {
 			return err
 		}
-		return votesAgain(mark)
+		return votesAgain(dir)
 	}
-	if given, err := log.LastIndex(); exists(mark) && (err != nil || given > 0 || last.index == 0) {
-		// Somebody has begun to give it the log again, or has to. One that was restored
-		// and has met nobody may go on: what it forgot is lost with the others.
-		return errors.Join(fmt.Errorf("%w: it was to be given the log again", ErrForgotten), err)
+	if exists(mark) && (last.index == 0 || last.index < rec.Applied) {
+		// Any other node that has forgotten may go on: what it forgot is lost with the others.
+		return fmt.Errorf("%w: it was to be given the log again", ErrForgotten)
 	}
 	if !slices.ContainsFunc(conf.Servers, func(s raft.Server) bool { return string(s.ID) == string(rec.Self) && s.Suffrage == raft.Voter }) {
 		return ErrNoVoter
@@ -118,15 +119,13 @@ func (rec Recovery) write(dir string, log *wal.WAL, snapshot *raft.SnapshotMeta,
 	if err := log.StoreLogs([]*raft.Log{{Index: last.index + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(conf)}}); err != nil {
 		return fmt.Errorf("raft log: %w: %w", ErrDisk, err)
 	}
-	return votesAgain(mark) // last: until it is alone it must not vote
+	return votesAgain(dir) // last: until it is alone it must not vote
 }
 
-// votesAgain takes away the mark of a node that has forgotten.
-func votesAgain(mark string) error {
-	if !exists(mark) {
-		return nil
-	}
-	return errors.Join(os.Remove(mark), durable.SyncDir(filepath.Dir(mark)))
+// votesAgain takes away the marks of a node that has forgotten.
+func votesAgain(dir string) error {
+	return errors.Join(os.RemoveAll(filepath.Join(dir, suspectFile)), os.RemoveAll(filepath.Join(dir, rejoinFile)),
+		durable.SyncDir(dir))
 }
 
 // known is the end of what a stopped node has: of its log, or of the snapshot that

@@ -154,7 +154,7 @@ func TestRecoveryThatDoesNotHold(t *testing.T) {
 	}
 }
 
-// TestForgottenDoesNotRecover: a node that has forgotten is none to go on from.
+// TestForgottenDoesNotRecover: a node that has forgotten its whole log is none to go on from.
 func TestForgottenDoesNotRecover(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "raft")

@@ -98,6 +98,8 @@ type mute struct {
 	used  atomic.Bool   // on has been set since Open
 	begun chan struct{} // closed when beginRejoin sets used
 
+	suspected bool // Open has set on only for a sign of a loss; see checkLoss
+
 	term, commit atomic.Uint64 // as the leader said last
 }
 
@@ -167,14 +169,15 @@ func (r *Replica) beginRejoin() error {
 }
 
 // ReportForgotten is Config.Forgotten for proof that arrives after Open. A node that has been rejoining since Open
-// continues, and a non-voter starts to rejoin. A voter gets ErrForgotten and must stop.
+// continues, and a non-voter starts to rejoin. A voter gets ErrForgotten and must stop, also if it had a suspicion.
 func (r *Replica) ReportForgotten() error {
-	if r.mute.used.Load() {
-		return nil
-	}
 	conf := r.configuration()
-	if !r.cfg.Passive && !slices.ContainsFunc(conf, func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter }) {
+	voter := !r.cfg.Passive && !slices.ContainsFunc(conf, func(p Peer) bool { return p.Dept == r.cfg.Self && !p.Voter })
+	switch used := r.mute.used.Load(); {
+	case voter && !used, voter && r.mute.suspected && hasVote(conf, r.cfg.Self):
 		return ErrForgotten
+	case used:
+		return nil
 	}
 	return r.beginRejoin()
 }
@@ -203,7 +206,7 @@ func (r *Replica) rejoinLoop() {
 			rounds = 0
 		}
 	}
-	if err := errors.Join(os.RemoveAll(r.mute.path), durable.SyncDir(r.cfg.Dir)); err != nil {
+	if err := votesAgain(r.cfg.Dir); err != nil {
 		r.cfg.Log.Error("this node has caught up and stays out of elections", "err", err)
 		return
 	}

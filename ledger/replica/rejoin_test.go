@@ -57,9 +57,12 @@ func (c *cluster) open(d exchange.Dept) error {
 
 // restored makes a cluster whose frame "two" was acknowledged by aa and cc alone,
 // and puts cc back to what it was before. Nothing runs.
-func restored(t *testing.T) *cluster {
+func restored(t *testing.T, options ...func(*cluster)) *cluster {
 	t.Helper()
 	c := newCluster(t)
+	for _, option := range options {
+		option(c)
+	}
 	for _, d := range []exchange.Dept{"aa", "bb", "cc"} {
 		c.start(d)
 	}

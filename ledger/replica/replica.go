@@ -80,6 +80,9 @@ type Peer struct {
 type Config struct {
 	Self exchange.Dept // see ServerID
 	Dir  string        // holds the raft log and this node's votes; never copied from another node
+	// HighWater is a file outside Dir, and best on another volume, in which the replica notes how far it has got. It
+	// may be empty.
+	HighWater string
 	// Locate returns the address at which to dial a department now. If it is nil, Members and Voters decide.
 	Locate func(exchange.Dept) (addr string, ok bool)
 
@@ -226,6 +229,9 @@ func Open(cfg Config, a Applier, f Forwarder, l net.Listener, dial Dial) (*Repli
 	r.workers.Go(func() { r.leadLoop(notify) })
 	r.workers.Go(r.watchFault)
 	r.workers.Go(r.rejoinLoop)
+	if cfg.HighWater != "" {
+		r.workers.Go(func() { r.highWaterLoop(st.votes) })
+	}
 	return r, nil
 }
 
@@ -348,6 +354,11 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 	if last < applied && (last > 0 || !rejoins && (first || st.votes.voted())) {
 		return logBehind(r.cfg.Dir, last, applied)
 	}
+	if !rejoins {
+		if err := r.checkLoss(st, last); err != nil {
+			return err
+		}
+	}
 	if first && last == 0 && !r.mute.muted() {
 		if err := st.votes.forgetBootstrap(); err != nil {
 			return err
@@ -459,8 +470,7 @@ func (r *Replica) IsLeader() bool {
 	return r.leading.Load() && r.raft.State() == raft.Leader && !r.resigned()
 }
 
-// Rejoins reports whether this node has forgotten what it once knew and has not caught
-// up since.
+// Rejoins reports whether this node has forgotten what it once knew, or suspects so, and has not caught up since.
 func (r *Replica) Rejoins() bool { return r.mute.muted() }
 
 // End returns term and position of the last entry in this node's log, or of the

@@ -136,6 +136,13 @@ func (s *stable) GetUint64(key []byte) (uint64, error) {
 	return 0, fmt.Errorf("raft reads unknown key %q", key)
 }
 
+// current returns the term and the vote.
+func (s *stable) current() votes {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.now
+}
+
 // voted reports whether this node ever voted.
 func (s *stable) voted() bool {
 	s.mu.Lock()

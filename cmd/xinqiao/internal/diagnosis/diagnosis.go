@@ -323,6 +323,17 @@ var adviceByReason = map[node.Reason]Advice{
 		"check that channel matches and the certificate is in the ledger; see the peer's log"},
 	node.ReasonPeerForeign: {"对方属于另一个台账", "核对两边的 genesis.json",
 		"the peer belongs to another ledger", "compare genesis.json on both nodes"},
+	node.ReasonNoData: {"节点没有数据目录",
+		"节点从未运行过时，运行 xinqiao join --config FILE；否则挂载数据卷，或从备份恢复（xinqiao manual operate/backup）",
+		"the node has no data directory",
+		"if it has never run, run xinqiao join --config FILE; otherwise mount its volume, or restore a backup " +
+			"(xinqiao manual operate/backup)"},
+	node.ReasonVotersWaiting: {"没有主节点，而这些投票节点须先追平台账才能投票，可能需要 xinqiao recover",
+		"启动已停止的投票节点；若仍不足多数，须由主管部门授权，在一个节点上运行 xinqiao recover" +
+			"（见 xinqiao manual operate/recovery）",
+		"no leader, and these voters must catch up before they vote: xinqiao recover may be needed",
+		"start any voter that is stopped; if that makes no majority, the authority must authorise xinqiao recover " +
+			"on one node (xinqiao manual operate/recovery)"},
 	node.ReasonNoMajority: {"应答的投票节点不足多数，台账无法写入",
 		"台账刚创立时，先启动各创始成员的节点；否则逐个恢复投票节点，永久丢失时见 xinqiao manual operate/recovery",
 		"no quorum: the ledger cannot record entries",

@@ -89,6 +89,7 @@ func (s *suite) runShort() {
 	s.trial("deaf standby", s.holder, s.deafStandby)
 	s.trial("vote at standby", s.holder, s.voteAtStandby)
 	s.trial("frozen holder", s.requester, s.freezeHolder)
+	s.trial("emptied voter", s.holder, s.emptiedVoter)
 	s.partialFault(closedPorts(), asLeader)
 	s.partialFault(hungDisk(), asActive)
 	s.awaitHealthy(s.t)
@@ -110,6 +111,7 @@ func (s *suite) runAll() {
 	s.trial("deaf standby", s.holder, s.deafStandby)
 	s.trial("vote at standby", s.holder, s.voteAtStandby)
 	s.trial("frozen holder", s.requester, s.freezeHolder)
+	s.trial("emptied voter", s.holder, s.emptiedVoter)
 	s.trial("only standbys vote", s.requester, s.onlyStandbysVote)
 	bothWays(func(p *pair, leads bool) {
 		s.trial("frozen active as "+role(leads), p, func(t *testing.T, p *pair) {

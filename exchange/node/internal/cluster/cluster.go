@@ -140,6 +140,7 @@ func (c *Cluster) replicaConfig() replica.Config {
 	cfg := replica.Config{Self: self, Dir: host.RaftDir(c.host.Config), Locate: c.raftAddress,
 		Members: c.raftMembers, Met: c.host.DiscoveredVoters, Recovered: c.recovered, CaughtUp: c.host.Ledger.CaughtUp, CatchUp: c.catchUp, Genesis: c.host.ID.Anchors.Frames, Check: c.host.Ledger.CheckFrame, PeerOf: peerOf, Clock: c.host.Clock, Log: c.host.Log, KeepLog: c.host.KeepLog,
 		Heartbeat: c.host.Heartbeat, Bystander: c.host.Ledger.Bystander, Observer: c.host.Ledger.Observer}
+	cfg.HighWater = host.HighWaterFile(c.host.Config)
 	for dept, m := range c.host.ID.Anchors.Members {
 		if m.Voter {
 			cfg.Voters = append(cfg.Voters, replica.Peer{Dept: dept, Addr: m.Raft, Voter: true})

@@ -61,8 +61,18 @@ func (c *Cluster) beforeVote(candidate exchange.Dept) error {
 	if c.rolledBack.Load() {
 		return replica.ErrForgotten
 	}
+	if c.lacksLedger() {
+		err := errors.New("this node started without the ledger, and does not vote until it has caught up")
+		c.host.Log.Debug("refused a vote", "candidate", string(candidate), "err", err)
+		return err
+	}
 	return nil
 }
+
+func (c *Cluster) lacksLedger() bool { return !c.current.Load() && c.host.LacksLedger() }
+
+// waiting reports whether this node refuses to vote until it has caught up.
+func (c *Cluster) waiting() bool { return c.Replica.Rejoins() || c.lacksLedger() }
 
 // recall reports whether this node knows what it has cosigned. If no peer responded during startup, it asks the leader
 // first: a new cosignature would destroy the proof of a rollback.

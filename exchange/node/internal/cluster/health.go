@@ -25,8 +25,8 @@ func (c *Cluster) newHealthMonitor() *health.Monitor {
 	publishing := health.Progress(func() (uint64, bool) { return c.rounds.Load(), c.Replica.IsLeader() })
 	return health.New(health.Config{Self: h.Config.Department, Passive: h.Mode == host.Passive,
 		Raft: activeHosts{c.Replica, h}, Peers: h.Peers, Dirs: []string{h.Config.Data, h.Config.Vault},
-		LinkRound: h.LinkRound,
-		Probes:    []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
+		LinkRound: h.LinkRound, Waiting: c.waiting,
+		Probes: []health.Probe{signing, verifying, publishing}, Clock: h.Clock, Log: h.Log, Idle: h.Idle})
 }
 
 func newClockCheck(h *host.Host) *health.ClockCheck {

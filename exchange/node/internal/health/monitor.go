@@ -74,6 +74,8 @@ type Config struct {
 	Idle  func() bool
 	Clock func() time.Time
 	Log   *slog.Logger
+	// Waiting reports whether this node refuses to vote until it has caught up. It may be nil.
+	Waiting func() bool
 	// LinkRound is the time between the leader's probes of a member that it misses; five seconds if zero.
 	LinkRound time.Duration
 }
@@ -131,6 +133,7 @@ func (m *Monitor) Answer(ctx context.Context, from exchange.Dept, message []byte
 		}
 	}
 	report := m.Report()
+	report.Waiting = m.cfg.Waiting != nil && m.cfg.Waiting()
 	report.Reach = reach
 	report.Handovers = m.history.recent()
 	return json.Marshal(report)

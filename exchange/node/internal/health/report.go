@@ -38,6 +38,7 @@ type Report struct {
 	Committed uint64        `json:"committed,omitempty"` // Raft's commit index
 	Time      time.Time     `json:"time,omitzero"`       // by the node's clock; zero if it has not responded
 
+	Waiting   bool      `json:"waiting,omitempty"`   // it does not vote until it has caught up
 	Reach     Reach     `json:"reach,omitempty"`     // of all voters and the members in the request
 	Handovers handovers `json:"handovers,omitempty"` // of the last hour
 }

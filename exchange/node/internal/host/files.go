@@ -84,10 +84,12 @@ func databaseFiles(c Config) (files []File) {
 // impliedFiles are those that no setting names.
 func impliedFiles(c Config) []File {
 	const ownAddresses = "it has one host's addresses"
+	const ownData = "it describes one host's data directory"
 	return []File{
 		{Name: ConfigName, Path: c.file, Optional: true, NoBackup: "a backup has it in its header"},
 		{Name: "this-host", Path: filepath.Join(filepath.Dir(c.file), LocalFile), Optional: true,
 			NoBackup: ownAddresses, NoStandby: ownAddresses},
+		{Name: "joined", Path: HighWaterFile(c), Optional: true, NoBackup: ownData, NoStandby: ownData},
 		{Name: "members", Path: MembersFile(c), Optional: true, Fixed: true},
 		{Name: "issuers", Path: issuersDir(c), Dir: true, Optional: true, Fixed: true},
 		{Name: MattersName, Path: governance.MattersDir(c.Rules), Dir: true, Optional: true,

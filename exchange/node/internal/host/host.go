@@ -102,6 +102,7 @@ type Host struct {
 	met       atomic.Pointer[governance.Membership]
 	authority atomic.Pointer[authorityKey]
 	foreign   atomic.Uint64                    // see RolledBack
+	shown     atomic.Uint64                    // see LacksLedger
 	rejoining bool                             // the Raft directory was marked at the start
 	agentDown atomic.Bool                      // the result of the last ProbeKeys
 	deleted   atomic.Pointer[exchange.Message] // see WatchData
@@ -193,13 +194,18 @@ func (h *Host) OpenIdentity() (err error) {
 	return nil
 }
 
-// OpenStore sets Store. It refuses a data directory that is half restored or belongs to another genesis.
+// OpenStore sets Store. It refuses a data directory that is missing, half restored or of another genesis.
 func (h *Host) OpenStore() (err error) {
 	if _, err := os.Stat(RestoringMarker(h.Config)); err == nil {
 		return ErrHalfRestored
 	}
-	if err := os.MkdirAll(h.Config.Data, 0o700); err != nil {
+	if err := CheckData(h.Config); err != nil {
 		return err
+	}
+	if exists(newStandbyMarker(h.Config)) && !h.ReadOnly {
+		if err := AllowNewLedger(h.Config); err != nil {
+			return err
+		}
 	}
 	// The store would take an empty file for a new one. A node that has a Raft directory has had a ledger.
 	if info, err := os.Stat(LedgerFile(h.Config)); err == nil && info.Size() == 0 {
@@ -210,7 +216,10 @@ func (h *Host) OpenStore() (err error) {
 	if err := h.OpenStoreUnchecked(); err != nil {
 		return err
 	}
-	return h.CheckGenesis()
+	if err := h.CheckGenesis(); err != nil || h.ReadOnly {
+		return err
+	}
+	return endFirstStart(h.Config)
 }
 
 // OpenStoreUnchecked opens the store without the checks of OpenStore, so that a restore can fill it.

@@ -81,10 +81,20 @@ func (h *Host) RolledBack() bool {
 	return roles.Active == Number(h.Config) && h.foreign.Load() >= max(roles.Since, 1)
 }
 
+// LacksLedger reports whether a peer has shown this node a checkpoint while its own ledger was empty, and its ledger is
+// not that far yet. Such a node cannot tell whether it is new or has lost everything.
+func (h *Host) LacksLedger() bool {
+	shown := h.shown.Load()
+	return shown > 0 && h.Ledger.Size() < shown
+}
+
 // Remember looks for proof in a checkpoint that this node has forgotten, and records
 // what it proves.
 func (h *Host) Remember(note []byte) (forgotten bool, err error) {
 	head, forgotten, err := h.Ledger.Forgotten(note, h.ID.Keys.SignKeys())
+	if h.Ledger.Size() == 0 {
+		h.shown.Store(max(h.shown.Load(), head.Size))
+	}
 	if err != nil || !forgotten {
 		return false, err
 	}

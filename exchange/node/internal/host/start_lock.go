@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -12,8 +13,24 @@ import (
 
 const startLockPoll = 20 * time.Millisecond
 
-// LockStart takes the lock that keeps a node's start apart from doctor. To check a stopped node, doctor opens its
-// ledger and listens on its ports, and a start at that moment would find them in use.
+// lockWithin is how long Lock waits.
+const lockWithin = time.Minute
+
+// ErrInUse reports that Lock has given up.
+var ErrInUse = errors.New("another process is starting this node or using its files: try again when it has finished")
+
+// Lock is LockStart for a start or a command that must not go on without the lock.
+func Lock(ctx context.Context, c Config, log *slog.Logger) (unlock func(), err error) {
+	unlock, ok := LockStart(ctx, c, log, lockWithin)
+	if !ok {
+		unlock()
+		return unlock, cmp.Or(ctx.Err(), ErrInUse)
+	}
+	return unlock, nil
+}
+
+// LockStart takes the lock that keeps a node's start and the commands that open a stopped node's files apart from each
+// other. A start would otherwise find its ledger or its ports in use, or a repair half done.
 //
 // The lock is on the signing certificate's file, which exists before the data directory does and which no other
 // department uses. If that file cannot be locked at all, the caller goes on without the lock.

@@ -116,6 +116,11 @@ func recipient(file []byte) (gm.PublicKey, error) {
 
 // Backup is WriteBackup for the stopped node of a configuration.
 func Backup(ctx context.Context, c host.Config, r admin.BackupRequest, w io.Writer, o host.Options) (s admin.Saved, err error) {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return s, err
+	}
+	defer unlock()
 	h := host.New(c, o)
 	if _, err := os.Stat(host.LedgerFile(c)); err != nil {
 		return s, fmt.Errorf("%w: %w", ErrNoLedger, err) // and none is made

@@ -128,6 +128,7 @@ func Reasons() []Reason {
 		ReasonQuota, ReasonSuccession, ReasonMatterMoved, ReasonPredecessor, ReasonSignersReplaced,
 		ReasonRegisterDown, ReasonBlockKey, ReasonBlockSubject, ReasonWithdrawalPending, ReasonTimestamps,
 		ReasonUncorrected, ReasonRefusedRows,
+		ReasonNoData, ReasonVotersWaiting,
 		ReasonTooOld, ReasonUpgradeMode, ReasonUpgradeData, ReasonUpgradeStep, ReasonUpgradeUnchecked}
 }
 
@@ -449,6 +450,7 @@ func (d *doctor) data() {
 	if b, err := os.ReadFile(host.ForgottenMarker(c)); err == nil && !d.runs {
 		d.add("data", FindingFail, ReasonForgotten, string(b))
 	}
+	d.missingData()
 	if deleted := host.AbsentData(c); deleted != nil && d.runs {
 		d.addMessage("data", FindingFail, ReasonDeleted, deleted)
 	}

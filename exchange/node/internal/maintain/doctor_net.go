@@ -72,6 +72,7 @@ type told struct {
 	ahead time.Duration // its clock, of this node's
 
 	fault      health.Fault
+	waiting    bool              // it does not vote until it has caught up
 	lookup     *exchange.Message // a failed or slow DNS lookup
 	closedRaft string            // its Raft address, if that accepts no connection
 }
@@ -194,6 +195,7 @@ func (d *doctor) probe(ctx context.Context, client *peer.Client, dept exchange.D
 	}
 	report, _ := health.Query(ctx, client, dept) // the next call reports the error, and does not pay for the handshake
 	t.fault = report.Fault
+	t.waiting = report.Waiting
 	asked := d.clock()
 	t.Status, t.err = client.Status(ctx, dept)
 	t.ahead = time.UnixMilli(t.Time).Sub(asked.Add(d.clock().Sub(asked) / 2))
@@ -261,7 +263,10 @@ func (d *doctor) reached(members map[exchange.Dept]ledger.Member, answers map[ex
 			}
 		}
 	}
+	waiting := d.waitingVoters(members, answers)
 	switch value := fmt.Sprintf("%d/%d", heard, voters); {
+	case len(waiting) > 0 && heard-len(waiting) <= voters/2:
+		d.add("voters", FindingFail, ReasonVotersWaiting, strings.Join(waiting, ", "))
 	case heard > voters/2:
 		d.add("voters", FindingOK, "", value)
 		d.stoppedQuorums(answers, heard-(voters/2+1))

@@ -230,6 +230,16 @@ func (j *Joining) admitted(c host.Config, in Invitation, a *governance.Anchors, 
 	return nil
 }
 
+// CreateData creates the data directory of a node that has never had one; see host.CreateData.
+func CreateData(ctx context.Context, c host.Config, o host.Options) error {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	return host.CreateData(c)
+}
+
 // hasLedger reports whether this node has ever had a ledger: what was signed at the
 // founding may have changed on it since.
 func hasLedger(c host.Config) bool {

@@ -11,7 +11,13 @@ import (
 // KeysInForce returns the public keys, in hexadecimal, of the certificates that the ledger has for the node of a
 // configuration. The node may run or not.
 func KeysInForce(ctx context.Context, c host.Config, o host.Options) (keys []string, err error) {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	if c.Runs() {
+		unlock()
 		s, err := admin.Status().Call(ctx, admin.NewClient(c.Data), admin.None{})
 		return s.KeysInForce, err
 	}

@@ -27,6 +27,11 @@ const recoveryWithin = ledger.ClockBound - time.Minute
 // recoveryWithin, the ledger has to be the one that it names, and nobody whom it
 // calls lost may answer. Only then is anything written.
 func Recover(ctx context.Context, c host.Config, order []byte, o host.Options) (ledger.Recovery, error) {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return ledger.Recovery{}, err
+	}
+	defer unlock()
 	h := host.New(c, o)
 	rec, err := recoverLedger(ctx, h, order)
 	if errors.Is(err, store.ErrLocked) {
@@ -58,7 +63,7 @@ func recoverLedger(ctx context.Context, h *host.Host, order []byte) (rec ledger.
 	}
 	self := replica.ServerID(h.Config.Department, host.Number(h.Config))
 	err = replica.Recover(host.RaftDir(h.Config),
-		replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Order: order})
+		replica.Recovery{Self: self, Term: rec.Term, Index: rec.Index, Applied: h.Ledger.AppliedIndex(), Order: order})
 	switch {
 	case err == nil: // the proof of a rollback may have been lost with the other voters
 		err = host.MarkRecordsLost(h.Config)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -38,6 +39,11 @@ type RepairedShard struct {
 // only this node knew, and the node fetches the ledger when it is started next, out of
 // elections until it has all of it, as after Rejoin.
 func Repair(ctx context.Context, c host.Config, o host.Options, read Elsewhere) (r Repaired, err error) {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return r, err
+	}
+	defer unlock()
 	if err := host.CheckProgram(c); err != nil {
 		return r, err
 	}
@@ -164,7 +170,23 @@ var ErrRuns = errors.New("the node is running")
 // ledger again, and it takes no part in elections before it has all of it. What the
 // store holds stays, and what it has cosigned above all. It returns where the old raft
 // log is.
-func Rejoin(c host.Config) (aside string, err error) { return rejoin(c, replica.Rejoin) }
+func Rejoin(c host.Config) (aside string, err error) {
+	unlock, err := host.Lock(context.Background(), c, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	if info, err := os.Stat(host.LedgerFile(c)); err == nil && info.Size() > 0 {
+		return rejoin(c, replica.Rejoin)
+	}
+	if aside, err = rejoin(c, replica.Reset); err != nil { // first, so that the empty ledger never gets a vote
+		return aside, err
+	}
+	if err := os.RemoveAll(host.LedgerFile(c)); err != nil { // an empty file would count as damage
+		return aside, err
+	}
+	return aside, host.AllowNewLedger(c)
+}
 
 func rejoin(c host.Config, moveAside func(dir string) (string, error)) (aside string, err error) {
 	if err := os.MkdirAll(c.Data, 0o700); err != nil {

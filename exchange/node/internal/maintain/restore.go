@@ -115,6 +115,13 @@ func Restore(ctx context.Context, r RestoreRequest, o host.Options) (done Restor
 	if err != nil {
 		return s.Restored, err
 	}
+	if half, _ := mayRestore(cfg); !half && !s.drill { // the mark of half a restore keeps everything else out
+		unlock, err := host.Lock(ctx, cfg, o.Log)
+		if err != nil {
+			return s.Restored, err
+		}
+		defer unlock()
+	}
 	s.host = host.New(cfg, o)
 	defer func() { err = errors.Join(err, s.host.Close(context.WithoutCancel(ctx))) }()
 	if err := s.begin(); err != nil {
@@ -231,7 +238,7 @@ func mayRestore(c host.Config) (half bool, err error) {
 		return false, err
 	}
 	for _, e := range list {
-		if !ownName(e.Name()) {
+		if !ownName(e.Name()) && e.Name() != host.NewDataFile {
 			return false, fmt.Errorf("%w: %s", ErrHolds, filepath.Join(c.Data, e.Name()))
 		}
 	}

@@ -19,6 +19,11 @@ var ErrDamaged = errors.New("the stored ledger is damaged")
 // nothing of it (ledger.Scrub). It returns how many entries hold; an error that is
 // ErrDamaged says what does not.
 func Scrub(ctx context.Context, c host.Config, o host.Options, read Elsewhere) (entries uint64, err error) {
+	unlock, err := host.Lock(ctx, c, o.Log)
+	if err != nil {
+		return 0, err
+	}
+	defer unlock()
 	damage, err := readApart(ctx, c, read)
 	if err = errors.Join(err, damage); err != nil {
 		return 0, err

@@ -46,7 +46,7 @@ func NeedsRepair(err error) bool {
 		return false
 	}
 	causes := []error{replica.ErrForgotten, replica.ErrLogBehind, store.ErrFormat, host.ErrForeignData,
-		host.ErrHalfRestored, host.ErrOlderKeys, ledger.ErrTooOld}
+		host.ErrHalfRestored, host.ErrDataLost, host.ErrNoData, host.ErrOlderKeys, ledger.ErrTooOld}
 	return doubtful(err) || slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 

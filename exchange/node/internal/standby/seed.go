@@ -35,6 +35,10 @@ func Seed(path, dir string, local host.Local) (outside []string, err error) {
 	if err := (configFile{Content: text, Mode: 0o600}).write(filepath.Join(dir, host.LocalFile)); err != nil {
 		return nil, err
 	}
+	permit := configFile{Content: []byte("This host creates its data directory at its first start.\n"), Mode: 0o600}
+	if err := permit.write(filepath.Join(dir, host.NewStandbyFile)); err != nil {
+		return nil, err
+	}
 	if file := now.config.PassphraseFile; file != "" { // copied here, but never sent
 		now.paths["passphrase"] = file
 		content, err := os.ReadFile(file)

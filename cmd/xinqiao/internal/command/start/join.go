@@ -14,6 +14,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/joinfile"
+	"xinqiao/cmd/xinqiao/internal/localnode"
 	"xinqiao/cmd/xinqiao/internal/pki"
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange/governance"
@@ -27,8 +28,9 @@ func newJoinCommand(root program) *cobra.Command {
 	cmd := cli.New(&cobra.Command{
 		Use:   "join --config FILE [--from REPLY] [--genesis-sm3 HEX]",
 		Short: "Verify and install a node's certificates and genesis file",
-		Long: `After xinqiao init, verify the sharing authority's reply file, and install its contents at the
-configured paths. With --admin-keys, also sign the node's first rules and roster.
+		Long: `After xinqiao init, verify the sharing authority's reply file, install its contents at the
+configured paths, and create the data directory. With --admin-keys, also sign the node's first
+rules and roster.
 
 --from can also be a directory. Required: sign.pem, enc.pem, web.pem, web.key and genesis.json.
 Optional: trust.json, crl.pem, web-ca.pem, members.json (xinqiao member list -o json) and order.xq,
@@ -39,7 +41,8 @@ and the genesis root. An existing genesis file must be identical. The signed add
 the configuration and be free, and members must be reachable. To detect tampering in transit, get
 the genesis hash from the authority by telephone and pass it with --genesis-sm3.
 
-Without --from, the installed files are checked again.`,
+Without --from, the installed files are checked again. A data directory is created only once: if it
+is lost, use xinqiao restore or xinqiao rejoin.`,
 		Example: `  xinqiao join --config /etc/xinqiao/node.yaml --from renshe.reply \
     --genesis-sm3 66c7f0f462eeedd9d1f2d46bdc10e4e24167c4875cf2f7a2297da02b8f4ba8e0
   xinqiao join --config /etc/xinqiao/node.yaml`,
@@ -131,6 +134,9 @@ func (f *nodeJoin) run(cmd *cobra.Command, now time.Time) error {
 		if err := fileio.WriteFile(s.place, s.mode, *s.content); err != nil {
 			return err
 		}
+	}
+	if err := node.CreateData(cmd.Context(), cfg, localnode.Stopped(cmd.Context())); err != nil {
+		return err
 	}
 	if f.adminKeys != "" {
 		if err := adminKeys(f.adminKeys).signAll(cmd.Context(), f.root.run, f.config); err != nil {

@@ -1,0 +1,62 @@
+//go:build long && linux
+
+package failover
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"xinqiao/exchange/nodetest/wait"
+)
+
+// emptiedVoter starts the observer without the volume that has its data, while p's voter is down. With the third voter
+// it would be a majority.
+func (s *suite) emptiedVoter(t *testing.T, p *pair) {
+	s.awaitHealthy(t)
+	voter := s.observer
+	data, volume := filepath.Join(voter.dir, "data"), voter.dir+".volume"
+	xinqiao := func(args ...string) (string, error) {
+		args = append(args, "--config", voter.Config, "--lang", "en")
+		out, err := exec.CommandContext(t.Context(), filepath.Join(s.bin, "xinqiao"), args...).CombinedOutput()
+		return string(out), err
+	}
+	s.burst()
+	voter.kill(t)
+	check(t, os.Rename(data, volume))
+	check(t, os.Mkdir(data, 0o700))
+	for _, args := range [][]string{{"serve"}, {"join", "--offline"}, {"serve"}} {
+		if out, err := xinqiao(args...); err == nil || !strings.Contains(out, "is the volume with the data directory") {
+			t.Fatalf("%s with an empty directory: %v\n%s", args[0], err, out)
+		}
+	}
+	check(t, s.exchangeOnce()) // only two voters have this access
+
+	for _, h := range p.hosts {
+		h.kill(t)
+	}
+	leaderless := func() bool { return must(s.witness.clusterStatus(t))(t).Leader == "" }
+	wait.Until(t, "the leader has stepped down", leaderless)
+	must(xinqiao("rejoin"))(t)
+	voter.start(t)
+	wait.Until(t, "doctor names recover", func() bool {
+		out, _ := xinqiao("doctor") // it fails
+		return strings.Contains(out, "xinqiao recover")
+	})
+	for end := time.Now().Add(4 * time.Second); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
+		if !leaderless() {
+			t.Fatal("an emptied voter has elected a leader")
+		}
+	}
+
+	voter.kill(t)
+	check(t, os.RemoveAll(data))
+	check(t, os.Rename(volume, data))
+	for _, h := range p.hosts {
+		h.start(t)
+	}
+	s.restoreObserver(t)
+}
