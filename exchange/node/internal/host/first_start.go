@@ -21,7 +21,7 @@ var (
 const (
 	// NewDataFile marks a data directory that join or rejoin has created, until the node opens its ledger there.
 	NewDataFile = "new"
-	// NewStandbyFile lies beside the configuration of a new standby, and stands for the join that a standby does not run.
+	// NewStandbyFile lies beside the configuration of a new standby, in place of the join that it does not run.
 	NewStandbyFile = "new-standby"
 )
 
