@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 	"unicode"
 	"unicode/utf16"
@@ -174,7 +175,9 @@ func open(path string) (input, error) {
 
 func show(c call, r verify.Report, w io.Writer) error {
 	if c.output != "json" {
-		_, err := io.WriteString(w, r.Timestamp.Text(c.lang)+rejudge.Text(r, c.lang))
+		warning := r.Partial.Text(c.lang) // it precedes the time-stamp's verdict too
+		report := strings.TrimPrefix(rejudge.Text(r, c.lang), warning)
+		_, err := io.WriteString(w, warning+r.Timestamp.Text(c.lang)+report)
 		return err
 	}
 	b, err := json.MarshalIndent(r, "", "  ")

@@ -1,7 +1,10 @@
 package node_test
 
 import (
+	"archive/zip"
 	"bytes"
+	"encoding/json"
+	"io/fs"
 	"net/http"
 	"net/url"
 	"slices"
@@ -17,6 +20,7 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
 )
 
 // restoredHolder restores gongan while weijian is down. The backup lacks weijian's access to the elder's name, and the
@@ -44,6 +48,7 @@ func (r *representing) restoredHolder(t *testing.T) {
 
 	r.searchesNameWeijian(t)
 	r.doctorNamesWeijian(t)
+	wantWeijian(t, "an evidence file", r.missingInEvidence(t, access.Receipt.Index))
 	accesses := got(r.accesses.List(t.Context(), elder))(t)
 	if !slices.Contains(accesses.Silent, demo.Weijian) || !slices.ContainsFunc(accesses.Accesses,
 		func(a citizen.Access) bool { return a.Index == access.Receipt.Index }) {
@@ -76,6 +81,20 @@ func (r *representing) restoredHolder(t *testing.T) {
 	if !missing.IsZero() {
 		t.Errorf("after its return, the node awaits %+v", missing)
 	}
+	if missing := r.missingInEvidence(t, access.Receipt.Index); !missing.IsZero() {
+		t.Errorf("after its return, an evidence file names %+v", missing)
+	}
+}
+
+// missingInEvidence returns the members that gongan's evidence file of an entry names as missing.
+func (r *representing) missingInEvidence(t *testing.T, index uint64) exchange.Missing {
+	file := got(r.Clients[demo.Gongan].Evidence(t.Context(), index))(t)
+	manifest := got(fs.ReadFile(got(zip.NewReader(bytes.NewReader(file), int64(len(file))))(t), "manifest.json"))(t)
+	var m verify.Manifest
+	if err := json.Unmarshal(manifest, &m); err != nil {
+		t.Fatal(err)
+	}
+	return exchange.Missing{Awaited: m.Partial.Awaited, Removed: m.Partial.Removed}
 }
 
 // removedRecipient repeats the restore of restoredHolder, and then removes weijian. It comes last in its cluster.

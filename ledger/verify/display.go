@@ -58,7 +58,7 @@ func (r Report) Text(lang string) string {
 		c := r.Responses.in(lang)
 		return proven + c.title() + "\n" + r.recorded().in(lang) + "\n" + plainText(c.sections())
 	} else if r.Proven {
-		return proven + r.summary().in(lang) + "\n" + r.Evidence.Text(lang)
+		return r.Partial.Text(lang) + proven + r.summary().in(lang) + "\n" + r.Evidence.Text(lang)
 	}
 	w := displayWords(lang)
 	s := fmt.Sprintf("%s: %s\n  %s\n", phrase{"未通过核验", "NOT PROVEN"}.in(lang), r.Reason, r.Reason.meaning().in(lang))

@@ -45,7 +45,8 @@ type Manifest struct {
 	Origin       string            `json:"origin"`
 	Created      time.Time         `json:"created"` // by the exporter's clock, whole seconds UTC
 	Exporter     exchange.Dept     `json:"exporter"`
-	Certificate  string            `json:"certificate"`         // fingerprint of the one that manifest.sig verifies with
+	Certificate  string            `json:"certificate"` // fingerprint of the one that manifest.sig verifies with
+	Partial      Partial           `json:"partial,omitzero"`
 	Entries      []uint64          `json:"entries"`             // ledger indices, ascending
 	Range        *Range            `json:"range,omitempty"`     // or a stretch of the ledger, and no entries
 	Decisions    []Decision        `json:"decisions,omitempty"` // those that can be made again, in order of entry
@@ -97,6 +98,8 @@ type Selection struct {
 	Membership []byte
 	// List, if set, makes the file a person's access list.
 	List *ListSelection
+	// Partial is what the exporter knows that it lacks.
+	Partial Partial
 }
 
 // SameHead has all proofs lead to the newest tree head among them: others came while they were gathered. Under proves
@@ -314,6 +317,8 @@ func (x *export) take(c Certificate) {
 // sign completes the manifest, writes the report, and puts both into the file.
 func (x *export) sign(by ledger.Signer, m Manifest, stretch *Stretch) error {
 	m.Format, m.Origin, m.Exporter, m.Created = FormatEvidence, x.head.Origin, x.sel.Exporter, x.sel.Created.UTC().Truncate(time.Second)
+	m.Partial = x.sel.Partial
+	m.Partial.UnsearchedBefore = m.Partial.UnsearchedBefore.UTC().Truncate(time.Second)
 	for _, c := range x.sel.Certificates {
 		if c.Dept == x.sel.Exporter && m.Certificate == "" {
 			m.Certificate = Fingerprint(x.engine, c.DER)

@@ -28,6 +28,8 @@ type RangeSelection struct {
 	Certificates []Certificate
 	// Membership is the history for the tree head, as in Selection.
 	Membership []byte
+	// Partial is what the exporter knows that it lacks.
+	Partial Partial
 	// Parts gives every leaf, in order. It is called twice, and has to give the same.
 	Parts func(put func(Part) error) error
 	// Rests lists the leaves that show what a disclosed access rested on, and Fact proves one
@@ -44,7 +46,7 @@ var ErrChanged = errors.New("the data changed during the export: try again")
 func ExportRange(to io.Writer, e gm.Engine, s ledger.Signer, sel RangeSelection) (details uint64, err error) {
 	x := &export{engine: e, signers: map[gm.Digest]bool{}, files: map[string][]byte{}, certs: map[string]CertificateFile{},
 		sel: Selection{Exporter: sel.Exporter, Created: sel.Created, Certificates: sel.Certificates,
-			Membership: sel.Membership}}
+			Membership: sel.Membership, Partial: sel.Partial}}
 	leaves := member{name: fileRange}
 	m := Manifest{Entries: []uint64{}, Range: &sel.Range, Files: map[string]string{}}
 	var stretch *Stretch

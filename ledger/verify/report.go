@@ -20,6 +20,7 @@ import (
 
 // Evidence is what an evidence file says, entry by entry.
 type Evidence struct {
+	Partial   Partial         `json:"partial,omitzero"`
 	Origin    string          `json:"origin,omitempty"`
 	Exporter  exchange.Dept   `json:"exporter,omitempty"`
 	Created   time.Time       `json:"created,omitzero"`
@@ -102,7 +103,7 @@ type Detail struct {
 // of the files, so that exporter and verifier write the same report.
 func describe(files map[string][]byte, m Manifest, head checkpoint.Note, stretch *Stretch) (Evidence, error) {
 	h := signedHead(head)
-	d := Evidence{Range: stretch, Origin: m.Origin, Exporter: m.Exporter, Created: m.Created.UTC(),
+	d := Evidence{Partial: m.Partial, Range: stretch, Origin: m.Origin, Exporter: m.Exporter, Created: m.Created.UTC(),
 		Size: h.Size, Root: h.Root, Cosigners: h.Cosigners, Cosigned: h.Cosigned}
 	for _, index := range m.Entries {
 		f, err := finding(files, index)
@@ -358,7 +359,7 @@ func (f Finding) lines(w words) []line {
 
 func (d Evidence) text() []byte {
 	page := func(w words) string { return w.title + "\n" + w.claim + "\n\n" + plainText(d.sections(w)) }
-	return []byte(page(wordsOf("zh")) + "\n" + page(wordsOf("en")))
+	return []byte(d.Partial.Text("zh") + d.Partial.Text("en") + page(wordsOf("zh")) + "\n" + page(wordsOf("en")))
 }
 
 func (d Evidence) html() []byte {
@@ -373,6 +374,7 @@ func (d Evidence) html() []byte {
 		"th{text-align:left;font-weight:normal;color:#555;width:12em;vertical-align:top}\n" +
 		"th,td{border-bottom:1px solid #ddd;padding:.25em .5em;overflow-wrap:anywhere}\n" +
 		"@media print{table{break-inside:avoid}}\n</style>\n</head>\n<body>\n")
+	b.WriteString(d.Partial.html("zh") + d.Partial.html("en"))
 	for _, lang := range []string{"zh", "en"} {
 		w := wordsOf(lang)
 		b.WriteString(htmlSection(lang, w.title, w.claim, d.sections(w)))

@@ -317,6 +317,9 @@ func (m *maker) evidence(t *testing.T, w *world) made {
 			s.Bodies[i] = b
 		}
 	}
+	if len(g.about)%3 == 0 {
+		s.Partial = lacking()
+	}
 	var err error
 	if g.file, err = Export(engine, w.depts[g.by], s); err != nil {
 		t.Fatal(err)

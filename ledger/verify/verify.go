@@ -265,6 +265,8 @@ func (v *verifier) checkManifest() error {
 		return fail(ReasonManifest, fileManifest, "the creation time must be in UTC and in whole seconds")
 	case m.Entries == nil || (len(m.Entries) == 0) != (m.Range != nil) || !ascending(m.Entries):
 		return fail(ReasonManifest, fileManifest, "the entry list is missing or out of order")
+	case !m.Partial.valid():
+		return fail(ReasonManifest, fileManifest, "the statement of what is missing is malformed")
 	case m.Range != nil && m.Range.First >= m.Range.Next:
 		return fail(ReasonManifest, fileManifest, "the range is empty")
 	case slices.ContainsFunc(m.Certificates, func(c CertificateFile) bool { return !validFingerprint(c.Fingerprint) || !c.Dept.Valid() }):

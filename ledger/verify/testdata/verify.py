@@ -953,7 +953,8 @@ class Evidence:
         try:
             m = self.manifest = read_json(data, None)
             optional = "".join(" " + name for name in ("range", "decisions") if name in m)
-            exact(m, "format origin created exporter certificate entries%s certificates files" % optional)
+            partial = " partial" if "partial" in m else ""
+            exact(m, "format origin created exporter certificate%s entries%s certificates files" % (partial, optional))
             need(of_type(m["format"], str) == "xinqiao-evidence/1", "format")
             need(of_type(m["origin"], str) == self.trust.origin, "origin", "another ledger than the trusted one")
             conform(m["created"], matching(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"))
@@ -962,6 +963,7 @@ class Evidence:
             conform(of_type(m["entries"], list), many(NUMBER))
             must(m["entries"] == sorted(set(m["entries"])), "entries that do not ascend")
             must(bool(m["entries"]) != ("range" in m), "neither entries nor a range, or both")
+            self.partial = self.read_partial(m["partial"]) if partial else {}
             if "range" in m:
                 conform(list(exact(m["range"], "first next").values()), many(NUMBER))
                 must(m["range"]["first"] < m["range"]["next"], "an empty range")
@@ -984,6 +986,20 @@ class Evidence:
             need(digests.get(name) == fingerprint.hex(), "file-digest", name + " is not the certificate that is listed")
             certificates[dept, fingerprint] = self.file(name)
         self.signers = Signers(self.trust, certificates)
+
+    @staticmethod
+    def read_partial(p):
+        """The values of the warning's lines, by field."""
+        fields = [name for name in ("awaited", "removed", "unsearchedBefore") if name in of_type(p, dict)]
+        must(exact(p, " ".join(fields)), "nothing is missing")
+        values = {}
+        for name in fields:
+            if name == "unsearchedBefore":
+                conform(p[name], matching(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"))
+                values[name] = clock(1000 * int(datetime.strptime(p[name], "%Y-%m-%dT%H:%M:%S%z").timestamp()))
+            else:
+                values[name] = ", ".join(conform(p[name], many(DEPT, 1)))
+        return values
 
     @staticmethod
     def read_decisions(decisions, entries):
@@ -1756,12 +1772,24 @@ def escape(s):
     return s.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace('"', "&#34;").replace("'", "&#39;")
 
 
+PARTIAL = {"zh": {"": "不完整：导出部门声明，本文件可能缺少查询记录或其详情。", "awaited": "从备份恢复后尚未交回详情的部门",
+                  "removed": "交回详情前已被移除的部门", "unsearchedBefore": "无法检索此时间之前的条目"},
+           "en": {"": "PARTIAL: the exporter states that this file may omit accesses or their details.",
+                  "awaited": "details awaited since a restore from", "removed": "removed before returning details",
+                  "unsearchedBefore": "could not search entries before"}}
+
+
 class Report:
     def __init__(self, evidence):
         self.evidence = evidence
 
     def files(self):
-        page, plain = PAGE % (ZH["title"], STYLE), []
+        page, plain, warnings = PAGE % (ZH["title"], STYLE), [], ""
+        for lang, words in PARTIAL.items() if self.evidence.partial else ():
+            lines = "".join("  %s: %s\n" % (words[name], value) for name, value in self.evidence.partial.items())
+            warning = "%s\n%s\n" % (words[""], lines)
+            warnings += warning
+            page += '<pre lang="%s" role="alert"><strong>%s</strong></pre>\n' % (lang, escape(warning))
         for lang, w in (("zh", ZH), ("en", EN)):
             blocks = self.blocks(w)
             plain.append("%s\n%s\n\n" % (w["title"], w["claim"]) + "\n".join(
@@ -1771,7 +1799,7 @@ class Report:
                 rows = "".join("<tr><th>%s</th><td>%s</td></tr>\n" % (escape(label), escape(value)) for label, value in lines)
                 page += (title and "<h2>%s</h2>\n" % escape(title)) + "<table>\n%s</table>\n" % rows
             page += "</section>\n"
-        return [("report.txt", "\n".join(plain).encode()), ("report.html", (page + "</body>\n</html>\n").encode())]
+        return [("report.txt", (warnings + "\n".join(plain)).encode()), ("report.html", (page + "</body>\n</html>\n").encode())]
 
     def blocks(self, w):
         """(title, [(label, value)]) for the file and for each entry."""

@@ -71,8 +71,8 @@ func (c *pages) sendEvidence(r *web.Request, name string, rows []exchange.Ledger
 	return err
 }
 
-// wholeSearch reads and counts the request's search. It refuses a partial result, because a file or a review would
-// not show that it is one.
+// wholeSearch reads and counts the request's search. It refuses a partial result, because a CSV file or a review
+// would not show that it is one.
 func (c *pages) wholeSearch(r *web.Request) (q exchange.LedgerQuery, counts exchange.LedgerCounts, err error) {
 	if _, q, _, err = c.readSearch(r); err != nil {
 		return q, counts, err

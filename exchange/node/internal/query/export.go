@@ -26,6 +26,12 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	if size := l.host.Ledger.Size(); r.First >= size || r.Next > size {
 		return x, NoEntry(ledger.ErrNotFound)
 	}
+	var partial verify.Partial
+	if details {
+		if partial, err = l.lackingDetails(ctx); err != nil {
+			return x, err
+		}
+	}
 	var whole ledger.Whole
 	var next uint64
 	history, err := l.withHistory(ctx, func() (_ []byte, err error) {
@@ -68,7 +74,7 @@ func (l *Ledger) Export(ctx context.Context, by admin.Principal, r verify.Range,
 	}
 	x.Details, err = verify.ExportRange(w, l.host.ID.Engine, key, verify.RangeSelection{Range: r, Exporter: l.host.Config.Department, Created: l.host.Clock(),
 		Note: whole.Note, Edge: whole.Edge, Path: whole.Path, Certificates: sel.Certificates, Parts: verify.PartsOf(l.host.Store, r, detail),
-		Membership: history, Rests: l.proving,
+		Membership: history, Partial: partial, Rests: l.proving,
 		Fact: func(index uint64) (exchange.LedgerProof, error) { return l.host.Ledger.Under(index, whole.Size) }})
 	if errors.Is(err, ledger.ErrArchived) {
 		err = noArchive(err)

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/ledger"
+	"xinqiao/ledger/verify"
 )
 
 // Console returns the reader for the console, whose pages show a partial result and name the members that it lacks.
@@ -36,6 +37,12 @@ func (l *Ledger) missing(ctx context.Context, q exchange.LedgerQuery) (exchange.
 	m.Awaited = slices.DeleteFunc(m.Awaited, excluded)
 	m.Removed = slices.DeleteFunc(m.Removed, excluded)
 	return m, err
+}
+
+// lackingDetails names, for an evidence file, the members that have not returned their details since a restore.
+func (l *Ledger) lackingDetails(ctx context.Context) (verify.Partial, error) {
+	m, err := l.broker.Recovery().Missing(ctx)
+	return verify.Partial{Awaited: m.Awaited, Removed: m.Removed}, err
 }
 
 // checkDetails refuses a read of access details while they are unreliable. A node that is behind may have some that

@@ -221,15 +221,24 @@ func (a Reader) Checkpoint(context.Context) (string, error) {
 
 // Evidence packs the entries, with the bodies that this department holds and what the
 // decisions about those rested on, into a file that xqverify checks without this node. The
-// export is recorded.
+// export is recorded. The node cannot tell whether a search has chosen the entries, so it marks every file as partial
+// while its searches are.
 func (a Reader) Evidence(ctx context.Context, who string, indices []uint64) ([]byte, error) {
 	if !a.query.cluster.Current() {
 		return nil, cluster.NotCurrent("node.Evidence")
+	}
+	partial, err := a.query.lackingDetails(ctx) // first, because a member may return its details meanwhile
+	if err != nil {
+		return nil, err
+	}
+	if u := a.Unsearched(); u.Entries > 0 {
+		partial.UnsearchedBefore = u.Before
 	}
 	sel, err := a.selection(ctx, indices)
 	if err != nil {
 		return nil, err
 	}
+	sel.Partial = partial
 	if err := a.facts(ctx, &sel); err != nil {
 		return nil, err
 	}

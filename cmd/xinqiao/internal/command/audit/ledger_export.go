@@ -14,6 +14,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/render"
+	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
@@ -110,11 +111,12 @@ func (x *chosenExport) write(cmd *cobra.Command, out string) error {
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), 4*cli.ResponseTimeout)
 	defer cancel()
+	var awaited []exchange.Dept
 	switch {
 	case x.answers != "":
 		indices, err = askbatch.Receipts(x.answers)
 	case x.about.subjectFile != "":
-		indices, err = accessesAbout(ctx, cmd, c, &x.about)
+		indices, awaited, err = accessesAbout(ctx, cmd, c, &x.about)
 	}
 	if err != nil {
 		return err
@@ -123,24 +125,43 @@ func (x *chosenExport) write(cmd *cobra.Command, out string) error {
 	if err != nil {
 		return err
 	}
+	if len(awaited) > 0 {
+		if err := checkStillAwaited(ctx, c, awaited); err != nil {
+			return err
+		}
+	}
 	return os.WriteFile(out, file, 0o600)
 }
 
+// checkStillAwaited fails if a member has returned its details since the search. The file would then lack that member's
+// accesses without saying so.
+func checkStillAwaited(ctx context.Context, c ledgerReader, awaited []exchange.Dept) error {
+	// Every search by a detail names the awaited members. This one is about nobody.
+	found, err := c.Find(ctx, exchange.LedgerQuery{Purpose: "none", Partial: true, Page: exchange.Page{Limit: 1}})
+	if err == nil && !slices.Equal(found.Missing.Awaited, awaited) {
+		return errors.New("a department has returned its details during the export; run the command again")
+	}
+	return err
+}
+
 // accessesAbout lists the accesses about a person that the node finds, and those before them in the same
-// month: what others had, and what was erased, is linked on the ledger although no search finds it here.
-func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *searchFlags) (list []uint64, err error) {
+// month: what others had, and what was erased, is linked on the ledger although no search finds it here. It also returns
+// the members whose accesses the list may lack.
+func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *searchFlags) (
+	list []uint64, awaited []exchange.Dept, err error) {
 	s.kind, s.limit = "access", 200
 	q, err := s.query(cmd)
 	if err != nil {
-		return nil, cli.UsageError(cmd, err)
+		return nil, nil, cli.UsageError(cmd, err)
 	}
 	for more := true; more; more = q.Page.Cursor != "" {
 		found, err := c.Find(ctx, q)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if q.Page.Cursor == "" {
 			render.NoteMissing(cmd, found.Missing)
+			awaited = found.Missing.Awaited
 		}
 		q.Page.Cursor = found.Next
 		for _, row := range found.Rows {
@@ -150,20 +171,20 @@ func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *s
 	for i := 0; i < len(list); i++ {
 		proof, err := c.Proof(ctx, list[i])
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		leaf, _, err := ledger.DecodeLeaf(proof.Leaf)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if leaf.Back > 0 && !slices.Contains(list, leaf.Back-1) {
 			list = append(list, leaf.Back-1)
 		}
 	}
 	if len(list) == 0 {
-		return nil, errors.New("this node found no access to this person's records")
+		return nil, nil, errors.New("this node found no access to this person's records")
 	}
-	return list, nil
+	return list, awaited, nil
 }
 
 // rangeExport is how `xinqiao ledger export` is told of a range.

@@ -2,8 +2,8 @@
 
 /**
  * @typedef {{count: number, omitted: number, retracted: Record<string, number[]>}} Responses
- * @typedef {{proven: boolean, fork: boolean, certificate: string, responses?: Responses, reason: string,
- *   cosigners: number, report: Bilingual, stamp?: {verdict: string, summary: Bilingual}}} Verdict
+ * @typedef {{proven: boolean, partial: boolean, fork: boolean, certificate: string, responses?: Responses,
+ *   reason: string, cosigners: number, report: Bilingual, stamp?: {verdict: string, summary: Bilingual}}} Verdict
  */
 
 (async () => {
@@ -56,6 +56,8 @@
   function showVerdict(verdict, name) {
     if (!verdict.proven) {
       showResult('bad', message('failed'), message(explanations[verdict.reason] ?? 'failed.changed', name));
+    } else if (verdict.partial) {
+      showResult('wait', message('partial'), message('partial.text', name, String(verdict.cosigners)));
     } else if (verdict.certificate) {
       showResult('ok', message('proven'), message('proven.certificate', name));
       const number = verdict.certificate.replace(/(.{4})(?=.)/g, '$1 ');
@@ -69,7 +71,7 @@
       showResult('ok', message('proven'), message('proven.text', name, String(verdict.cosigners)));
     }
     if (verdict.stamp) {
-      showStamp(verdict.stamp);
+      showStamp(verdict.stamp, verdict.partial);
     }
     setText(byId('report'), verdict.report);
     // A failure's report is for technical staff: it has a code and English details.
@@ -96,15 +98,17 @@
   }
 
   /**
-   * Shows a time-stamp's verdict above that of the evidence. Nothing is green unless the stamp is valid.
+   * Shows a time-stamp's verdict above that of the evidence, or below it if the file is partial. Nothing is green
+   * unless the stamp is valid.
    * @param {{verdict: string, summary: Bilingual}} stamp
+   * @param {boolean} partial
    */
-  function showStamp({verdict, summary}) {
+  function showStamp({verdict, summary}, partial) {
     const style = {valid: 'ok', invalid: 'bad'}[verdict] ?? 'wait';
     if (style !== 'ok') {
       byId('result').firstElementChild?.classList.remove('ok');
     }
-    byId('result').prepend(element('section', `card verdict ${style}`,
+    byId('result')[partial ? 'append' : 'prepend'](element('section', `card verdict ${style}`,
       [element('h2', '', message(`stamp.${verdict}`)), element('p', '', summary)]));
   }
 

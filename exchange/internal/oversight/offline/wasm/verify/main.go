@@ -18,6 +18,7 @@ import (
 // verdict is the result that the page displays.
 type verdict struct {
 	Proven      bool          `json:"proven"`
+	Partial     bool          `json:"partial"`
 	Fork        bool          `json:"fork"`
 	Certificate string        `json:"certificate"` // its ledger entry; empty for other evidence
 	Responses   *responses    `json:"responses,omitempty"`
@@ -42,6 +43,7 @@ func check(args []js.Value) (any, error) {
 	}
 	v := verdict{Proven: err == nil, Fork: r.Fork != nil, Reason: r.Reason, Cosigners: len(r.Cosigners),
 		Report: lang.Text{ZH: rejudge.Text(r, "zh"), EN: rejudge.Text(r, "en")}}
+	v.Partial = !r.Partial.IsZero()
 	if r.Certificate != nil {
 		v.Certificate = r.Certificate.Entry
 	}
