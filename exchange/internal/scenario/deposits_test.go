@@ -304,8 +304,50 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	depositsFormRefused(t, keeper, form)
 
 	must(keeper.Deposit(ctx, "lost-lease", depositsLease(t, keeper, demo.Husband(), depositsScan)))(t)
-	restore()
+	depositsLost(t, c, restore)
 	depositsOnHold(t, c, d.Item)
+}
+
+// depositsLost has three restores lose a deposit that another department has reused. It is sent again after the
+// second, and withdrawn after the third.
+func depositsLost(t *testing.T, c *nodetest.Cluster, restore func()) {
+	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
+	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
+	kept := must(keeper.Deposit(ctx, "reused-lease", form))(t)
+	reused := depositsReuse(t, housing)
+	awaitShown := func(want bool) {
+		t.Helper()
+		wait.Until(t, fmt.Sprint("the recipient can read the deposit: ", want), func() bool {
+			a, err := housing.Once().Answer(ctx, reused.ID)
+			return (err == nil && len(a.Rows) == 1) == want
+		})
+	}
+	resend := func() exchange.Deposit {
+		depositsLease(t, keeper, demo.Wife(), depositsScan) // uploads the scan
+		return must(keeper.Deposit(ctx, "reused-lease", form))(t)
+	}
+	awaitShown(true)
+	restore()
+	awaitShown(false)
+	restore()
+	if again := resend(); again.ID != kept.ID || again.State != exchange.LicenceValid {
+		t.Errorf("sent again: %+v", again)
+	}
+	awaitShown(true)
+
+	restore()
+	gone := must(keeper.WithdrawDeposit(ctx, kept.ID))(t)
+	if gone.State != exchange.LicenceRevoked || gone.Item != kept.Item || gone.Provenance != kept.Provenance ||
+		!gone.KeepUntil.Equal(kept.KeepUntil) {
+		t.Errorf("the withdrawal of %+v gives %+v", kept, gone)
+	}
+	awaitShown(false)
+	if late := resend(); late.State != exchange.LicenceRevoked {
+		t.Errorf("a late retry revives it: %+v", late)
+	}
+	if _, err := keeper.WithdrawDeposit(ctx, strings.Repeat("1", 32)); !exchange.Is(err, exchange.NotFound) {
+		t.Errorf("a mistyped id: %v", err)
+	}
 }
 
 // depositsOnHold searches while a restore has lost the husband's deposit, and then confirms the hold.

@@ -88,6 +88,7 @@ type Mark struct {
 	Topic string // at most 8 bytes; it is stored, and never changes
 	ID    ledger.ID
 	Value int64
+	At    time.Time // of its ledger entry; set only in a Restore
 }
 
 // Replay calls apply for each mark with the topic, oldest first.

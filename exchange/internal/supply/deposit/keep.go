@@ -35,6 +35,13 @@ func (k *Keeper) Keep(ctx context.Context, system, key string, f exchange.Deposi
 	}
 	id := ledger.ID(name[:len(ledger.ID{})])
 	defer k.cfg.DB.Lock(string(keyOf(id)))()
+	lost, err := k.getLost(id)
+	if err != nil {
+		return exchange.Deposit{}, err
+	}
+	if lost != nil && lost.Deposit.withdrawn() {
+		return lost.Deposit.public(id, p.Clock()), nil
+	}
 	d, err := k.get(id)
 	if err == nil && d == nil {
 		d = &deposit{Form: f, Digest: digest, At: p.Clock().Unix(), Until: f.KeepUntil.Unix()}
@@ -52,7 +59,13 @@ func (k *Keeper) Keep(ctx context.Context, system, key string, f exchange.Deposi
 	if out.State != exchange.LicenceValid {
 		return out, nil
 	}
+	if err := k.markKept(ctx, id, d); err != nil {
+		return out, err
+	}
 	issued, err := k.cfg.Licences.IssueDeposit(ctx, system, d.licenceForm(id))
+	if err == nil && lost != nil {
+		err = k.resumeLost(ctx, system, id, lost)
+	}
 	out.Seals = issued.Seals
 	return out, err
 }
@@ -68,6 +81,11 @@ func (d *deposit) licenceForm(id ledger.ID) exchange.LicenceForm {
 }
 
 func serial(id ledger.ID) string { return strings.ToUpper(id.String()) }
+
+func licenceID(item exchange.CatalogueItem, id ledger.ID) string {
+	return exchange.ECertID{Type: item.Provider + licenceType, Issuer: item.Provider, Serial: serial(id),
+		Version: 1}.String()
+}
 
 // admit checks a new deposit, and stores its record. A refused one leaves nothing.
 func (k *Keeper) admit(ctx context.Context, id ledger.ID, d *deposit) error {
@@ -93,8 +111,7 @@ func (k *Keeper) admit(ctx context.Context, id ledger.ID, d *deposit) error {
 	if err := k.refuseFetched(d.Form.Fields); err != nil {
 		return err
 	}
-	d.Licence = exchange.ECertID{Type: item.Provider + licenceType, Issuer: item.Provider, Serial: serial(id),
-		Version: 1}.String()
+	d.Licence = licenceID(item, id)
 	if err := k.cfg.Licences.CheckDeposit(ctx, d.licenceForm(id)); err != nil {
 		return err
 	}

@@ -52,11 +52,13 @@ const (
 	depositKey = 'd' // a deposit, by its id; due when it ends, and again when its proof of consent does
 	subjectKey = 's' // the ids of one subject's deposits; deleted with the last of them
 	fetchedKey = 'f' // an empty record for a file that came from another department
+	lostKey    = 'l' // a deposit that a restore has lost, by its id; due until the ledger says so, and when it ends
 )
 
 type record struct {
-	Deposit *deposit    `cbor:"1,keyasint,omitempty"`
-	IDs     []ledger.ID `cbor:"2,keyasint,omitempty"`
+	Deposit *deposit     `cbor:"1,keyasint,omitempty"`
+	IDs     []ledger.ID  `cbor:"2,keyasint,omitempty"`
+	Lost    *lostDeposit `cbor:"3,keyasint,omitempty"`
 }
 
 type deposit struct {

@@ -98,6 +98,21 @@ func (r *Registry) statusOf(ctx context.Context, identifier string) ([16]byte, e
 	return id, list.Of(id), err
 }
 
+// LedgerState returns what the ledger says of a licence, whether or not the register has it.
+func (r *Registry) LedgerState(ctx context.Context, identifier string) (exchange.LicenceState, error) {
+	_, state, err := r.statusOf(ctx, identifier)
+	return state, err
+}
+
+// ChangeLost is Change for a licence that the register lacks. A final state on the ledger stays.
+func (r *Registry) ChangeLost(ctx context.Context, identifier string, state exchange.LicenceState) error {
+	id, _, err := r.statusOf(ctx, identifier)
+	if err != nil {
+		return err
+	}
+	return r.PublishStatus(ctx, []StatusChange{{id, state}})
+}
+
 // changeOther is Change for another identifier than the line's. It only revokes a version that a restore has lost, and
 // that a surviving vault would still serve. The ledger shows that it exists: its predecessor was replaced.
 func (r *Registry) changeOther(ctx context.Context, system string, line licence, c exchange.LicenceChange) (

@@ -63,12 +63,13 @@ func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecyc
 	if _, restore.AllMarked, err = t.table.Get([]byte(markingKey)); err != nil {
 		return err
 	}
-	return p.EachOwnEntry(ctx, restore.Entries, func(_ ledger.Leaf, e ledger.Entry) error {
+	return p.EachOwnEntry(ctx, restore.Entries, func(leaf ledger.Leaf, e ledger.Entry) error {
 		if e.Statement == nil || e.Statement.Type != traceType {
 			return nil
 		}
 		raw, err := t.mask(e.ID, e.Statement.Commitment)
 		if m := decodeMark(raw); err == nil && m.Topic != "" {
+			m.At = leaf.At()
 			restore.Marks = append(restore.Marks, m)
 		}
 		return err
