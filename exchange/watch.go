@@ -35,6 +35,7 @@ const (
 	WatchWithdrawn WatchState = "withdrawn" // its legal basis was withdrawn, or its case closed
 	WatchExhausted WatchState = "exhausted" // its legal basis has no reads left
 	WatchExpired   WatchState = "expired"   // its legal basis, its signing certificate or its system's access ended
+	WatchLost      WatchState = "lost"      // the holder's node was restored from a backup that lacks it
 )
 
 // CheckWatch reports why a well-formed question cannot be a watch, or nil.

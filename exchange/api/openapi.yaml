@@ -5548,7 +5548,7 @@ components:
       required: [id, state, holder, item, fields, authority, created, changes]
       properties:
         id: {$ref: '#/components/schemas/ID'}
-        state: {type: string, enum: [pending, active, blocked, denied, cancelled, withdrawn, exhausted, expired]}
+        state: {type: string, enum: [pending, active, blocked, denied, cancelled, withdrawn, exhausted, expired, lost]}
         holder: {$ref: '#/components/schemas/Dept'}
         item: {$ref: '#/components/schemas/Item'}
         fields: {type: array, items: {$ref: '#/components/schemas/Name'}}

@@ -27,7 +27,8 @@ func (n *Node) openDomains() (err error) {
 	}
 	privacy := assemble.NewPrivacy(base, d.core)
 	mayReport := func() bool { return anyReportsChanges(n.api.Systems(), n.host.Clock()) }
-	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk, mayReport); err != nil {
+	systems := func() []string { return systemNames(n.restored.systems.Load().Waiting, n.api.Systems()) }
+	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk, mayReport, systems); err != nil {
 		return err
 	}
 	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk)

@@ -41,6 +41,13 @@ func (n *Node) mayAsk(system string) bool {
 	})
 }
 
+func systemNames(lists ...[]api.System) (names []string) {
+	for _, s := range slices.Concat(lists...) {
+		names = append(names, s.Name)
+	}
+	return names
+}
+
 // anyReportsChanges reports whether one of the systems could report a change now.
 func anyReportsChanges(systems []api.System, now time.Time) bool {
 	return slices.ContainsFunc(systems, func(s api.System) bool {

@@ -170,7 +170,7 @@ func (w eventsWorld) consent(by *client.Client, holder exchange.Dept, item excha
 	form := exchange.ConsentForm{Channel: "authenticated", Evidence: demo.NewScan(),
 		Covered: exchange.Covered{Provider: holder, Subject: s, Matter: q.Matter, Case: q.Case, Periodic: periodic,
 			Purposes: []exchange.Purpose{q.Purpose}, Views: []exchange.ItemView{{Item: item, View: view}},
-			NotAfter: time.Now().Add(24 * time.Hour), MaxReads: reads}}
+			NotAfter: w.Now().Add(24 * time.Hour), MaxReads: reads}}
 	notice, shown, err := by.In("en").Notice(w.t.Context(), form.Covered, "")
 	w.must(err)
 	form.Notice = notice
@@ -303,6 +303,7 @@ func TestPrivacyEvents(t *testing.T) {
 			}
 		}
 	}
+	w.run("a restored requester", eventsRestoredRequester)
 }
 
 func (w eventsWorld) fileCorrection(a exchange.Answer) exchange.Correction {
@@ -593,11 +594,17 @@ func eventsWatches(w eventsWorld) {
 	w.await(counter, 3, exchange.EventWatchChanged, lasting.ID)
 	w.await(counter, 1, exchange.EventExchangeCompleted, late.ID)
 
-	// A restored holder drops a watch that was cancelled after its backup, and continues the others.
+	// A restored holder drops a watch that was cancelled after its backup, and continues the others. The requester
+	// learns of one that the holder has lost.
 	cancelled = create(5)
 	restore := backUp(w.t, w.Cluster, demo.Renshe)
 	must(counter.CancelWatch(ctx, cancelled.ID))(w.t)
+	lost := create(5)
 	restore()
+	w.await(counter, 1, exchange.EventWatchEnded, lost.ID)
+	if got := must(counter.Watch(ctx, lost.ID))(w.t); got.State != exchange.WatchLost {
+		w.t.Errorf("the watch that the holder has lost is %s", got.State)
+	}
 	for _, changes := range []int{4, 5} { // the second is sent after all reports of the first
 		w.must(report(fmt.Sprint("change-", changes), demo.Wife(), "status"))
 		w.await(counter, changes, exchange.EventWatchChanged, lasting.ID)
@@ -606,6 +613,19 @@ func eventsWatches(w eventsWorld) {
 		w.t.Errorf("the cancelled watch has used %d reads", info.Reads)
 	}
 	eventsWatchWithoutReporter(w, insurance)
+}
+
+// eventsRestoredRequester has a restore lose a system's watch. It comes last, because the restore loses events too.
+func eventsRestoredRequester(w eventsWorld) {
+	counter := w.Clients[demo.Zhujian]
+	q, _ := w.consent(counter, demo.Renshe, demo.InsuranceRecord, demo.Wife(), "status", true, 5)
+	restore := backUp(w.t, w.Cluster, demo.Zhujian)
+	lost := must(counter.CreateWatch(w.t.Context(), client.NewKey(), q))(w.t)
+	restore()
+	w.await(counter, 1, exchange.EventWatchEnded, lost.ID)
+	if w.count(w.system("other"), exchange.EventWatchEnded, lost.ID) > 0 {
+		w.t.Error("another system is told of the lost watch")
+	}
 }
 
 // eventsWatchWithoutReporter checks that a watch is not active while no system of its holder can report a change.

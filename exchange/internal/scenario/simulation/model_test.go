@@ -125,6 +125,8 @@ type response struct {
 }
 
 type watch struct {
+	stored    int  // the step that created it
+	lost      bool // by its holder
 	id        string
 	basis     *basis
 	cancelled bool
@@ -339,6 +341,9 @@ func (m *model) loseSince(dept string, step int) {
 	for _, w := range m.watches { // the holder may report again a change that was waiting in its backup
 		if w.basis.item.holder == dept && w.changes > 0 && !w.cancelled && !w.basis.withdrawn {
 			w.changes++
+		}
+		if w.basis.item.holder == dept && w.stored > step {
+			w.lost = true
 		}
 	}
 	for _, c := range m.cases {

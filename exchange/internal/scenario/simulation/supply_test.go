@@ -56,7 +56,7 @@ func (s *simulation) watch(st step) {
 	case active && prohibited != nil:
 		s.violate(prohibited.invariant, prohibited.reason, w)
 	case active:
-		s.watches = append(s.watches, &watch{id: w.ID, basis: b, epoch: s.epoch})
+		s.watches = append(s.watches, &watch{id: w.ID, basis: b, epoch: s.epoch, stored: s.step})
 	case prohibited == nil:
 		check(fmt.Errorf("the watch is %+v: %v", w, err))
 	}
@@ -74,6 +74,12 @@ func (s *simulation) checkWatches() {
 		got := must(s.system(requester).Watch(s.ctx, w.id))
 		if got.Changes > w.changes {
 			s.violate(revoked, "a watch has reported a change after its end", got)
+		}
+		if w.lost {
+			wait.Until(s.t, "a watch that its holder has lost is no longer shown as running", func() bool {
+				state := must(s.system(requester).Watch(s.ctx, w.id)).State
+				return state != exchange.WatchActive && state != exchange.WatchBlocked
+			})
 		}
 		if got.Changes > 0 {
 			s.accesses[access{w.basis.record, w.basis.number, got.LastEntry}] = true

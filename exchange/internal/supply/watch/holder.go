@@ -81,6 +81,7 @@ func (s *Service) admit(ctx context.Context, from exchange.Dept, m message) ([]b
 		return nil, err
 	}
 	s.party.Log.Info("watch admitted", "watch", m.ID.String(), "requester", string(from), "item", string(q.Item))
+	defer s.party.Trace(ctx) // so that the node notices a rollback that loses the watch
 	return nil, s.putHeld(key, w)
 }
 

@@ -10,17 +10,17 @@ import (
 // Owner declares the lifecycle of the watches.
 func (s *Service) Owner() lifecycle.Owner {
 	return lifecycle.Owner{
-		Kinds:   []string{"standing"},
+		Kinds:   []string{"standing", "restore"},
 		Restore: lifecycle.Recovered,
 		Name:    lang.Text{EN: "Watches", ZH: "变更订阅"},
 		After: lang.Text{
-			EN: "The node asks the other party about each, so a cancelled one ends again. Newer ones are lost.",
-			ZH: "节点逐一向对方部门核对，已取消的会再次结束。较新的丢失。"},
+			EN: "Both parties check each, so a cancelled one ends again. A newer one ends too, and the system that " +
+				"created it gets the event `watch.ended`.",
+			ZH: "双方逐一核对，已取消的会再次结束。较新的也会结束，创建它的业务系统会收到 `watch.ended` 事件。"},
 		Repeat: lang.Text{
-			EN: "Have the client systems create the newer ones again. If this department is the holder, ask the " +
-				"requesters to do so: their nodes still show those watches as active.",
-			ZH: "请业务系统重新创建较新的订阅。本部门是提供部门的，请通知需求部门重新创建：" +
-				"其节点仍显示这些订阅有效。"},
+			EN: "Have the client systems create the newer ones again. If this department is the holder, have its " +
+				"systems report the changes since the backup again.",
+			ZH: "请业务系统重新创建较新的订阅。本部门是提供部门的，请业务系统重新报告备份之后的变更。"},
 		Reconcile: s.reconcile,
 		Expire:    s.requestSweep,
 		Every:     sweepEvery,

@@ -55,6 +55,7 @@ func (w own) summary() *summary {
 		s.deadline = party.FromMillis(w.Ended).Add(event.Retention)
 	} else if w.State == exchange.WatchPending {
 		s.deadline = w.answerBy()
+		s.pending = true
 	}
 	return s
 }
@@ -162,6 +163,9 @@ func (s *Service) submit(ctx context.Context, w *own) error {
 		return err
 	}
 	if len(reply) == 0 {
+		if err := s.markCreated(ctx, *w); err != nil {
+			return err
+		}
 		w.State = exchange.WatchActive
 		return s.putOwn(*w, nil)
 	}
@@ -258,7 +262,7 @@ func (s *Service) List(ctx context.Context, system string, p exchange.Page) ([]e
 	slices.Sort(keys)
 	ids, next, err := records.PageIDs(p, func(_ []byte, take func(ledger.ID) error) error {
 		for _, key := range keys {
-			if take(ledger.ID([]byte(key[len(ownPrefix):]))) != nil {
+			if take(idOf(key)) != nil {
 				break
 			}
 		}

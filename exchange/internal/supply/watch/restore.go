@@ -23,7 +23,8 @@ func (s *Service) markCancelled(ctx context.Context, id ledger.ID) {
 }
 
 func (s *Service) reconcile(_ context.Context, restore lifecycle.Restore) ([]string, error) {
-	return nil, errors.Join(restore.Replay(cancelTopic, s.cancelAgain), s.MarkRestored())
+	return nil, errors.Join(restore.Replay(cancelTopic, s.cancelAgain), restore.Replay(createdTopic, s.announceLost),
+		s.MarkRestored(), s.queueChecks())
 }
 
 // cancelAgain ends a restored watch. For a lost one it stores a record without a system, which refuses a retry.
@@ -67,19 +68,25 @@ func (s *Service) check(ctx context.Context, peer exchange.Dept, key string) err
 	if !unchecked {
 		return nil
 	}
-	m := message{ID: ledger.ID([]byte(key[1:])), Check: ownPrefix}
-	end := func() error { return s.close(ctx, key) }
-	if strings.HasPrefix(key, ownPrefix) {
-		m.Check, end = heldPrefix, func() error { return s.end(key, exchange.WatchCancelled) }
-	}
-	_, err := s.send(ctx, peer, m)
-	if exchange.Is(err, exchange.NotFound) {
-		err = end()
-	}
-	if err != nil {
+	if err := s.endIfUnknown(ctx, peer, key, exchange.WatchCancelled); err != nil {
 		return err
 	}
 	return s.setUnchecked(key, false)
+}
+
+// endIfUnknown asks the other party about a watch, and ends it if that party does not have it. state is the one that a
+// watch of this department then gets.
+func (s *Service) endIfUnknown(ctx context.Context, peer exchange.Dept, key string, state exchange.WatchState) error {
+	m := message{ID: idOf(key), Check: ownPrefix}
+	end := func() error { return s.close(ctx, key) }
+	if strings.HasPrefix(key, ownPrefix) {
+		m.Check, end = heldPrefix, func() error { return s.end(key, state) }
+	}
+	_, err := s.send(ctx, peer, m)
+	if exchange.Is(err, exchange.NotFound) {
+		return end()
+	}
+	return err
 }
 
 // serveCheck fails unless this node has a running watch with the department.

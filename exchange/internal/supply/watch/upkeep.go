@@ -30,6 +30,9 @@ func (s *Service) Entry(t ledger.Told) {
 func (s *Service) Run(ctx context.Context) {
 	var senders sync.WaitGroup
 	defer senders.Wait()
+	senders.Go(func() {
+		jobs.Every(ctx, s.party.Log, checkAllEvery, "failed to have watches checked after a restore", s.requestChecks)
+	})
 	tick := jobs.Tick(time.Second)
 	for {
 		for peer, keys := range s.takeDue() {

@@ -62,7 +62,8 @@ type message struct {
 	ID      ledger.ID `cbor:"1,keyasint"`
 	Request []byte    `cbor:"2,keyasint,omitempty"` // to the holder
 	Reply   []byte    `cbor:"3,keyasint,omitempty"` // to the requester
-	Check   string    `cbor:"4,keyasint,omitempty"` // the key prefix of the record that the receiver should have
+	// Check is the key prefix of the record that the receiver should have, or checkAll.
+	Check string `cbor:"4,keyasint,omitempty"`
 }
 
 // Config is what a Service needs.
@@ -74,6 +75,8 @@ type Config struct {
 	MayAsk   func(system string) bool // whether a calling system still has access
 	// MayReport reports whether any calling system can report a change now.
 	MayReport func() bool
+	// Systems returns the names of the calling systems.
+	Systems func() []string
 }
 
 // maxWatches bounds the watches of one system at a requester, and of one requester at a holder.
@@ -86,6 +89,8 @@ type Service struct {
 	own   records.Table[own]
 	held  records.Table[held]
 	wake  chan struct{}
+
+	unchecked records.Table[ledger.ID] // by member: the round of checks that it owes since this node's restore
 
 	sweepDue atomic.Bool // a watch may have ended since the last sweep
 
@@ -108,6 +113,7 @@ type summary struct {
 	unsent    bool      // a message or a change is waiting
 	deadline  time.Time // when a pending watch is given up, or an ended one deleted
 	ended     bool
+	pending   bool // the holder has not admitted it yet
 	unchecked bool
 	pause     time.Duration
 	notBefore time.Time // of the next attempt
@@ -128,13 +134,16 @@ const (
 	heldPrefix = "h"
 )
 
+func idOf(key string) ledger.ID { return ledger.ID([]byte(key[len(ownPrefix):])) }
+
 // Open declares the tables and loads their index.
 func Open(cfg Config) (*Service, error) {
 	s := &Service{
 		cfg: cfg, party: cfg.Party, wake: make(chan struct{}, 1),
-		own:   records.NewTable[own](cfg.DB, "standing", records.UntilExpired, records.Kept),
-		held:  records.NewTable[held](cfg.DB, "standing", records.UntilDone, records.Kept),
-		index: map[string]*summary{}, byTag: map[gm.Digest][]string{}, counts: map[string]int{},
+		own:       records.NewTable[own](cfg.DB, "standing", records.UntilExpired, records.Kept),
+		held:      records.NewTable[held](cfg.DB, "standing", records.UntilDone, records.Kept),
+		unchecked: records.NewTable[ledger.ID](cfg.DB, "restore", records.UntilDone, records.Kept),
+		index:     map[string]*summary{}, byTag: map[gm.Digest][]string{}, counts: map[string]int{},
 		pending: map[string]bool{}, busy: map[exchange.Dept]bool{},
 	}
 	keys, err := s.own.Keys()
@@ -210,6 +219,8 @@ func (s *Service) Watch(ctx context.Context, from exchange.Dept, raw []byte) ([]
 		return nil, malformed(err)
 	}
 	switch {
+	case m.Check == checkAll:
+		return s.serveCheckAll(ctx, from, m.ID)
 	case m.Check != "":
 		return nil, s.serveCheck(from, m)
 	case m.Request != nil:

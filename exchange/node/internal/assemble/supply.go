@@ -30,12 +30,12 @@ type Supply struct {
 }
 
 // NewSupply wires the supply domain. mayAsk reports whether a calling system still has access, and mayReport
-// whether any can report a change.
+// whether any can report a change. systems returns their names.
 func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func(system string) bool,
-	mayReport func() bool) (Supply, error) {
+	mayReport func() bool, systems func() []string) (Supply, error) {
 	p := b.Broker.Party()
 	watches, err := watch.Open(watch.Config{Party: p, DB: p.DB, Exchange: b.Broker.Watches(), Peer: b.Host.Peers,
-		MayAsk: mayAsk, MayReport: mayReport})
+		MayAsk: mayAsk, MayReport: mayReport, Systems: systems})
 	if err != nil {
 		return Supply{}, err
 	}
