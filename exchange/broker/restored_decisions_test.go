@@ -123,7 +123,8 @@ func TestARestoreUndoesNoDecision(t *testing.T) {
 		"a holder cannot make a disposal up":                   forgedDisposal,
 		"notices and their deferrals":                          deferralsAfterRestore,
 		"without marks an officer decides":                     unmarkedDeferrals,
-		"a recent erased access is named":                      erasedRecentAccess,
+		"a long overdue notice is due again":                   overdueAfterRestore,
+		"an erased access is named unless it had expired":      erasedAccess,
 		"the erased access of a court is named":                erasedCourtAccess,
 		"refusals and cancellations":                           refusalsAfterRestore,
 		"a restored holder counts the reads it had":            limitsAfterRestore,
@@ -338,10 +339,23 @@ func erasedCourtAccess(t *testing.T, w *world) {
 	}
 }
 
-func erasedRecentAccess(t *testing.T, w *world) {
+func overdueAfterRestore(t *testing.T, w *world) {
 	b := w.backUp()
-	a := must[exchange.Answer](t)(w.askWith("read", question(w.consent(5))))
+	a := w.asks(asker, "ZJ-1")
+	w.pass(40 * 24 * time.Hour)
+	b.putBack()
+	w.restore(asker, func([]byte) {})
+	w.wantDue(a)
+}
+
+func erasedAccess(t *testing.T, w *world) {
+	b := w.backUp()
+	a, old := w.asks(asker, "ZJ-1"), w.asks(asker, "ZJ-2")
 	w.erase(holder, entryOf(t, a))
+	w.pass(40 * 24 * time.Hour)
+	expiry := w.erasure(holder, entryOf(t, old))
+	expiry.Erase.Reason = ledger.EraseRetention
+	w.ok(w.sites[holder].broker.party.Append(t.Context(), "test", expiry))
 	if _, holds := b.putBack(); !slices.Equal(holds, []string{fmt.Sprint("notice:", a.Receipt.Index)}) {
 		t.Errorf("holds: %v", holds)
 	}

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy/authority"
 )
 
 // The names of holds after a restore.
@@ -111,31 +109,32 @@ func (tr *Tracker) surveyNewer(ctx context.Context, first uint64) (responses int
 			continue
 		}
 		responses++
-		if !isCourt && tr.party.Clock().Sub(leaf.At()) > settledAfter {
-			continue
-		}
-		_, erased, errErased := tr.party.Ledger.Erased(e.Author, e.ID)
+		erasure, erased, errErased := tr.party.Ledger.Erased(e.Author, e.ID)
 		detail, _, errStored := tr.party.Bodies.Get(party.BodyKey(e.Author, e.ID)) // together with its notice
 		if err := errors.Join(errErased, errStored); err != nil {
 			return 0, nil, err
 		}
-		if erased && len(detail) == 0 {
+		if !erased || len(detail) > 0 {
+			continue
+		}
+		expired, err := tr.hasExpired(erasure)
+		if err != nil {
+			return 0, nil, err
+		}
+		if isCourt || !expired { // otherwise a node without a backup would get a hold for each of its old accesses
 			holds = append(holds, fmt.Sprint(HoldErased, index))
 		}
 	}
 	return responses, holds, ctx.Err()
 }
 
-// settledAfter keeps a node that has lost years of records from notifying everybody a second time.
-const settledAfter = 30 * 24 * time.Hour
-
-// isSettled reports whether the notice of a request has been due for so long that it counts as delivered.
-func isSettled(q grounds.Request, due, now time.Time) bool {
-	if q.Deferral != nil {
-		due = party.FromMillis(q.Deferral.Until)
+// hasExpired reports whether an erasure was made because the retention period of its access had ended.
+func (tr *Tracker) hasExpired(erasure uint64) (bool, error) {
+	_, e, err := tr.party.EntryAt(erasure)
+	if errors.Is(err, ledger.ErrArchived) {
+		return false, nil
 	}
-	basis, _ := authority.Decode(q.Authority.Record) // a malformed record was denied
-	return basis.Order == nil && now.Sub(due) > settledAfter
+	return e.Erase != nil && e.Erase.Reason == ledger.EraseRetention, err
 }
 
 // Recover owes the notice of an access again, if a restore has lost it. q is this department's request.
@@ -156,9 +155,6 @@ func (tr *Tracker) Recover(ctx context.Context, q grounds.Request, access ledger
 		return err
 	} else if deferred {
 		later = &d
-	}
-	if later == nil && isSettled(q, leaf.At(), tr.party.Clock()) {
-		return nil
 	}
 	changes, err := tr.prepareAt(ctx, leaf.At(), q, access, access.Access.Outcome, "", later)
 	if err != nil || len(changes) == 0 {
