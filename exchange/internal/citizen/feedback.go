@@ -24,11 +24,19 @@ type Feedback interface {
 	Complain(ctx context.Context, who Login, access, text string) (Complaint, error)
 	// Complaints lists the person's complaints, newest first.
 	Complaints(ctx context.Context, who Login) ([]Complaint, error)
+	// Lost returns the recent periods whose complaints a restore has lost, newest first.
+	Lost(ctx context.Context) ([]LostPeriod, error)
 	// Rate rates one of the person's cases. comment may be empty. An open or already rated case is a Conflict.
 	Rate(ctx context.Context, who Login, caseID string, level Level, comment string) (Rating, error)
 	// Rating returns the rating of one of the person's cases. found is false if the case has none; if another party
 	// has rated it, only Rating.Case is set.
 	Rating(ctx context.Context, who Login, caseID string) (r Rating, found bool, err error)
+}
+
+// A LostPeriod is one whose complaints, answers and ratings the service centre has lost.
+type LostPeriod struct {
+	From time.Time `json:"from,omitzero"` // zero if everything before To may be lost
+	To   time.Time `json:"to"`
 }
 
 // A Fault is the cause of a refused form. Front ends have a text for each.

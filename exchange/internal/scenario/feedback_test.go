@@ -128,6 +128,7 @@ func TestPrivacyFeedback(t *testing.T) {
 	t.Run("cases and ratings", w.casesAndRatings)
 	t.Run("AT-24 the accused learns nothing", w.complaint)
 	t.Run("a complaint about the centre", w.sealedComplaint)
+	t.Run("a restore", w.lostComplaint)
 	t.Run("quota", w.quota)
 	t.Run("consents", w.consents)
 	t.Run("deadlines and statements", w.deadlinesAndStatements)
@@ -388,6 +389,29 @@ func (w feedbackWorld) duringOutage(t *testing.T, v visitor, withdrawal string) 
 
 // statements returns the statements about complaints, as the accused department has them. When the clock passes the
 // end of a month, the ledger also gets declared totals.
+// lostComplaint restores the centre from a backup that lacks a complaint.
+func (w feedbackWorld) lostComplaint(t *testing.T) {
+	list := func() (got struct {
+		Data []citizen.Complaint
+		Lost []citizen.LostPeriod
+	}) {
+		_, body := w.visit(t, demo.Wife()).call(t, "/complaints", nil)
+		must(0, json.Unmarshal(body, &got))(t)
+		return got
+	}
+	before := list()
+	restore := backUp(t, w.Cluster, demo.Renshe)
+	v := w.visit(t, demo.Wife())
+	path, _ := v.snoop(t, demo.Zhujian, demo.Wife())
+	filed := portalData[citizen.Complaint](t, v, path, portalFields{"text": grievance}).Filed
+	restore()
+	after := list()
+	if len(before.Lost) > 0 || len(after.Data) != len(before.Data) || len(after.Lost) != 1 ||
+		after.Lost[0].From.IsZero() || after.Lost[0].From.After(filed) || after.Lost[0].To.Before(filed) {
+		t.Errorf("a complaint of %v is lost; before: %+v; after: %+v", filed, before, after)
+	}
+}
+
 func (w feedbackWorld) statements(t *testing.T) (list []ledger.Statement) {
 	t.Helper()
 	w.Sync(t, demo.Zhujian)

@@ -50,6 +50,7 @@ type Desk struct {
 	deadlines  *records.Timers
 	statements jobs.Queue[time.Time]          // complaints to record on the ledger, and questions and answers to send
 	due        records.Unencrypted[time.Time] // its table
+	gaps       records.Table[[]gap]           // oldest first, under gapsKey
 }
 
 // New returns a Desk and declares its tables.
@@ -60,6 +61,7 @@ func New(cfg Config) *Desk {
 		records: records.NewTimed[record](db, "complaint", records.UntilExpired, records.Kept),
 		index:   records.NewPlain(db, "complaintindex", records.Bytes[[]byte](), records.UntilExpired, records.Kept),
 		totals:  records.NewPlain(db, "satisfaction", records.Numbers[uint64](), records.Indefinite, records.Kept),
+		gaps:    records.NewTable[[]gap](db, "restore", records.Indefinite, records.Kept),
 	}
 	d.deadlines = records.NewTimers("complaint-deadline", d.records, nil)
 	d.due = records.NewPlain(db, "complaintdue", records.Times(), records.UntilDone, records.Kept)

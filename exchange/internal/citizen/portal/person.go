@@ -48,8 +48,19 @@ func (p *portal) complain(q *request) (any, error) {
 	return p.Feedback.Complain(q.Context(), q.login, q.PathValue("id"), q.text("text"))
 }
 
+// complaintList is a person's complaints, with the periods from which some may be missing.
+type complaintList struct {
+	Complaints []citizen.Complaint
+	Lost       []citizen.LostPeriod
+}
+
 func (p *portal) complaints(q *request) (any, error) {
-	return p.Feedback.Complaints(q.Context(), q.login)
+	list, err := p.Feedback.Complaints(q.Context(), q.login)
+	if err != nil {
+		return nil, err
+	}
+	lost, err := p.Feedback.Lost(q.Context())
+	return complaintList{list, lost}, err
 }
 
 // consents puts the consent that was just withdrawn first, so that its new state shows under the confirmation.

@@ -60,6 +60,7 @@ func newFixture(t *testing.T) *fixture {
 	var err error
 	f.gate = priority.NewGate()
 	f.handler, err = New(Config{Logins: f, Accesses: f, Records: f, Engine: gm.Emmansun(), Priority: f.gate,
+		Feedback:       forgetful{},
 		Representation: f,
 		ClientSecrets:  map[string]string{"confidential": "secret"},
 		Departments: func() map[exchange.Dept]lang.Text {
@@ -292,6 +293,26 @@ func TestDepositsNameARestoredKeeper(t *testing.T) {
 	token := f.login("A")
 	f.expect(f.send(token, "GET /deposits", ""), http.StatusOK, "可能没有列出：公安局")
 	f.expect(f.send(token, "GET /api/v1/deposits", ""), http.StatusOK, `"onHold":["gongan"]`)
+}
+
+// forgetful is the desk of a centre that has been restored twice.
+type forgetful struct{ citizen.Feedback }
+
+func (forgetful) Complaints(context.Context, citizen.Login) ([]citizen.Complaint, error) {
+	return []citizen.Complaint{}, nil
+}
+
+func (forgetful) Lost(context.Context) ([]citizen.LostPeriod, error) {
+	at := time.Date(2026, 3, 3, 10, 0, 0, 0, exchange.Zone())
+	return []citizen.LostPeriod{{From: at, To: at.Add(time.Hour)}, {To: at.AddDate(0, -1, 0)}}, nil
+}
+
+func TestComplaintsNameALostPeriod(t *testing.T) {
+	f := newFixture(t)
+	token := f.login("A")
+	f.expect(f.send(token, "GET /complaints", ""), http.StatusOK, "11:00 提交的投诉和评价已丢失", "10:00 之前提交的",
+		"没有您的投诉记录")
+	f.expect(f.send(token, "GET /api/v1/complaints", ""), http.StatusOK, `"data":[]`, `"lost":[{"from":"2026-03-03`)
 }
 
 func TestIncompleteList(t *testing.T) {

@@ -43,11 +43,16 @@ func (p *portal) respond(q *request, rt route, result any, body *bytes.Buffer) (
 	switch {
 	case q.format == asJSON:
 		q.header.Set("Content-Type", "application/json")
+		list, isComplaints := result.(complaintList)
+		if isComplaints { // apps expect an array as their data
+			result = list.Complaints
+		}
 		return http.StatusOK, json.NewEncoder(body).Encode(struct {
-			Data      any    `json:"data"`
-			Names     names  `json:"names"`
-			ActingFor string `json:"actingFor,omitempty"`
-		}{result, p.namesIn(result, q.language), q.actingFor()})
+			Data      any                  `json:"data"`
+			Names     names                `json:"names"`
+			ActingFor string               `json:"actingFor,omitempty"`
+			Lost      []citizen.LostPeriod `json:"lost,omitempty"`
+		}{result, p.namesIn(result, q.language), q.actingFor(), list.Lost})
 	case rt.next != "":
 		q.header.Set("Location", strings.Replace(rt.next, "{id}", url.PathEscape(q.PathValue("id")), 1))
 		return http.StatusSeeOther, nil
