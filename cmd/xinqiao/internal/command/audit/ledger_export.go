@@ -145,8 +145,8 @@ func checkStillAwaited(ctx context.Context, c ledgerReader, awaited []exchange.D
 }
 
 // accessesAbout lists the accesses about a person that the node finds, and those before them in the same
-// month: what others had, and what was erased, is linked on the ledger although no search finds it here. It also returns
-// the members whose accesses the list may lack.
+// month: what others had, and what was erased, is linked on the ledger although no search finds it here. It also
+// returns the members whose accesses the list may lack.
 func accessesAbout(ctx context.Context, cmd *cobra.Command, c ledgerReader, s *searchFlags) (
 	list []uint64, awaited []exchange.Dept, err error) {
 	s.kind, s.limit = "access", 200
