@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -62,6 +63,15 @@ func TestMisbehavingSystemTakesOnlyItsShare(t *testing.T) {
 			h.ServeHTTP(unreadResponse{httptest.NewRecorder(), s}, request("GET", path, nil, "Bearer "+token))
 		}
 	}
+	var nonce atomic.Int32
+	key := newKey(t, 3)
+	stalledSigned := func(h http.Handler, s *stall) {
+		req := signedRequest(t, key, by("signer", int(nonce.Add(1))), "POST", "/api/v1/exchanges", question,
+			"Idempotency-Key", "a-stalled-request")
+		req = req.WithContext(context.Background()) // the test's context is outside the bubble
+		req.Body = io.NopCloser(s)
+		h.ServeHTTP(httptest.NewRecorder(), req)
+	}
 	for name, c := range map[string]struct {
 		send    func(http.Handler, *stall)
 		holds   int32
@@ -69,12 +79,13 @@ func TestMisbehavingSystemTakesOnlyItsShare(t *testing.T) {
 	}{
 		"stalled bodies":    {stalledBody("Bearer " + token), 8, "portal"},
 		"a unit's":          {stalledBody(towns), 4, "town"},
+		"signed ones":       {stalledSigned, 8, "signer"},
 		"slow readers":      {unread("/api/v1/catalogue"), 8, "portal"},
 		"anonymous readers": {unread("/api/v1/openapi.yaml"), 8, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			limits := &fair.Monitor{}
-			r := newRig(t, withTown, func(c *api.Config) {
+			r := newRig(t, withTown, withKeys(t), func(c *api.Config) {
 				c.MaxInFlight = 16
 				c.Limits = limits
 				c.Systems[0].Rate = 8

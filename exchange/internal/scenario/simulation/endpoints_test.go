@@ -29,7 +29,7 @@ const (
 func endpointActions() []action {
 	type s = simulation
 	return []action{
-		{"call an endpoint", 4, (*s).callEndpoint, []string{"other person", "twice"}},
+		{"call an endpoint", 4, (*s).callEndpoint, []string{"other person", "twice", "denied first"}},
 		{"interrupt an endpoint", 2, (*s).interruptEndpoint, nil},
 		{"replace an endpoint", 1, (*s).replaceEndpoint, nil},
 	}
@@ -164,6 +164,14 @@ func (s *simulation) callUnder(st step, b *basis) *endpointCall {
 	c := &endpointCall{basis: b, record: b.record, clerk: st.clerk, key: client.NewKey()}
 	if st.slip == "other person" && b.kind == "consent" {
 		c.record.person = st.other
+	}
+	if st.slip == "denied first" { // under a duty, the right call then takes over this one's
+		mistyped := endpointCall{basis: b, record: c.record, clerk: "nobody-1", key: client.NewKey()}
+		a, err := s.sendCall(&mistyped)
+		if err == nil {
+			s.accesses[access{c.record, b.number, a.Receipt.Index}] = true
+		}
+		s.checkAnswer(mistyped.clerk, b, c.record, &prohibition{revoked, "the operator is not on the roster"}, a, err)
 	}
 	prohibited := s.checkRequest(c.clerk, b, c.record)
 	a, err := s.sendCall(c)
