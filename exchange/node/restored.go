@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/core/agreed"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/privacy/recovery"
@@ -139,7 +140,7 @@ func (r *restored) advance(ctx context.Context) {
 // wait for the reconciliation first.
 func (r *restored) expire(ctx context.Context) {
 	h := r.node.host
-	ctx = jobs.OnlyWhile(ctx, r.node.cluster.Clock.Agreed)
+	ctx = agreed.With(ctx, r.node.cluster.Clock.Agreed)
 	r.node.broker.Party().Lifecycle.ExpireLoop(ctx, h.Log, h.Clock, r.await)
 }
 

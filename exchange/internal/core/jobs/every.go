@@ -5,12 +5,13 @@ import (
 	"log/slog"
 	"time"
 
+	"xinqiao/exchange/internal/core/agreed"
 	"xinqiao/ledger/outage"
 )
 
 // Every calls run at each Tick of the interval and returns when ctx ends. Calls never overlap. If run fails before ctx
 // has ended, Every logs the error under the message warning and continues. Further failures are summarised every
-// ten minutes.
+// ten minutes. A turn is skipped while the clock is in doubt; see package agreed.
 func Every(ctx context.Context, log *slog.Logger, interval time.Duration, warning string,
 	run func(context.Context) error) {
 	WhileBusy(ctx, log, interval, warning, func() <-chan struct{} { return nil }, run)
@@ -36,26 +37,13 @@ func WhileBusy(ctx context.Context, log *slog.Logger, interval time.Duration, wa
 		case <-tick:
 		}
 		tick = Tick(interval)
-		if !MayRun(ctx) {
+		if !agreed.Clock(ctx) {
 			continue
 		}
 		if err := run(ctx); err != nil && ctx.Err() == nil {
 			failures.Failed(slog.LevelWarn, warning, warning, "err", err)
 		}
 	}
-}
-
-type conditionKey struct{}
-
-// OnlyWhile returns a context under which the loops of this package skip their turns while condition is false.
-func OnlyWhile(ctx context.Context, condition func(context.Context) bool) context.Context {
-	return context.WithValue(ctx, conditionKey{}, condition)
-}
-
-// MayRun reports whether the condition of OnlyWhile is true, if ctx has one. It is for a job with a loop of its own.
-func MayRun(ctx context.Context) bool {
-	condition, has := ctx.Value(conditionKey{}).(func(context.Context) bool)
-	return !has || condition(ctx)
 }
 
 // clockPoll is how soon EveryBy notices that its clock has moved.

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xinqiao/exchange/internal/core/agreed"
 	"xinqiao/exchange/internal/core/records"
 )
 
@@ -216,7 +217,7 @@ func (q *queue[T]) run(ctx context.Context, n int, handle func(int) error) error
 	errs := make([]error, n)
 	var next atomic.Int64
 	work := func() {
-		for ctx.Err() == nil {
+		for ctx.Err() == nil && agreed.Clock(ctx) {
 			i := int(next.Add(1)) - 1
 			if i >= n {
 				return

@@ -3,6 +3,8 @@ package records
 import (
 	"context"
 	"time"
+
+	"xinqiao/exchange/internal/core/agreed"
 )
 
 // A Timed table is like a Table, with an unencrypted time in front of each value. The table is indexed by that time,
@@ -60,6 +62,9 @@ func (t *timed[T]) Each(fn func(key []byte, at time.Time) error) error {
 
 func (t *timed[T]) Sweep(ctx context.Context, cutoff time.Time, lockName func(key []byte) (string, error),
 	drop func(key []byte) error) error {
+	if !agreed.Clock(ctx) {
+		return nil
+	}
 	expired := func(raw []byte) bool {
 		at, _, ok := cutTime(raw)
 		return ok && !at.After(cutoff)

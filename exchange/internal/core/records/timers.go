@@ -7,6 +7,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"xinqiao/exchange/internal/core/agreed"
 )
 
 // timerKind holds all timers and time indexes, each under its name, and the progress of their migrations.
@@ -126,6 +128,9 @@ var ErrLater = errors.New("handle the timer later")
 // handle fails, its timer stays for the next call and delays no other.
 func (t *Timers) Fire(ctx context.Context, now time.Time, lockName func(key []byte) string,
 	handle func(Timer) ([]Change, error)) error {
+	if !agreed.Clock(ctx) {
+		return nil
+	}
 	var failed error
 	err := t.EachDue(now, func(batch []Timer) error {
 		names := make([]string, len(batch))

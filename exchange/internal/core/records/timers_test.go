@@ -1,12 +1,15 @@
 package records
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 	"testing"
 	"time"
+
+	"xinqiao/exchange/internal/core/agreed"
 )
 
 func orderedTimes(db *DB) Ordered[time.Time] {
@@ -87,6 +90,10 @@ func TestFireBatchesAndKeepsFailedTimers(t *testing.T) {
 		changes = append(changes, table.Set(key, struct{}{}), timers.Set(Timer{At: time.UnixMilli(int64(i)), Key: key}))
 	}
 	check(t, db.Commit(changes...))
+	doubtful := agreed.With(t.Context(), func(context.Context) bool { return false })
+	check(t, timers.Fire(doubtful, time.Now(), nil, func(Timer) ([]Change, error) {
+		return nil, errors.New("a timer fires by a clock that the members do not share")
+	}))
 	before, failure := s.commits, errors.New("failed")
 	for _, commits := range []int{2, 2} { // the second run finds only the failed timer
 		err := timers.Fire(t.Context(), time.UnixMilli(batchSize+1), func([]byte) string { return "one lock" },

@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/agreed"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
@@ -46,7 +47,7 @@ func (s *Service) Run(ctx context.Context) {
 		case <-tick:
 			tick = jobs.Tick(time.Second)
 		}
-		if jobs.MayRun(ctx) && s.sweepDue.Swap(false) {
+		if agreed.Clock(ctx) && s.sweepDue.Swap(false) {
 			if err := s.sweep(ctx); err != nil && ctx.Err() == nil {
 				s.party.Log.Warn("failed to end watches", "err", err)
 			}

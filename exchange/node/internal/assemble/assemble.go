@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/citizen/portal"
+	"xinqiao/exchange/internal/core/agreed"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/node/internal/cluster"
@@ -71,7 +72,7 @@ func (p Part) AllJobs(reconciled, clockAgreed func(context.Context) bool) (all [
 	waiting := func(job Job) Job {
 		return func(ctx context.Context) {
 			if reconciled(ctx) {
-				job(jobs.OnlyWhile(ctx, clockAgreed))
+				job(agreed.With(ctx, clockAgreed))
 			}
 		}
 	}
