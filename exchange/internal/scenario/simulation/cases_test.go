@@ -57,6 +57,7 @@ func (s *simulation) submitCase(st step) {
 		}
 		s.requireTwo(st, err)
 	}
+	c.vouched = c.declined || s.checkOperator(c.clerk, caseItems()[0]) != nil
 	s.cases = append(s.cases, c)
 	s.checkNewCase(c, caseText(s.awaitCase(c)))
 }
@@ -216,7 +217,7 @@ func (s *simulation) closeCase(c *caseFile) {
 	s.sync()
 	s.portalOf(c.person).get("/api/v1/cases").decode(&list)
 	shown := slices.Contains(list.Data.Cases, listed{c.number, true, want})
-	if c.flaw != nil && shown && want.Result != "" {
+	if c.flaw != nil && !c.vouched && shown && want.Result != "" {
 		s.violate(entitled, "a stranger reads a case's decision in the portal", c.number)
 	}
 	if c.flaw == nil && !shown {

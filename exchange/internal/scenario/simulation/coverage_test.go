@@ -41,6 +41,7 @@ func rareRoutes() []rareRoute {
 		{"ConfirmValue|/withheld/.*/confirm|/console/corrections",
 			[]string{"file a correction", "answer a correction"}},
 		{"ReportImport|/withheld/.*/dismiss", []string{"issue"}},
+		{"DELETE /api/v1/deposits/", []string{"issue", "revoke"}},
 		{"/acting/end", []string{"act in the portal"}},
 		{"/deferral", []string{"register an order", "read on an order", "defer the notices"}},
 		{"/api/v1/cases/", []string{"submit a case", "update a case", "extend a case", "end a case"}},

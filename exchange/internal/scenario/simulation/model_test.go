@@ -98,6 +98,7 @@ type caseFile struct {
 	declined      bool            // the person has agreed to nothing
 	withdrawn     map[string]bool // by holder
 	flaw          *prohibition    // why it must release nothing
+	vouched       bool            // two officers have confirmed the number, and no holder could compare the name
 	closed, lost  bool
 	stored, epoch int
 	scan          string   // of its sheet
