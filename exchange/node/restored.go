@@ -245,12 +245,25 @@ func (r *restored) filter(c host.Config, confirmed string) (systemlog.Filtered, 
 		filtered, err = r.guard.Filter(systems, confirmed)
 	}
 	if err == nil && r.compared {
-		filtered, err = r.guard.HoldFormer(r.node.systemLog, filtered, confirmed)
+		filtered, err = r.holdFormer(filtered, confirmed)
 	}
 	if err != nil {
 		return filtered, err
 	}
 	return r.node.systemLog.Limit(filtered)
+}
+
+// holdFormer is Guard.HoldFormer. If that fails in a running node, as without its key agent, a stolen token must still
+// end. The node then refuses every system that has changed.
+func (r *restored) holdFormer(in systemlog.Filtered, confirmed string) (systemlog.Filtered, error) {
+	out, err := r.guard.HoldFormer(r.node.systemLog, in, confirmed)
+	inEffect := r.node.api.Systems()
+	if err == nil || len(inEffect) == 0 {
+		return out, err
+	}
+	r.node.host.Log.Warn("failed to compare the calling systems with earlier ones; "+
+		"new and changed systems are refused until the next reload", "err", err)
+	return in.Unchanged(inEffect), nil
 }
 
 func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {

@@ -2,6 +2,7 @@ package systemlog
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 	"time"
 
@@ -65,9 +66,13 @@ func (g Guard) readHistory(l *Log) (history, error) {
 		}
 		return err
 	})
-	h.Version = max(h.Version, fact.Ref().Version)
-	if found || err != nil {
-		return h, err
+	if err != nil { // a node with a damaged ledger must start, to be inspected
+		g.host.Log.Warn("failed to read the earlier calling systems from the ledger", "err", err)
+	} else {
+		h.Version = max(h.Version, fact.Ref().Version)
+	}
+	if found {
+		return h, nil
 	}
 	last, err := l.last()
 	h.resume(last)
@@ -220,6 +225,20 @@ func (g Guard) compare(h *history, s api.System, confirmed bool) (api.System, kn
 		return limited, left, admin.HoldNarrowed, err
 	}
 	return s, wanted, "", err
+}
+
+// Unchanged returns only those admitted systems that are in effect already. It replaces HoldFormer if that fails.
+func (f Filtered) Unchanged(inEffect []api.System) Filtered {
+	admitted := f.Admitted
+	f.Admitted = nil
+	for _, s := range admitted {
+		if slices.ContainsFunc(inEffect, func(other api.System) bool { return reflect.DeepEqual(s, other) }) {
+			f.Admitted = append(f.Admitted, s)
+		} else {
+			f.Waiting = append(f.Waiting, s)
+		}
+	}
+	return f
 }
 
 // Remember stores the systems that are in effect now.

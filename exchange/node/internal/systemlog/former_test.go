@@ -85,3 +85,13 @@ func TestFormerRights(t *testing.T) {
 		t.Errorf("new rights are limited to %+v", got)
 	}
 }
+
+func TestOnlyUnchangedSystemsWithoutAHistory(t *testing.T) {
+	t.Parallel()
+	kept := api.System{Name: "kept", TokenHash: gm.Digest{1}}
+	stolen, next := api.System{Name: "a", TokenHash: gm.Digest{2}}, api.System{Name: "a", TokenHash: gm.Digest{3}}
+	got := Filtered{Admitted: []api.System{kept, next}}.Unchanged([]api.System{kept, stolen, {Name: "removed"}})
+	if want := (Filtered{Admitted: []api.System{kept}, Waiting: []api.System{next}}); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v", got)
+	}
+}
