@@ -50,7 +50,8 @@ func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) 
 
 func ticketProvisions(tickets []authority.Ticket) (list []provision) {
 	for _, t := range tickets {
-		for _, value := range []string{"role " + string(t.Role), "unit " + string(t.Unit), fmt.Sprintf("key %x", t.Key)} {
+		values := []string{"role " + string(t.Role), "unit " + string(t.Unit), fmt.Sprintf("key %x", t.Key)}
+		for _, value := range values {
 			list = append(list, provision{string(t.Operator), value})
 		}
 	}

@@ -128,7 +128,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 		return &got(node.Signings(gm.Emmansun(), dept, cfg.Rules, s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)[0]
 	}
 	roster := func(s node.Standing, ids ...exchange.Operator) *governance.Signing {
-		return &got(node.NextRoster(gm.Emmansun(), withOperators(ids...), s, n.Now(), n.Now().AddDate(1, 0, 0)))(t).Signing
+		next := got(node.NextRoster(gm.Emmansun(), withOperators(ids...), s, n.Now(), n.Now().AddDate(1, 0, 0)))(t)
+		return &next.Signing
 	}
 	s := standing()
 	wantRevived(rules(s, withRetention("P29D")+"# and a later edit\n"), "minzheng-marriage-01 retain")

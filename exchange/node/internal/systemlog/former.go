@@ -108,7 +108,8 @@ func (h *history) resume(snap snapshot) {
 func (h *history) current(k knownSystem) (knownSystem, bool) {
 	i := slices.IndexFunc(h.Current, func(now knownSystem) bool { return now.Record.Name == k.Record.Name })
 	if i < 0 {
-		i = slices.IndexFunc(h.Current, func(now knownSystem) bool { return slices.ContainsFunc(k.Credentials, now.has) })
+		i = slices.IndexFunc(h.Current,
+			func(now knownSystem) bool { return slices.ContainsFunc(k.Credentials, now.has) })
 	}
 	if i < 0 {
 		return knownSystem{}, false

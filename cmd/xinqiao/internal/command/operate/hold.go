@@ -10,8 +10,8 @@ import (
 )
 
 func newHoldCommand() *cobra.Command {
-	return cli.Parent(&cobra.Command{Use: "hold", Short: "Manage what is off since a restore or because of an older file"}, newHoldList(),
-		newHoldConfirm())
+	cmd := &cobra.Command{Use: "hold", Short: "Manage what is off since a restore or because of an older file"}
+	return cli.Parent(cmd, newHoldList(), newHoldConfirm())
 }
 
 func newHoldList() *cobra.Command {

@@ -67,7 +67,8 @@ func (w *Withdrawals) update(ctx context.Context, confirmed exchange.Item) (with
 		}
 	}
 	slices.Sort(next.Items)
-	next.Items = slices.DeleteFunc(slices.Compact(next.Items), func(item exchange.Item) bool { return item == confirmed })
+	next.Items = slices.DeleteFunc(slices.Compact(next.Items),
+		func(item exchange.Item) bool { return item == confirmed })
 	withdrawn = map[exchange.Item]bool{}
 	for _, item := range next.Items {
 		withdrawn[item] = !inForce[item]
