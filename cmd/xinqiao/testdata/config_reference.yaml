@@ -1072,7 +1072,7 @@ sections:
         en: Lookups that the source gets at once, from 1 to 256.
         zh: 同时发往数据源的查询数，取 1 至 256。
       - key: concurrency.waiting
-        default: {en: three times `running`, zh: "`running` 的三倍"}
+        default: {en: "128, or three times `running` if that is more", zh: "128 与 `running` 的三倍中的较大者"}
         en: Further lookups that may wait, from 0 to 4,096.
         zh: 另可排队的查询数，取 0 至 4,096。
       - key: concurrency.per_requester

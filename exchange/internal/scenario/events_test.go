@@ -623,7 +623,7 @@ func eventsRestoredRequester(w eventsWorld) {
 	lost := must(counter.CreateWatch(w.t.Context(), client.NewKey(), q))(w.t)
 	restore()
 	w.await(counter, 1, exchange.EventWatchEnded, lost.ID)
-	if w.count(w.system("other"), exchange.EventWatchEnded, lost.ID) > 0 {
+	if w.count(w.system("township"), exchange.EventWatchEnded, lost.ID) > 0 {
 		w.t.Error("another system is told of the lost watch")
 	}
 }
