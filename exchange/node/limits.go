@@ -29,10 +29,11 @@ func limitsReached(h *host.Host) (list []fair.Reached) {
 }
 
 func sampleLimits(s metrics.Scrape, h *host.Host) {
+	const name, help = "limit_reached", "1 for a calling system or a holder that has reached a limit."
 	list := limitsReached(h)
-	s.Gauge("limits_reached", "Limits that calling systems and holders have reached.", float64(len(list)))
-	for _, r := range list[:min(len(list), maxLimitSeries)] {
-		s.Gauge("limit_reached", "Always 1; a calling system or a holder that has reached a limit.", 1,
-			"name", r.Name, "limit", string(r.Limit))
+	named := list[:min(len(list), maxLimitSeries)]
+	for _, r := range named {
+		s.Gauge(name, help, 1, "name", r.Name, "limit", string(r.Limit))
 	}
+	s.Gauge(name, help, metrics.Bool(len(list) > len(named)), "name", "(other)", "limit", "(other)")
 }

@@ -1,6 +1,7 @@
 package source_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -425,6 +426,11 @@ func TestSlowItem(t *testing.T) {
 	t.Cleanup(srv.Close)
 	s := service(t, srv.Listener.Addr().String())
 	s.Items[household] = source.Question{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"members": "/members"}}
+	slow := s.Items[marriage]
+	options := *cmp.Or(slow.Options, &source.Options{})
+	options.Concurrency = &source.Concurrency{Waiting: new(12)}
+	slow.Options = &options
+	s.Items[marriage] = slow
 	at := &clock{now: now()}
 	d, err := attach(t, newKeys(t), source.Config{Within: within, Service: s}, at)
 	if err != nil {
