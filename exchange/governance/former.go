@@ -107,5 +107,32 @@ func (d drafts) revivedPeople(s *Signing, was, next []authority.Ticket, reinstat
 		func(id string) bool { return slices.Contains(reinstate, exchange.Operator(id)) })
 }
 
+// ErrForked refuses to publish a signed file for which Forked is true.
+var ErrForked = fmt.Errorf("%w: it was signed from older files, and brings back what was removed or replaced; "+
+	"put the current files back, and sign again while the node runs", rule.ErrBundle)
+
+// Forked reports whether the signed file of a kind brings back what the ledger's version has removed, although its
+// signers compared it with another version. Without the ledger, as on a stopped node, they compare it with the file on
+// disk, and each signature takes an older copy one version further.
+func Forked(dir string, kind rule.Kind, s Standing) bool {
+	if s.Rules == nil {
+		return false
+	}
+	e, held := gm.Emmansun(), s.Rules.Bundles[kind]
+	b, m, err := ReadSigned(dir, kind)
+	if err != nil || len(held.Former) == 0 || m.Version <= held.Serial || m.Previous == (gm.Digest{}) {
+		return false // without Previous, the signers were shown everything as new
+	}
+	if current, _, err := rule.DecodeSigned(held.Content); err == nil && m.Previous == e.Sum(current.Manifest) {
+		return false
+	}
+	var tickets []authority.Ticket
+	if kind == rule.KindRoster {
+		tickets, _ = ReadTickets(dir) // without them, the roster is not published either
+	}
+	former := setOf(held.Former)
+	return slices.ContainsFunc(Provisions(e, kind, b.Files, tickets), func(digest string) bool { return former[digest] })
+}
+
 // ConfirmRevived lets Sign sign a change that has Revived. Call it only if the signer has seen that list and agreed.
 func (s *Signing) ConfirmRevived() { s.confirmed = true }

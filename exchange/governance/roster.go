@@ -118,6 +118,9 @@ func (d drafts) roster(staff Staff, people []authority.Operator,
 	if m.Version > d.standing.Rules.Bundles[rule.KindRoster].Serial {
 		kept = append(kept, staff.known...) // the standing may be too old to know who is suspended
 	}
+	if Forked(d.dir, rule.KindRoster, d.standing) {
+		kept = append(kept, staff.known...) // the second signer must find it forked too
+	}
 	have := setOf(r.tickets)
 	for _, t := range kept {
 		if !have[t] {

@@ -26,14 +26,14 @@ func missingTickets(e gm.Engine, bundle rule.Signed, tickets []authority.Ticket)
 }
 
 // Outdated reports whether dir has a signed file of a kind that is older than the ledger's version, or that can no
-// longer be published because a signer has left.
+// longer be published because a signer has left or it is Forked.
 func Outdated(dir string, kind rule.Kind, s Standing, now time.Time) bool {
 	if errors.Is(CheckNotReturned(dir, kind), ErrReturned) { // it has overwritten the version in force
 		return true
 	}
 	b, m, err := ReadSigned(dir, kind)
 	return err == nil && s.Rules != nil && m.Version > 0 &&
-		(m.Version < s.Rules.Bundles[kind].Serial || s.disowns(b, m, now))
+		(m.Version < s.Rules.Bundles[kind].Serial || s.disowns(b, m, now) || Forked(dir, kind, s))
 }
 
 // unaccounted returns the people who could be behind an unidentified suspension.

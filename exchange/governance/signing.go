@@ -257,7 +257,7 @@ func newestSigned(
 	}
 	held := s.Rules.Bundles[kind]
 	switch {
-	case (held.Serial == 0 || held.Serial < m.Version) && !s.disowns(last, m, now):
+	case (held.Serial == 0 || held.Serial < m.Version) && !s.disowns(last, m, now) && !Forked(dir, kind, s):
 		return last, m, nil
 	case held.Content == nil: // withdrawn, or put there by somebody else: it is signed anew
 		return rule.Signed{}, rule.Manifest{}, nil

@@ -107,6 +107,8 @@ func olderSignedFiles(t *testing.T, n *network) {
 		got(n.Nodes[dept].PublishRoster(soon(t)))(t)
 	}
 	publish(withRetention("P29D"), withOperators("leaver"))
+	older := t.TempDir()
+	check(t, os.CopyFS(older, os.DirFS(cfg.Rules)))
 	publish(withRetention("P28D"), withOperators("first"))
 	publish(withRetention("P27D"), withOperators("first", "second"))
 	n.Stop(t, dept)
@@ -140,6 +142,21 @@ func olderSignedFiles(t *testing.T, n *network) {
 	stopped := got(node.FoundingStanding(cfg.Genesis))(t) // it cannot tell what is new
 	wantRevived(rules(stopped, withRetention("P29D")), "minzheng-marriage-01 retain")
 	wantRevived(roster(stopped, "first", "leaver"), "leaver")
+
+	// Signed often enough without the ledger, an older copy passes the ledger's version.
+	check(t, errors.Join(os.RemoveAll(cfg.Rules), os.CopyFS(cfg.Rules, os.DirFS(older))))
+	for _, id := range []exchange.Operator{"third", "fourth", "fifth"} {
+		check(t, os.WriteFile(path, []byte(withRetention("P29D")+"# "+string(id)+"\n"), 0o600))
+		check(t, site.SignRules(stopped, n.Now()))
+		check(t, site.SignRoster(withOperators("leaver", id).Operators, stopped, n.Now()))
+	}
+	_, errRules := n.Nodes[dept].Publish(soon(t))
+	_, errRoster := n.Nodes[dept].PublishRoster(soon(t))
+	if !errors.Is(errRules, governance.ErrForked) || !errors.Is(errRoster, governance.ErrForked) {
+		t.Errorf("publishing the rules gives %v, and the roster %v", errRules, errRoster)
+	}
+	wantRevived(rules(standing(), withRetention("P29D")), "minzheng-marriage-01 retain")
+	wantRevived(roster(standing(), "leaver"), "leaver")
 	publish(original, cfg)
 }
 

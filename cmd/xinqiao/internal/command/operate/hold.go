@@ -65,7 +65,8 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 				"  configure the current contract and reload, or have the owner check this one\n", h.Name)
 		case admin.HoldWithdrawn:
 			cli.Printf(cmd, w, "%s: withdrawn, so a catalogue file that has it cannot be published\n"+
-				"  delete the item from that file and publish it, or check that it should be offered again\n", h.Name)
+				"  delete it from that file and from sources in node.yaml, and publish; "+
+				"or check that it should be offered again\n", h.Name)
 		case admin.HoldNotices:
 			cli.Printf(cmd, w, "%s: no notice is listed as due, because deferrals since the backup may be lost\n"+
 				"  have the supervisors' deferrals entered again; xinqiao notice list shows the notices\n", h.Name)

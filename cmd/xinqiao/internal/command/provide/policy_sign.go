@@ -191,7 +191,8 @@ func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) e
 		cli.Visible(strings.Join(s.Revived, ", ")))
 	if !w.bringBack && w.keys.Keyring != "" {
 		return cli.Hint(errors.New("nothing was signed, because the files may be an older copy"),
-			"put the current files back; or, if all of that should apply again, add --bring-back")
+			"start the node if it is stopped, so that it can tell; put the current files back; "+
+				"or, if all of that should apply again, add --bring-back")
 	}
 	s.ConfirmRevived()
 	return nil

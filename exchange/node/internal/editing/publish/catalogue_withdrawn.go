@@ -108,6 +108,6 @@ func (w *Withdrawals) Confirm(ctx context.Context, item exchange.Item) error {
 func withdrawnError(item exchange.Item) error {
 	return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeRestored, Op: "node.PublishCatalogue",
 		Msg: fmt.Sprintf("%s was withdrawn, but the catalogue file offers it", item),
-		Hint: "delete it from the file; or, to offer it again, run xinqiao hold confirm " + WithdrawnHold +
-			string(item)}
+		Hint: "delete it from the file, and from sources in node.yaml; or, to offer it again, " +
+			"run xinqiao hold confirm " + WithdrawnHold + string(item)}
 }

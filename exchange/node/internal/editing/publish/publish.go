@@ -96,7 +96,14 @@ func (p *Publisher) signedChange(ctx context.Context, kind rule.Kind) (*publicat
 	if err != nil || inForce {
 		return nil, m.Version, err
 	}
-	return next, m.Version, p.checkBundle(ctx, signed, terms)
+	standing, err := p.RuleStanding(ctx)
+	if err != nil {
+		return nil, m.Version, err
+	}
+	if governance.Forked(p.host.Config.Rules, kind, standing) {
+		return nil, m.Version, governance.ErrForked
+	}
+	return next, m.Version, p.checkBundle(ctx, signed, terms, standing)
 }
 
 // placeOnLedger sets the version that a bundle's change replaces, and returns the terms that it must meet now.
@@ -119,7 +126,9 @@ func (p *Publisher) placeOnLedger(
 }
 
 // checkBundle refuses a bundle that is not properly signed, or whose changes do not compile. Matters have a review.
-func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms rule.Terms) error {
+func (p *Publisher) checkBundle(
+	ctx context.Context, signed rule.Signed, terms rule.Terms, standing governance.Standing,
+) error {
 	words, err := p.broker.Words(ctx)
 	if err != nil {
 		return err
@@ -133,10 +142,6 @@ func (p *Publisher) checkBundle(ctx context.Context, signed rule.Signed, terms r
 	}
 	if terms.Kind == rule.KindRoster {
 		_, err := authority.DecodeRoster(signed.Files[rule.RosterFile])
-		return err
-	}
-	standing, err := p.RuleStanding(ctx)
-	if err != nil {
 		return err
 	}
 	_, err = rule.ParsePublished(terms.Publisher, signed.Files, p.KeptRules(standing, signed.Files), words)
