@@ -26,7 +26,7 @@ const (
 	CodeWebhook       Code = "XQ-REQ-WEBHOOK"         // a webhook did not accept a redelivery
 	CodeDocument      Code = "XQ-REQ-DOCUMENT"        // the attachment cannot get a visible annotation
 	CodeRate          Code = "XQ-REQ-RATE"            // one system sends too fast
-	CodeDenials       Code = "XQ-REQ-DENIALS"         // one system's new duties wait, because so many of its requests were denied
+	CodeDenials       Code = "XQ-REQ-DENIALS"         // one system's new duties wait because of its denials
 	CodeCorrection    Code = "XQ-REQ-CORRECTION"      // the correction was filed or answered already, and otherwise
 	CodeLicence       Code = "XQ-REQ-LICENCE"         // an identifier that is none, or a step that the licence's state does not allow
 	CodeNoEndpoint    Code = "XQ-REQ-NO-ENDPOINT"     // the system has no such endpoint, or it is not in force

@@ -18,7 +18,7 @@ import (
 	"xinqiao/exchange/internal/core/fair"
 )
 
-// A stall keeps requests from ending until it is closed. It stands for a body that stops, or a caller that does not read.
+// A stall keeps requests from ending until it is closed. It stands for a stalled body or an unread response.
 type stall struct {
 	reached atomic.Int32
 	ended   chan struct{}

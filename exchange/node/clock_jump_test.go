@@ -35,7 +35,8 @@ func TestClockThatJumpsAloneDeletesNothing(t *testing.T) {
 	}
 
 	ahead.Store(int64(jump))
-	wait.Until(t, "the node notices the jump", func() bool { return bytes.Contains(n.Log.Bytes(), []byte("clock is ahead")) })
+	wait.Until(t, "the node notices the jump",
+		func() bool { return bytes.Contains(n.Log.Bytes(), []byte("clock is ahead")) })
 	<-jobs.Tick(5 * time.Second) // the turn of the expiry, whose ticks are the same
 	<-jobs.Tick(time.Second)
 	ahead.Store(0)

@@ -233,7 +233,7 @@ func (m *Manager) newBulkDuty(
 ) (registered, error) {
 	if wait := m.cfg.Denials.DutyWait(system, f.Provider, m.party.Clock()); wait > 0 {
 		return registered{}, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeDenials, Op: opRegisterDuty,
-			Msg:        string(f.Provider) + " has recently denied too many requests of this system; no duty was registered",
+			Msg:        string(f.Provider) + " has denied too many requests of this system; no duty was registered",
 			RetryAfter: wait}
 	}
 	if err := m.admit(ctx, opRegisterDuty, workOf(f), f.Covered); err != nil {
@@ -277,8 +277,8 @@ func (m *Manager) newDuty(ctx context.Context, id ledger.ID, f exchange.DutyForm
 	}
 	record, err := authority.FromDuty(id, m.party.Self, f, law, m.party.Clock())
 	if err != nil {
-		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opRegisterDuty, Msg: err.Error(),
-			Hint: "see the API description for the fields of a statutory duty", Err: err}
+		return registered{}, &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: opRegisterDuty,
+			Msg: err.Error(), Hint: "see the API description for the fields of a statutory duty", Err: err}
 	}
 	return m.prepareRecord(id, record)
 }

@@ -153,9 +153,12 @@ func (n *neighbourhood) readNothing(b *testing.B) (stop func()) {
 // connect opens connections, sends a request repeatedly on each, and reads nothing.
 func (n *neighbourhood) connect(b *testing.B, connections int, target, rest string, repeat int) (stop func()) {
 	addr := strings.TrimPrefix(n.site.URL, "https://")
-	request := fmt.Sprintf("%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n%s", target, addr, neighbourToken, rest)
+	request := fmt.Sprintf("%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n%s",
+		target, addr, neighbourToken, rest)
 	dialer := &net.Dialer{Control: func(_, _ string, c syscall.RawConn) error {
-		return c.Control(func(fd uintptr) { _ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 4096) })
+		return c.Control(func(fd uintptr) {
+			_ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 4096)
+		})
 	}}
 	var open []*tls.Conn
 	for range connections {
