@@ -255,6 +255,7 @@ func TestRestoreLostExchange(t *testing.T) {
 	p.must("recover", "--config", config, "recovery.xq")
 	begin() // before the others: they come back empty, and are told at their start what they have forgotten
 	for _, dept := range []exchange.Dept{demo.Weijian, demo.Renshe, demo.Shuiwu} {
+		p.must("rejoin", "--config", p.config(dept))
 		if err := c.Start(dept); err != nil {
 			t.Fatal(err)
 		}
