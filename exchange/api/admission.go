@@ -70,17 +70,25 @@ func (s *server) admit(r *http.Request, rt route, sys System) error {
 			s.cfg.Limits.Note(sys.Name, fair.SystemRequests)
 		}
 		if err != nil {
-			return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
-				Msg:  "too many requests of this system are in progress",
-				Hint: "send fewer requests at once, and send and read each of them without delay"}
+			return errSystemBusy()
 		}
 		in.places = append(in.places, place)
 		excess = excess || place.Excess
 	}
 	if rt.lane() == ordinaryLane && (sys.Name != "" || excess) {
-		s.gate.Pass(r.Context(), sys.Name, excess)
+		place, err := s.gate.Pass(r.Context(), sys.Name, excess, placeWithin)
+		if err != nil {
+			return errSystemBusy()
+		}
+		in.places = append(in.places, place)
 	}
 	return s.admitUpload(r, sys)
+}
+
+func errSystemBusy() error {
+	return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy,
+		Msg:  "too many requests of this system are in progress",
+		Hint: "send fewer requests at once, and send and read each of them without delay"}
 }
 
 // admitFile takes the places of a file transfer, and one in each of more. A request holds them to its end.

@@ -143,7 +143,7 @@ func New(cfg Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{cfg: cfg, texts: texts, pace: newPace(), gate: &fair.Gate{},
+	s := &server{cfg: cfg, texts: texts, pace: newPace(), gate: fair.NewGate(),
 		replays:  httpsig.NewReplays(cfg.Engine, cfg.Clock(), maxNonces),
 		files:    []*fair.Pool{newFilePool(cfg.MaxInFlight / 4)},
 		readable: newFilePool(maxReadable), rolls: newFilePool(maxRolls)}

@@ -105,12 +105,13 @@ func TestNoPlaceIsLostOrDoubled(t *testing.T) {
 
 func TestOnlyExcessRequestsGiveWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g Gate
+		g := NewGate()
 		expect := func(what, system string, excess bool, want time.Duration) {
 			t.Helper()
 			start := time.Now()
-			g.Pass(t.Context(), system, excess)
-			if got := time.Since(start); got != want {
+			place, err := g.Pass(t.Context(), system, excess, time.Hour)
+			place.Release()
+			if got := time.Since(start); got != want || err != nil {
 				t.Errorf("%s waits %v, want %v", what, got, want)
 			}
 		}
@@ -121,6 +122,12 @@ func TestOnlyExcessRequestsGiveWay(t *testing.T) {
 		expect("a request within the share beside it", "flood", false, 0)
 		expect("an excess request beside it", "flood", true, period/2)
 		expect("an excess request in the slice", "flood", true, 0)
+		for range excessPlaces {
+			_, _ = g.Pass(t.Context(), "flood", true, 0)
+		}
+		if _, err := g.Pass(t.Context(), "flood", true, 0); !errors.Is(err, ErrFull) {
+			t.Errorf("a further excess request gets %v", err)
+		}
 		Sleep(t.Context(), activeFor+period/2)
 		expect("an excess request after the other has gone", "flood", true, 0)
 	})

@@ -49,7 +49,7 @@ type waiter struct {
 	granted chan struct{}
 }
 
-// A Place is what a caller holds until it calls Release, once.
+// A Place is what a caller holds until it calls Release, once. The zero Place holds nothing.
 type Place struct {
 	// Last is set if it completes the caller's share.
 	Last bool
@@ -136,6 +136,9 @@ func (p *Pool) forgetIfIdle(c *caller) {
 // Release gives the place back.
 func (place Place) Release() {
 	p := place.pool
+	if p == nil {
+		return
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.taken--
