@@ -110,7 +110,9 @@ func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 	if err != nil {
 		return err
 	}
-	h.resume(state.Recorded)
+	if newest > 0 { // a ledger without any snapshot has removed no system
+		h.resume(state.Recorded)
+	}
 	return errors.Join(g.history.Put([]byte(historyKey), h), g.table.Put([]byte(guardKey), state))
 }
 
