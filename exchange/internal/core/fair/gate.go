@@ -12,8 +12,8 @@ const (
 	// excessPlaces of them run at once, so that they have ended soon after it. Places alone would not do: enough of
 	// them to keep a slow holder busy also saturate the processor when the holder is fast.
 	period       = time.Second
-	slice        = period / 5
-	excessPlaces = 16
+	slice        = period / 8
+	excessPlaces = 8
 	// activeFor is how long a system counts as active after a request.
 	activeFor = 10 * time.Second
 )
