@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xinqiao/exchange/nodetest/wait"
 )
@@ -38,19 +37,14 @@ func (s *suite) emptiedVoter(t *testing.T, p *pair) {
 	for _, h := range p.hosts {
 		h.kill(t)
 	}
-	leaderless := func() bool { return must(s.witness.clusterStatus(t))(t).Leader == "" }
-	wait.Until(t, "the leader has stepped down", leaderless)
-	must(xinqiao("rejoin"))(t)
-	voter.start(t)
-	wait.Until(t, "doctor names recover", func() bool {
-		out, _ := xinqiao("doctor") // it fails
-		return strings.Contains(out, "xinqiao recover")
+	s.checkNoElection(t, func() {
+		must(xinqiao("rejoin"))(t)
+		voter.start(t)
+		wait.Until(t, "doctor names recover", func() bool {
+			out, _ := xinqiao("doctor") // it fails
+			return strings.Contains(out, "xinqiao recover")
+		})
 	})
-	for end := time.Now().Add(4 * time.Second); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
-		if !leaderless() {
-			t.Fatal("an emptied voter has elected a leader")
-		}
-	}
 
 	voter.kill(t)
 	check(t, os.RemoveAll(data))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -22,12 +21,15 @@ const patience = 2 * time.Minute
 // A load plays the departments' systems, and remembers what the nodes have acknowledged.
 type load struct {
 	*cluster
-	t            *testing.T
-	workers      sync.WaitGroup
-	stopped      atomic.Bool
-	urgent       atomic.Bool // the workflows do not pause
-	cursor       string      // of the requester's event consumer
+	t       *testing.T
+	workers sync.WaitGroup
+	stopped atomic.Bool
+	urgent  atomic.Bool // the workflows do not pause
+	cursor  string      // of the requester's event consumer
+
+	holderMu     sync.Mutex // a workflow and a trial can wait for the holder's events at once
 	holderCursor string
+	holderEvents map[event]bool // all before holderCursor
 
 	mu       sync.Mutex
 	writes   []func() error        // each reads an acknowledged write back
@@ -45,7 +47,7 @@ type event struct {
 
 func newLoad(t *testing.T, c *cluster) *load {
 	return &load{cluster: c, t: t, accesses: map[uint64]bool{}, consents: map[string]bool{},
-		retried: map[exchange.Code]int{}}
+		retried: map[exchange.Code]int{}, holderEvents: map[event]bool{}}
 }
 
 // start repeats each workflow, with a pause between its runs.
@@ -138,11 +140,15 @@ func (l *load) consumeEvents() error {
 
 // awaitHolderEvent reads on in the holder's journal until an event comes.
 func (l *load) awaitHolderEvent(want event) (err error) {
-	wanted := func(e exchange.Event) bool { return want == event{e.Type, e.Ref} }
+	l.holderMu.Lock()
+	defer l.holderMu.Unlock()
 	for start := time.Now(); time.Since(start) < patience; time.Sleep(200 * time.Millisecond) {
 		var events []exchange.Event
 		events, l.holderCursor, err = l.readEvents(l.holder, l.holderCursor)
-		if err != nil || slices.ContainsFunc(events, wanted) {
+		for _, e := range events {
+			l.holderEvents[event{e.Type, e.Ref}] = true
+		}
+		if err != nil || l.holderEvents[want] {
 			return err
 		}
 	}

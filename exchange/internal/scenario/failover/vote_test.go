@@ -87,15 +87,22 @@ func (s *suite) voteAtStandby(t *testing.T, p *pair) {
 	s.restoreObserver(t)
 }
 
-// checkNoVote starts a host that has forgotten entries, and watches for longer than an election takes.
+// checkNoVote starts a host that has forgotten entries, which must say so and elect nobody.
 func (s *suite) checkNoVote(t *testing.T, h *host, start func(*testing.T)) {
+	s.checkNoElection(t, func() {
+		start(t)
+		wait.Until(t, "the host says why it cannot vote", func() bool {
+			status, _ := h.status(t) // fails until it listens
+			return strings.Contains(status.This.Problem, "cannot vote")
+		})
+	})
+}
+
+// checkNoElection calls start once there is no leader, and then watches for longer than an election takes.
+func (s *suite) checkNoElection(t *testing.T, start func()) {
 	leaderless := func() bool { return must(s.witness.clusterStatus(t))(t).Leader == "" }
 	wait.Until(t, "the leader has stepped down", leaderless)
-	start(t)
-	wait.Until(t, "the host says why it cannot vote", func() bool {
-		status, _ := h.status(t) // fails until it listens
-		return strings.Contains(status.This.Problem, "cannot vote")
-	})
+	start()
 	for end := time.Now().Add(4 * time.Second); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		if !leaderless() {
 			t.Fatal("a host that has forgotten entries has elected a leader")
