@@ -3,11 +3,16 @@
 package failover
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"fmt"
+	"log"
 	"net"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,6 +34,7 @@ const neighbourToken = "the-token-of-the-neighbour"
 // A neighbourhood is the demo's nodes as processes, with a second system at the requester.
 type neighbourhood struct {
 	*demo.Cluster
+	webCA           []byte
 	roots           *x509.CertPool
 	site            demo.Site
 	good, neighbour *client.Client
@@ -75,7 +81,7 @@ func startNeighbourhood(b *testing.B) *neighbourhood {
 	people := must(demo.People())(b)
 	network := must(demo.SetupFor(b.TempDir(), "auto", time.Now(), people))(b)
 	b.Cleanup(func() { check(b, network.Close()) })
-	n := &neighbourhood{roots: x509.NewCertPool(), site: network.Site(requester), people: people}
+	n := &neighbourhood{webCA: network.WebCA, roots: x509.NewCertPool(), site: network.Site(requester), people: people}
 	n.roots.AppendCertsFromPEM(network.WebCA)
 	replaceInFile(b, n.site.Config, "\nsystems:\n", fmt.Sprintf(
 		"\nsystems:\n- {name: neighbour, token_sm3: %x, scopes: [exchange, consent, catalogue], expires: %q}\n",
@@ -174,18 +180,55 @@ func (n *neighbourhood) connect(b *testing.B, connections int, target, rest stri
 	}
 }
 
+// flood starts a process that sends from 400 threads. In this process, they would hold up the measured system's client.
 func (n *neighbourhood) flood(b *testing.B) (stop func()) {
-	ctx, cancel := context.WithCancel(b.Context())
-	var threads sync.WaitGroup
-	for range 400 {
-		threads.Go(func() {
-			for ctx.Err() == nil {
-				_ = n.exchange(ctx, n.neighbour) // a refusal is repeated at once
-			}
-		})
-	}
+	const casesOfFlood = 50_000
+	last := n.cases.Add(casesOfFlood)
+	order := must(json.Marshal(floodOrder{URL: n.site.URL, WebCA: n.webCA, AfterCase: last - casesOfFlood}))(b)
+	process := exec.CommandContext(b.Context(), must(os.Executable())(b))
+	process.Env = append(os.Environ(), floodVariable+"="+string(order))
+	started := must(process.StdoutPipe())(b)
+	check(b, process.Start())
+	must(started.Read(make([]byte, 1)))(b)
 	return func() {
-		cancel()
-		threads.Wait()
+		check(b, process.Process.Kill())
+		_ = process.Wait() // it reports the signal
 	}
+}
+
+// floodVariable holds the floodOrder of a process that runs no tests.
+const floodVariable = "XINQIAO_TEST_FLOOD"
+
+type floodOrder struct {
+	URL       string
+	WebCA     []byte
+	AfterCase int64
+}
+
+func TestMain(m *testing.M) {
+	if order := os.Getenv(floodVariable); order != "" {
+		log.Fatal(floodForever(order))
+	}
+	m.Run()
+}
+
+func floodForever(encoded string) error {
+	var order floodOrder
+	people, err := demo.People()
+	if err = cmp.Or(err, json.Unmarshal([]byte(encoded), &order)); err != nil {
+		return err
+	}
+	n := &neighbourhood{roots: x509.NewCertPool(), people: people}
+	n.roots.AppendCertsFromPEM(order.WebCA)
+	n.cases.Store(order.AfterCase)
+	api := client.New(order.URL, n.roots, neighbourToken).Once()
+	fmt.Println("started")
+	for range 400 {
+		go func() {
+			for {
+				_ = n.exchange(context.Background(), api) // a refusal is repeated at once
+			}
+		}()
+	}
+	select {}
 }
