@@ -58,7 +58,7 @@ func (l *Ledger) CheckSigner(dept exchange.Dept) error {
 	l.mu.RUnlock()
 	if cert == nil {
 		return keyError(fmt.Sprintf("the ledger has no certificate in force for %s", dept),
-			"the sharing authority sets one with xinqiao member set")
+			"wait until this node has caught up; if it has, the sharing authority sets one with xinqiao member set")
 	}
 	if _, _, err := l.usable(cert, now); err != nil {
 		return expiredError(dept, err)

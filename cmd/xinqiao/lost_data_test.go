@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -57,7 +58,12 @@ func TestMajorityLosesData(t *testing.T) {
 	h.empty(demo.Zhujian)
 	h.says("xinqiao rejoin", serve...)
 	h.says("xinqiao rejoin", join...)
-	h.says("the data directory is empty", "doctor", "--config", config, "--lang", "en")
+	h.says("存放数据目录的卷是否已挂载", append(serve, "--lang", "zh")...)
+	h.says("is the volume with the data directory mounted?", "backup", "--config", config, "--out", "none.xqb")
+	out := h.refused(cli.ExitFailed, "doctor", "--config", config, "--lang", "en")
+	if !strings.Contains(out, "the data directory is empty") || regexp.MustCompile(`ok +(data|ledger) `).MatchString(out) {
+		t.Errorf("doctor says:\n%s", out)
+	}
 	if !h.gone("zhujian", "data") {
 		t.Fatal("a data directory was created")
 	}

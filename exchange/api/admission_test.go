@@ -92,8 +92,12 @@ func TestMisbehavingSystemTakesOnlyItsShare(t *testing.T) {
 			})
 			s := &stall{ended: make(chan struct{})}
 			var all sync.WaitGroup
+			var ended atomic.Int32
 			for range 20 {
-				all.Go(func() { c.send(r.handler, s) })
+				all.Go(func() {
+					c.send(r.handler, s)
+					ended.Add(1)
+				})
 				synctest.Wait()
 			}
 			if got := s.reached.Load(); got != c.holds {
@@ -113,6 +117,11 @@ func TestMisbehavingSystemTakesOnlyItsShare(t *testing.T) {
 			}
 			if got := limits.Recent(); !slices.Equal(got, want) {
 				t.Errorf("%s: at their limit are %v", name, got)
+			}
+			time.Sleep(time.Minute) // of the bubble's clock
+			unreadRefusals := s.reached.Load() - c.holds
+			if got := ended.Load() + unreadRefusals; got != 20-c.holds {
+				t.Errorf("%s: %d requests are refused in the end, want %d", name, got, 20-c.holds)
 			}
 			close(s.ended)
 			all.Wait()

@@ -239,6 +239,11 @@ func Load(path string) (Config, error) {
 	return host.Load(path)
 }
 
+// LedgerFile calls [host.LedgerFile].
+func LedgerFile(c Config) string {
+	return host.LedgerFile(c)
+}
+
 // Forged calls [governance.Forged].
 func Forged(list []ConsentAnswer, dept exchange.Dept) (denied, all int) {
 	return governance.Forged(list, dept)

@@ -59,7 +59,7 @@ func TestTearAnEmptySegment(t *testing.T) {
 	home := t.TempDir()
 	dir := filepath.Join(home, "raft")
 	// Check creates the first segment.
-	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "log"), 0o700), replica.Check(dir, 0), tear(home)); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "log"), 0o700), replica.Check(dir, 0, false), tear(home)); err != nil {
 		t.Fatal(err)
 	}
 	files, err := filepath.Glob(filepath.Join(dir, "log", "*.wal"))
@@ -69,7 +69,7 @@ func TestTearAnEmptySegment(t *testing.T) {
 	if content, err := os.ReadFile(files[0]); err != nil || !bytes.Contains(content, []byte{0xff}) {
 		t.Errorf("the segment has no torn record: %v", err)
 	}
-	if err := replica.Check(dir, 0); err != nil {
+	if err := replica.Check(dir, 0, false); err != nil {
 		t.Errorf("the torn log does not open: %v", err)
 	}
 }

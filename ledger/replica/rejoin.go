@@ -32,7 +32,7 @@ const rejoinFile = "rejoining"
 // there was none. A directory that is already marked stays, unless it is damaged.
 func Rejoin(dir string) (aside string, err error) {
 	if Rejoining(dir) {
-		if err := Check(dir, 0); !errors.Is(err, ErrLogDamaged) && !errors.Is(err, ErrVotes) {
+		if err := Check(dir, 0, false); !errors.Is(err, ErrLogDamaged) && !errors.Is(err, ErrVotes) {
 			return "", err
 		}
 	}

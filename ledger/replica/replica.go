@@ -349,10 +349,8 @@ func (r *Replica) start(rc *raft.Config, st stores) error {
 			return err
 		}
 	}
-	// A replica that never voted may lose its log: it gets it all again. So does one
-	// that votes only when it has.
-	if last < applied && (last > 0 || !rejoins && (first || st.votes.voted())) {
-		return logBehind(r.cfg.Dir, last, applied)
+	if err := checkLogEnd(r.cfg.Dir, last, applied, !rejoins && (first || st.votes.voted())); err != nil {
+		return err
 	}
 	if !rejoins {
 		if err := r.checkLoss(st, last); err != nil {

@@ -149,8 +149,8 @@ func (s logSegments) Open(info types.SegmentInfo) (types.SegmentReader, error) {
 }
 
 // Check opens the votes and the log of the stopped replica in dir as Open does, and reads every entry. applied is the
-// ledger's AppliedIndex.
-func Check(dir string, applied uint64) error {
+// ledger's AppliedIndex, and founder says whether the replica is in Config.Voters.
+func Check(dir string, applied uint64, founder bool) error {
 	logDir := filepath.Join(dir, "log")
 	if !exists(logDir) {
 		return nil
@@ -184,10 +184,7 @@ func Check(dir string, applied uint64) error {
 		}
 		last = max(last, snapshot.Index)
 	}
-	if last < applied && (last > 0 || votes.voted() && !exists(filepath.Join(dir, rejoinFile))) {
-		return logBehind(dir, last, applied)
-	}
-	return nil
+	return checkLogEnd(dir, last, applied, !Rejoining(dir) && (founder || votes.voted()))
 }
 
 // readLog reads every entry and returns the last index.
@@ -216,7 +213,12 @@ func snapshotError(dir string, snapshot *raft.SnapshotMeta, err error) error {
 	return fmt.Errorf("read the newest raft snapshot: %w", logError(filepath.Join(dir, "snapshots", snapshot.ID), err))
 }
 
-func logBehind(dir string, last, applied uint64) error {
+// checkLogEnd fails if the log ends before what the ledger has applied. A replica whose vote has never counted, or
+// counts only after it has caught up, may lose its whole log: it gets it all again.
+func checkLogEnd(dir string, last, applied uint64, voteCounts bool) error {
+	if last >= applied || last == 0 && !voteCounts {
+		return nil
+	}
 	return fmt.Errorf("%s: %w: it ends at %d, the ledger has applied %d", filepath.Join(dir, "log"), ErrLogBehind, last,
 		applied)
 }

@@ -54,7 +54,7 @@ func TestDamagedLog(t *testing.T) {
 				t.Fatal(err)
 			}
 			// raft-wal discards a damaged last write, so the damaged entry must not be the last.
-			err = errors.Join(log.StoreLog(command(2, 1, "bb")), log.Close(), Check(n.dir, 2))
+			err = errors.Join(log.StoreLog(command(2, 1, "bb")), log.Close(), Check(n.dir, 2, true))
 			if err = errors.Join(err, c.damage(filepath.Join(n.dir, c.file))); err != nil {
 				t.Fatal(err)
 			}
@@ -65,7 +65,7 @@ func TestDamagedLog(t *testing.T) {
 			defer l.Close()
 			dial := func(context.Context, string, exchange.Dept) (net.Conn, error) { return nil, net.ErrClosed }
 			_, opened := Open(cluster.config(n), &recorder{}, cluster, l, dial)
-			for _, err := range []error{Check(n.dir, 2), opened} {
+			for _, err := range []error{Check(n.dir, 2, true), opened} {
 				if !errors.Is(err, c.want) || !strings.Contains(err.Error(), filepath.Join(n.dir, c.named)) {
 					t.Errorf("got %v", err)
 				}
@@ -77,6 +77,17 @@ func TestDamagedLog(t *testing.T) {
 				t.Errorf("Rejoin: %q, %v", aside, err)
 			}
 		})
+	}
+}
+
+func TestCheckFindsTheLostLogOfAFounderThatNeverVoted(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	if err := errors.Join(os.Mkdir(filepath.Join(dir, "log"), 0o700), Check(dir, 2, false)); err != nil {
+		t.Fatal(err)
+	}
+	if err := Check(dir, 2, true); !errors.Is(err, ErrLogBehind) {
+		t.Errorf("got %v, want ErrLogBehind", err)
 	}
 }
 

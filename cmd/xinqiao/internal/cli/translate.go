@@ -23,6 +23,8 @@ func ErrorText(l *Locale, err error) string {
 		// Leave out the command's own hints, which would mislead.
 		prefix := string(e.Code) + " "
 		text = prefix + l.Text(strings.TrimPrefix(e.Msg, prefix))
+	} else if ok {
+		text = strings.Replace(text, e.Msg, l.Text(e.Msg), 1)
 	}
 	if hint := HintOf(err); hint != "" {
 		text += "\n" + l.Text(hint)

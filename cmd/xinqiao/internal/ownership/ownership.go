@@ -86,7 +86,7 @@ func serviceUser(config string) (owner account, known bool) {
 	if err != nil {
 		return account{}, false
 	}
-	for _, path := range []string{strings.TrimPrefix(cfg.Keyring, "unix:"), filepath.Join(cfg.Data, "ledger.db")} {
+	for _, path := range []string{strings.TrimPrefix(cfg.Keyring, "unix:"), node.LedgerFile(cfg)} {
 		if info, err := os.Stat(path); err == nil {
 			return ownerOf(info), true
 		}

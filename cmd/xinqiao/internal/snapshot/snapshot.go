@@ -74,7 +74,7 @@ func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err erro
 	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
 		s, err = governance.ReadStanding(b)
 	} else {
-		if files, _ := os.ReadDir(cfg.Data); len(files) > 1 { // it has run before; join leaves one file
+		if _, err := os.Stat(node.LedgerFile(cfg)); err == nil { // it has run before
 			cli.Notef(cmd, "The node does not respond, so this uses the first baseline. Start it, or add --standing.\n")
 		}
 		s, err = initialStanding(cfg)

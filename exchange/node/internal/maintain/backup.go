@@ -4,6 +4,7 @@ package maintain
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
@@ -101,6 +102,14 @@ type backupEnd struct {
 // ErrNoLedger: there is nothing to back up.
 var ErrNoLedger = errors.New("this node has no ledger yet")
 
+// requireLedger returns ErrNoLedger before a node's first start, and the remedy if its data directory is missing.
+func requireLedger(c host.Config) error {
+	if hasLedger(c) {
+		return nil
+	}
+	return cmp.Or(host.CheckData(c), ErrNoLedger)
+}
+
 // recipient reads a certificate for encryption, or a public key.
 func recipient(file []byte) (gm.PublicKey, error) {
 	der, err := cert.DecodeChain(file)
@@ -121,10 +130,10 @@ func Backup(ctx context.Context, c host.Config, r admin.BackupRequest, w io.Writ
 		return s, err
 	}
 	defer unlock()
-	h := host.New(c, o)
-	if _, err := os.Stat(host.LedgerFile(c)); err != nil {
-		return s, fmt.Errorf("%w: %w", ErrNoLedger, err) // and none is made
+	if err := requireLedger(c); err != nil {
+		return s, err
 	}
+	h := host.New(c, o)
 	if err = h.OpenIdentity(); err == nil {
 		err = h.OpenStore()
 	}

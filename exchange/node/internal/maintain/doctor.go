@@ -450,7 +450,7 @@ func (d *doctor) data() {
 	if b, err := os.ReadFile(host.ForgottenMarker(c)); err == nil && !d.runs {
 		d.add("data", FindingFail, ReasonForgotten, string(b))
 	}
-	d.missingData()
+	missing := d.missingData()
 	if deleted := host.AbsentData(c); deleted != nil && d.runs {
 		d.addMessage("data", FindingFail, ReasonDeleted, deleted)
 	}
@@ -470,7 +470,10 @@ func (d *doctor) data() {
 	if err == nil && len(filepath.Join(c.Data, admin.SocketName)) > admin.MaxSocketPath {
 		err = errors.New("the path is too long for a socket")
 	}
-	if !d.judge("data", err, cmp.Or(StorageReason(err), ReasonDataWrite), c.Data) {
+	if err != nil || !missing {
+		d.judge("data", err, cmp.Or(StorageReason(err), ReasonDataWrite), c.Data)
+	}
+	if err != nil {
 		return
 	}
 	d.found = append(d.found, judgeSync(took))

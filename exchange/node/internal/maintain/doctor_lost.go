@@ -17,14 +17,18 @@ const (
 )
 
 // missingData reports a stopped node that would not start for want of a ledger.
-func (d *doctor) missingData() {
+func (d *doctor) missingData() (missing bool) {
 	switch err := host.CheckData(d.cfg); {
 	case d.runs:
+		return false
 	case errors.Is(err, host.ErrDataLost):
 		d.add("data", FindingFail, ReasonForgotten, d.cfg.Data)
 	case errors.Is(err, host.ErrNoData):
 		d.add("data", FindingFail, ReasonNoData, d.cfg.Data)
+	default:
+		return false
 	}
+	return true
 }
 
 // waitingVoters returns the voters that do not vote until they have caught up, unless there is a leader to catch up

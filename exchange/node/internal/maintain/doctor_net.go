@@ -321,7 +321,9 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 		err = cmp.Or(host.CheckProgram(d.cfg), h.OpenStore())
 	}
 	if errors.Is(err, store.ErrUnused) {
-		d.add("ledger", FindingOK, "", "0")
+		if host.CheckData(d.cfg) == nil { // otherwise the data check has failed
+			d.add("ledger", FindingOK, "", "0")
+		}
 		d.stoppedHealth(ctx, h)
 		return
 	}
@@ -347,7 +349,7 @@ func (d *doctor) ledger(ctx context.Context, id *host.Identity) {
 	}
 	d.judge("ledger", errors.Join(err, h.Close(context.WithoutCancel(ctx))), why, value)
 	if why != ReasonLocked {
-		d.raftLog(applied)
+		d.raftLog(applied, id.Anchors.Members[d.cfg.Department].Voter)
 	}
 }
 

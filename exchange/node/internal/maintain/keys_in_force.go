@@ -21,8 +21,8 @@ func KeysInForce(ctx context.Context, c host.Config, o host.Options) (keys []str
 		s, err := admin.Status().Call(ctx, admin.NewClient(c.Data), admin.None{})
 		return s.KeysInForce, err
 	}
-	if !hasLedger(c) {
-		return nil, ErrNoLedger
+	if err := requireLedger(c); err != nil {
+		return nil, err
 	}
 	h := host.New(c, o)
 	h.ReadOnly = true

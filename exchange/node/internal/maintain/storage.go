@@ -50,10 +50,11 @@ func NeedsRepair(err error) bool {
 	return doubtful(err) || slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 }
 
-// raftLog checks the Raft directory of a stopped node whose ledger has applied the given index.
-func (d *doctor) raftLog(applied uint64) {
+// raftLog checks the Raft directory of a stopped node whose ledger has applied the given index. founder says
+// whether the node was one of the first voters.
+func (d *doctor) raftLog(applied uint64, founder bool) {
 	dir := host.RaftDir(d.cfg)
-	err := replica.Check(dir, applied)
+	err := replica.Check(dir, applied, founder)
 	_, statErr := os.Stat(filepath.Join(dir, "log"))
 	if errors.Is(statErr, fs.ErrNotExist) && applied > 0 && !replica.Rejoining(dir) { // a restored node has none yet
 		err = fmt.Errorf("%w: %w", replica.ErrLogBehind, statErr)
