@@ -66,6 +66,7 @@ const (
 const (
 	EventWatchChanged EventType = "watch.changed" // the holder reported a change of the record
 	EventWatchEnded   EventType = "watch.ended"
+	EventWatchGap     EventType = "watch.gap" // the holder was restored, and may have lost changes; the watch goes on
 )
 
 // Events whose reference is the id of a complaint, or of the follow-up of a bad rating.

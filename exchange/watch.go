@@ -20,6 +20,8 @@ type Watch struct {
 	LastChange time.Time `json:"lastChange,omitzero"`
 	LastEntry  uint64    `json:"lastEntry,omitempty"`
 	Reasons    []Reason  `json:"reasons,omitempty"` // why it is blocked, or was denied
+	// LastGap is when this node last learnt that the holder was restored. Changes before it may be unreported.
+	LastGap time.Time `json:"lastGap,omitzero"`
 }
 
 // WatchState is the state of a Watch. All states but the first three are final.

@@ -5557,6 +5557,7 @@ components:
         changes: {$ref: '#/components/schemas/Count'}
         lastChange: {type: string, format: date-time}
         lastEntry: {$ref: '#/components/schemas/Count'}
+        lastGap: {type: string, format: date-time, description: 'The holder was restored, so changes before this time may be unreported. Request the record again.'}
         reasons: {type: array, items: {$ref: '#/components/schemas/Reason'}}
     WatchPage:
       type: object

@@ -53,7 +53,7 @@ func eventsWatches(w eventsWorld) {
 		return w.Clients[demo.Renshe].ReportChange(ctx, key,
 			exchange.ChangeReport{Item: demo.InsuranceRecord, Subject: s, Fields: []exchange.Field{field}})
 	}
-	lasting, withdrawn, cancelled, single := create(5), create(5), create(5), create(1)
+	lasting, withdrawn, cancelled, single := create(6), create(5), create(5), create(1)
 	if err := report("misspelt", demo.Wife(), "statsu"); !exchange.Is(err, exchange.Invalid) {
 		w.t.Errorf("a misspelt field: %v", err)
 	}
@@ -101,22 +101,34 @@ func eventsWatches(w eventsWorld) {
 	w.await(counter, 1, exchange.EventExchangeCompleted, late.ID)
 
 	// A restored holder drops a watch that was cancelled after its backup, and continues the others. The requester
-	// learns of one that the holder has lost.
+	// learns of one that the holder has lost, and that the others may have missed a change.
 	cancelled = create(5)
 	restore := backUp(w.t, w.Cluster, demo.Renshe)
 	must(counter.CancelWatch(ctx, cancelled.ID))(w.t)
+	w.must(report("change-4", demo.Wife(), "status"))
+	w.await(counter, 4, exchange.EventWatchChanged, lasting.ID)
 	lost := create(5)
+	unchanged := must(counter.Watch(ctx, lasting.ID))(w.t)
 	restore()
+	w.await(counter, 1, exchange.EventWatchGap, lasting.ID)
+	if got := must(counter.Watch(ctx, lasting.ID))(w.t); got.State != exchange.WatchActive || got.Changes != 4 ||
+		!got.LastGap.After(got.LastChange) || !unchanged.LastGap.IsZero() {
+		w.t.Errorf("before its holder's restore the watch is %+v, and then %+v", unchanged, got)
+	}
 	w.await(counter, 1, exchange.EventWatchEnded, lost.ID)
 	if got := must(counter.Watch(ctx, lost.ID))(w.t); got.State != exchange.WatchLost {
 		w.t.Errorf("the watch that the holder has lost is %s", got.State)
 	}
-	for _, changes := range []int{4, 5} { // the second is sent after all reports of the first
+	for _, changes := range []int{5, 6} { // the second is sent after all reports of the first
 		w.must(report(fmt.Sprint("change-", changes), demo.Wife(), "status"))
 		w.await(counter, changes, exchange.EventWatchChanged, lasting.ID)
 	}
 	if info := must(counter.Authority(ctx, cancelled.Authority))(w.t); info.Reads != 0 {
 		w.t.Errorf("the cancelled watch has used %d reads", info.Reads)
+	}
+	if n := w.count(counter, exchange.EventWatchGap, lost.ID) + w.count(counter, exchange.EventWatchGap, cancelled.ID) +
+		w.count(w.system("other"), exchange.EventWatchGap, lasting.ID); n > 0 {
+		w.t.Errorf("%d gaps are announced for an ended watch, or to another system", n)
 	}
 	eventsWatchWithoutReporter(w, insurance)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -17,9 +18,12 @@ import (
 // A restored node does not know the watches that are newer than its backup. It therefore asks every member to check
 // the watches that it has with this node, and repeats that until the member is done. A lost watch is not sent again,
 // because the changes in between would go unreported.
+//
+// The node has also lost the changes that its systems reported after the backup, and cannot tell which watches they
+// concerned. So the member announces a gap for every watch that goes on, which says nothing about any record.
 const (
-	// checkAll is the message's Check. Its ID is that of the last watch that was checked. Release 0.5.0 responds with
-	// NotFound, so it is asked again until it has been upgraded.
+	// checkAll, followed by the round, is the message's Check. Its ID is that of the last watch that was checked.
+	// Release 0.5.0 responds with NotFound, so it is asked again until it has been upgraded.
 	checkAll      = "all"
 	checkAllEvery = 2 * time.Second
 	checkAllPage  = 256 // watches for each message
@@ -66,7 +70,7 @@ func (s *Service) requestChecks(ctx context.Context) error {
 }
 
 func (s *Service) requestCheck(ctx context.Context, dept exchange.Dept, round ledger.ID) error {
-	for m := (message{Check: checkAll}); ; {
+	for m := (message{Check: checkAll + round.String()}); ; {
 		page, cancel := context.WithTimeout(ctx, checkAllLimit)
 		last, err := s.send(page, dept, m)
 		cancel()
@@ -84,13 +88,13 @@ func (s *Service) requestCheck(ctx context.Context, dept exchange.Dept, round le
 	return s.unchecked.Delete(uncheckedKey(dept))
 }
 
-// serveCheckAll ends the watches that a restored department has lost, among the next page after an id. It returns the
-// last id of the page, or nothing if there are no more.
-func (s *Service) serveCheckAll(ctx context.Context, from exchange.Dept, after ledger.ID) (last []byte, _ error) {
+// serveCheckAll checks the next page of the watches with a restored department. It ends those that are lost, and
+// announces the gap in the others. It returns the last id of the page, or nothing if there are no more.
+func (s *Service) serveCheckAll(ctx context.Context, from exchange.Dept, m message) (last []byte, _ error) {
 	var keys []string
 	s.mu.Lock()
 	for key, w := range s.index {
-		if id := idOf(key); w.peer == from && !w.ended && !w.pending && bytes.Compare(id[:], after[:]) > 0 {
+		if id := idOf(key); w.peer == from && !w.ended && !w.pending && bytes.Compare(id[:], m.ID[:]) > 0 {
 			keys = append(keys, key)
 		}
 	}
@@ -100,10 +104,29 @@ func (s *Service) serveCheckAll(ctx context.Context, from exchange.Dept, after l
 		if err := s.endIfUnknown(ctx, from, key, exchange.WatchLost); err != nil {
 			return nil, err
 		}
+		if err := s.announceGap(key, m.Check); err != nil {
+			return nil, err
+		}
 		id := idOf(key)
 		last = id[:]
 	}
 	return last, nil
+}
+
+// announceGap tells the system of a running watch that it may have missed changes, once for each round of checks.
+func (s *Service) announceGap(key, round string) error {
+	if !strings.HasPrefix(key, ownPrefix) {
+		return nil
+	}
+	defer s.lock(key)()
+	w, known, err := s.own.Get([]byte(key))
+	if err != nil || !known || w.Ended != 0 {
+		return err
+	}
+	w.Gap = s.party.Clock().UnixMilli()
+	events := w.event(exchange.EventWatchGap)
+	events[0].Key = round
+	return s.putOwn(w, events)
 }
 
 func (s *Service) systemTag(system string) int64 {

@@ -39,6 +39,7 @@ type own struct {
 	Unchecked bool `cbor:"19,keyasint,omitempty"` // since a restore
 
 	Case exchange.Case `cbor:"20,keyasint,omitempty"` // empty in a watch of release 0.5.0
+	Gap  int64         `cbor:"21,keyasint,omitempty"` // when this node last learnt that the holder was restored
 }
 
 func ownKey(id ledger.ID) string { return ownPrefix + string(id[:]) }
@@ -285,6 +286,9 @@ func (s *Service) describe(ctx context.Context, w own) (out exchange.Watch, err 
 		Authority: w.Basis.Authority, Created: party.FromMillis(w.Created), Changes: w.Changes, Reasons: w.Reasons}
 	if w.Changes > 0 {
 		out.LastChange, out.LastEntry = party.FromMillis(w.Changed), w.Entry
+	}
+	if w.Gap != 0 {
+		out.LastGap = party.FromMillis(w.Gap)
 	}
 	if w.State == exchange.WatchActive {
 		if out.Reasons, err = s.cfg.Exchange.Obstacles(ctx, w.Request); len(out.Reasons) > 0 {

@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -62,7 +63,7 @@ type message struct {
 	ID      ledger.ID `cbor:"1,keyasint"`
 	Request []byte    `cbor:"2,keyasint,omitempty"` // to the holder
 	Reply   []byte    `cbor:"3,keyasint,omitempty"` // to the requester
-	// Check is the key prefix of the record that the receiver should have, or checkAll.
+	// Check is the key prefix of the record that the receiver should have, or begins with checkAll.
 	Check string `cbor:"4,keyasint,omitempty"`
 }
 
@@ -219,8 +220,8 @@ func (s *Service) Watch(ctx context.Context, from exchange.Dept, raw []byte) ([]
 		return nil, malformed(err)
 	}
 	switch {
-	case m.Check == checkAll:
-		return s.serveCheckAll(ctx, from, m.ID)
+	case strings.HasPrefix(m.Check, checkAll):
+		return s.serveCheckAll(ctx, from, m)
 	case m.Check != "":
 		return nil, s.serveCheck(from, m)
 	case m.Request != nil:
