@@ -19,6 +19,7 @@ const (
 	CodeAnswered      Code = "XQ-REQ-ANSWERED"        // the person has answered already, and otherwise
 	CodeRefused       Code = "XQ-REQ-REFUSED"         // the person has said no a short while ago
 	CodeLost          Code = "XQ-REQ-LOST"            // the legal basis was lost in a restore
+	CodeMaybeLost     Code = "XQ-REQ-MAYBE-LOST"      // a restored node has revoked a deposit id that it does not know
 	CodeCaseState     Code = "XQ-REQ-CASE-STATE"      // the case or step is not in a state that allows this
 	CodeNoCertificate Code = "XQ-REQ-NO-CERTIFICATE"  // no response certificate can be made of this exchange or case
 	CodeSheet         Code = "XQ-REQ-SHEET"           // the signed consent sheet is not the planned one

@@ -1,12 +1,18 @@
 package main
 
 import (
+	"encoding/pem"
+	"fmt"
 	"io/fs"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/deploy"
@@ -77,9 +83,38 @@ func TestMattersAndDepositsByHand(t *testing.T) {
 		"--field", "ends_on=2027-12-31", "--file", "scan=" + in("lease.pdf"), "--evidence", in("lease.pdf"),
 		"--officer", "op-0417", "--officer", "op-0502"}
 	deposit(cli.ExitFailed, "check the value of --until", add...)
-	id := deposit(0, "^[0-9a-f]{32}\n", append(add, "--until", "365d", "--get", "id")...)
+	until := nodetest.Now().AddDate(1, 0, 0).Format(time.RFC3339)
+	keyed := slices.Concat(add, []string{"--until", until, "--get", "id", "--idempotency-key", "first-lease"})
+	id := deposit(0, "^[0-9a-f]{32}\n$", keyed...)
+	deposit(0, "^"+id+"\n$", keyed...)
 	deposit(0, `(?s)`+id+`.*示例路1号`, "list", "--subject-file", in("who"), "--officer", "op-0417")
 	deposit(0, "state +revoked", "withdraw", id)
+	deposit(cli.ExitFailed, "XQ-REQ-NOT-FOUND", "withdraw", strings.Repeat("1", 32))
 	writeFile(t, in("lease.pdf"), string(sealtest.Document().Zip()))
-	deposit(0, `keepUntil .*\nseal +scan: no seal\n`, append(add, "--until", "365d")...)
+	deposit(0, `keepUntil .*\nseal +scan: no seal\n.* --idempotency-key \S+\n`, append(add, "--until", "365d")...)
+}
+
+func TestDepositListNamesAHoldAtOnce(t *testing.T) {
+	t.Parallel()
+	var calls atomic.Int32
+	held := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if calls.Add(1) > 1 {
+			w.WriteHeader(http.StatusBadRequest) // ends the retries
+			return
+		}
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusServiceUnavailable)
+		fmt.Fprint(w, `{"status": 503, "code": "XQ-NODE-RESTORED", "detail": "item:deposit/lease is on hold"}`)
+	}))
+	defer held.Close()
+	dir := t.TempDir()
+	ca, token, who := filepath.Join(dir, "ca.pem"), filepath.Join(dir, "token"), filepath.Join(dir, "who")
+	writeFile(t, ca, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: held.Certificate().Raw})))
+	writeFile(t, token, "token")
+	writeFile(t, who, demo.Wife().ID)
+	_, _, err := runHere(t, "", "deposit", "list", "--subject-file", who, "--officer", "op-0417",
+		"--node", held.URL, "--ca", ca, "--token-file", token)
+	if err == nil || !strings.Contains(err.Error(), "item:deposit/lease is on hold") || calls.Load() != 1 {
+		t.Errorf("after %d calls: %v", calls.Load(), err)
+	}
 }

@@ -2658,8 +2658,11 @@ paths:
       summary: 撤回留存 / Withdraw a deposit
       description: >-
         Scope `licence`. Revokes the deposit on the ledger and deletes its fields and files. Repeating it changes
-        nothing.
-      x-description-zh: "需要权限 `licence`。在台账上撤销该留存材料，并删除其字段和文件。重复调用不产生变化。"
+        nothing. A node that has been restored also revokes an id that it does not know, and responds with 409 and
+        `XQ-REQ-MAYBE-LOST`, because it cannot tell a lost deposit from a mistyped id.
+      x-description-zh:
+        "需要权限 `licence`。在台账上撤销该留存材料，并删除其字段和文件。重复调用不产生变化。恢复过的节点分不清材料\
+        丢失与编号输错，因此对不认识的编号同样予以撤销，并返回 409 和 `XQ-REQ-MAYBE-LOST`。"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string, pattern: '^[0-9a-f]{32}$'}}
       responses:

@@ -19,6 +19,8 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/privacy/recovery"
+	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/sealtest"
 	"xinqiao/exchange/nodetest/wait"
@@ -284,7 +286,7 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
 	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
 	d := must(keeper.Deposit(ctx, "fourth-lease", form))(t)
-	restore := backUp(t, c, demo.Renshe)
+	restore := backUpReporting(t, c, demo.Renshe)
 	access := depositsReuse(t, housing).Receipt.Index
 	withdrawn := must(keeper.WithdrawDeposit(ctx, d.ID))(t)
 	c.Skew.Add(int64(10 * time.Second))
@@ -303,14 +305,15 @@ func depositsRestore(t *testing.T, c *nodetest.Cluster, emptyVault int) {
 	}
 	depositsFormRefused(t, keeper, form)
 
-	must(keeper.Deposit(ctx, "lost-lease", depositsLease(t, keeper, demo.Husband(), depositsScan)))(t)
-	depositsLost(t, c, restore)
+	lost := must(keeper.Deposit(ctx, "lost-lease", depositsLease(t, keeper, demo.Husband(), depositsScan)))(t)
+	depositsLost(t, c, lost.ID, restore)
 	depositsOnHold(t, c, d.Item)
+	depositsUnmarked(t, c)
 }
 
 // depositsLost has three restores lose a deposit that another department has reused. It is sent again after the
-// second, and withdrawn after the third.
-func depositsLost(t *testing.T, c *nodetest.Cluster, restore func()) {
+// second, and withdrawn after the third. Each lists it once, after the deposit that was lost earlier.
+func depositsLost(t *testing.T, c *nodetest.Cluster, earlier string, restoreNode func() node.Restored) {
 	keeper, housing, ctx := c.Clients[demo.Renshe], c.Clients[demo.Zhujian], t.Context()
 	form := depositsLease(t, keeper, demo.Wife(), depositsScan)
 	kept := must(keeper.Deposit(ctx, "reused-lease", form))(t)
@@ -321,6 +324,18 @@ func depositsLost(t *testing.T, c *nodetest.Cluster, restore func()) {
 			a, err := housing.Once().Answer(ctx, reused.ID)
 			return (err == nil && len(a.Rows) == 1) == want
 		})
+	}
+	restore := func() {
+		t.Helper()
+		var listed []string
+		for _, l := range restoreNode().Losses.Lost {
+			if l.Kind == recovery.LostDeposit || l.Kind == recovery.LostLicence {
+				listed = append(listed, string(l.Kind)+" "+l.ID)
+			}
+		}
+		if want := []string{"deposit " + earlier, "deposit " + kept.ID}; !slices.Equal(listed, want) {
+			t.Errorf("the restore lists %v, want %v", listed, want)
+		}
 	}
 	resend := func() exchange.Deposit {
 		depositsLease(t, keeper, demo.Wife(), depositsScan) // uploads the scan
@@ -345,8 +360,20 @@ func depositsLost(t *testing.T, c *nodetest.Cluster, restore func()) {
 	if late := resend(); late.State != exchange.LicenceRevoked {
 		t.Errorf("a late retry revives it: %+v", late)
 	}
-	if _, err := keeper.WithdrawDeposit(ctx, strings.Repeat("1", 32)); !exchange.Is(err, exchange.NotFound) {
-		t.Errorf("a mistyped id: %v", err)
+}
+
+// depositsUnmarked withdraws an id that the restored node knows nothing of, like one that release 0.5.0 has lost.
+func depositsUnmarked(t *testing.T, c *nodetest.Cluster) {
+	keeper := c.Clients[demo.Renshe]
+	before, _ := c.Nodes[demo.Renshe].Progress()
+	for range 2 {
+		_, err := keeper.WithdrawDeposit(t.Context(), strings.Repeat("1", 32))
+		if !exchange.Is(err, exchange.Conflict) || exchange.AsError(err).Code != exchange.CodeMaybeLost {
+			t.Errorf("an unknown id after a restore: %v", err)
+		}
+	}
+	if after, _ := c.Nodes[demo.Renshe].Progress(); after == before {
+		t.Error("the ledger has no entry that revokes it")
 	}
 }
 

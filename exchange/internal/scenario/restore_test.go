@@ -18,9 +18,18 @@ import (
 
 // backUp backs up a running node. The result loses its data and vault, restores the backup and starts the node.
 func backUp(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func()) {
+	reporting := backUpReporting(t, c, dept)
+	return func() {
+		t.Helper()
+		reporting()
+	}
+}
+
+// backUpReporting is backUp for a test that reads the restore's report.
+func backUpReporting(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func() node.Restored) {
 	var file bytes.Buffer
 	must(c.Nodes[dept].Backup(t.Context(), node.BackupRequest{}, &file))(t)
-	return func() {
+	return func() node.Restored {
 		t.Helper()
 		cfg := c.Config(t, dept)
 		c.Stop(t, dept)
@@ -30,10 +39,11 @@ func backUp(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) (restore func
 			}
 		}
 		request := node.RestoreRequest{Config: c.Site(dept).Config, From: bytes.NewReader(file.Bytes())}
-		must(node.Restore(t.Context(), request, c.Options(dept)))(t)
+		report := must(node.Restore(t.Context(), request, c.Options(dept)))(t)
 		c.Log.Expect("its data directory is an older copy", "has cosigned a head and had forgotten it")
 		c.Start(t, dept)
 		c.Ready(t)
+		return report
 	}
 }
 

@@ -30,6 +30,10 @@ type APICommand struct {
 	Finish       func(ctx context.Context, c *client.Client, form map[string]any) error
 	FinishWithin time.Duration // bounds Finish, if it may take longer than a request
 	Text         string        // the only field of the response to print for people; "" prints all
+	// Keyed gives the command --idempotency-key, for a request that may have to be sent again long after.
+	Keyed bool
+	// Once turns off the retries, for a request whose error may last until a person acts.
+	Once bool
 	// Print, if set, replaces the default table.
 	Print func(cmd *cobra.Command, response []byte) error
 }
@@ -64,7 +68,7 @@ func APICommands(operations []APICommand) (commands []*cobra.Command) {
 
 // Command returns the cobra command.
 func (e APICommand) Command() *cobra.Command {
-	var file, get string
+	var file, get, key string
 	given := make([][]string, len(e.Fields))
 	cmd := &cobra.Command{Use: e.Use, Short: e.Short, Long: e.Long, Example: e.Example,
 		Args: ExactArgs(strings.Count(e.Path, "{id}"))}
@@ -96,7 +100,7 @@ func (e APICommand) Command() *cobra.Command {
 				return err
 			}
 		}
-		answer, _, err := Send(cmd, c, e.Method, path, client.NewKey(), body)
+		answer, err := e.send(cmd, c, path, key, body)
 		if err != nil {
 			return e.explain(cmd, err)
 		}
@@ -123,6 +127,10 @@ func (e APICommand) Command() *cobra.Command {
 	}
 	APIFlags(cmd)
 	cmd.Flags().StringVar(&get, "get", "", "print only this `field` of the response, such as id")
+	if e.Keyed {
+		cmd.Flags().StringVar(&key, "idempotency-key", "",
+			"idempotency key of an earlier run, to send the same request again (default: generated)")
+	}
 	for i, m := range e.Fields {
 		cmd.Flags().StringArrayVar(&given[i], m.flag, nil, m.Usage)
 		if m.otherwise != "" {
@@ -138,6 +146,21 @@ func (e APICommand) Command() *cobra.Command {
 			"JSON `file` with additional request fields (GET /api/v1/openapi.yaml)")
 	}
 	return cmd
+}
+
+// send generates a key unless it is given one.
+func (e APICommand) send(cmd *cobra.Command, c *client.Client, path, key string, body []byte) ([]byte, error) {
+	if key == "" {
+		key = client.NewKey()
+		if e.Keyed {
+			Notef(cmd, "to send it again, as after a restore: --idempotency-key %s\n", key)
+		}
+	}
+	if e.Once {
+		c = c.Once()
+	}
+	answer, _, err := Send(cmd, c, e.Method, path, key, body)
+	return answer, err
 }
 
 // fill makes the request of a file, where there is one, and of the flags.

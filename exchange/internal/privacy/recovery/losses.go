@@ -51,6 +51,7 @@ const (
 	LostLicence        LossKind = "licence"         // issued after the backup; ID is its material's
 	LostLicenceVersion LossKind = "licence-version" // the version that replaced ID
 	LostLicenceReason  LossKind = "licence-reason"  // the ledger has the new status, but not its reason
+	LostDeposit        LossKind = "deposit"         // kept after the backup
 	LostCorrection     LossKind = "correction"      // the text of a request or ruling
 	LostFile           LossKind = "file"            // ID is the type of the fact that is newer than the backup's file
 )

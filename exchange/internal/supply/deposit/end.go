@@ -87,12 +87,12 @@ func (k *Keeper) reconcile(ctx context.Context, restore lifecycle.Restore) ([]st
 	return nil, err
 }
 
-// Sweep ends the deposits that have expired, finishes interrupted withdrawals, suspends lost deposits, and deletes the
-// records whose retention is over.
+// Sweep ends the deposits that have expired, finishes interrupted withdrawals, suspends lost deposits, marks those of
+// release 0.5.0, and deletes the records whose retention is over.
 func (k *Keeper) Sweep(ctx context.Context) error {
 	var failed error // one deposit must not hold up the others
 	lock := func(key []byte) (string, error) {
-		if key[0] == lostKey {
+		if key[0] == lostKey || key[0] == unmarkedKey {
 			key = keyOf(ledger.ID(key[1:]))
 		}
 		return string(key), nil
@@ -111,6 +111,8 @@ func (k *Keeper) expire(ctx context.Context, key []byte) error {
 	switch {
 	case err != nil:
 		return err
+	case key[0] == unmarkedKey:
+		return k.markQueued(ctx, key)
 	case r.Lost != nil:
 		return k.settleLost(ctx, ledger.ID(key[1:]), r.Lost)
 	case r.Deposit == nil:

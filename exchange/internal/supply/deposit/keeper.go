@@ -29,6 +29,8 @@ type Config struct {
 	KeptUntil func(profile.Profile, time.Time) time.Time
 	// CheckHold fails while a restore may have lost deposits of an item.
 	CheckHold func(exchange.Item) error
+	// Restored reports whether the node has ever been restored.
+	Restored func() (bool, error)
 	// AdmitGuardian refuses a blocked guardian, and puts any other's consent on both people's lists.
 	AdmitGuardian func(ctx context.Context, clerk exchange.Operator, subject, guardian exchange.Subject) error
 }
@@ -41,10 +43,14 @@ type Keeper struct {
 
 // New returns a Keeper and declares its table.
 func New(cfg Config) *Keeper {
-	k := &Keeper{cfg: cfg,
-		table: records.NewTimed[record](cfg.DB, store.KindDeposit, records.UntilExpired, records.Kept)}
+	k := &Keeper{cfg: cfg, table: newTable(cfg.DB)}
 	k.table.Derive("deposit-scans", k.withdrawStoredScans)
+	k.table.Derive("deposit-marks", k.queueMark)
 	return k
+}
+
+func newTable(db *records.DB) records.Timed[record] {
+	return records.NewTimed[record](db, store.KindDeposit, records.UntilExpired, records.Kept)
 }
 
 // The first byte of a key says what its record is.
@@ -53,6 +59,8 @@ const (
 	subjectKey = 's' // the ids of one subject's deposits; deleted with the last of them
 	fetchedKey = 'f' // an empty record for a file that came from another department
 	lostKey    = 'l' // a deposit that a restore has lost, by its id; due until the ledger says so, and when it ends
+
+	unmarkedKey = 'u' // an empty record for a deposit of release 0.5.0, by its id; due until it has its mark
 )
 
 type record struct {

@@ -35,20 +35,27 @@ func (k *Keeper) List(ctx context.Context, system string, q exchange.GivenSearch
 	return list, nil
 }
 
-// OnHold returns the items of which a restore may have lost deposits.
-func (k *Keeper) OnHold(ctx context.Context) (items []exchange.Item, err error) {
+// items returns this department's items of deposits.
+func (k *Keeper) items(ctx context.Context) (items []exchange.CatalogueItem, err error) {
 	listed, err := k.cfg.Party.Listed(ctx)
-	if err != nil {
-		return nil, err
-	}
 	isProvenance := func(f exchange.CatalogueField) bool { return f.Name == exchange.DepositProvenance }
 	for _, l := range listed {
-		if l.Holder == k.cfg.Party.Self && slices.ContainsFunc(l.Fields, isProvenance) &&
-			k.cfg.CheckHold(l.Item) != nil {
-			items = append(items, l.Item)
+		if l.Holder == k.cfg.Party.Self && slices.ContainsFunc(l.Fields, isProvenance) {
+			items = append(items, *l.CatalogueItem)
 		}
 	}
-	return items, nil
+	return items, err
+}
+
+// OnHold returns the items of which a restore may have lost deposits.
+func (k *Keeper) OnHold(ctx context.Context) (held []exchange.Item, err error) {
+	items, err := k.items(ctx)
+	for _, item := range items {
+		if k.cfg.CheckHold(item.Item) != nil {
+			held = append(held, item.Item)
+		}
+	}
+	return held, err
 }
 
 func (k *Keeper) checkComplete(ctx context.Context) error {

@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 )
 
@@ -53,11 +54,30 @@ func fromMark(m lifecycle.Mark, items []exchange.CatalogueItem) deposit {
 	return d
 }
 
+// LostFinder returns a function that gives the licence identifier of a deposit that a mark names and db lacks, and ""
+// for any other mark. items is the department's catalogue. It needs no running node.
+func LostFinder(db *records.DB, items []exchange.CatalogueItem) func(lifecycle.Mark) (string, error) {
+	table := newTable(db)
+	return func(m lifecycle.Mark) (string, error) {
+		if m.Topic != keptTopic || len(items) == 0 {
+			return "", nil
+		}
+		if _, kept, err := table.Get(keyOf(m.ID)); err != nil || kept {
+			return "", err
+		}
+		return fromMark(m, items).Licence, nil
+	}
+}
+
 // markKept marks a stored deposit before it is first issued. A backup then either has it, or is older than its mark.
 func (k *Keeper) markKept(ctx context.Context, id ledger.ID, d *deposit) error {
 	if _, err := k.cfg.Licences.Get(ctx, d.Licence); !exchange.Is(err, exchange.NotFound) {
 		return err
 	}
+	return k.mark(ctx, id, d)
+}
+
+func (k *Keeper) mark(ctx context.Context, id ledger.ID, d *deposit) error {
 	value := markValue(d.Form.Item, d.Form.Provenance, d.Until)
 	return k.cfg.Party.Mark(ctx, lifecycle.Mark{Topic: keptTopic, ID: id, Value: value})
 }
@@ -175,25 +195,4 @@ func (k *Keeper) withdrawLost(ctx context.Context, id ledger.ID) (exchange.Depos
 		return exchange.Deposit{}, err
 	}
 	return d.public(id, now), nil
-}
-
-// revokeUnmarked always fails, because the node cannot tell a deposit that release 0.5.0 has left no mark of from a
-// mistyped id. While deposits may be lost, it revokes the id all the same.
-func (k *Keeper) revokeUnmarked(ctx context.Context, id ledger.ID) error {
-	held, err := k.OnHold(ctx)
-	if err != nil {
-		return err
-	}
-	unknown := errNoDeposit()
-	for _, name := range held {
-		item, err := k.item(ctx, name)
-		if err == nil {
-			err = k.cfg.Licences.ChangeLost(ctx, licenceID(item, id), exchange.LicenceRevoked)
-		}
-		if err != nil {
-			return err
-		}
-		unknown.Hint = "check the id; if a restore has lost this deposit, it is now withdrawn"
-	}
-	return unknown
 }

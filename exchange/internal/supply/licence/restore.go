@@ -88,9 +88,14 @@ func (r *Registry) materialID(ctx context.Context, identifier string) (id [16]by
 	return id, err
 }
 
+// MaterialOf returns the id under which the ledger has the status of a licence. It needs no running node.
+func MaterialOf(keys party.Keys, identifier string) ([16]byte, error) {
+	tag, err := keys.LocalTag("licence material", []byte(identifier))
+	return [16]byte(tag[:]), err
+}
+
 func (r *Registry) statusOf(ctx context.Context, identifier string) ([16]byte, exchange.LicenceState, error) {
-	tag, err := r.party.Keys.LocalTag("licence material", []byte(identifier))
-	id := [16]byte(tag[:])
+	id, err := MaterialOf(r.party.Keys, identifier)
 	if err != nil {
 		return id, "", err
 	}

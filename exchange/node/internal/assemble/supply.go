@@ -43,6 +43,10 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
 		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardianFor,
 		Scans: b.Broker.Consents(),
+		Restored: func() (bool, error) {
+			state, err := b.Broker.Recovery().State()
+			return state.RestoredAt != 0, err
+		},
 		CheckHold: func(item exchange.Item) error {
 			return b.Broker.Recovery().CheckHold(recovery.HoldItem + string(item))
 		}})

@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/privacy/recovery"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/rollback"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
@@ -42,7 +43,7 @@ func (s *restoring) findLosses(ctx context.Context) (*recovery.Losses, error) {
 	if err != nil {
 		return nil, err
 	}
-	survey := recovery.NewSurvey(h.Config.Department, h.ID.Engine, recordsOf(h), h.Clock())
+	survey := rollback.NewSurvey(h, recordsOf(h))
 	if err := eachEntry(ctx, h, peer, s.Entries, size, func(r ledger.Recorded) {
 		survey.Add(r)
 		f := r.Entry.Fact
@@ -62,7 +63,7 @@ func (s *restoring) findLosses(ctx context.Context) (*recovery.Losses, error) {
 	if err != nil {
 		return nil, err
 	}
-	losses, err := survey.Losses(statuses, s.outdated)
+	losses, err := survey.Losses(ctx, statuses, s.outdated)
 	losses.Peer = peer
 	return &losses, err
 }

@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
 )
 
@@ -36,11 +37,13 @@ func decodeMark(raw gm.Digest) lifecycle.Mark {
 }
 
 // mask is its own inverse.
-func (t *Tracer) mask(entry ledger.ID, raw gm.Digest) (gm.Digest, error) {
-	pad, err := t.host.ID.Keys.LocalTag("mark", entry[:])
+func mask(h *host.Host, entry ledger.ID, raw gm.Digest) (gm.Digest, error) {
+	pad, err := h.ID.Keys.LocalTag("mark", entry[:])
 	subtle.XORBytes(raw[:], raw[:], pad[:])
 	return raw, err
 }
+
+func isTrace(e ledger.Entry) bool { return e.Statement != nil && e.Statement.Type == traceType }
 
 // Mark is party.Party.Mark.
 func (t *Tracer) Mark(ctx context.Context, m lifecycle.Mark) error {
@@ -64,10 +67,10 @@ func (t *Tracer) ReadMarks(ctx context.Context, p *party.Party, restore *lifecyc
 		return err
 	}
 	return p.EachOwnEntry(ctx, restore.Entries, func(leaf ledger.Leaf, e ledger.Entry) error {
-		if e.Statement == nil || e.Statement.Type != traceType {
+		if !isTrace(e) {
 			return nil
 		}
-		raw, err := t.mask(e.ID, e.Statement.Commitment)
+		raw, err := mask(t.host, e.ID, e.Statement.Commitment)
 		if m := decodeMark(raw); err == nil && m.Topic != "" {
 			m.At = leaf.At()
 			restore.Marks = append(restore.Marks, m)

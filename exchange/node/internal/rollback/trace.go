@@ -74,7 +74,7 @@ func (t *Tracer) flush(ctx context.Context) {
 func (t *Tracer) append(ctx context.Context, m lifecycle.Mark) error {
 	h := t.host
 	id := ledger.NewID()
-	sealed, err := t.mask(id, encodeMark(m))
+	sealed, err := mask(t.host, id, encodeMark(m))
 	if err != nil {
 		return err
 	}

@@ -72,7 +72,7 @@ func scheduleRecovery(h *host.Host, db *records.DB, last position) error {
 // findLosses compares the records with the ledger's entries from first on.
 func findLosses(ctx context.Context, h *host.Host, db *records.DB, first uint64) (recovery.Losses, error) {
 	self := h.Config.Department
-	survey := recovery.NewSurvey(self, h.ID.Engine, db, h.Clock())
+	survey := rollback.NewSurvey(h, db)
 	var statuses []byte // the licence status list before first
 	for index, size := first, h.Ledger.Verified(); index < size; index++ {
 		r, err := readEntry(h, index)
@@ -88,7 +88,7 @@ func findLosses(ctx context.Context, h *host.Host, db *records.DB, first uint64)
 			statuses = r.Entry.Fact.Content
 		}
 	}
-	losses, err := survey.Losses(statuses, func(ledger.FactType) bool { return true })
+	losses, err := survey.Losses(ctx, statuses, func(ledger.FactType) bool { return true })
 	losses.Peer = self
 	return losses, err
 }

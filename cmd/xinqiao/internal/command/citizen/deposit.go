@@ -29,7 +29,7 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
     --until 365d --field address=示例路1号 --field ends_on=2027-12-31 --file scan=lease.pdf \
     --evidence signed.pdf --officer op-1 --officer op-2`,
 			Method: http.MethodPost, Path: "/api/v1/deposits", Finish: uploadDepositFiles,
-			FinishWithin: 10 * time.Minute, Print: cli.Decoded(printDeposit),
+			FinishWithin: 10 * time.Minute, Print: cli.Decoded(printDeposit), Keyed: true,
 			Fields: []cli.Field{
 				apiform.TextField("item", "catalogue `item`, such as deposit/lease"),
 				subject,
@@ -50,6 +50,7 @@ in writing, before two officers. Each reuse needs its own consent.` + apiform.Su
 				apiform.SubjectHelp,
 			Example: "  xinqiao deposit list --subject-file who --officer op-1",
 			Method:  http.MethodPost, Path: "/api/v1/deposits/search",
+			Once: true, // after a restore, it fails until a person has confirmed the hold
 			Fields: []cli.Field{subject,
 				apiform.TextField("officer", "roster ID of the officer doing the lookup")},
 			Finish: func(_ context.Context, _ *client.Client, form map[string]any) error {

@@ -90,6 +90,9 @@ func explainLoss(cmd *cobra.Command, w io.Writer, kind string) {
 			"only if it is still valid\n", kind)
 	case "licence-reason":
 		cli.Printf(cmd, w, "%s: the ledger's newer status applies, but its reason is lost\n", kind)
+	case "deposit":
+		cli.Printf(cmd, w, "%s: kept after this copy; unless it was withdrawn, the node suspends it until it is "+
+			"sent again with its original idempotency key\n", kind)
 	case "correction":
 		cli.Printf(cmd, w, "%s: the text of a request or ruling is lost; ask the other department\n", kind)
 	case "file":
