@@ -40,7 +40,7 @@ func (p Partial) Text(lang string) string {
 		"PARTIAL: the exporter states that this file may omit accesses or their details.\n"}.in(lang)
 	add := func(label phrase, value string) { text += "  " + label.in(lang) + ": " + value + "\n" }
 	if len(p.Awaited) > 0 {
-		add(phrase{"从备份恢复后尚未交回详情的部门", "details awaited since a restore from"}, join(p.Awaited))
+		add(phrase{"从备份恢复后尚未交回详情的部门", "after a restore, awaits details from"}, join(p.Awaited))
 	}
 	if len(p.Removed) > 0 {
 		add(phrase{"交回详情前已被移除的部门", "removed before returning details"}, join(p.Removed))

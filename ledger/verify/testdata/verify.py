@@ -1775,7 +1775,7 @@ def escape(s):
 PARTIAL = {"zh": {"": "不完整：导出部门声明，本文件可能缺少查询记录或其详情。", "awaited": "从备份恢复后尚未交回详情的部门",
                   "removed": "交回详情前已被移除的部门", "unsearchedBefore": "无法检索此时间之前的条目"},
            "en": {"": "PARTIAL: the exporter states that this file may omit accesses or their details.",
-                  "awaited": "details awaited since a restore from", "removed": "removed before returning details",
+                  "awaited": "after a restore, awaits details from", "removed": "removed before returning details",
                   "unsearchedBefore": "could not search entries before"}}
 
 

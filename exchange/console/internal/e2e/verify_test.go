@@ -34,6 +34,7 @@ func TestVerifyPage(t *testing.T) {
 	}{
 		{good, trust, "核验通过"},
 		{tampered, trust, "已损坏、不完整或被改动"},
+		{sample("partial.zip"), sample("partial-trust.json"), "本文件不完整"},
 		{good, sample("trust.json"), "信任文件"},
 		{sample("fork.json"), sample("fork-trust.json"), "已证实台账分叉"},
 		{good, append([]byte("\ufeff"), trust...), "核验通过"},
@@ -54,7 +55,7 @@ func TestVerifyPage(t *testing.T) {
 			if want := rejudge.Text(report, language); got != want {
 				t.Errorf("case %d: the page reports\n%s\nand xqverify\n%s", i, got, want)
 			}
-			if i < 2 {
+			if i < 3 {
 				b.inspect(fmt.Sprint("verify-", i))
 			}
 			b.press("#language")
