@@ -1,15 +1,21 @@
 package governance
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
+	"strings"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/lang"
+	"xinqiao/policy"
 	"xinqiao/policy/authority"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -19,30 +25,101 @@ import (
 // ErrRevives refuses to sign a change that has Signing.Revived and was not confirmed.
 var ErrRevives = errors.New("this change brings back what was removed or replaced, so the files may be an older copy")
 
-// A provision is one thing that a bundle says: a rule's field or setting, an operator's role, unit or key, or a whole
-// file of another kind.
+// A Revival is one thing that a change brings back.
+type Revival struct {
+	Subject string // an operator, rule, restriction or matter, which may be followed by a part of it
+	Setting string // of the subject, if only that gets back a value
+	Deleted bool   // the subject was deleted, and comes back with all its settings
+	Lifted  bool   // the subject is a restriction that the change takes away
+}
+
+// Text describes the revival to a signer.
+func (r Revival) Text() lang.Text {
+	switch {
+	case r.Deleted:
+		return lang.Text{EN: r.Subject + ": it was deleted, and comes back", ZH: r.Subject + "：此前已删除，将重新生效"}
+	case r.Setting != "":
+		return lang.Text{EN: r.Subject + ": the setting " + r.Setting + " gets back an earlier value",
+			ZH: r.Subject + "：设置项 " + r.Setting + " 将恢复以前的取值"}
+	case r.Lifted:
+		return lang.Text{EN: r.Subject + ": this restriction no longer applies", ZH: r.Subject + "：该限制将被取消"}
+	}
+	return lang.Text{EN: r.Subject, ZH: r.Subject}
+}
+
+// A provision is one thing that a bundle says: that a rule, a restriction, a matter or a part of a matter exists, a
+// value of one of their settings, or an operator's role, unit or key.
 type provision struct {
-	subject string // what the signer is shown
+	subject string // what the signer is shown; a setting follows what it belongs to, after a space
 	value   string
 }
+
+// exists is the value of a provision which says that its subject exists.
+const exists = matter.Exists
 
 func (p provision) digest(e gm.Engine) string {
 	sum := e.Sum([]byte(p.subject + "\x00" + p.value))
 	return hex.EncodeToString(sum[:12])
 }
 
+// fileProvisions skips a file that cannot be read, because it has no effect.
 func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) {
+	add := func(subject string, settings iter.Seq2[string, string]) {
+		list = append(list, provision{subject, exists})
+		for setting, value := range settings {
+			list = append(list, provision{subject + " " + setting, value})
+		}
+	}
 	for name, text := range files {
-		if kind != rule.KindRules {
-			list = append(list, provision{name, string(text)})
+		switch kind {
+		case rule.KindRules:
+			if r, err := rule.ReadRule(name, text); err == nil {
+				add(r.ID, rule.Provisions(r))
+			}
+		case rule.KindRestrictions:
+			r, _ := rule.ReadRestrictions(name, text)
+			for _, l := range r.Limit {
+				add(l.ID, rule.RestrictionProvisions(l))
+			}
+			for _, item := range r.Rolls {
+				list = append(list, provision{"rolls " + string(item), exists})
+			}
+		case rule.KindMatters:
+			if f, err := matter.Parse(name, text); err == nil {
+				list = append(list, matterProvisions(f.Definition)...)
+			}
+		}
+	}
+	return list
+}
+
+func matterProvisions(d matter.Definition) (list []provision) {
+	for setting, values := range matter.Provisions(d) {
+		for _, value := range values {
+			list = append(list, provision{strings.TrimSpace(string(d.Matter) + " " + setting), value})
+		}
+	}
+	return list
+}
+
+// lifted returns the restrictions of last, and the fields that they forbid, that next lacks. The department once did
+// without each of them, so an older file can lack any.
+func lifted(kind rule.Kind, last, next map[string][]byte) (list []Revival) {
+	if kind != rule.KindRestrictions {
+		return nil
+	}
+	was, _ := rule.ReadRestrictions(rule.RestrictionsFile, last[rule.RestrictionsFile]) // none, without the file
+	now, _ := rule.ReadRestrictions(rule.RestrictionsFile, next[rule.RestrictionsFile])
+	for _, l := range was.Limit {
+		i := slices.IndexFunc(now.Limit, func(other policy.Restriction) bool { return other.ID == l.ID })
+		if i < 0 {
+			list = append(list, Revival{Subject: l.ID, Lifted: true})
 			continue
 		}
-		r, err := rule.ReadRule(name, text)
-		if err != nil {
-			continue // it permits nothing
-		}
-		for setting, value := range rule.Provisions(r) {
-			list = append(list, provision{r.ID + " " + setting, value})
+		for _, field := range l.Never {
+			if !slices.Contains(now.Limit[i].Never, field) {
+				list = append(list, Revival{Subject: l.ID + " never " + string(field), Lifted: true})
+			}
 		}
 	}
 	return list
@@ -73,38 +150,53 @@ func Provisions(e gm.Engine, kind rule.Kind, files map[string][]byte, tickets []
 	return digests
 }
 
-// revived names the provisions that next has and last lacks, if an earlier version had them. If unsure is set, or the
-// snapshot lacks the versions before last, that may be true of all of them.
-func (d drafts) revived(s *Signing, last, next []provision, unsure bool) (subjects []string) {
+// revived lists the provisions that next has and last lacks, if an earlier version had them. If unsure is set, or the
+// snapshot lacks the versions before last, that may be true of all of them. What returns as a whole is listed once.
+func (d drafts) revived(s *Signing, last, next []provision, unsure bool) (list []Revival) {
 	held := d.standing.Rules.Bundles[s.Kind]
 	unsure = unsure || s.Before > held.Serial+1
 	former, kept := setOf(held.Former), setOf(last)
+	listed := map[string]bool{}
+	slices.SortFunc(next, func(a, b provision) int { return cmp.Compare(a.subject, b.subject) }) // a whole comes first
 	for _, p := range next {
-		if !kept[p] && (unsure || former[p.digest(d.engine)]) {
-			subjects = append(subjects, p.subject)
+		known := former[p.digest(d.engine)]
+		if kept[p] || !known && !unsure || isListed(listed, p.subject) {
+			continue
 		}
+		listed[p.subject] = true
+		r := Revival{Subject: p.subject, Deleted: known && p.value == exists}
+		if p.value != exists {
+			r.Subject, r.Setting, _ = strings.CutLast(p.subject, " ")
+		}
+		list = append(list, r)
 	}
-	slices.Sort(subjects)
-	return slices.Compact(subjects)
+	return list
+}
+
+// isListed reports whether a subject, or what it belongs to, is listed.
+func isListed(listed map[string]bool, subject string) bool {
+	whole, _, isPart := strings.CutLast(subject, " ")
+	return listed[subject] || isPart && isListed(listed, whole)
 }
 
 // revivedInFiles is revived for a bundle of texts.
-func (d drafts) revivedInFiles(s *Signing) []string {
+func (d drafts) revivedInFiles(s *Signing) []Revival {
 	changed := func(files, others map[string][]byte) []provision {
 		files = maps.Clone(files)
 		maps.DeleteFunc(files, func(name string, text []byte) bool { return slices.Equal(text, others[name]) })
 		return fileProvisions(s.Kind, files)
 	}
-	return d.revived(s, changed(s.Last, s.Files), changed(s.Files, s.Last), false)
+	revived := d.revived(s, changed(s.Last, s.Files), changed(s.Files, s.Last), false)
+	return append(lifted(s.Kind, s.Last, s.Files), revived...)
 }
 
 // revivedPeople is revived for a roster. The signer has already named those who are reinstated.
-func (d drafts) revivedPeople(s *Signing, was, next []authority.Ticket, reinstate []exchange.Operator) []string {
+func (d drafts) revivedPeople(s *Signing, was, next []authority.Ticket, reinstate []exchange.Operator) []Revival {
 	_, onFile, _ := ReadSigned(d.dir, rule.KindRoster) // version 0 if it is lost
 	// The tickets that were lost with a newer roster could have shown who was removed.
 	outdated := onFile.Version < d.standing.Rules.Bundles[rule.KindRoster].Serial
 	return slices.DeleteFunc(d.revived(s, ticketProvisions(was), ticketProvisions(next), outdated),
-		func(id string) bool { return slices.Contains(reinstate, exchange.Operator(id)) })
+		func(r Revival) bool { return slices.Contains(reinstate, exchange.Operator(r.Subject)) })
 }
 
 // ErrForked refuses to publish a signed file for which Forked is true.
@@ -120,11 +212,15 @@ func Forked(dir string, kind rule.Kind, s Standing) bool {
 	}
 	e, held := gm.Emmansun(), s.Rules.Bundles[kind]
 	b, m, err := ReadSigned(dir, kind)
-	if err != nil || len(held.Former) == 0 || m.Version <= held.Serial || m.Previous == (gm.Digest{}) {
+	if err != nil || m.Version <= held.Serial || m.Previous == (gm.Digest{}) {
 		return false // without Previous, the signers were shown everything as new
 	}
-	if current, _, err := rule.DecodeSigned(held.Content); err == nil && m.Previous == e.Sum(current.Manifest) {
+	current, _, err := rule.DecodeSigned(held.Content)
+	if err == nil && m.Previous == e.Sum(current.Manifest) {
 		return false
+	}
+	if len(lifted(kind, current.Files, b.Files)) > 0 {
+		return true
 	}
 	var tickets []authority.Ticket
 	if kind == rule.KindRoster {

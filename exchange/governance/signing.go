@@ -36,9 +36,9 @@ type Signing struct {
 	Last     map[string][]byte // what it replaces, as its signatures prove; nil when there is nothing
 	Before   uint64            // the version of that, or 0. Versions go up by one: see rule.PublishWithin
 	Second   bool              // another administrator has signed it already
-	// Revived names the operators, rule settings or files that it gives a value that an earlier version had and a
-	// later one removed. Sign then needs ConfirmRevived.
-	Revived []string
+	// Revived lists what it brings back that an earlier version had and a later one removed, and the restrictions that
+	// it lifts. Sign then needs ConfirmRevived.
+	Revived []Revival
 
 	confirmed bool
 	next      rule.Signed

@@ -118,8 +118,9 @@ func olderSignedFiles(t *testing.T, n *network) {
 	keys := n.ownerKeys(t, dept)
 	wantRevived := func(next *governance.Signing, want ...string) {
 		t.Helper()
-		if !slices.Equal(next.Revived, want) {
-			t.Errorf("the change brings back %q, want %q", next.Revived, want)
+		named := func(r governance.Revival, s string) bool { return strings.TrimSpace(r.Subject+" "+r.Setting) == s }
+		if !slices.EqualFunc(next.Revived, want, named) {
+			t.Errorf("the change brings back %+v, want %q", next.Revived, want)
 		}
 		if len(want) > 0 && !errors.Is(next.Sign(keys), governance.ErrRevives) {
 			t.Error("it is signed without a confirmation")

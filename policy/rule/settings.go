@@ -45,8 +45,19 @@ func SettingChanges(before, after Bundle) []SettingChange {
 // Provisions yields each setting of a rule with its value, which is empty if it is not set. For a list of what the rule
 // permits, such as a field's views or a recipient's roles, it yields each element, so a shorter list has nothing new.
 func Provisions(r policy.Rule) iter.Seq2[string, string] {
+	return settingsOf(Bundle{Rules: []policy.Rule{r}}).provisions()
+}
+
+// RestrictionProvisions is Provisions for one of a department's restrictions.
+func RestrictionProvisions(l policy.Restriction) iter.Seq2[string, string] {
+	s := settings{}
+	s.addRestriction("", l)
+	return s.provisions()
+}
+
+func (s settings) provisions() iter.Seq2[string, string] {
 	return func(yield func(string, string) bool) {
-		for key, value := range settingsOf(Bundle{Rules: []policy.Rule{r}}) {
+		for key, value := range s {
 			values := []string{value}
 			if isPermissionList(key.name) {
 				values = strings.Split(value, ", ")
@@ -61,8 +72,9 @@ func Provisions(r policy.Rule) iter.Seq2[string, string] {
 }
 
 func isPermissionList(setting string) bool {
-	return setting == "purposes" || setting == "basis" || strings.HasPrefix(setting, "fields.") ||
-		strings.HasSuffix(setting, ".matters") || strings.HasSuffix(setting, ".roles")
+	return slices.Contains([]string{"purposes", "basis", "roles", "units"}, setting) ||
+		strings.HasPrefix(setting, "fields.") || strings.HasSuffix(setting, ".matters") ||
+		strings.HasSuffix(setting, ".roles")
 }
 
 type settingKey struct{ source, name string }
@@ -134,21 +146,24 @@ func (s settings) addRule(r policy.Rule) {
 }
 
 func (s settings) addRestrictions(r policy.Restrictions) {
-	const source = "restrictions"
-	s.add(source, "", map[string]string{"id": r.ID, "dept": string(r.Dept), "rolls": formatSet(r.Rolls)})
+	s.add("restrictions", "", map[string]string{"id": r.ID, "dept": string(r.Dept), "rolls": formatSet(r.Rolls)})
 	for _, l := range r.Limit {
-		s.add(source, "limit."+l.ID+".", map[string]string{
-			"item":     string(l.Item),
-			"unit":     string(l.Unit),
-			"units":    formatSet(l.Units),
-			"per_day":  formatNonZero(l.PerDay),
-			"roles":    formatSet(l.Roles),
-			"purposes": formatSet(l.Purposes),
-			"never":    formatSet(l.Never),
-			"hours":    formatHours(l.Hours),
-			"signed":   formatNonZero(l.Signed),
-		})
+		s.addRestriction("limit."+l.ID+".", l)
 	}
+}
+
+func (s settings) addRestriction(prefix string, l policy.Restriction) {
+	s.add("restrictions", prefix, map[string]string{
+		"item":     string(l.Item),
+		"unit":     string(l.Unit),
+		"units":    formatSet(l.Units),
+		"per_day":  formatNonZero(l.PerDay),
+		"roles":    formatSet(l.Roles),
+		"purposes": formatSet(l.Purposes),
+		"never":    formatSet(l.Never),
+		"hours":    formatHours(l.Hours),
+		"signed":   formatNonZero(l.Signed),
+	})
 }
 
 func formatNonZero[T comparable](v T) string {

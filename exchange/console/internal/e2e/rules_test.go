@@ -231,6 +231,7 @@ func breakAndRepair(w workbench) {
 	b.lacks(`id="breaks"`)
 	signRevival := func() { // each signer must confirm that the purpose comes back
 		b.require("#revives")
+		b.wants("minzheng-marriage-01：设置项 purposes 将恢复以前的取值")
 		b.click("#sign")
 		b.wants("请先勾选确认")
 		if b.has("#back") {
@@ -244,6 +245,7 @@ func breakAndRepair(w workbench) {
 	signRevival()
 	w.as(demo.Minzheng, exchange.SecurityAdmin)
 	b.open(rulesPage)
+	b.inspectBoth("rule-revives-second")
 	signRevival()
 	b.wants("版已发布")
 	w.Sync(w.t)

@@ -1,6 +1,7 @@
 package sharing
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -186,15 +187,14 @@ func confirmsRevived(r *web.Request, change approval.Change) bool {
 }
 
 // RevivedNames lists what the change brings back.
-func (v changeView) RevivedNames() []string {
-	if v.Kind != rule.KindRoster {
-		return v.Revived
-	}
-	var names []string
+func (v changeView) RevivedNames() (names []lang.Text) {
+	people := map[string]string{}
 	for _, p := range v.People {
-		if _, found := slices.BinarySearch(v.Revived, string(p.ID)); found {
-			names = append(names, p.Name)
-		}
+		people[string(p.ID)] = p.Name
+	}
+	for _, r := range v.Revived {
+		r.Subject = cmp.Or(people[r.Subject], r.Subject)
+		names = append(names, r.Text())
 	}
 	return names
 }

@@ -35,12 +35,12 @@ const (
 type Change struct {
 	Kind     rule.Kind
 	Stage    Stage
-	Version  uint64   // that waits, or the current one; 0 if there is none
-	Problem  error    // of Broken
-	Revision string   // changes with the texts and with each signature
-	Renewal  bool     // the texts are unchanged, and their signatures expire soon
-	Outdated bool     // the signed file is older than the ledger's version, as after a restore
-	Revived  []string // see governance.Signing
+	Version  uint64 // that waits, or the current one; 0 if there is none
+	Problem  error  // of Broken
+	Revision string // changes with the texts and with each signature
+	Renewal  bool   // the texts are unchanged, and their signatures expire soon
+	Outdated bool   // the signed file is older than the ledger's version, as after a restore
+	Revived  []governance.Revival
 	Since    time.Time
 	Due      time.Time              // zero without a deadline
 	First    exchange.Administrator // who has signed, of HalfSigned

@@ -19,6 +19,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/impact"
+	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/rule"
 )
@@ -187,8 +188,11 @@ func (w *signingFlags) checkRevived(cmd *cobra.Command, s *governance.Signing) e
 	if len(s.Revived) == 0 {
 		return nil
 	}
-	cli.Printf(cmd, cmd.OutOrStdout(), "!! This may bring back what was removed or replaced: %s\n",
-		cli.Visible(strings.Join(s.Revived, ", ")))
+	cli.Printf(cmd, cmd.OutOrStdout(), "!! This may bring back what was removed or replaced:\n")
+	language := lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")) // that of the line above
+	for _, r := range s.Revived {
+		fmt.Fprintf(cmd.OutOrStdout(), "   %s\n", cli.Visible(r.Text().In(language)))
+	}
 	if !w.bringBack && w.keys.Keyring != "" {
 		return cli.Hint(errors.New("nothing was signed, because the files may be an older copy"),
 			"start the node if it is stopped, so that it can tell; put the current files back; "+
