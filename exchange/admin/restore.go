@@ -6,6 +6,7 @@ import "xinqiao/exchange"
 type RestoreHold struct {
 	Name   string     `json:"name"`
 	Reason HoldReason `json:"reason"`
+	Undoes string     `json:"undoes,omitempty"` // the settings of a contract whose change it undoes, if they are known
 }
 
 // HoldReason says why a RestoreHold exists.
@@ -23,8 +24,9 @@ const (
 	HoldPersonCRL  HoldReason = "person_crl" // the file is the backup's
 	HoldNotices    HoldReason = "notices"    // deferrals of notices may be lost
 	HoldNotice     HoldReason = "notice"     // the notice of an erased access may be lost
-	HoldWithdrawn  HoldReason = "withdrawn"  // the catalogue file has an item that was withdrawn since
+	HoldWithdrawn  HoldReason = "withdrawn"  // the catalogue file has an item or field that was withdrawn
 	HoldContract   HoldReason = "contract"   // the item's contract may be older than the ledger's
+	HoldSetting    HoldReason = "setting"    // a webhook, proxy or collector has a value that was removed or replaced
 )
 
 // ListRestoreHolds lists the holds.

@@ -152,9 +152,11 @@ type SystemsChange struct {
 	Added   []string `json:"added,omitempty"`
 	Changed []string `json:"changed,omitempty"`
 	Removed []string `json:"removed,omitempty"`
+	// Refused are still configured, but may no longer call: they are on hold or unsigned.
+	Refused []string `json:"refused,omitempty"`
 	// Looser are those of Changed that needed a certificate and a token or key, and now one of the two.
 	Looser []string `json:"looser,omitempty"`
-	// Holds are the systems that a restored node refuses or limits.
+	// Holds are the systems and settings that the node refuses or limits, because the file may be older.
 	Holds []RestoreHold `json:"holds,omitempty"`
 	// Unsigned are the systems that are refused or limited until two administrators sign their configuration.
 	Unsigned []string `json:"unsigned,omitempty"`

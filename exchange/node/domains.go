@@ -33,7 +33,8 @@ func (n *Node) openDomains() (err error) {
 	}
 	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk)
 	db := n.newDB()
-	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {
+	syslogHeld := func() error { return n.restored.settings.Load().syslog }
+	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework, syslogHeld); err != nil {
 		return err
 	}
 	items, err := assemble.NewItems(base, n.sources, d.oversight, privacy)

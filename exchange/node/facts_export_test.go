@@ -15,6 +15,9 @@ func AppendFacts(ctx context.Context, n *Node, changes []ledger.FactChange) erro
 	return n.broker.Party().Append(ctx, "test", entries...)
 }
 
+// MarkRemovedSettings does at once what a node does every second.
+func MarkRemovedSettings(ctx context.Context, n *Node) error { return n.restored.history.Flush(ctx) }
+
 // WatchedShares returns what a node's periodic check of deadlines reads.
 func WatchedShares(ctx context.Context, n *Node) (ShareStanding, error) {
 	return n.publisher.WatchedShares(ctx)

@@ -84,6 +84,7 @@ func TestAdministration(t *testing.T) {
 		{"rosters", rosters},
 		{"catalogue and rules while they are used", activations},
 		{"an older catalogue", olderCatalogue},
+		{"older webhooks and proxies", olderSettings},
 		{"older rules and operators", olderSignedFiles},
 		{"published and read", publishedAndRead},
 		{"licences", licences},

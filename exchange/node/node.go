@@ -169,7 +169,8 @@ func (n *Node) run(ctx context.Context) error {
 		return err
 	}
 	work := []assemble.Job{n.watch, n.host.WatchData, n.monitor.Run, n.backlog.countNotices,
-		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire}
+		afterUpgrade(n.host, n.backlog.watchDeadlines), n.restored.tracer.Run, n.restored.advance, n.restored.expire,
+		n.restored.markSettings}
 	for _, part := range n.domains.parts {
 		n.host.Subscribe(part.Subscribers...)
 		work = append(work, part.AllJobs(n.restored.await, n.cluster.Clock.Agreed)...)

@@ -3,6 +3,7 @@ package node_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -67,6 +68,19 @@ func olderCatalogue(t *testing.T, n *network) {
 	if inForce := restart(current); inForce.Version != current.Version {
 		t.Errorf("a start has not published a valid change: %+v", inForce)
 	}
+
+	narrower := entry(4, "补贴", "元")
+	narrower.Fields = original[0].Fields
+	check(t, publish(narrower))
+	current = entry(5, "补贴", "元") // the older entry, with a higher version
+	if err := publish(current); !strings.Contains(fmt.Sprint(err), "withdrawn: health/allowance:amount") {
+		t.Errorf("publishing a removed field gives %v", err)
+	}
+	if inForce := restart(current); inForce.Version != narrower.Version {
+		t.Errorf("a start has published a removed field: %+v", inForce)
+	}
+	n.confirmHold(t, dept, "withdrawn:health/allowance:amount")
+	check(t, publish(current))
 
 	for range 2 { // a confirmation counts once
 		check(t, publish())

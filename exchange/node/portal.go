@@ -56,15 +56,12 @@ func (n *Node) openPortal() error {
 	if err != nil {
 		return err
 	}
-	proxies, err := proxy.New(h.Config.TrustedProxies, "")
-	if err != nil {
-		return err
-	}
+	handler = n.restored.behindProxies(handler, func(s *heldSettings) proxy.Trust { return s.portal })
 	l, err := net.Listen("tcp", h.Config.Listen.Portal)
 	if err != nil {
 		return fmt.Errorf("listen.portal: %w", err)
 	}
-	server := n.serve("portal", proxies.Handler(handler))
+	server := n.serve("portal", handler)
 	server.IdleTimeout = 10 * time.Second                        // an idle connection counts against the limit
 	server.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS12, // for old phones
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return certificate(), nil }}

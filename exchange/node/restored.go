@@ -44,6 +44,8 @@ type restored struct {
 	done     chan struct{}                  // closed when the node may serve
 	blocked  atomic.Pointer[exchange.Error] // why it may not yet
 	systems  atomic.Pointer[systemlog.Filtered]
+	history  *rollback.Settings
+	settings atomic.Pointer[heldSettings]
 
 	// Node.reloading protects these.
 	config   host.Config // whose systems were read last
@@ -60,6 +62,9 @@ func (r *restored) open(n *Node) (err error) {
 		return err
 	}
 	r.tracer = rollback.NewTracer(n.host, db)
+	if r.history, err = rollback.OpenSettings(n.host.ID.Engine, db, r.tracer.Mark); err != nil {
+		return err
+	}
 	n.host.BeforeAppend = r.detector.BeforeAppend
 	n.broker.Party().Trace = r.tracer.Trace
 	n.broker.Party().Mark = r.tracer.Mark
@@ -223,10 +228,10 @@ func (r *restored) reconcile(ctx context.Context) error {
 	return licence.BeginBackup(n.broker.Party().DB, h.Clock())
 }
 
-func (r *restored) reconcileSystems(ctx context.Context) error {
+func (r *restored) reconcileSystems(ctx context.Context, restore lifecycle.Restore) error {
 	r.node.reloading.Lock()
 	defer r.node.reloading.Unlock()
-	if err := r.guard.Reconcile(ctx, r.node.systemLog); err != nil {
+	if err := errors.Join(r.guard.Reconcile(ctx, r.node.systemLog), r.history.Reconcile(restore)); err != nil {
 		return err
 	}
 	r.compared = true
@@ -272,6 +277,7 @@ func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 	}
 	state, err := r.node.broker.Recovery().State()
 	list := append([]admin.RestoreHold{}, r.systems.Load().Holds...)
+	list = append(list, r.settings.Load().holds...)
 	for _, name := range state.Holds {
 		kind, _, _ := strings.Cut(name, ":")
 		if reason := admin.HoldReason(kind); reason != admin.HoldWithdrawn { // 0.5.0 stored those too
@@ -279,12 +285,14 @@ func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 		}
 	}
 	withdrawn, unknown := r.node.publisher.Withdrawals.Held(ctx)
-	for _, item := range withdrawn {
-		list = append(list, admin.RestoreHold{Name: publish.WithdrawnHold + string(item), Reason: admin.HoldWithdrawn})
+	for _, name := range withdrawn {
+		list = append(list, admin.RestoreHold{Name: publish.WithdrawnHold + name, Reason: admin.HoldWithdrawn})
 	}
 	items, unread := r.node.sources.HeldContracts(ctx)
 	for _, item := range items {
-		list = append(list, admin.RestoreHold{Name: contractHold + string(item), Reason: admin.HoldContract})
+		settings, _ := r.node.sources.Loads.BringsBack(item, r.node.sources.Contract(item)) // the hold stands anyway
+		list = append(list, admin.RestoreHold{Name: contractHold + string(item), Reason: admin.HoldContract,
+			Undoes: strings.Join(settings, ", ")})
 	}
 	return list, errors.Join(err, unknown, unread)
 }
@@ -305,8 +313,8 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 	case list[i].Reason == admin.HoldContract:
 		err = r.node.sources.ConfirmContract(ctx, exchange.Item(strings.TrimPrefix(name, contractHold)), by.Name)
 	case list[i].Reason == admin.HoldWithdrawn:
-		err = r.node.publisher.Withdrawals.Confirm(ctx, exchange.Item(strings.TrimPrefix(name, publish.WithdrawnHold)))
-	case strings.HasPrefix(name, systemlog.HoldPrefix):
+		err = r.node.publisher.Withdrawals.Confirm(ctx, strings.TrimPrefix(name, publish.WithdrawnHold))
+	case strings.HasPrefix(name, systemlog.HoldPrefix) || list[i].Reason == admin.HoldSetting:
 		_, err = r.node.applySystems(r.config, name)
 	default:
 		err = r.node.broker.Recovery().Update(func(s *recovery.State) {

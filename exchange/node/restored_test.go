@@ -36,6 +36,8 @@ func TestRestoredFromBehind(t *testing.T) {
 	t.Parallel()
 	n := grow(t)
 	cfg := n.Config(t, demo.Gongan)
+	setWebhook := n.webhookSetter(t, demo.Gongan)
+	setWebhook("/old", "a")
 	file := &slowFile{meanwhile: sync.OnceFunc(func() {
 		n.Stop(t, demo.Weijian, demo.Shuiwu) // no checkpoint comes about without this node now
 		n.reaches(t, demo.Gongan, n.consent(t, form(demo.Wife(), "ZJ-MEANWHILE", 1)).Receipt.Index)
@@ -54,7 +56,11 @@ func TestRestoredFromBehind(t *testing.T) {
 	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || offered() {
 		t.Fatalf("the item is not taken out: %v", err)
 	}
+	older := mustRead(t, n.Site(demo.Gongan).Config)
+	setWebhook("/new", "a")
+	check(t, node.MarkRemovedSettings(soon(t), n.Nodes[demo.Gongan]))
 	n.Stop(t, demo.Gongan)
+	check(t, os.WriteFile(n.Site(demo.Gongan).Config, older, 0o600))
 	for _, lost := range []string{cfg.Data, cfg.Catalogue} {
 		if err := os.RemoveAll(lost); err != nil {
 			t.Fatal(err)
@@ -79,6 +85,7 @@ func TestRestoredFromBehind(t *testing.T) {
 	n.Start(t, demo.Gongan)
 	n.Start(t, others...)
 	n.readyFromBehind(t)
+	n.wantWebhook(t, demo.Gongan, false)
 	if offered() {
 		t.Error("the restored node offers the item again")
 	}

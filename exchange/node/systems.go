@@ -79,7 +79,7 @@ func (n *Node) ReloadSystems(context.Context) (admin.SystemsChange, error) {
 	c, err := n.applySystems(cfg, "")
 	if err == nil {
 		n.host.Log.Info("systems read again", "added", c.Added, "changed", c.Changed, "removed", c.Removed,
-			"looser", c.Looser)
+			"refused", c.Refused, "looser", c.Looser)
 		err = n.host.ReplicateFiles()
 	}
 	return c, err
@@ -107,7 +107,8 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	if err := n.restored.guard.Remember(filtered); err != nil { // that must not keep a stolen token in use
 		n.host.Log.Warn("failed to note the calling systems in the records", "err", err)
 	}
-	c := compareSystems(before, next)
+	subscribers = n.restored.holdSettings(cfg, subscribers, confirmed)
+	c := compareSystems(before, next, cfg)
 	for _, s := range next {
 		listed := slices.Contains(c.Added, s.Name) || slices.Contains(c.Changed, s.Name)
 		if !listed && n.domains.core.Events.Differs(s.Name, subscribers) {
@@ -117,7 +118,8 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	if err := n.domains.core.Events.Admit(next, subscribers); err != nil {
 		return admin.SystemsChange{}, err
 	}
-	c.File, c.Holds = host.ConfigFile(cfg), filtered.Holds
+	c.File = host.ConfigFile(cfg)
+	c.Holds = slices.Concat(filtered.Holds, n.restored.settings.Load().holds)
 	c.Unsigned = filtered.Signed.Unsigned
 	c.Withheld = filtered.Withheld
 	if len(c.Unsigned) > 0 {
@@ -127,7 +129,7 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	return c, nil
 }
 
-func compareSystems(before, next []api.System) (c admin.SystemsChange) {
+func compareSystems(before, next []api.System, cfg host.Config) (c admin.SystemsChange) {
 	find := func(list []api.System, name string) int {
 		return slices.IndexFunc(list, func(s api.System) bool { return s.Name == name })
 	}
@@ -142,7 +144,11 @@ func compareSystems(before, next []api.System) (c admin.SystemsChange) {
 		}
 	}
 	for _, s := range before {
-		if find(next, s.Name) < 0 {
+		switch {
+		case find(next, s.Name) >= 0:
+		case slices.ContainsFunc(cfg.Systems, func(configured host.System) bool { return configured.Name == s.Name }):
+			c.Refused = append(c.Refused, s.Name)
+		default:
 			c.Removed = append(c.Removed, s.Name)
 		}
 	}

@@ -127,9 +127,9 @@ func TestSystemsComeAndGo(t *testing.T) {
 	}
 	step("certificates: [second.pem]", node.SystemsChange{Changed: archive}, 401, 200)
 	held := []admin.RestoreHold{{Name: "system:archive", Reason: admin.HoldFormer}}
-	step("certificates: [first.pem]", node.SystemsChange{Removed: archive, Holds: held}, 401, 401)
+	step("certificates: [first.pem]", node.SystemsChange{Refused: archive, Holds: held}, 401, 401)
 	step("certificates: [second.pem]", node.SystemsChange{Added: archive}, 401, 200)
-	step("certificates: [first.pem, second.pem]"+token, node.SystemsChange{Removed: archive, Holds: held}, 401, 401)
+	step("certificates: [first.pem, second.pem]"+token, node.SystemsChange{Refused: archive, Holds: held}, 401, 401)
 	n.confirmHold(t, demo.Zhujian, "system:archive")
 	step("certificates: [second.pem, first.pem]", node.SystemsChange{Changed: archive, Looser: archive}, 200, 200)
 	step("", node.SystemsChange{Removed: archive}, 401, 401)

@@ -21,6 +21,7 @@ import (
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/node/internal/proxy"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/ledger"
@@ -106,15 +107,11 @@ func (n *Node) listenWeb(handler http.Handler, mux *http.ServeMux, secure *tls.C
 	h := n.host
 	mux.Handle("GET /metrics", n.metrics.Handler(h.Log))
 	n.health(mux)
-	proxies, err := host.Proxies(h.Config)
-	if err != nil {
-		return err
-	}
 	l, err := net.Listen("tcp", h.Config.Listen.Web)
 	if err != nil {
 		return fmt.Errorf("listen.web: %w", err)
 	}
-	server := n.serve("web", proxies.Handler(handler))
+	server := n.serve("web", n.restored.behindProxies(handler, func(s *heldSettings) proxy.Trust { return s.web }))
 	server.TLSConfig = secure
 	h.OnClose("web", shutdown(server))
 	n.wg.Go(func() { n.served("web", server.ServeTLS(l, "", "")) })

@@ -41,6 +41,7 @@ type Config struct {
 	Acts      *adminlog.Log
 	Flags     iter.Seq[detect.Summary]
 	Restore   func() (recovery.State, error)
+	Held      func() error // if set, it returns why nothing may be sent now; the events then wait
 	Yield     func(context.Context)
 	Clock     func() time.Time
 	Log       *slog.Logger
@@ -117,6 +118,11 @@ func (f *Forwarder) forward(ctx context.Context, b *batch, s *audit.SyslogStatus
 			return err
 		}
 		f.cursor = stored.cursor
+	}
+	if f.cfg.Held != nil {
+		if err := f.cfg.Held(); err != nil {
+			return err
+		}
 	}
 	b.cursor = f.cursor
 	unread := errors.Join(b.addRestore(), b.addActs(now), b.addEntries(ctx, now))

@@ -3,6 +3,7 @@ package syslog
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -151,6 +152,18 @@ func TestFirstStartIsStoredWithoutADelivery(t *testing.T) {
 			t.Errorf("cursor %+v, %v", f.cursor, err)
 		}
 		s.size.Add(100)
+	}
+}
+
+func TestNothingIsSentOnHold(t *testing.T) {
+	s := newSite(t)
+	held := errors.New("on hold")
+	s.cfg.Held = func() error { return held }
+	s.access("minzheng", "zhujian", time.Now())
+	f := New(s.cfg)
+	err := f.forward(t.Context(), &batch{Config: s.cfg, limit: minBatch}, &audit.SyslogStatus{})
+	if !errors.Is(err, held) || f.cursor.Next != 0 {
+		t.Errorf("cursor %+v, %v", f.cursor, err)
 	}
 }
 

@@ -3,6 +3,7 @@ package loads
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
@@ -60,6 +61,9 @@ func (r *Recorder) mayBeOlder(last entry, contract gm.Digest) (bool, error) {
 	if known.Confirmed == contract || state.signers.Load() != nil {
 		return false, nil
 	}
+	if settings, err := r.BringsBack(last.Item, contract); err != nil || len(settings) > 0 {
+		return true, err
+	}
 	older, err := r.hasEntry(last, func(earlier entry) bool { return earlier.Contract == contract })
 	if errors.Is(err, ledger.ErrArchived) { // or no contract could change once the ledger is pruned
 		return false, nil
@@ -80,6 +84,11 @@ func (r *Recorder) checkContract(item exchange.Item, last entry, contract gm.Dig
 	cause := exchange.Messagef("the item's contract is not the one on the ledger (entry %d), and may be older: "+
 		"configure the current contract, or have the owner check this one and run xinqiao hold confirm contract:%s",
 		last.version-1, item)
+	if settings, _ := r.BringsBack(item, contract); len(settings) > 0 { // the hold stands without them
+		cause = exchange.Messagef("the item's contract may be an older copy, because it undoes a change of %s: "+
+			"configure the current contract, or have the owner check this one and run xinqiao hold confirm contract:%s",
+			strings.Join(settings, ", "), item)
+	}
 	if r.state(item).hold.Swap(cause) == nil {
 		r.Log.Warn("an item is on hold", "item", item, "cause", cause.Error())
 	}

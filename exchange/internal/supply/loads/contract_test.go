@@ -1,11 +1,14 @@
 package loads
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 	"testing"
+	"unicode"
 
 	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
 )
 
 func TestWhichContractIsHeld(t *testing.T) {
@@ -62,6 +65,37 @@ func TestWhichContractIsHeld(t *testing.T) {
 	}
 }
 
+// Provisions reads the contract's digest as letters, each a setting. The capitals are limits.
+func (m *machine) Provisions(_ exchange.Item, contract gm.Digest) (p Provisions, configured bool) {
+	for _, letter := range contract {
+		if unicode.IsLetter(rune(letter)) {
+			p.All = append(p.All, string(letter))
+		}
+		if unicode.IsUpper(rune(letter)) {
+			p.Limits = append(p.Limits, string(letter))
+		}
+	}
+	return p, true
+}
+
+func TestOlderContractThatIsEditedAgain(t *testing.T) {
+	for script, want := range map[string]string{
+		"ab a abc": "b", "ab a ac abd": "b", "ab a ac": "", "a ab ac": "", "ab a abc confirm abc abcd": "",
+		"a aL ab": "L", "a aL aLb ac": "L", "aL ab": "", "a aL aLb": "", "ab aL abc": "L b", "ab a abc a": "",
+	} {
+		m := newDepartment(t).newMachine()
+		err := m.follow(script, false)
+		settings, unread := m.recorder.BringsBack(item, m.contract)
+		check(t, unread)
+		if got := strings.Join(settings, " "); got != want || (err != nil) != (want != "") {
+			t.Errorf("%s: it brings back %q, and recording gives %v", script, got, err)
+		}
+		if want != "" && !strings.Contains(fmt.Sprint(err), "undoes a change of "+strings.Join(settings, ", ")) {
+			t.Errorf("%s: %v", script, err)
+		}
+	}
+}
+
 // follow returns the result of recording the last contract of a script.
 func (m *machine) follow(script string, deliver bool) (err error) {
 	var backup map[string][]byte
@@ -79,7 +113,8 @@ func (m *machine) follow(script string, deliver bool) (err error) {
 		case "upgrade":
 			clear(m.stored)
 		default:
-			m.contract = gm.Digest{step[0]}
+			m.contract = gm.Digest{}
+			copy(m.contract[:], step)
 			m.activate()
 			if deliver {
 				m.deliver(m.tick().String())

@@ -137,6 +137,7 @@ func (m *machine) activate() {
 	m.recorder = &Recorder{Host: m.host(), Sources: m, Append: m.append, Sync: context.Context.Err,
 		Approvals:  records.NewTable[Approval](db, "statement", records.Indefinite, records.Kept),
 		Known:      records.NewTable[KnownContract](db, "statement", records.Indefinite, records.Kept),
+		Earlier:    records.NewTable[ContractHistory](db, "statement", records.Indefinite, records.Kept),
 		RestoredAt: func() (int64, error) { return m.restoredAt, nil }, AwaitCheck: func() error { return nil },
 		Log: slog.New(slog.DiscardHandler)}
 	m.recorder.Activate(map[exchange.Item]string{item: m.Path(item)})

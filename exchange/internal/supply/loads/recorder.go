@@ -49,6 +49,8 @@ type Sources interface {
 	Adopt(context.Context, exchange.Item, Loaded) error
 	// GoBack ends a hold that an export has only because of its age, and reports whether another one remains.
 	GoBack(context.Context, exchange.Item, Loaded) (held bool, err error)
+	// Provisions returns what an item's contract says, unless another one is configured by now.
+	Provisions(exchange.Item, gm.Digest) (_ Provisions, configured bool)
 	// Path returns the path of an item's export, or "".
 	Path(exchange.Item) string
 	// Install writes a stored upload to that path.
@@ -65,6 +67,7 @@ type Recorder struct {
 	Log       *slog.Logger
 
 	Known      records.Table[KnownContract]
+	Earlier    records.Table[ContractHistory]
 	RestoredAt func() (int64, error) // when the node was last restored or rolled back, in Unix ms, or 0
 	AwaitCheck func() error          // waits until a starting node knows whether it was rolled back
 
@@ -291,6 +294,9 @@ func (r *Recorder) serve(e entry, now Loaded) {
 	}
 	if err := r.noteContract(e, gm.Digest{}); err != nil { // after a restart, an edit may need a confirmation
 		r.Log.Warn("failed to note the contract in use", "item", e.Item, "err", err)
+	}
+	if err := r.noteProvisions(e.Item, e.Contract); err != nil {
+		r.Log.Warn("failed to note the settings of the contract in use", "item", e.Item, "err", err)
 	}
 	s := r.state(e.Item)
 	s.serving.Store(&serving{now.Data, e})

@@ -39,6 +39,7 @@ func (s *Set) RecordAs(p *party.Party, db *records.DB, restore *recovery.Service
 	s.Loads = &loads.Recorder{Host: s.disk, Sources: loadSources{s}, Sync: p.Sync, Append: s.appendLoad, Log: p.Log,
 		Approvals:  records.NewTable[loads.Approval](db, "statement", records.Indefinite, records.Kept),
 		Known:      records.NewTable[loads.KnownContract](db, "statement", records.Indefinite, records.Kept),
+		Earlier:    records.NewTable[loads.ContractHistory](db, "statement", records.Indefinite, records.Kept),
 		AwaitCheck: func() error { return restore.AwaitCheck() }, // the node sets it later
 		RestoredAt: func() (int64, error) {
 			state, err := restore.State()
@@ -150,6 +151,8 @@ func (s *Set) CompareExport(ctx context.Context, item exchange.Item, path string
 type mapping struct {
 	contract gm.Digest // of all its settings
 	path     string    // of its export
+
+	provisions loads.Provisions
 }
 
 func (s *Set) mappings() map[exchange.Item]mapping {
@@ -177,8 +180,9 @@ func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchan
 	add := func(item exchange.Item, settings any) {
 		// The names are those of the configuration, and a release's new optional setting changes nothing.
 		text, failed := yaml.MarshalWithOptions(settings, yaml.JSON())
-		err = errors.Join(err, failed)
-		all[item] = mapping{e.Sum(text), paths[item]}
+		provisions, unread := provisionsOf(settings)
+		err = errors.Join(err, failed, unread)
+		all[item] = mapping{e.Sum(text), paths[item], provisions}
 	}
 	for _, c := range configs {
 		for item, table := range cmp.Or(c.Tables, &source.Tables{}).Items {

@@ -57,12 +57,20 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 		case admin.HoldUnrecorded:
 			cli.Printf(cmd, w, "%s: refused, because the ledger does not record its credentials\n"+
 				"  check that it was not changed or removed after the backup\n", h.Name)
+		case admin.HoldSetting:
+			cli.Printf(cmd, w,
+				"%s: not used, because it has an address, secret or header that was removed or replaced\n"+
+					"  put the current files back and restart (for a webhook, reload), "+
+					"or check that it should apply again\n", h.Name)
 		case admin.HoldItem:
 			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
 		case admin.HoldContract:
 			cli.Printf(cmd, w, "%s: gives no data, because its contract may be older than the one on the ledger\n"+
 				"  configure the current contract and reload, or have the owner check this one\n", h.Name)
+			if h.Undoes != "" {
+				cli.Printf(cmd, w, "  (it undoes a change of %s)\n", cli.Visible(h.Undoes))
+			}
 		case admin.HoldWithdrawn:
 			cli.Printf(cmd, w, "%s: withdrawn, so a catalogue file that has it cannot be published\n"+
 				"  delete it from that file and from sources in node.yaml, and publish; "+

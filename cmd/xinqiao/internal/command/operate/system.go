@@ -113,9 +113,18 @@ no other node is needed. An invalid configuration changes nothing.`,
 				cli.Notef(cmd,
 					"warning: %s needed two credentials and now needs only one; to block it, remove the whole system\n", name)
 			}
-			return cli.Show(cmd, c, func(w io.Writer) { render.Reloaded(cmd, w, c.Added, c.Changed, c.Removed) })
+			return cli.Show(cmd, c, func(w io.Writer) { printReloaded(cmd, w, c) })
 		},
 	}, cli.NodeFlags)
+}
+
+func printReloaded(cmd *cobra.Command, w io.Writer, c admin.SystemsChange) {
+	if len(c.Refused) == 0 || len(c.Added)+len(c.Changed)+len(c.Removed) > 0 { // or it would say "no changes"
+		render.Reloaded(cmd, w, c.Added, c.Changed, c.Removed)
+	}
+	if len(c.Refused) > 0 {
+		cli.Printf(cmd, w, "still configured, but refused: %v\n", c.Refused)
+	}
 }
 
 // servedWhen says what has to happen before a withheld endpoint is served.

@@ -59,6 +59,7 @@ type Target struct {
 	url     string
 	signers []*standardwebhooks.Webhook
 	client  *http.Client
+	secrets []string
 	files   string // the contents of secret_file and ca, to detect a change
 }
 
@@ -70,7 +71,7 @@ func (c Config) Load() (*Target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("secret_file: %w", err)
 	}
-	t := &Target{url: c.URL, files: string(raw)}
+	t := &Target{url: c.URL, secrets: strings.Fields(string(exchange.Typed(raw))), files: string(raw)}
 	if t.signers, err = parseSecrets(raw); err != nil {
 		return nil, fmt.Errorf("secret_file: %s: %w; create a secret with xinqiao event secret", c.SecretFile, err)
 	}
@@ -115,6 +116,9 @@ func parseSecrets(file []byte) (signers []*standardwebhooks.Webhook, err error) 
 	}
 	return signers, nil
 }
+
+// Recipient returns what decides who gets the events and can sign as the node: the URL and each secret.
+func (t *Target) Recipient() []string { return append([]string{t.url}, t.secrets...) }
 
 // Address returns the target's host and port.
 func (t *Target) Address() string {

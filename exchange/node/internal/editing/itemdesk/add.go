@@ -203,7 +203,7 @@ func (d *Desk) add(ctx context.Context, w *draft, c *offer.Change, files []filee
 		return err
 	}
 	w.final = c
-	if err := d.Publisher.Withdrawals.Confirm(ctx, c.Entry.Item); err != nil { // its code may have been used before
+	if err := d.Publisher.Withdrawals.Confirm(ctx, string(c.Entry.Item)); err != nil { // its code may have been used
 		return err
 	}
 	if _, err := d.Publisher.PublishCatalogue(ctx); err != nil {

@@ -147,6 +147,11 @@ func (v revisions) apply(ctx context.Context, u waitingUpload, signers []string)
 	if err := d.write(files); err != nil {
 		return err
 	}
+	for _, f := range u.Revision.After.Entry.Fields { // both administrators have signed them
+		if err := d.Publisher.Withdrawals.Confirm(ctx, string(u.Item)+":"+string(f.Name)); err != nil {
+			return err
+		}
+	}
 	defer d.Sources.Loads.ApproveContract(u.Item, signers)()
 	if _, err := d.Publisher.PublishCatalogue(ctx); err != nil {
 		d.Host.Log.Warn("failed to publish a signed change of an item", "item", u.Item, "err", err)

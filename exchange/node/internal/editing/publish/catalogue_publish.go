@@ -106,7 +106,7 @@ func (p *Publisher) reviewCatalogue(ctx context.Context, items []exchange.Catalo
 	r.change, r.refusal = CompareCatalogues(r.published, items)
 	r.refusal = cmp.Or(checkMaterialTypes(base, items), r.refusal)
 	if r.refusal == nil && len(withdrawn) > 0 {
-		r.refusal = withdrawnError(withdrawn[0])
+		r.refusal = withdrawnError(withdrawn)
 	}
 	return r, nil
 }
@@ -160,7 +160,11 @@ func CompareCatalogues(was, now []exchange.CatalogueItem) (c admin.CatalogueChan
 		case !known:
 			c.Added = append(c.Added, item.Item)
 		case sameItem(old, item):
-		case item.Version <= old.Version:
+		case item.Version < old.Version:
+			problems = append(problems, fmt.Errorf("%s: this is an older version of the item: the file has version %d, "+
+				"and the ledger has version %d: put the current file back; or, to return to this entry on purpose, "+
+				"give it version %d", item.Item, item.Version, old.Version, old.Version+1))
+		case item.Version == old.Version:
 			problems = append(problems, fmt.Errorf("%s: version: %w: it differs from version %d on the ledger: raise it to %d", item.Item, ErrNotRaised, old.Version, old.Version+1))
 		case !reflect.DeepEqual(old.Table, item.Table): // it would change what the signed rules and grants open
 			problems = append(problems, fmt.Errorf("%s: table: it cannot change once the item is published: "+

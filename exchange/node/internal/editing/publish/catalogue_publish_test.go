@@ -6,6 +6,17 @@ import (
 	"xinqiao/exchange"
 )
 
+func TestOlderItemIsCalledOlder(t *testing.T) {
+	t.Parallel()
+	_, err := CompareCatalogues([]exchange.CatalogueItem{{Item: "a/b", Version: 2}},
+		[]exchange.CatalogueItem{{Item: "a/b", Version: 1}})
+	const want = "a/b: this is an older version of the item: the file has version 1, and the ledger has version 2: " +
+		"put the current file back; or, to return to this entry on purpose, give it version 3"
+	if err == nil || err.Error() != want {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestPublishedUnitStays(t *testing.T) {
 	t.Parallel()
 	catalogue := func(version uint32, field exchange.Field, unit string) []exchange.CatalogueItem {
