@@ -19,8 +19,7 @@ func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q requ
 	if q.Authority == nil {
 		return nil
 	}
-	record, _ := authority.Decode(q.Authority.Record) // the request was permitted, so it decodes
-	if record.Basis != policy.Emergency {
+	if _, ok := authority.DecodeWithBasis(q.Authority.Record, policy.Emergency); !ok {
 		return nil
 	}
 	suspended := false

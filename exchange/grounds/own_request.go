@@ -10,7 +10,7 @@ func (q *Request) OwnRequest() *authority.OwnRequest {
 	if q.Authority == nil {
 		return nil
 	}
-	record, _ := authority.Decode(q.Authority.Record) // a malformed record is no legal basis
+	record, _ := authority.DecodeWithBasis(q.Authority.Record, policy.SubjectRequest)
 	return record.Request
 }
 

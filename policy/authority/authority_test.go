@@ -82,6 +82,23 @@ func TestRecordRoundTrip(t *testing.T) {
 	}
 }
 
+func TestDecodeWithBasis(t *testing.T) {
+	t.Parallel()
+	lookalike := consent()
+	lookalike.Case = exchange.Case(policy.Emergency)
+	for _, r := range []authority.Record{consent(), lookalike, duty(), emergency()} {
+		b, err := r.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, basis := range policy.Bases() {
+			if got, ok := authority.DecodeWithBasis(b, basis); ok != (basis == r.Basis) || ok != cmp.Equal(got, r) {
+				t.Errorf("a record of %s as one of %s: %v, %+v", r.Basis, basis, ok, got)
+			}
+		}
+	}
+}
+
 func TestRefusedRecords(t *testing.T) {
 	t.Parallel()
 	for name, spoil := range map[string]func(*authority.Record){

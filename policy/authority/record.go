@@ -1,6 +1,7 @@
 package authority
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"time"
@@ -112,6 +113,19 @@ func Decode(b []byte) (Record, error) {
 		return Record{}, err
 	}
 	return r, nil
+}
+
+// DecodeWithBasis returns the record if it is well formed and has the given basis. It rejects most others without
+// decoding them, because the encoding contains the basis's name.
+func DecodeWithBasis(b []byte, basis policy.BasisKind) (Record, bool) {
+	if !bytes.Contains(b, []byte(basis)) {
+		return Record{}, false
+	}
+	r, err := Decode(b)
+	if err != nil || r.Basis != basis {
+		return Record{}, false
+	}
+	return r, true
 }
 
 // Commitment returns what the ledger holds of the record. The salt is at least
