@@ -31,7 +31,8 @@ func (n *Node) openDomains() (err error) {
 	if d.supply, err = assemble.NewSupply(base, d.core, privacy, n.sources, n.mayAsk, mayReport, systems); err != nil {
 		return err
 	}
-	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk)
+	counterDuties := func() bool { return n.restored.settings.Load().counterDuties }
+	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk, counterDuties)
 	db := n.newDB()
 	syslogHeld := func() error { return n.restored.settings.Load().syslog }
 	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework, syslogHeld); err != nil {

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
 )
 
@@ -21,4 +22,10 @@ func MarkRemovedSettings(ctx context.Context, n *Node) error { return n.restored
 // WatchedShares returns what a node's periodic check of deadlines reads.
 func WatchedShares(ctx context.Context, n *Node) (ShareStanding, error) {
 	return n.publisher.WatchedShares(ctx)
+}
+
+// CounterHasDuties reports whether the console's counter may request materials on a statutory duty.
+func CounterHasDuties(ctx context.Context, n *Node) bool {
+	desk, _ := n.domains.casework.Cases.Desk(ctx, "", lang.Of("en")) // the right is the same for every operator
+	return desk.Caller.Duties
 }

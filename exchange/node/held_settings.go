@@ -21,13 +21,15 @@ const (
 	proxiesHold    = "setting:trusted_proxies"
 	certHeaderHold = "setting:web.proxy_cert_header"
 	syslogHold     = "setting:syslog"
+	dutiesHold     = "setting:counter_duties"
 )
 
 // heldSettings is what an older configuration may not bring back, and what is left without it.
 type heldSettings struct {
-	holds       []admin.RestoreHold
-	web, portal proxy.Trust
-	syslog      error // why no audit events may be sent now
+	holds         []admin.RestoreHold
+	web, portal   proxy.Trust
+	syslog        error // why no audit events may be sent now
+	counterDuties bool
 }
 
 // holdSettings returns the subscribers whose webhooks may receive events, and limits the other settings, which are
@@ -54,12 +56,15 @@ func (r *restored) holdSettings(c host.Config, subscribers []webhook.Subscriber,
 	if started.Syslog != nil {
 		configured[syslogHold] = []string{started.Syslog.Address}
 	}
+	if started.CounterDuties == nil || *started.CounterDuties {
+		configured[dutiesHold] = []string{"true"}
+	}
 	held, err := r.history.Apply(configured, confirmed)
 	if err != nil { // that must not keep a stolen token in use
 		r.node.host.Log.Warn("failed to note the configuration's settings in the records", "err", err)
 	}
 
-	var now heldSettings
+	now := heldSettings{counterDuties: configured[dutiesHold] != nil && held[dutiesHold] == nil}
 	for _, name := range slices.Sorted(maps.Keys(held)) {
 		now.holds = append(now.holds, admin.RestoreHold{Name: name, Reason: admin.HoldSetting})
 	}

@@ -63,7 +63,7 @@ func (n *network) wantWebhook(t *testing.T, dept exchange.Dept, want bool) {
 	}
 }
 
-// olderSettings puts back a webhook, a proxy and a collector that were removed.
+// olderSettings puts back a webhook, a proxy, a collector and a right of the counter that were removed.
 func olderSettings(t *testing.T, n *network) {
 	const dept = demo.Weijian
 	original := mustRead(t, n.Site(dept).Config)
@@ -105,8 +105,17 @@ func olderSettings(t *testing.T, n *network) {
 	}
 	restart(older)
 	wantRead("X-Forwarded-For", true)
-	restart(original)
+	wantDuties := func(want bool) {
+		t.Helper()
+		if got := node.CounterHasDuties(t.Context(), n.Nodes[dept]); got != want {
+			t.Errorf("the counter has statutory duties: %v", got)
+		}
+	}
+	wantDuties(true)
+	restart(append(slices.Clip(original), "\ncounter_duties: false\n"...))
+	wantDuties(false)
 	restart(older)
+	wantDuties(false)
 	wantRead("X-Forwarded-For", false)
 	n.wantWebhook(t, dept, false)
 	var named []string
@@ -115,10 +124,13 @@ func olderSettings(t *testing.T, n *network) {
 			named = append(named, f.Value)
 		}
 	}
-	want := []string{"setting:syslog", "setting:trusted_proxies", "setting:web.proxy_cert_header", hook}
+	want := []string{"setting:counter_duties", "setting:syslog", "setting:trusted_proxies",
+		"setting:web.proxy_cert_header", hook}
 	if !slices.Equal(named, want) {
 		t.Errorf("doctor names the holds %q", named)
 	}
+	n.confirmHold(t, dept, "setting:counter_duties")
+	wantDuties(true)
 	n.confirmHold(t, dept, "setting:trusted_proxies")
 	wantRead("X-Forwarded-For", true)
 	wantRead("X-Client-Cert", false)

@@ -41,7 +41,7 @@ type Desk struct {
 // Desk returns the desk of an operator who is serving.
 func (s *Service) Desk(ctx context.Context, o exchange.Operator, l lang.Language) (Desk, error) {
 	t, err := s.party.ActiveTicket(ctx, "casework.Desk", "/operator", o, false)
-	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: s.cfg.CounterDuties, Language: l}
+	by := cases.Caller{System: counterSystem + string(t.Unit), Unit: t.Unit, Duties: s.cfg.CounterDuties(), Language: l}
 	return Desk{s, by, t}, err
 }
 

@@ -62,8 +62,8 @@ type Config struct {
 	KeptUntil func(law profile.Profile, at time.Time) time.Time
 	// MayAsk reports whether a calling system still has access.
 	MayAsk func(system string) bool
-	// CounterDuties lets the counter request materials on a statutory duty.
-	CounterDuties bool
+	// CounterDuties reports whether the counter may request materials on a statutory duty.
+	CounterDuties func() bool
 }
 
 // A Service handles one department's cases. It is safe for concurrent use.

@@ -27,9 +27,9 @@ type Casework struct {
 }
 
 // NewCasework wires the casework domain.
-func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool) Casework {
+func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool,
+	counterDuties func() bool) Casework {
 	p, matters := b.Broker.Party(), b.Publisher.Matters()
-	duties := b.Host.Config.CounterDuties
 	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
 	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
 		return broker.RequestOf(ctx, b.Broker, id)
@@ -37,7 +37,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
 		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
-		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: duties == nil || *duties,
+		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: counterDuties,
 		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
 	b.Service.OnCorrection(service.CheckResponse)
 	b.Broker.Consents().Admit = service.Admit

@@ -58,10 +58,9 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			cli.Printf(cmd, w, "%s: refused, because the ledger does not record its credentials\n"+
 				"  check that it was not changed or removed after the backup\n", h.Name)
 		case admin.HoldSetting:
-			cli.Printf(cmd, w,
-				"%s: not used, because it has an address, secret or header that was removed or replaced\n"+
-					"  put the current files back and restart (for a webhook, reload), "+
-					"or check that it should apply again\n", h.Name)
+			cli.Printf(cmd, w, "%s: not used, because it has a value that was removed or replaced\n"+
+				"  put the current files back and restart (for a webhook, reload), "+
+				"or check that it should apply again\n", h.Name)
 		case admin.HoldItem:
 			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
