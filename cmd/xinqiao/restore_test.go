@@ -266,7 +266,7 @@ func restoreIssuer(t *testing.T, c nodetest.Processes, p *people) {
 
 func (p *people) wantHolds(dept exchange.Dept, want string) {
 	p.t.Helper()
-	var holds []admin.RestoreHold
+	var holds []struct{ Name, Reason string }
 	err := json.Unmarshal([]byte(p.must("hold", "list", "--config", p.config(dept), "-o", "json")), &holds)
 	if err != nil || fmt.Sprint(holds) != want {
 		p.t.Errorf("holds: %v, %v; want %s", holds, err, want)

@@ -217,6 +217,9 @@ func (s *simulation) reviseEntry(it item, change func(*exchange.CatalogueItem)) 
 		}
 	}
 	writeFile(path, must(json.Marshal(entries)))
+	for _, f := range it.catalogueEntry().Fields {
+		s.confirmReturn(it.holder, "withdrawn:"+it.name+":"+string(f.Name))
+	}
 	must(call(s.town, it.holder, admin.PublishCatalogue, admin.None{}))
 	s.sync()
 }
