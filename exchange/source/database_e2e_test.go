@@ -3,6 +3,7 @@
 package source_test
 
 import (
+	"cmp"
 	"crypto/x509"
 	"database/sql"
 	"errors"
@@ -34,6 +35,8 @@ type register struct {
 	k     *keyring.Keyring
 	at    *clock
 	owner *sql.DB
+	// within is the time limit of the sources that are attached next, if it is not the longest.
+	within time.Duration
 }
 
 // TestDatabases asks real servers: what every source keeps, and what only a database can
@@ -53,7 +56,9 @@ func TestDatabases(t *testing.T) {
 			r.exec(fmt.Sprintf("INSERT INTO register.marriage VALUES ('%s', '%[1]s', 'his', '2017-05-20', NULL)",
 				husband().ID))
 			ask := r.marriages()
+			r.within = within // only the contract waits for a time-out
 			d := r.open("exchange", marriage, ask)
+			r.within = 0
 			if err := d.Probe(t.Context()); err != nil {
 				t.Errorf("the query: %v", err)
 			}
@@ -122,7 +127,8 @@ func (r *register) attach(address string, item exchange.Item, query string) *sou
 	if err := os.WriteFile(url, []byte(address+"\n"), 0o600); err != nil {
 		r.t.Fatal(err)
 	}
-	d, err := attach(r.t, r.k, source.Config{Within: within, Database: &source.Database{URLFile: url,
+	limit := cmp.Or(r.within, 10*time.Second)
+	d, err := attach(r.t, r.k, source.Config{Within: limit, Database: &source.Database{URLFile: url,
 		Queries: map[exchange.Item]source.Query{
 			item: {About: exchange.Person, SQL: query, NeverReloaded: true, Options: chosenSubject()}}}}, r.at)
 	if err != nil {
@@ -206,6 +212,8 @@ func (r *register) mappings(ask string) {
 func (r *register) numbers() {
 	r.t.Helper()
 	d := r.open("exchange", household, "SELECT holder AS subject_id, members FROM register.household WHERE holder = "+r.identity)
+	_ = d.Probe(r.t.Context()) // it starts the scan
+	awaitScan(r.t, d)
 	fetch := func(id string) error {
 		_, err := d.Fetch(r.t.Context(), permit(r.t, "minzheng", household), person(id))
 		return err
