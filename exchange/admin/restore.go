@@ -26,7 +26,8 @@ const (
 	HoldNotice     HoldReason = "notice"     // the notice of an erased access may be lost
 	HoldWithdrawn  HoldReason = "withdrawn"  // the catalogue file has an item or field that was withdrawn
 	HoldContract   HoldReason = "contract"   // the item's contract may be older than the ledger's
-	HoldSetting    HoldReason = "setting"    // a webhook, proxy or collector has a value that was removed or replaced
+	HoldSetting    HoldReason = "setting"    // a webhook or a setting has a value that was removed or replaced
+	HoldSource     HoldReason = "source"     // the source has an address or a CA that was replaced
 )
 
 // ListRestoreHolds lists the holds.

@@ -34,8 +34,7 @@ func (n *Node) openDomains() (err error) {
 	counterDuties := func() bool { return n.restored.settings.Load().counterDuties }
 	d.casework = assemble.NewCasework(base, d.core, d.supply, privacy, n.mayAsk, counterDuties)
 	db := n.newDB()
-	syslogHeld := func() error { return n.restored.settings.Load().syslog }
-	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework, syslogHeld); err != nil {
+	if d.oversight, err = assemble.NewOversight(base, db, n.admins, d.casework); err != nil {
 		return err
 	}
 	items, err := assemble.NewItems(base, n.sources, d.oversight, privacy)

@@ -2,7 +2,7 @@ package node
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -20,7 +20,6 @@ const (
 	webhookHold    = "webhook:" // followed by a system
 	proxiesHold    = "setting:trusted_proxies"
 	certHeaderHold = "setting:web.proxy_cert_header"
-	syslogHold     = "setting:syslog"
 	dutiesHold     = "setting:counter_duties"
 )
 
@@ -28,7 +27,7 @@ const (
 type heldSettings struct {
 	holds         []admin.RestoreHold
 	web, portal   proxy.Trust
-	syslog        error // why no audit events may be sent now
+	compared      bool // with the ledger, if the node was restored
 	counterDuties bool
 }
 
@@ -37,7 +36,7 @@ type heldSettings struct {
 func (r *restored) holdSettings(c host.Config, subscribers []webhook.Subscriber,
 	confirmed string) []webhook.Subscriber {
 	started := r.node.host.Config
-	configured := map[string][]string{}
+	configured := maps.Clone(r.trusted)
 	for _, s := range c.Systems {
 		if s.Webhook != nil {
 			configured[webhookHold+s.Name] = nil // its files are read only if the system may call
@@ -52,9 +51,6 @@ func (r *restored) holdSettings(c host.Config, subscribers []webhook.Subscriber,
 	header := started.Web.ProxyCertHeader
 	if header != "" {
 		configured[certHeaderHold] = []string{http.CanonicalHeaderKey(header)}
-	}
-	if started.Syslog != nil {
-		configured[syslogHold] = []string{started.Syslog.Address}
 	}
 	if started.CounterDuties == nil || *started.CounterDuties {
 		configured[dutiesHold] = []string{"true"}
@@ -75,13 +71,51 @@ func (r *restored) holdSettings(c host.Config, subscribers []webhook.Subscriber,
 	}
 	now.web, _ = proxy.New(proxies, header) // host.Load has checked them, and the zero Trust trusts nobody
 	now.portal, _ = proxy.New(proxies, "")
-	if held[syslogHold] != nil {
-		now.syslog = errors.New("the collector's address is on hold: see xinqiao hold list")
-	} else if !r.compared {
-		now.syslog = errors.New("the node has not reconciled with the ledger, so the collector's address may be older")
-	}
+	now.compared = r.compared
 	r.settings.Store(&now)
 	return slices.DeleteFunc(subscribers, func(s webhook.Subscriber) bool { return held[webhookHold+s.System] != nil })
+}
+
+// trustedAtStart returns the CAs and the collector that a node trusts until it stops, by their holds.
+func trustedAtStart(h *host.Host) map[string][]string {
+	trusted := map[string][]string{}
+	for hold, path := range map[string]string{host.SealRootsHold: h.Config.SealRoots, host.OIDCHold: h.Config.OIDCCA} {
+		if path != "" {
+			trusted[hold] = host.Fingerprints(h.ID.Engine, path)
+		}
+	}
+	if s := h.Config.Syslog; s != nil {
+		trusted[host.SyslogHold] = append(host.Fingerprints(h.ID.Engine, s.CA), s.Address)
+	}
+	return trusted
+}
+
+// checkHold is host.Host.CheckHold.
+func (r *restored) checkHold(name string) error {
+	now := r.settings.Load()
+	if now == nil || !now.compared {
+		return fmt.Errorf("the node has not reconciled with the ledger, so %s may be older", name)
+	}
+	held := slices.ContainsFunc(now.holds, func(h admin.RestoreHold) bool { return h.Name == name })
+	if held || name == host.TimestampsHold && r.holdsAuthority(false) {
+		return fmt.Errorf("%s is on hold: see xinqiao hold list", name)
+	}
+	return nil
+}
+
+// holdsAuthority reports whether the time-stamping authority has an address or a CA that was replaced, unless that is
+// confirmed now. Like each attempt to obtain a stamp, it reads the files again.
+func (r *restored) holdsAuthority(confirmed bool) bool {
+	h := r.node.host
+	authority := h.Config.Timestamps
+	if authority == nil {
+		return false
+	}
+	values := append(host.Fingerprints(h.ID.Engine, authority.Root, authority.CA), authority.URL)
+	if err := r.history.Replace(map[string][]string{host.TimestampsHold: values}, confirmed); err != nil {
+		h.Log.Warn("failed to note the time-stamping authority in the records", "err", err) // Flush tries again
+	}
+	return r.history.IsReplaced(host.TimestampsHold, values)
 }
 
 // behindProxies applies the forwarding headers of the proxies that are not on hold. A passive standby, which serves

@@ -85,6 +85,7 @@ func TestAdministration(t *testing.T) {
 		{"catalogue and rules while they are used", activations},
 		{"an older catalogue", olderCatalogue},
 		{"older webhooks and proxies", olderSettings},
+		{"older servers", olderServers},
 		{"older rules and operators", olderSignedFiles},
 		{"published and read", publishedAndRead},
 		{"licences", licences},

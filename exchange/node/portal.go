@@ -38,7 +38,7 @@ func (n *Node) openPortal() error {
 	c := n.front.Portal
 	c.URL, c.ClientSecrets, c.Population = host.PortalURL(h.Config), secrets, h.Config.Population
 	c.Engine, c.Clock, c.Log, c.Observe = h.ID.Engine, h.Clock, h.Log, n.metrics.ObserveRequest
-	c.Transport = h.ID.OIDC
+	c.Transport = h.OIDC()
 	c.Centre = h.Config.Department
 	c.Contact = h.Config.Contact
 	c.Departments = func() map[exchange.Dept]lang.Text {

@@ -30,6 +30,7 @@ const (
 	notCaughtUp = "it has not caught up with the other nodes"
 
 	contractHold = "contract:" // followed by an item
+	sourceHold   = "source:"   // followed by a source's name
 )
 
 // restored checks at every start whether the node has lost records. If so, it reconciles the node with the ledger, and
@@ -45,6 +46,7 @@ type restored struct {
 	blocked  atomic.Pointer[exchange.Error] // why it may not yet
 	systems  atomic.Pointer[systemlog.Filtered]
 	history  *rollback.Settings
+	trusted  map[string][]string // see trustedAtStart
 	settings atomic.Pointer[heldSettings]
 
 	// Node.reloading protects these.
@@ -65,6 +67,10 @@ func (r *restored) open(n *Node) (err error) {
 	if r.history, err = rollback.OpenSettings(n.host.ID.Engine, db, r.tracer.Mark); err != nil {
 		return err
 	}
+	r.trusted = trustedAtStart(n.host)
+	n.host.CheckHold = r.checkHold
+	n.sources.Servers.History = r.history
+	n.sources.Servers.AwaitCurrent = r.awaitReconciled
 	n.host.BeforeAppend = r.detector.BeforeAppend
 	n.broker.Party().Trace = r.tracer.Trace
 	n.broker.Party().Mark = r.tracer.Mark
@@ -100,9 +106,13 @@ func (r *restored) isChecked() bool {
 	}
 }
 
-func (r *restored) awaitCheck() error {
+func (r *restored) awaitCheck() error { return awaitStart(r.checked) }
+
+func (r *restored) awaitReconciled() error { return awaitStart(r.done) }
+
+func awaitStart(step <-chan struct{}) error {
 	select {
-	case <-r.checked:
+	case <-step:
 		return nil
 	case <-time.After(checkWithin):
 		return &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum, Op: "node.Restore",
@@ -174,6 +184,7 @@ func (r *restored) run(ctx context.Context) {
 			err = r.tracer.Begin()
 		}
 		if err == nil {
+			r.node.sources.Servers.Note()
 			r.blocked.Store(nil)
 			close(r.done)
 			break
@@ -278,6 +289,12 @@ func (r *restored) holds(ctx context.Context) ([]admin.RestoreHold, error) {
 	state, err := r.node.broker.Recovery().State()
 	list := append([]admin.RestoreHold{}, r.systems.Load().Holds...)
 	list = append(list, r.settings.Load().holds...)
+	if r.holdsAuthority(false) {
+		list = append(list, admin.RestoreHold{Name: host.TimestampsHold, Reason: admin.HoldSetting})
+	}
+	for _, name := range r.node.sources.Servers.Held() {
+		list = append(list, admin.RestoreHold{Name: sourceHold + name, Reason: admin.HoldSource})
+	}
 	for _, name := range state.Holds {
 		kind, _, _ := strings.Cut(name, ":")
 		if reason := admin.HoldReason(kind); reason != admin.HoldWithdrawn { // 0.5.0 stored those too
@@ -312,6 +329,10 @@ func (r *restored) confirm(ctx context.Context, by admin.Principal, name string)
 			Hint: "configure its current or new credentials, or delete it, and run xinqiao system reload"}
 	case list[i].Reason == admin.HoldContract:
 		err = r.node.sources.ConfirmContract(ctx, exchange.Item(strings.TrimPrefix(name, contractHold)), by.Name)
+	case list[i].Reason == admin.HoldSource:
+		err = r.node.sources.Servers.Confirm(strings.TrimPrefix(name, sourceHold))
+	case name == host.TimestampsHold:
+		r.holdsAuthority(true)
 	case list[i].Reason == admin.HoldWithdrawn:
 		err = r.node.publisher.Withdrawals.Confirm(ctx, strings.TrimPrefix(name, publish.WithdrawnHold))
 	case strings.HasPrefix(name, systemlog.HoldPrefix) || list[i].Reason == admin.HoldSetting:

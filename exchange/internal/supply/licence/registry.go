@@ -37,7 +37,7 @@ type Registry struct {
 	mayIssue  func() error // fails while a restore has put issuing on hold
 	statuses  batcher
 	refused   *refused.Rows
-	sealRoots seal.Roots
+	sealRoots func() seal.Roots
 	seals     memo.Table[exchange.Part, *exchange.SealReport]
 
 	licences  records.Table[licence]         // by item and subject, and slot if there are several
@@ -56,6 +56,7 @@ func New(p *party.Party, vault Vault, stage Stage, keepFiles time.Duration, mayI
 	unsettled := records.NewPlain(p.DB, "unsettled", records.Empty(), records.UntilDone, records.Kept)
 	r := &Registry{
 		party: p, vault: vault, stage: stage, keepFiles: keepFiles, mayIssue: mayIssue, refused: refused.New(p),
+		sealRoots: func() seal.Roots { return seal.Roots{} },
 		licences:  newLicences(p.DB),
 		serials:   newSerials(p.DB),
 		expiries:  records.NewPlain(p.DB, "end", records.Times(), records.UntilDone, records.Kept),

@@ -13,7 +13,7 @@ import (
 )
 
 // TrustSeals sets the roots of trusted seals. Call it before the registry is in use.
-func TrustSeals(r *Registry, roots seal.Roots) { r.sealRoots = roots }
+func TrustSeals(r *Registry, roots func() seal.Roots) { r.sealRoots = roots }
 
 // sealsOf verifies a file in the vault, which has determined its type from its content. It returns nil unless that is
 // OFD. The result is remembered, so that an upload and the licence that follows it read the file once.
@@ -26,7 +26,7 @@ func (r *Registry) sealsOf(ctx context.Context, f exchange.PartForm) (*exchange.
 		file := chunks.NewReader(f.Part.Size, func(n int) ([]byte, error) {
 			return r.vault.Piece(f.Subject, f.Item, f.Part, n)
 		})
-		result, err := seal.Verify(ctx, r.party.Engine, r.sealRoots, file, f.Part.Size)
+		result, err := seal.Verify(ctx, r.party.Engine, r.sealRoots(), file, f.Part.Size)
 		return new(result.SealReport), len(result.Findings) * findingSize, err
 	})
 }

@@ -42,7 +42,7 @@ func NewCitizen(b Base, core Core, supply Supply, work Casework, o Oversight, pe
 
 	network := inquiry.New(inquiry.Config{Party: p, Post: h.Peers.Citizen, Members: members, Revoked: people.Check,
 		Record: b.Broker.View, Sync: b.Cluster.SyncWithLeader, Queue: h.Priority.NewQueue(inquiry.Pace),
-		MayAct: b.Broker.Consents().MayAct, Shared: b.Query.SharedRecorder, Transport: h.ID.OIDC})
+		MayAct: b.Broker.Consents().MayAct, Shared: b.Query.SharedRecorder, Transport: h.OIDC()})
 	predecessors := host.NewPredecessors(h)
 	blocks := block.New(p, block.Config{Send: network.Send, Audit: b.Broker.View, Predecessor: predecessors.Keys})
 	network.HandleMember(block.OpCheck, blocks.Answer)

@@ -45,8 +45,7 @@ type Oversight struct {
 }
 
 // NewOversight wires the oversight domain, which keeps its tables in db.
-func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casework Casework,
-	syslogHeld func() error) (Oversight, error) {
+func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casework Casework) (Oversight, error) {
 	h := b.Host
 	editor := &policydraft.Editor{Host: h, Broker: b.Broker, Publisher: b.Publisher, Query: b.Query}
 	people, err := staff.New(b.Broker.Party(), db, editor.Ties)
@@ -89,7 +88,7 @@ func NewOversight(b Base, db *records.DB, admins *adminauth.Authenticator, casew
 		Acts: h.AdminLog, Index: b.Query.Index(), IndexLag: b.Query.IndexLag,
 		Viewed: broker.SharedViewsOf(b.Broker).Describe, Awaited: b.Query.AwaitsCopy,
 		Restore: b.Broker.Recovery().State, Yield: h.Priority.Yield, Clock: h.Clock, Log: h.Log,
-		Flags: flags.Summaries, Held: syslogHeld})
+		Flags: flags.Summaries, Held: func() error { return h.CheckHold(host.SyslogHold) }})
 	return Oversight{DB: db, Flags: flags, Reviews: reviews, Staff: people, Syslog: forwarder, Part: Part{
 		Owners: append(flags.Owners(), reviews.Owner(), people.Owner(), approvals.Owner(), auditEvents,
 			forwarder.Owner()),

@@ -39,7 +39,7 @@ func NewSupply(b Base, core Core, privacy Privacy, src *sources.Set, mayAsk func
 	if err != nil {
 		return Supply{}, err
 	}
-	licence.TrustSeals(b.Broker.Licences(), b.Host.ID.SealRoots)
+	licence.TrustSeals(b.Broker.Licences(), b.Host.SealRoots)
 	deposits := deposit.New(deposit.Config{Party: p, DB: p.DB, Licences: b.Broker.Licences(), Audit: b.Broker.View,
 		KeptUntil: b.Host.Config.Retention.RecordsUntil, AdmitGuardian: b.Broker.Consents().AdmitGuardianFor,
 		Scans: b.Broker.Consents(),

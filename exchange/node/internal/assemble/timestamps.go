@@ -6,6 +6,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/records"
+	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/stamping"
 )
@@ -20,7 +21,8 @@ type Timestamps struct {
 func NewTimestamps(b Base, db *records.DB) Timestamps {
 	h := b.Host
 	stamper := stamping.New(stamping.Config{Authority: h.Config.Timestamps, Ledger: h.Ledger, DB: db,
-		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log})
+		Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log,
+		CheckHold: func() error { return h.CheckHold(host.TimestampsHold) }})
 	return Timestamps{Stamper: stamper, Part: Part{
 		Owners: []lifecycle.Owner{stamper.Owner()},
 		Jobs:   []Job{stamper.Run},

@@ -3,12 +3,9 @@ package host
 import (
 	"fmt"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
-	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/supply/vaultdir"
 )
@@ -66,8 +63,7 @@ func databaseFiles(c Config) (files []File) {
 		if own.Database == nil {
 			continue
 		}
-		text, _ := os.ReadFile(own.Database.URLFile) // that file has a row of its own
-		u, err := url.Parse(strings.TrimSpace(string(exchange.Typed(text))))
+		u, err := databaseURL(own.Database) // that file has a row of its own
 		if err != nil || u.Query().Get("sslmode") == "disable" {
 			continue
 		}

@@ -96,6 +96,9 @@ type Host struct {
 	OnRollback func(note []byte)
 	// BeforeAppend may refuse an entry of this node before it is sent. Set it before the ledger starts.
 	BeforeAppend func(ledger.Entry) error
+	// CheckHold fails while a setting must not be used, because it may come from an older file. Set it before the
+	// node serves.
+	CheckHold func(name string) error
 	// RecordsChecked is set once the records have been compared with the ledger.
 	RecordsChecked atomic.Bool
 
@@ -136,7 +139,7 @@ func New(c Config, o Options) *Host {
 	}
 	return &Host{Options: o, Config: c, OnRollback: func([]byte) {}, fatal: make(chan error, 4),
 		cosigned: make(chan struct{}, 1), Priority: priority.NewGate(), ReplicateFiles: func() error { return nil },
-		BeforeAppend: func(ledger.Entry) error { return nil }}
+		BeforeAppend: func(ledger.Entry) error { return nil }, CheckHold: func(string) error { return nil }}
 }
 
 // Close releases everything that OnClose registered, last first.

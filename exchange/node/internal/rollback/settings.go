@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"xinqiao/crypto/canon"
@@ -16,6 +17,7 @@ import (
 const (
 	settingsKey  = "settings-history"
 	removedTopic = "setting" // its ID is that of a value that was removed
+	serverPrefix = "server:" // of the settings that Replace notes
 )
 
 // Settings keeps an older configuration from bringing back a removed value of a setting that grants access or receives
@@ -53,15 +55,47 @@ func (s *Settings) id(setting, value string) ledger.ID {
 // values is left as it was, and one that is absent was removed. confirmed names a setting whose values may return, or
 // is empty. The result is valid even if the history could not be stored; Flush then tries again.
 func (s *Settings) Apply(configured map[string][]string, confirmed string) (held map[string][]string, err error) {
+	isServer := func(setting string) bool { return strings.HasPrefix(setting, serverPrefix) }
+	return s.apply(configured, func(setting string) bool { return setting == confirmed }, isServer)
+}
+
+// Replace notes the server that each user calls, such as an item's database. Only a server that another one has
+// replaced counts as removed. If confirmed is true, the values may return.
+func (s *Settings) Replace(servers map[string][]string, confirmed bool) error {
+	configured := map[string][]string{}
+	for user, values := range servers {
+		configured[serverPrefix+user] = values
+	}
+	_, err := s.apply(configured, func(string) bool { return confirmed }, func(string) bool { return true })
+	return err
+}
+
+// IsReplaced reports whether a user's server has a value that was replaced, and not confirmed since.
+func (s *Settings) IsReplaced(user string, values []string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(values, func(value string) bool {
+		return slices.Contains(s.history.Former, s.id(serverPrefix+user, value))
+	})
+}
+
+// apply leaves the absent settings for which stays is true as they were.
+func (s *Settings) apply(configured map[string][]string, confirmed, stays func(setting string) bool) (
+	held map[string][]string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := &s.history
 	held = map[string][]string{}
 	next := map[string][]ledger.ID{}
+	for setting, ids := range h.Current {
+		if _, present := configured[setting]; !present && stays(setting) {
+			next[setting] = ids
+		}
+	}
 	for setting, values := range configured {
 		for _, value := range values {
 			id := s.id(setting, value)
-			if i := slices.Index(h.Former, id); i >= 0 && setting == confirmed {
+			if i := slices.Index(h.Former, id); i >= 0 && confirmed(setting) {
 				h.Former = slices.Delete(h.Former, i, i+1)
 				s.unsaved = true
 			} else if i >= 0 {

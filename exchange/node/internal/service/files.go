@@ -49,7 +49,7 @@ func (f files) ReadableCopy(ctx context.Context, system, id string, field exchan
 	}
 	maker := readable.Maker{Party: f.service.broker.Party(), Department: func(d exchange.Dept) string {
 		return cmp.Or(f.service.host.Members()[d].Name, string(d))
-	}, SealRoots: f.service.host.ID.SealRoots}
+	}, SealRoots: f.service.host.SealRoots()}
 	archive, hash, err := maker.Make(ctx, c)
 	if err == nil && f.service.onCopy != nil { // the annotated document is another department's file too
 		err = f.service.onCopy(exchange.Part{Hash: hash})

@@ -98,6 +98,9 @@ func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time,
 	if !configured {
 		return fetch(ctx, now)
 	}
+	if err := s.Servers.check(item, mapping); err != nil {
+		return unrecorded(err)
+	}
 	if err := s.Loads.Reinstate(ctx, item); err != nil {
 		return unrecorded(err)
 	}

@@ -151,6 +151,8 @@ func (s *Set) CompareExport(ctx context.Context, item exchange.Item, path string
 type mapping struct {
 	contract gm.Digest // of all its settings
 	path     string    // of its export
+	source   string    // its name
+	server   []string  // see host.ServerOf
 
 	provisions loads.Provisions
 }
@@ -177,14 +179,15 @@ func withoutConcurrency(o *source.Options) *source.Options {
 func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchange.Item]mapping, err error) {
 	all = map[exchange.Item]mapping{}
 	paths := ExportPaths(host.Config{Sources: configs})
-	add := func(item exchange.Item, settings any) {
-		// The names are those of the configuration, and a release's new optional setting changes nothing.
-		text, failed := yaml.MarshalWithOptions(settings, yaml.JSON())
-		provisions, unread := provisionsOf(settings)
-		err = errors.Join(err, failed, unread)
-		all[item] = mapping{e.Sum(text), paths[item], provisions}
-	}
-	for _, c := range configs {
+	for name, c := range configs {
+		server := host.ServerOf(e, c)
+		add := func(item exchange.Item, settings any) {
+			// The names are those of the configuration, and a release's new optional setting changes nothing.
+			text, failed := yaml.MarshalWithOptions(settings, yaml.JSON())
+			provisions, unread := provisionsOf(settings)
+			err = errors.Join(err, failed, unread)
+			all[item] = mapping{e.Sum(text), paths[item], name, server, provisions}
+		}
 		for item, table := range cmp.Or(c.Tables, &source.Tables{}).Items {
 			table.Options = withoutConcurrency(table.Options)
 			add(item, table)

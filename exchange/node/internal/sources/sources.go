@@ -30,6 +30,7 @@ type Set struct {
 	disk  *loads.Host
 
 	Failures Failures
+	Servers  Servers
 
 	mu     sync.Mutex // protects now, and its count against one that goes up while it is waited for
 	now    *asked
@@ -51,12 +52,16 @@ func New(h *host.Host) *Set {
 	disk.Activate(ExportPaths(h.Config))
 	counts := source.OpenRowCounts(h.Config.Vault, h.Log).WithKeys(h.ID.Keys)
 	counts.Intercept(h.ChangeVault)
-	return &Set{host: h, disk: disk, configs: sourceConfigs(h), indexed: make(chan struct{}, 1), counts: counts,
+	s := &Set{host: h, disk: disk, configs: sourceConfigs(h), indexed: make(chan struct{}, 1), counts: counts,
 		indexes: newIndexCache(h)}
+	s.Servers.set = s
+	return s
 }
 
 // Silent reports whether a source failed the last probe.
-func (s *Set) Silent() bool { return s.silent.Load() || len(s.InDoubt()) > 0 }
+func (s *Set) Silent() bool {
+	return s.silent.Load() || len(s.InDoubt()) > 0 || len(s.Servers.Held()) > 0
+}
 
 // Open opens the vault and the department's own systems. A description that does
 // not give what the catalogue lists keeps the node from starting; a system that cannot be
@@ -224,7 +229,8 @@ func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
 		if !slices.Contains(detailed, reports[i].Item) {
 			reports[i].Findings = nil
 		}
-		doubt := cmp.Or(s.Loads.Hold(reports[i].Item), s.Loads.Doubt(reports[i].Item))
+		item := reports[i].Item
+		doubt := cmp.Or(s.Servers.hold(item, now.mappings[item]), s.Loads.Hold(item), s.Loads.Doubt(item))
 		if doubt != nil && reports[i].Error == "" {
 			reports[i].Error = doubt.Error()
 			reports[i].Incomplete = doubt.Error()
@@ -296,6 +302,7 @@ func (s *Set) Use(next *source.Department) error {
 	s.mu.Unlock()
 	if next != nil {
 		defer s.prune(next)
+		defer s.Servers.Note() // after the requests in progress, which would find their server replaced
 	}
 	if before == nil {
 		return nil

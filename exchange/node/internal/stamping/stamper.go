@@ -41,6 +41,7 @@ type Config struct {
 	Engine    gm.Engine
 	Clock     func() time.Time
 	Log       *slog.Logger
+	CheckHold func() error // fails while the authority must not be used
 }
 
 // Status is the state of a node's stamping. It is empty without an authority.
@@ -88,6 +89,9 @@ func (s *Stamper) stampIfDue(ctx context.Context) error {
 	}
 	if err == nil && size < s.size { // after a restore or takeover, the checkpoint has to catch up first
 		return nil
+	}
+	if err == nil {
+		err = s.cfg.CheckHold()
 	}
 	if err == nil {
 		err = s.stamp(ctx, note)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -36,6 +37,7 @@ type world struct {
 	store    *store.Store
 	settings *Authority
 	behind   uint64 // how many entries the checkpoint lacks
+	hold     error
 
 	elapsed atomic.Int64
 	handler atomic.Pointer[http.Handler]
@@ -73,7 +75,8 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) restart() {
 	w.Stamper = New(Config{Authority: w.settings, Ledger: w, DB: records.NewDB(disk{w.store}, nil),
-		Engine: gm.Emmansun(), Clock: w.now, Log: slog.New(slog.DiscardHandler)})
+		Engine: gm.Emmansun(), Clock: w.now, Log: slog.New(slog.DiscardHandler),
+		CheckHold: func() error { return w.hold }})
 }
 
 func (w *world) now() time.Time                      { return start().Add(time.Duration(w.elapsed.Load())) }
@@ -129,6 +132,19 @@ func (w *world) refuses(size, entry uint64, code exchange.Code, text string) {
 	if err == nil || exchange.AsError(err).Code != code || !strings.Contains(err.Error(), text) {
 		w.t.Errorf("entry %d of %d: %v, want %s with %q", entry, size, err, code, text)
 	}
+}
+
+func TestHeldAuthorityIsNotAsked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.trust(tsatest.Config{})
+	w.grow()
+	w.hold = errors.New("on hold")
+	if err := w.stampIfDue(t.Context()); !errors.Is(err, w.hold) || w.count() != 0 || w.Status().Error != "on hold" {
+		t.Errorf("%d stamps, %+v: %v", w.count(), w.Status(), err)
+	}
+	w.hold = nil
+	w.after(retryAfter, 1, "after the confirmation")
 }
 
 func TestSchedule(t *testing.T) {

@@ -61,6 +61,10 @@ func printHolds(cmd *cobra.Command, w io.Writer, holds []admin.RestoreHold) {
 			cli.Printf(cmd, w, "%s: not used, because it has a value that was removed or replaced\n"+
 				"  put the current files back and restart (for a webhook, reload), "+
 				"or check that it should apply again\n", h.Name)
+		case admin.HoldSource:
+			cli.Printf(cmd, w, "%s: gives no data, because it has an address or a CA that was replaced\n"+
+				"  put the current files back and run xinqiao source reload, "+
+				"or check that this server has the current data\n", h.Name)
 		case admin.HoldItem:
 			cli.Printf(cmd, w, "%s: gives no \"no record\" or list of licences, because newer records may be lost\n"+
 				"  enter them again, and have the owner check that none is missing\n", h.Name)
