@@ -91,6 +91,7 @@ func TestDoctorCompletesCommandsInSentences(t *testing.T) {
 	for text, want := range map[string]string{
 		"run xinqiao source accept a/b --rows 7)":     "run xinqiao source accept a/b --rows 7 --config OWN)",
 		"运行 xinqiao source accept a/b --rows 7。":      "运行 xinqiao source accept a/b --rows 7 --config OWN。",
+		"run xinqiao hold confirm source:income now":  "run xinqiao hold confirm source:income --config OWN now",
 		"xinqiao hold list or xinqiao status.":        "xinqiao hold list --config OWN or xinqiao status --config OWN.",
 		"xinqiao rejoin --config " + awkwardConfig:    "xinqiao rejoin --config OWN",
 		"xinqiao policy standing --config node.yaml":  "xinqiao policy standing --config OWN",

@@ -13,7 +13,7 @@ import (
 
 var (
 	commandMention = regexp.MustCompile(`\bxinqiao(?: [\w./:=@-]*[\w/])+`) // with the words that follow it
-	operand        = regexp.MustCompile(`[/.\d]|^[A-Z]+$`)                 // unlike a word of the sentence
+	operand        = regexp.MustCompile(`[/.:\d]|^[A-Z]+$`)                // unlike a word of the sentence
 	optionalPart   = regexp.MustCompile(`\[[^\[\]]*\]`)
 	alternatives   = regexp.MustCompile(`\(([^|()]*)[^()]*\)`)
 	plainWord      = regexp.MustCompile(`^[\pL\pN_./:@%+=,-]+$`)
