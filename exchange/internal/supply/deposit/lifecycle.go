@@ -24,11 +24,8 @@ func (k *Keeper) Owner() lifecycle.Owner {
 				"其间当事人的留存材料清单均不视为完整。"},
 		Repeat: lang.Text{
 			EN: "Have the client systems send the newer ones again with their original idempotency keys, which ends " +
-				"the suspension. Otherwise the people have to hand them in again. If the node lost " +
-				"deposits before it first ran release 0.6.0, it cannot suspend them: recall the item's responses " +
-				"since the backup.",
-			ZH: "请业务系统用原来的幂等键重新提交较新的材料，暂停随即解除。否则须由当事人重新提交。" +
-				"节点首次运行 0.6.0 之前就已丢失的材料无法暂停，请召回该目录项自备份以来的答复。"},
+				"the suspension. Otherwise the people have to hand them in again.",
+			ZH: "请业务系统用原来的幂等键重新提交较新的材料，暂停随即解除。否则须由当事人重新提交。"},
 		Reconcile: k.reconcile,
 		Expire:    k.Sweep,
 		Every:     sweepEvery,

@@ -10,7 +10,8 @@ import (
 )
 
 // Release 0.5.0 left no mark of its deposits, so the node marks those that it finds. One that was lost before that is
-// named neither by the ledger nor by the detail of an access. The node can only revoke it when it is given its id.
+// named neither by the ledger nor by the detail of an access. Package recall ends its reuse, and the node revokes it
+// when it is given its id.
 
 // queueMark has Sweep mark a deposit of an earlier release.
 func (k *Keeper) queueMark(r record) ([]records.Change, error) {

@@ -28,6 +28,7 @@ func NewPrivacy(b Base, core Core) Privacy {
 		Jobs: []Job{b.Broker.CorrectLoop, b.Broker.VoidLoop, b.Broker.CertifyLoop, disposals.Run,
 			corrections.ReviewLoop,
 			func(ctx context.Context) { b.Broker.Recovery().Run(ctx, b.Host.Peers) },
+			func(ctx context.Context) { recalls.RecallLostDeposits(ctx, b.Broker.Recovery().Record) },
 			func(ctx context.Context) { core.Events.Journal.Scan(ctx, recalls.Events()) }},
 		Early:       []Early{{b.Broker.EraseLoop, "it carries out only what the ledger says"}},
 		Subscribers: []host.Subscriber{{Entry: corrections.Entry}},

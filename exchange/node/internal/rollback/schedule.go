@@ -25,7 +25,7 @@ type Loss struct {
 // Schedule has the node reconcile with the ledger. It needs no running node, and can be repeated.
 func Schedule(h *host.Host, db *records.DB, loss Loss) error {
 	err := errors.Join(recovery.Schedule(db, loss.Entries), systemlog.NewGuard(h, db).Begin(loss.FilesAsOf),
-		host.HoldCatalogue(h.Config))
+		host.HoldCatalogue(h.Config), recovery.NewRecord(db).NoteFirstLoss(loss.At))
 	if err != nil {
 		return err
 	}

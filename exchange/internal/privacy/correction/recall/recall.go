@@ -50,7 +50,7 @@ type confirmation struct {
 	By     string `cbor:"2,keyasint"`
 }
 
-// open returns the recall in a fact, or nil if it lacks its two signatures.
+// open returns the recall in a fact, or nil if it lacks the signatures that it needs.
 func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err error) {
 	if f.Author != f.Provider {
 		return nil, nil
@@ -58,6 +58,8 @@ func (s *Service) open(ctx context.Context, f *ledger.Fact) (r *recall, err erro
 	signed, err := s.verify(ctx, f.Content, f.Author, f.Time)
 	if err != nil && !exchange.Is(err, exchange.Invalid) {
 		return nil, err
+	} else if s.isByNode(f) {
+		err = nil
 	} else if err != nil && signed.Manifest.Publisher == f.Author {
 		if _, verifiedEarlier, _ := s.tallies.Get([]byte(signed.ID)); verifiedEarlier { // its signers have left since
 			err = nil
@@ -104,11 +106,15 @@ func (s *Service) Publish(ctx context.Context, content []byte) (none exchange.Re
 	if err != nil {
 		return none, err
 	}
+	return s.publish(ctx, signed, content)
+}
+
+func (s *Service) publish(ctx context.Context, signed governance.Recall, content []byte) (exchange.Recall, error) {
 	if _, status, err := s.find(ctx, signed.ID); !exchange.Is(err, exchange.NotFound) {
 		return status, err
 	}
 	if err := s.CheckResponses(ctx, signed.Form); err != nil {
-		return none, err
+		return exchange.Recall{}, err
 	}
 	return s.record(ctx, signed.ID, s.party.Self, exchange.Authority, content)
 }
