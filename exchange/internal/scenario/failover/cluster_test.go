@@ -79,6 +79,8 @@ const (
 	earlierLogs  = ".log"      // from its lost directories
 	unpairedCopy = ".unpaired" // of host 1, from before the department had a standby
 	activeCopy   = ".active"   // of host 1, from when it was first paired
+
+	administrators = ".administrators" // their keyrings, which a standby lacks and a lost disk must not take
 )
 
 // withKeyAgents gives each host a key agent. Such a host cannot be restarted or replaced.
@@ -139,7 +141,21 @@ func (c *cluster) startFirstHost(t *testing.T, dept exchange.Dept) *pair {
 	p := &pair{dept: dept, link: &link{certificate: certificate.Bytes}}
 	p.hosts[0] = c.startHost(t, dept, p.link)
 	p.target.Store(p.hosts[0])
+	first := p.hosts[0].dir
+	check(t, os.Mkdir(first+administrators, 0o700))
+	for _, role := range []exchange.AdminRole{exchange.OwnerAdmin, exchange.SecurityAdmin} {
+		run(t, "cp", "-a", filepath.Join(first, string(role)), first+administrators)
+	}
 	return p
+}
+
+// signers returns the site at which the administrators of a paired host's department sign.
+func (c *cluster) signers(h *host) demo.Site {
+	p := c.holder
+	if !slices.Contains(p.hosts[:], h) {
+		p = c.requester
+	}
+	return demo.Site{Dept: p.dept, Config: filepath.Join(p.hosts[0].dir+administrators, "node.yaml")}
 }
 
 func (c *cluster) startHost(t *testing.T, dept exchange.Dept, l *link) *host {

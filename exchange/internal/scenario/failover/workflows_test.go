@@ -221,7 +221,7 @@ func (l *load) dispute(a exchange.Answer) error {
 func (l *load) eraseDetail(t *testing.T, h *host) (erased func() error) {
 	a := must(l.askAllowed(client.NewKey(), must(l.register(l.newConsent()))(t)))(t)
 	form := governance.ErasureForm{Entry: a.Receipt.Index, Reason: ledger.EraseRequest}
-	request := nodetest.ApproveErasure(t, l.Origin, l.Site(h.Dept), form, time.Now())
+	request := nodetest.ApproveErasure(t, l.Origin, l.signers(h), form, time.Now())
 	must(admin.Erase().Call(t.Context(), h.socket, request))(t)
 	erased = func() error { return errors.Join(l.checkDetail(a, false), l.checkDeleted(a)) }
 	l.acknowledged(erased)
