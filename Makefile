@@ -48,20 +48,16 @@ SLOWEST = ./exchange/node ./cmd/xinqiao ./exchange/internal/scenario ./ledger/re
 	./exchange/broker ./exchange/client ./crypto/channel ./exchange/source ./ledger/audit
 # e2e: tests that need outside programs or many processes. long: fault injection, exhaustive inputs and benchmarks.
 TAGS    = e2e,long
-# Its nodes are processes, which the race detector does not watch, so only `failover` runs it.
 FAILOVER = exchange/internal/scenario/failover
+BROWSER  = exchange/console/internal/e2e
 
-# Packages whose own tests share nothing between goroutines. All others run under the race detector, and so do the
-# commands' tests with nodes in their process.
-SEQUENTIAL = cmd cmd/xinqiao $(wildcard cmd/xinqiao/internal/* cmd/xinqiao/internal/command/*) \
-	cmd/xqverify exchange policy \
-	$(addprefix crypto/,canon cert gm internal/armor) \
-	$(addprefix exchange/,governance grounds impact lang material normalize schema table node/internal/systemlog) \
-	$(addprefix exchange/internal/,core/audit core/memo privacy/consent supply/delivery citizen/disclosure privacy/notice core/party citizen/public oversight/review oversight/review/emergency \
-		oversight/signer oversight/signing readable/stamp core/seal core/strictyaml supply/tablefile core/viewlog) \
-	$(addprefix exchange/source/internal/,document gateway template) \
-	$(addprefix ledger/,audit bitflip buildinfo checkpoint durable internal/boltfile merkle parts) \
-	$(addprefix policy/,authority calendar catalogue matter misuse profile rule)
+# $(call matching,REGEXP,GLOB) lists the files whose name matches GLOB, and one of whose lines matches REGEXP.
+matching = $(shell grep -rlE '$(1)' --include='$(2)' cmd crypto exchange ledger policy)
+# The race detector watches every package whose code or tests start a goroutine, a server or a node. The exceptions are
+# the tests that mainly drive other processes, and crypto/gm, which has a run of its own.
+CONCURRENCY = ^\s*go \w|\.Go\W|AfterFunc|httptest\.New\w*Server|nodetest\.New
+UNRACED     = cmd/% $(BROWSER) $(FAILOVER) crypto/gm
+RACED       = $(filter-out $(UNRACED),$(sort $(patsubst %/,%,$(dir $(call matching,$(CONCURRENCY),*.go)))))
 # The detector makes these libraries' inner loops ten times slower, so it does not watch them. It watches the SM
 # libraries in crypto/gm's contract. Pointer checks are off because this module does not use unsafe.
 UNWATCHED = github.com/tjfoc/gmsm/sm... github.com/emmansun/gmsm/internal/sm... crypto/internal/fips140/... \
@@ -177,16 +173,17 @@ test-all: test race tagged trials check
 
 race: .ci/node_modules/.package-lock.json
 	@$(TESTSUM) -budget .ci/budgets/race.txt $(RACETEST) $(RACEFLAGS) -tags $(TAGS) \
-		$$(go list -tags $(TAGS) $(SLOWEST) ./... | grep -vxF $(SEQUENTIAL:%=-e xinqiao/%) -e xinqiao/$(FAILOVER))
-	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) $$(grep -l 'nodetest\.New' cmd/xinqiao/*_test.go)
+		$$(go list -tags $(TAGS) $(SLOWEST) ./... | grep -xF $(RACED:%=-e xinqiao/%))
 	@$(TESTSUM) $(RACETEST) $(RACEFLAGS) -gcflags='github.com/...=$(RACEGC)' -gcflags='math/big=$(RACEGC)' \
 		crypto/gm/contract_test.go
 
-# The tagged tests that `race` and `trials` leave out.
+# The tagged tests that `race` and `trials` leave out. Chromium keeps every core busy, so its tests run afterwards.
+tagged: ELSEWHERE = $(wildcard $(RACED:%=%/*_test.go)) $(BROWSER)/% $(FAILOVER)/% ledger/bitflip/bitflip_test.go
 tagged: .ci/node_modules/.package-lock.json
-	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) \
-		$$(grep -lE '^//go:build.*(e2e|long)' $(filter-out %/bitflip_test.go,$(wildcard $(SEQUENTIAL:%=%/*_test.go)))) \
-		$$(grep -rl --include='*_test.go' '^//go:build.*!race' crypto exchange ledger policy)
+	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) $(sort \
+		$(filter-out $(ELSEWHERE),$(call matching,^//go:build.*(e2e|long),*_test.go)) \
+		$(call matching,^//go:build.*!race,*_test.go))
+	@$(TESTSUM) -budget .ci/budgets/tagged.txt $(GOTEST) -tags $(TAGS) ./$(BROWSER)
 
 # The trials get a fixed seed here, so that a change is judged by what it changed. Run alone, they draw a new one.
 trials:
