@@ -15,10 +15,10 @@ import (
 const sampleInterval = 30 * time.Second
 
 // referenceSeconds is the CPU time of referenceWorkload on the machine for which the budgets are written.
-const referenceSeconds = 0.85
+const referenceSeconds = 0.215
 
 func referenceWorkload() {
-	for range 20 {
+	for range 5 {
 		set := map[string]bool{}
 		for i := range 100_000 {
 			set[strconv.Itoa(i)] = true
