@@ -20,7 +20,7 @@ import (
 	"xinqiao/exchange/lang"
 )
 
-func main() { os.Exit(run(context.Background(), os.Args[1:])) }
+func main() { os.Exit(run(withTestHooks(context.Background()), os.Args[1:])) }
 
 // run executes a command line and returns the exit code.
 func run(ctx context.Context, args []string) int {

@@ -24,7 +24,7 @@ var binaries = sync.OnceValues(func() (dir string, err error) {
 	if err := errors.Join(os.RemoveAll(binariesDir()), os.MkdirAll(dir, 0o700)); err != nil {
 		return "", err
 	}
-	build := exec.Command("go", "build", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
+	build := exec.Command("go", "build", "-tags=testhooks", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOEXPERIMENT=") // as shipped, also in the race run
 	out, err := build.CombinedOutput()
 	if err != nil {

@@ -6,12 +6,8 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"strconv"
-	"strings"
-	"sync/atomic"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/cmd/xinqiao/internal/logs"
@@ -51,12 +47,8 @@ func serve(ctx context.Context, path string, invalid int) (node.Config, error) {
 	if err != nil {
 		return cfg, cli.Exit(invalid, err)
 	}
-	crash, err := CrashPoint(os.Getenv("XINQIAO_CRASH_POINT"))
-	if err != nil {
-		return cfg, cli.Exit(cli.ExitUsage, err)
-	}
 	relaxTimers()
-	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: crash,
+	options := node.Options{Log: log.With("department", string(cfg.Department)), Crash: Crash(ctx),
 		LogDropped: logs.Dropped(ctx)}
 	err = node.Serve(ctx, cfg, options, func(reload func(context.Context)) func() {
 		log.Info("node listens", "web", cfg.Listen.Web, "peer", cfg.Listen.Peer, "raft", cfg.Listen.Raft)
@@ -103,32 +95,11 @@ func Stopped(ctx context.Context) node.Options {
 	return node.Options{Log: logs.New(ctx, slog.LevelWarn), Clock: cli.Clock(ctx)}
 }
 
-// CrashPoint reads "name" or "name:n": the process kills itself when it comes
-// to the named point for the nth time. Tests of crashes use it; it can only
-// make a node do less.
-// With "@DIR", a test chooses the point while the node runs, by creating a file of that name in DIR.
-func CrashPoint(spec string) (func(string), error) {
-	if spec == "" {
-		return nil, nil
-	}
-	name, count, many := strings.Cut(spec, ":")
-	at := 1
-	if many {
-		var err error
-		if at, err = strconv.Atoi(count); err != nil || at < 1 {
-			return nil, cli.Errorf("XINQIAO_CRASH_POINT %q: want name or name:n", spec)
-		}
-	}
-	var seen atomic.Int64
-	reached := func(point string) bool { return point == name && seen.Add(1) == int64(at) }
-	if dir, ok := strings.CutPrefix(name, "@"); ok {
-		reached = func(point string) bool { _, err := os.Stat(filepath.Join(dir, point)); return err == nil }
-	}
-	return func(point string) {
-		if reached(point) {
-			self, _ := os.FindProcess(os.Getpid()) // always succeeds
-			_ = self.Kill()
-			select {} // the signal is on its way
-		}
-	}, nil
+// CrashKey is the context key of the function that Crash returns. Only a program with the build tag testhooks sets it.
+type CrashKey struct{}
+
+// Crash returns the function that a node or a restore calls at each crash point, or nil.
+func Crash(ctx context.Context) func(point string) {
+	crash, _ := ctx.Value(CrashKey{}).(func(string)) // nil in a released program
+	return crash
 }

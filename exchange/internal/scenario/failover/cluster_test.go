@@ -345,7 +345,7 @@ func (c *cluster) readLedger(t *testing.T) []ledger.Recorded {
 // build returns a directory with xinqiao and xqverify.
 func build(t testing.TB, flags ...string) string {
 	dir := t.TempDir()
-	run(t, "go", slices.Concat([]string{"build", "-o", dir}, flags,
+	run(t, "go", slices.Concat([]string{"build", "-tags=testhooks", "-o", dir}, flags,
 		[]string{"xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify"})...)
 	return dir
 }

@@ -59,12 +59,8 @@ It reports the time taken and the data missing from the backup, then removes the
 			}
 			defer from.Close()
 			req.From = from
-			crash, err := localnode.CrashPoint(os.Getenv("XINQIAO_CRASH_POINT"))
-			if err != nil {
-				return cli.Exit(cli.ExitUsage, err)
-			}
 			options := localnode.Stopped(cmd.Context())
-			options.Crash = crash
+			options.Crash = localnode.Crash(cmd.Context())
 			if try {
 				return tryBackup(cmd, req, options)
 			}

@@ -37,12 +37,17 @@ func demoFlags(cmd *cobra.Command, o *demo.Options) {
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "keep everything in this new directory (default: a temporary one)")
 }
 
+// DemoProgramKey is the context key of a program that runs the demo's nodes in place of this one, such as an emulator's
+// wrapper. Only a program with the build tag testhooks sets it.
+type DemoProgramKey struct{}
+
 func runDemo(cmd *cobra.Command, o demo.Options, run func(context.Context, demo.Options) error) (err error) {
 	o.Lang = cmp.Or(cli.LocaleOf(cmd).String(), "zh")
 	if o.Exe, err = os.Executable(); err != nil {
 		return err
 	}
-	o.Exe = cmp.Or(os.Getenv("XINQIAO_DEMO_PROGRAM"), o.Exe) // for make test-arch
+	wrapper, _ := cmd.Context().Value(DemoProgramKey{}).(string) // empty in a released program
+	o.Exe = cmp.Or(wrapper, o.Exe)
 	o.Out = cmd.OutOrStdout()
 	return run(cmd.Context(), o)
 }
