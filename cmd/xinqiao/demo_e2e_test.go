@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"xinqiao/exchange/nodetest"
 )
 
 func TestDemoOnTjfoc(t *testing.T) {
@@ -21,7 +19,6 @@ func TestDemoOnTjfoc(t *testing.T) {
 // TestDemoTour: the further scenes end as they say, too, and the history fills the public site.
 func TestDemoTour(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	dir := filepath.Join(t.TempDir(), "d")
 	if out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--tour", "--once", "--dir", dir).CombinedOutput(); err != nil {
 		t.Fatalf("demo --tour: %v\n%s", err, out)

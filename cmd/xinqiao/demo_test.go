@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"xinqiao/exchange/nodetest"
 )
 
 // TestDemoOnce is the promise of the README's first command.
@@ -20,7 +18,6 @@ func TestDemoOnce(t *testing.T) {
 
 // demoOnce runs the demo, checks its evidence and returns its directory.
 func demoOnce(t *testing.T, engine string) string {
-	nodetest.CountStart(t)
 	dir := filepath.Join(t.TempDir(), "d")
 	out, err := exec.CommandContext(t.Context(), bin(t, "xinqiao"), "demo", "--once", "--dir", dir, "--engine", engine).CombinedOutput()
 	if err != nil {

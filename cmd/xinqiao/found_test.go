@@ -27,7 +27,6 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -226,7 +225,6 @@ func (h *handmade) found(depts []exchange.Dept) {
 // foundByHand starts the three nodes of a ledger that has never run.
 func foundByHand(t *testing.T) *handmade {
 	t.Helper()
-	nodetest.CountStart(t)
 	depts := []exchange.Dept{demo.Minzheng, demo.Zhujian, demo.Gongan}
 	h := &handmade{t: t, dir: copyFounded(t, depts), processes: map[exchange.Dept]*exec.Cmd{},
 		address: func() string { return free(t) }}

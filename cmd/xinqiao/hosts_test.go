@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -151,7 +150,6 @@ func (h *hosts) renewCertificates() {
 // and a founding voter moves.
 func TestRealHosts(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	h := newHosts(t)
 	bootstrap, rest, _ := strings.Cut(manualPage(t, "operate/hosts"), "\n## Add a department")
 	admit, move, _ := strings.Cut(rest, "\n## Move a node")

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -17,7 +16,6 @@ import (
 // then find the others although every address in its genesis file is out of date.
 func TestAdmit(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	sh := newTerminal(t)
 	sh.expect("xinqiao trial start --synthetic")
 	const authority = " --keyring xinqiao-trial/authority/keys.xq --passphrase-file xinqiao-trial/authority/passphrase"

@@ -25,14 +25,12 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"xinqiao/cmd/xinqiao/internal/cli"
-	"xinqiao/exchange/nodetest"
 )
 
 // TestSandbox: each sample brings about what it says, which the sandbox checks before it prints its address, and the
 // examples of the API reference work.
 func TestSandbox(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	s := startSandbox(t)
 	doc, err := openapi3.NewLoader().LoadFromFile("../../exchange/api/openapi.yaml")
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -23,7 +22,6 @@ crash() { kill -9 $(cat $1.pid); rm $1.pid; }
 // TestStandbyCommands follows the manual's page with real processes.
 func TestStandbyCommands(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	ports, err := loopback.Claim(12)
 	if err != nil {
 		t.Fatal(err)

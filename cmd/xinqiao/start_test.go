@@ -14,7 +14,6 @@ import (
 	"testing"
 	"unicode"
 
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -24,7 +23,6 @@ import (
 // on at once.
 func TestStart(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	page := func(name string) string {
 		text, err := os.ReadFile("../../deploy/" + name)
 		if err != nil {

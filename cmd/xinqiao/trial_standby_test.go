@@ -14,7 +14,6 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 )
 
@@ -27,7 +26,6 @@ func TestTrialTakeover(t *testing.T) {
 			t.Skip("haproxy is not installed")
 		}
 	}
-	nodetest.CountStart(t)
 	sh := newTerminal(t)
 	started := sh.expect("xinqiao trial start --synthetic --standby", "active host is xinqiao-trial/holder/node.yaml")
 	tr := trial.Trial{Dir: filepath.Join(sh.dir, "xinqiao-trial")}

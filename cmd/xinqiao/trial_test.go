@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"xinqiao/exchange/nodetest"
 )
 
 // pathWithPrograms returns a PATH setting with the programs under test first, as after an installation.
@@ -73,7 +71,6 @@ func (sh terminal) expect(script string, want ...string) string {
 // TestTrial follows the manual's page and the guides that build on it, then resumes the trial with files of other kinds.
 func TestTrial(t *testing.T) {
 	t.Parallel()
-	nodetest.CountStart(t)
 	sh := newTerminal(t)
 	sh.expect("!xinqiao trial ask a/b 1", "there is no trial")
 	sh.expect("!mkdir used; touch used/file; xinqiao trial start --dir used", "not empty")

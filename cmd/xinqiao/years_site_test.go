@@ -123,7 +123,6 @@ func newAgingSite(t *testing.T) *agingSite {
 
 // foundAgingSite writes the files of the exchange, and starts no node.
 func foundAgingSite(t *testing.T) *agingSite {
-	nodetest.CountStart(t)
 	s := &agingSite{T: t, depts: []string{"holder", "requester", "witness"}, nodes: map[string]*node.Node{},
 		crls: map[string]string{}, second: gmtest.Memoize(gm.Tjfoc())}
 	ports, err := loopback.Claim(12)

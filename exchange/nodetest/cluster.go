@@ -89,7 +89,7 @@ func useTLS13(t testing.TB, n *demo.Network) {
 	}
 }
 
-// CountStart charges one cluster start to the test budget of t's package. Cluster.Start and StartProcesses call it.
+// CountStart notes in the test's output that it starts a cluster.
 func CountStart(t testing.TB) { t.Attr("cluster", "start") }
 
 // A Cluster runs nodes in the test's process. Only the test's own goroutine may start and stop them.
@@ -111,11 +111,10 @@ type Cluster struct {
 	// Tune, if set, changes the options of the nodes that start afterwards.
 	Tune func(exchange.Dept, *node.Options)
 
-	offset  time.Duration // of the nodes' clock from the real one, without Skew
-	engine  gm.Engine     // shared, so that each engine verifies a signature once; nil in benchmarks
-	second  gm.Engine     // likewise
-	root    *cert.Root    // likewise for certificates
-	counted sync.Once
+	offset time.Duration // of the nodes' clock from the real one, without Skew
+	engine gm.Engine     // shared, so that each engine verifies a signature once; nil in benchmarks
+	second gm.Engine     // likewise
+	root   *cert.Root    // likewise for certificates
 }
 
 // New bootstraps a cluster and starts no node. The test fails if a node logs an error or asks to be stopped.
@@ -239,7 +238,6 @@ func (c *Cluster) Options(dept exchange.Dept) node.Options {
 // Start starts nodes and does not wait until they are ready.
 func (c *Cluster) Start(t testing.TB, depts ...exchange.Dept) {
 	t.Helper()
-	c.counted.Do(func() { CountStart(t) })
 	for _, dept := range depts {
 		n, err := node.Start(t.Context(), c.Config(t, dept), c.Options(dept))
 		if err != nil {

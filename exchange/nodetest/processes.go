@@ -16,7 +16,6 @@ type Processes struct{ *demo.Cluster }
 // StartProcesses runs every node of n with the program exe until the test ends, and waits until all are ready.
 func StartProcesses(t *testing.T, n *demo.Network, exe string) Processes {
 	t.Helper()
-	CountStart(t)
 	c, err := demo.NewCluster(n, exe)
 	check(t, err)
 	t.Cleanup(c.Stop)

@@ -53,7 +53,6 @@ type town struct {
 }
 
 func newTown(t *testing.T) *town {
-	nodetest.CountStart(t)
 	w := &town{Cluster: nodetest.NewWorkday(t), t: t, ctx: t.Context(), outside: t.TempDir(),
 		keys: map[string]*keyring.Keyring{}, called: map[string]bool{}, active: map[string]string{},
 		running: map[string]func() error{}, backups: map[string]backup{}, snapshots: map[string]int{}}
