@@ -196,9 +196,9 @@ func TestReadmeCommands(t *testing.T) {
 	for target, want := range map[string][]string{
 		"demo":      {"go build ", "./cmd/xinqiao", "./cmd/xqverify", "bin/xinqiao demo"},
 		"demo-tour": {"go build ", "bin/xinqiao demo --tour"},
-		"test":      {"go test ", "./..."},
-		"check":     {"gofmt -l", "go vet "},
-		"test-all":  {"gofmt -l", "go vet ", "staticcheck@", ".ci/vulncheck", "./ledger/chaos", "-race", "./..."},
+		"test":      {".ci/gotest ", "./..."},
+		"check":     {".ci/suite check"},
+		"test-all":  {".ci/gotest ", "./...", ".ci/suite race tagged trials check"},
 	} {
 		cmd := exec.CommandContext(t.Context(), "make", "-n", target)
 		cmd.Dir = ".."

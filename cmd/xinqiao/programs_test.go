@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,9 +18,8 @@ import (
 // binaries builds both commands once for all end-to-end tests. They are not
 // built with the race detector: six such processes would starve each other.
 var binaries = sync.OnceValues(func() (dir string, err error) {
-	// make test names a directory that outlasts the run, so that unchanged programs are not linked again.
-	dir = cmp.Or(os.Getenv("XINQIAO_TEST_PROGRAMS"), binariesDir())
-	if err := errors.Join(os.RemoveAll(binariesDir()), os.MkdirAll(dir, 0o700)); err != nil {
+	dir = binariesDir()
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return "", err
 	}
 	build := exec.Command("go", "build", "-tags=testhooks", "-o", dir, "xinqiao/cmd/xinqiao", "xinqiao/cmd/xqverify")

@@ -49,7 +49,7 @@ func buildJava(t *testing.T) javaCommand {
 		t.Skip("java is not installed")
 	}
 	dir := t.TempDir()
-	out, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "java-client", "JAVA_OUT="+dir).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "java", "JAVA_OUT="+dir).CombinedOutput()
 	if err != nil {
 		t.Fatalf("make java: %v\n%s", err, out)
 	}

@@ -36,7 +36,7 @@ func home(t *testing.T) string {
 	return dir
 }
 
-// TestChaos is the short form, and with -chaos.all what `make chaos` runs: first the
+// TestChaos is the short form, and with -chaos.all what `make suite NAME=chaos` runs: first the
 // mistakes that the checks must find, then what needs the kernel, then the faults.
 func TestChaos(t *testing.T) {
 	if *flagAll {
@@ -75,7 +75,7 @@ func faultsInTurn(t *testing.T) {
 	}
 	tell(t, w, n.count, f, left)
 	if f.any() {
-		t.Errorf("repeat with: make chaos SECONDS=%d SEED=%d", *flagSeconds, seed)
+		t.Errorf("repeat with: make suite NAME=chaos DURATION=%d SEED=%d", *flagSeconds, seed)
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 // nodeVariable names the directory of the node that a process is, if it is one.
 const nodeVariable = "XINQIAO_CHAOS_NODE"
 
-// The knobs of `make chaos`.
+// The knobs of `make suite NAME=chaos`.
 var (
 	flagSeconds = flag.Int("chaos.seconds", 6, "how long faults are injected")
 	flagSeed    = flag.Uint64("chaos.seed", uint64(time.Now().UnixNano()), "repeats a choice of faults and operations")

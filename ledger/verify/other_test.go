@@ -19,7 +19,7 @@ import (
 var (
 	goodFiles    = flag.Int("vectors.good", 24, "how many proven files both verifiers read")
 	mutatedFiles = flag.Int("vectors.mutated", 320, "how many changed ones")
-	vectorSeed   = flag.Uint64("vectors.seed", 1, "chooses the changes; make evidence-vectors takes another each time")
+	vectorSeed   = flag.Uint64("vectors.seed", 1, "chooses the changes; the suite evidence-vectors draws a new one")
 )
 
 // TestAnotherVerifierAgrees: testdata/verify.py was written from FORMAT.md alone and
@@ -32,7 +32,7 @@ func TestAnotherVerifierAgrees(t *testing.T) {
 	if err != nil {
 		t.Skip("python3 is not installed: testdata/verify.py is not compared")
 	}
-	t.Logf("again: make evidence-vectors GOOD=%d MUTATED=%d SEED=%d",
+	t.Logf("again: make suite NAME=evidence-vectors GOOD=%d MUTATED=%d SEED=%d",
 		*goodFiles, *mutatedFiles, *vectorSeed)
 	m := &maker{rand: rand.New(rand.NewPCG(*vectorSeed, 0))}
 	vectors := m.vectors(t, *goodFiles, *mutatedFiles)

@@ -86,7 +86,7 @@ func ways(f policy.Facts, d policy.Decision) map[string]bool {
 }
 
 // TestJudgesAgree: compiled Cedar and plain Go come to the same decision with the same
-// codes. It judges 20 000 random requests; `make decisions` judges more.
+// codes. It judges 20 000 random requests; `make suite NAME=decisions` judges more.
 func TestJudgesAgree(t *testing.T) {
 	t.Parallel()
 	seen := reached{codes: map[exchange.Code]int{}, ways: map[string]int{}}
