@@ -26,8 +26,6 @@ func (m *mapping) maxAgeDays() float64 {
 
 func daysBetween(from, to time.Time) float64 { return to.Sub(from).Hours() / 24 }
 
-func calendarDay(t time.Time) string { return t.In(exchange.Zone()).Format(time.DateOnly) }
-
 // checkAge returns ErrHeld if the data is too old. asOf is zero for current data.
 func (m *mapping) checkAge(asOf, now time.Time) error {
 	if asOf.IsZero() || daysBetween(asOf, now) <= m.maxAgeDays() {
@@ -41,19 +39,10 @@ func (m *mapping) checkAge(asOf, now time.Time) error {
 // withAge adds to a report that its data is too old or, from half of its maximum age on, when it will be.
 func (m *mapping) withAge(r Report, now time.Time) Report {
 	if tooOld := m.checkAge(r.AsOf, now); tooOld != nil {
-		return r.withHold(tooOld)
+		return withHold(r, tooOld)
 	}
 	if !r.AsOf.IsZero() && 2*daysBetween(r.AsOf, now) > m.maxAgeDays() {
 		r.Expires = r.AsOf.Add(time.Duration(m.maxAgeDays() * float64(24*time.Hour)))
 	}
 	return r
-}
-
-// Expiry warns that the data will soon be too old. It returns nil if it will not.
-func (r Report) Expiry() *exchange.Message {
-	if r.Expires.IsZero() {
-		return nil
-	}
-	return exchange.Messagef("the data is of %s, and is served only until %s", calendarDay(r.AsOf),
-		calendarDay(r.Expires))
 }

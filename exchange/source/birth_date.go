@@ -2,9 +2,7 @@ package source
 
 import (
 	"context"
-	"maps"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
@@ -32,21 +30,6 @@ func (m *mapping) birthDateColumn(header []column) int {
 		return -1
 	}
 	return slices.IndexFunc(header, func(c column) bool { return m.hasBirthDates(c.name) })
-}
-
-// birthDateIn is birthDateColumn for a service's record, and returns the value.
-func (m *mapping) birthDateIn(row responseRow) string {
-	if !m.reportsBirthDates() {
-		return ""
-	}
-	leaves := map[string]string{}
-	row.value.Leaves("", leaves)
-	for _, path := range slices.Sorted(maps.Keys(leaves)) {
-		if m.hasBirthDates(path) && !strings.Contains(path, "*") { // a nested list is about something else
-			return leaves[path]
-		}
-	}
-	return ""
 }
 
 // noteBirthDates passes the records' birth dates to the request.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/dialect"
 )
 
 // A Check is the result of one test of whether a database or service shows the node all of its current data.
@@ -43,17 +42,15 @@ const (
 	WithholdsAll      Withholding = "all"
 )
 
-func newCheck(name string, f dialect.Finding, withholds dialect.Scope) Check {
-	c := Check{Name: name, Grant: f.Grant,
-		Result:    [...]CheckResult{CheckUnknown, CheckFine, CheckNotFine}[f.Result],
-		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[withholds]}
-	c.DetailKeys = append(c.DetailKeys, c.headline(cmp.Or(f.Cause, exchange.Messagef("the check has not run yet"))))
+// Explained returns the check with its Detail. cause is nil if the check has not run.
+func (c Check) Explained(cause, remedy *exchange.Message) Check {
+	c.DetailKeys = append(c.DetailKeys, c.headline(cmp.Or(cause, exchange.Messagef("the check has not run yet"))))
 	if c.Result != CheckFine {
-		c.DetailKeys = append(c.DetailKeys, c.consequence(), f.Remedy)
+		c.DetailKeys = append(c.DetailKeys, c.consequence(), remedy)
 	}
-	if f.Grant != "" {
+	if c.Grant != "" {
 		c.DetailKeys = append(c.DetailKeys, exchange.Messagef("Or have the database's administrator run this, "+
-			"and then run xinqiao source reload: %s", f.Grant))
+			"and then run xinqiao source reload: %s", c.Grant))
 	}
 	c.Detail = c.Message().Error()
 	return c

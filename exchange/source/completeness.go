@@ -3,6 +3,7 @@ package source
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/table"
@@ -68,4 +69,12 @@ func (m *mapping) withDoubts(r Report, size loadSize) Report {
 	}
 	r.Profile = &shown
 	return r
+}
+
+// completeReport adds to a source's report what the item's configuration and reference show.
+func (m *mapping) completeReport(r Report, now time.Time) Report {
+	r.Uncovered = slices.Concat(r.Uncovered, m.uncoveredKinds())
+	reference, _ := m.counts.get(m.Item)
+	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil
+	return m.withAge(r, now)
 }

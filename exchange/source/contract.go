@@ -116,45 +116,43 @@ type contract struct {
 }
 
 // bindContract checks an item's contract, which may be nil, against its source and its catalogue entry.
-func (m *mapping) bindContract(declared *Contract, source Config) error {
+func (m *mapping) bindContract(declared *Contract, spec itemSpec) error {
 	c := &m.contract
 	c.byColumn = map[string]ColumnContract{}
 	c.standIns = map[exchange.Field]ColumnContract{}
 	for _, f := range m.Fields {
-		c.fieldColumns = append(c.fieldColumns, source.columnOf(m.Item, f.Name))
+		c.fieldColumns = append(c.fieldColumns, spec.columnOf(f.Name))
 	}
-	if source.Database != nil {
+	if spec.Access == runsQuery {
 		c.queried = true
-		c.subjectLabel = subjectLabel(source.Database.Queries[m.Item])
+		c.subjectLabel = spec.Subject
 	}
-	c.service = source.Service != nil
+	c.service = spec.Access == callsService
 	c.Contract = *cmp.Or(declared, &Contract{})
 	c.declared = declared != nil
 	for _, name := range slices.Sorted(maps.Keys(c.Columns)) {
-		if err := m.bindColumn(name, c.Columns[name], source); err != nil {
+		if err := m.bindColumn(name, c.Columns[name], spec); err != nil {
 			return fmt.Errorf("contract: column %s: %w", name, err)
 		}
 	}
 	subject, label := subjectColumn, c.subjectLabel
 	if c.service {
-		subject = source.Service.Items[m.Item].Subject
+		subject = spec.Subject
 		label = subject
 	}
 	c.foreignSubject = reading.Whose([]string{label}, 0) == reading.Other && m.doubtsSubject(subject, reading.Other)
-	dated := source.Tables != nil || source.Database != nil && source.Database.Queries[m.Item].State != "" ||
-		source.Service != nil && source.Service.Items[m.Item].AsOf != ""
 	switch {
 	case !(c.MaxAgeDays >= 0):
 		return errors.New("contract: max_age_days must not be negative")
-	case c.MaxAgeDays > 0 && !dated:
+	case c.MaxAgeDays > 0 && !spec.Dated:
 		return errors.New("contract: max_age_days needs the time of the data: as_of in a state query or a response")
-	case len(c.Sheets) > 0 && (source.Tables == nil || source.Tables.Items[m.Item].Sheet == ""):
+	case len(c.Sheets) > 0 && !spec.NamesSheet:
 		return errors.New("contract: sheets needs a workbook whose first sheet is named by sheet")
 	}
 	return nil
 }
 
-func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) error {
+func (m *mapping) bindColumn(name string, terms ColumnContract, spec itemSpec) error {
 	c := &m.contract
 	if _, twice := c.byColumn[profile.Fold(name)]; twice {
 		return errors.New("it appears twice")
@@ -193,7 +191,7 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, source Config) e
 		return errors.New(`list the values under not_in_force: with "*", a new or misspelt one would drop its rows`)
 	case terms.Months < 0 || terms.Months > maxMonths || len(terms.Groups) > profile.MaxDeclaredGroups:
 		return fmt.Errorf("give at most %d months and %d groups", maxMonths, profile.MaxDeclaredGroups)
-	case terms.grouped() && source.Service != nil:
+	case terms.grouped() && spec.Access == callsService:
 		return errors.New("groups and months need all rows, which a service does not give")
 	}
 	return nil
@@ -218,17 +216,6 @@ func (m *mapping) isFilledIn(column string) func(Literal) bool {
 		return rule.Judge(string(value), "").Force == reading.Ended || rule.Kind == reading.Status &&
 			reading.ForceOf("", string(value)) == reading.InForce
 	}
-}
-
-// columnOf returns a source's name for a field.
-func (c Config) columnOf(item exchange.Item, field exchange.Field) string {
-	switch {
-	case c.Tables != nil:
-		return c.Tables.Items[item].Fields[field]
-	case c.Service != nil:
-		return c.Service.Items[item].Fields[field]
-	}
-	return string(field)
 }
 
 // fieldIn returns the field that is read from a column.

@@ -170,5 +170,5 @@ func attach(t *testing.T, k *keyring.Keyring, c source.Config, at *clock) (*sour
 	}
 	t.Cleanup(func() { _ = d.Close() })
 	return d, d.Attach("register", c, source.Office{Items: items, Engine: gm.Emmansun(), Clock: at.read,
-		Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, k, nil }})
+		Signer: func() (gm.Digest, material.Signer, error) { return gm.Digest{7}, k, nil }})
 }

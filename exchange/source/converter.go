@@ -1,6 +1,7 @@
 package source
 
 import (
+	"strconv"
 	"strings"
 
 	"xinqiao/exchange/normalize"
@@ -55,4 +56,14 @@ func (c converter) keyOf(values []string) string {
 		parts = append(parts, value)
 	}
 	return strings.Join(parts, "\x00")
+}
+
+// doubleText prints the 15 digits that a double is sure of, so 0.1+0.2 is 0.3. From 1e15 on it uses scientific
+// notation, which marks the value as rounded.
+func doubleText(v float64) string {
+	s := strconv.FormatFloat(v, 'g', 15, 64)
+	if rounded, err := strconv.ParseFloat(s, 64); err == nil && !strings.Contains(s, "e+") {
+		return strconv.FormatFloat(rounded, 'f', -1, 64)
+	}
+	return s
 }

@@ -76,38 +76,39 @@ type Query struct {
 // CoversReloads reports whether the settings rule out a total over a table that is half loaded.
 func (q Query) CoversReloads() bool { return q.State != "" || q.StoredRows || q.NeverReloaded }
 
-// subjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
-// two identifiers for equal, must not show another's record.
-const subjectColumn = "subject_id"
-
-// idleWithin ends connections that nobody uses.
-const idleWithin = time.Minute
-
+// files implements kind.
 func (d *Database) files() map[string]*string {
 	return map[string]*string{"database.url_file": &d.URLFile}
 }
 
-func (d *Database) about() map[exchange.Item]exchange.SubjectKind {
-	all := map[exchange.Item]exchange.SubjectKind{}
+// specs implements kind.
+func (d *Database) specs() map[exchange.Item]itemSpec {
+	all := map[exchange.Item]itemSpec{}
 	for item, q := range d.Queries {
-		all[item] = q.About
+		all[item] = itemSpec{About: q.About, Options: q.Options, Access: runsQuery, Subject: subjectLabel(q),
+			Dated: q.State != "", ScansOnly: q.SQL == "" && q.Scan != "" && q.Scan != noScan}
 	}
 	return all
 }
 
-func (d *Database) options(item exchange.Item) *Options { return d.Queries[item].Options }
+// allowsPlaintext reports whether the database may be reached without TLS. A URL that cannot be read counts too.
+func (d *Database) allowsPlaintext() bool {
+	u, err := readURL(d.URLFile)
+	return err != nil || u.Query().Get("sslmode") == "disable"
+}
 
-func (d *Database) open(o Office, items []*mapping) (finder, error) {
+// open returns the finder of the items, and connects to nothing yet. logins may be nil.
+func (d *Database) open(o Office, items []*mapping, logins *Logins) (finder, error) {
 	if err := d.checkDeclarations(); err != nil {
 		return nil, err
 	}
-	db, err := d.connect(o.Logins, o.Clock)
+	db, err := d.connect(logins, o.Clock)
 	if err != nil {
 		return nil, err
 	}
 	connections := running(items) + len(items) // so no item waits for another, or for a scan
 	db.SetMaxOpenConns(connections)
-	db.SetMaxIdleConns(max(running(items), defaultRunning)) // logins take turns, so they should be rare
+	db.SetMaxIdleConns(idleConnections(items)) // logins take turns, so they should be rare
 	db.SetConnMaxIdleTime(idleWithin)
 	t := &tables{db: db, config: d, connections: connections, office: o, queries: map[exchange.Item]*query{},
 		checkers: map[exchange.Item]*checker{}}
@@ -238,8 +239,8 @@ func (t *tables) isMariaDB() bool {
 func withoutValues(err error) error {
 	state := sqlState(err)
 	if state == "22021" || state == "22P05" { // a fault of the data must not keep the node from starting
-		return exportError{errors.New("a stored text cannot be converted to UTF-8: correct it, " +
-			"or decode its column with convert_from in the query")}
+		return unusable(errors.New("a stored text cannot be converted to UTF-8: correct it, " +
+			"or decode its column with convert_from in the query"))
 	}
 	if state == "42501" && strings.Contains(err.Error(), "row-level security") {
 		return rowSecurityError(err.Error())

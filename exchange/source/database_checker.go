@@ -147,7 +147,7 @@ func (c *checker) latestFindings() dialect.Findings {
 func (c *checker) withheld(found dialect.Findings, scope dialect.Scope) error {
 	for topic, f := range found {
 		if r := c.rules[topic]; r.withholds(f) >= scope {
-			return heldError{r.describe(dialect.Topic(topic), f).Message()}
+			return heldBecause(r.describe(dialect.Topic(topic), f).Message())
 		}
 	}
 	return nil
@@ -221,4 +221,17 @@ func (q *query) spellingChecks() []Check {
 		Cause: exchange.Messagef("without a scan query, damaged or unusually spelled identifiers are not found"),
 		Remedy: exchange.Messagef(`Give the item a scan query or, if every identifier is stored in its standard form, ` +
 			`add "scan: none" beside its sql`)}, q.checker.rules[dialect.Totals].affects)}
+}
+
+// checks implements inspector.
+func (t *tables) checks(item exchange.Item, probed error) []Check {
+	return t.checkers[item].report(probed)
+}
+
+// newCheck turns a finding into what the operator reads.
+func newCheck(name string, f dialect.Finding, withholds dialect.Scope) Check {
+	c := Check{Name: name, Grant: f.Grant,
+		Result:    [...]CheckResult{CheckUnknown, CheckFine, CheckNotFine}[f.Result],
+		Withholds: [...]Withholding{"", WithholdsAbsences, WithholdsAll}[withholds]}
+	return c.Explained(f.Cause, f.Remedy)
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 
@@ -69,7 +68,7 @@ func (t *tables) lookup(ctx context.Context, q *query, id string) (found recordS
 		known.total = known.total || q.aggregates && !q.StoredRows
 	}
 	for _, c := range q.spellingChecks() {
-		known.doubt = cmp.Or[error](known.doubt, heldError{c.Message()})
+		known.doubt = cmp.Or(known.doubt, heldBecause(c.Message()))
 		known.total = c.Withholds == WithholdsAll
 	}
 	return q.gatherEvidence(ctx, tx, known, state, records)
@@ -204,13 +203,6 @@ func (q *query) record(from row) record {
 func (q *query) sameRow(a, b record) bool {
 	return a.sameValues(b) && slices.Equal(a.others, b.others) && a.status == b.status &&
 		(a.subject == b.subject || q.echoes && q.item.parseID(a.subject).Key == q.item.parseID(b.subject).Key)
-}
-
-// sameValues compares two records, except for fields that only repeat the identifier.
-func (r record) sameValues(other record) bool {
-	return maps.EqualFunc(r.values, other.values, func(a, b string) bool {
-		return a == b || a == r.subject && b == other.subject
-	})
 }
 
 // commonSpellings returns the canonical identifier first, then the other forms that registers often store.

@@ -174,3 +174,13 @@ func (q *query) columns(names []string, scan bool) (header []column, at []int, e
 	}
 	return header, at, nil
 }
+
+var subjectAlias = regexp.MustCompile("(?i)([\\pL\\d_]+)[\"`\\]]?\\s+AS\\s+" + subjectColumn + `\b`)
+
+// subjectLabel returns the database's own name for the column that a query selects as the subject, or "".
+func subjectLabel(q Query) string {
+	if m := subjectAlias.FindStringSubmatch(q.Scan + " " + q.SQL); m != nil {
+		return strings.Clone(m[1])
+	}
+	return ""
+}

@@ -158,10 +158,10 @@ func (t *tables) stableScan(q *query, pause time.Duration) (*scan, error) {
 		if q.update(func(s *scanStatus) { s.took = start.Elapsed() - *paused }); err != nil {
 			return nil, err
 		}
-		accepted, _ := q.item.counts.get(q.item.Item)
+		accepted := q.item.acceptedRowCount()
 		size := next.index.size
 		churn := size.rows / 10_000 // a large table in use is never quite still
-		if size.rows >= accepted.Rows || q.item.hold(size) != nil || max(size.rows-before, before-size.rows) <= churn {
+		if size.rows >= accepted || q.item.hold(size) != nil || max(size.rows-before, before-size.rows) <= churn {
 			return next, nil
 		}
 		before = size.rows
@@ -203,5 +203,5 @@ func (t *tables) report(item exchange.Item) Report {
 		r.Warning = fmt.Sprintf("the scan that is derived from sql fails; set scan or state: %v", status.err)
 	}
 	r.Checks = q.spellingChecks()
-	return r.withHold(status.held)
+	return withHold(r, status.held)
 }

@@ -188,16 +188,6 @@ func withDeclaredDecimals(text string, v any, column *sql.ColumnType) string {
 	return text
 }
 
-// doubleText prints the 15 digits that a double is sure of, so 0.1+0.2 is 0.3. From 1e15 on it uses scientific
-// notation, which marks the value as rounded.
-func doubleText(v float64) string {
-	s := strconv.FormatFloat(v, 'g', 15, 64)
-	if rounded, err := strconv.ParseFloat(s, 64); err == nil && !strings.Contains(s, "e+") {
-		return strconv.FormatFloat(rounded, 'f', -1, 64)
-	}
-	return s
-}
-
 func (r *textRows) timeText(t time.Time, columnType string) string {
 	switch {
 	case columnType == "TIMESTAMPTZ":

@@ -114,7 +114,7 @@ func (tx transaction) undated() error {
 	case tx.age.Grant != "":
 		return databaseErrorf("%v: add as_of to a state query, or have its administrator run %s", tx.age.Cause, tx.age.Grant)
 	}
-	return exportError{tx.age.Cause}
+	return unusable(tx.age.Cause)
 }
 
 // withheld returns ErrHeld if the checks do not allow the responses in a scope.
@@ -146,5 +146,5 @@ func rowSecurityError(detail string) error {
 
 // databaseErrorf returns a fault of the database, which does not keep the node from starting.
 func databaseErrorf(format string, args ...any) error {
-	return exportError{exchange.Messagef(format, args...)}
+	return unusable(exchange.Messagef(format, args...))
 }

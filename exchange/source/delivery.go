@@ -1,9 +1,9 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,7 +11,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
-	"xinqiao/policy"
 )
 
 const (
@@ -67,43 +66,6 @@ func newTableItem(item *mapping, o Office, rows rowScanner) *tableItem {
 	return t
 }
 
-// FetchTable returns the file with the permit's fields of the area's rows, and its manifest. Piece reads the file.
-func (d *Department) FetchTable(
-	ctx context.Context, permit policy.Permit, item exchange.CatalogueItem, area string,
-) (exchange.Part, exchange.Manifest, error) {
-	l := d.of(item.Item)
-	switch {
-	case !permit.Valid() || permit.Item() != item.Item || permit.Holder() != item.Holder || item.Table == nil:
-		return exchange.Part{}, exchange.Manifest{}, ErrPermit
-	case l == nil:
-		return exchange.Part{}, exchange.Manifest{}, fmt.Errorf("%w: %s has no source", ErrMapping, item.Item)
-	}
-	t := l.items[item.Item].table
-	if t == nil || t.item.Version != item.Version || *t.item.Table != *item.Table {
-		return exchange.Part{}, exchange.Manifest{}, ErrResting // a new version of the catalogue is being published
-	}
-	var want selection
-	if item.Table.Area != "" {
-		want.area = area
-	}
-	for _, v := range permit.Views() {
-		if _, known := t.item.Field(v.Field); !known || v.Mode != exchange.Value {
-			return exchange.Part{}, exchange.Manifest{}, ErrPermit
-		}
-		want.columns = append(want.columns, v.Field)
-	}
-	ctx, cancel := context.WithTimeout(ctx, l.within)
-	defer cancel()
-	file, err := t.fetch(ctx, want)
-	if err == nil {
-		err = t.item.checkAge(file.manifest.AsOf, t.office.Clock())
-	}
-	if err != nil {
-		return exchange.Part{}, exchange.Manifest{}, fmt.Errorf("fetch %s: %w", item.Item, err)
-	}
-	return file.part, file.manifest, nil
-}
-
 func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, err error) {
 	if want.version, err = t.rows.version(); err != nil {
 		return nil, err
@@ -127,8 +89,8 @@ func (t *tableItem) fetch(ctx context.Context, want selection) (_ *tableFile, er
 	if p.err == nil || errors.Is(p.err, ErrHeld) || errors.Is(p.err, ErrIncomplete) {
 		origin := lookup.OriginOf(ctx)
 		origin.Version = want.version
-		if last := t.item.latest.Load(); last != nil && last.load != nil {
-			origin.Stated = last.load.stated
+		if stated, loaded := t.item.latestStated(); loaded {
+			origin.Stated = stated
 		}
 	}
 	return p.file, p.err
@@ -228,11 +190,11 @@ func (t *tableItem) probe(ctx context.Context, all bool) error {
 }
 
 func (t *tableItem) readAll(ctx context.Context) (Report, error) {
-	c, err := t.newRowConverter()
+	c, err := newRowConverter(t.item, t.rows, t.office)
 	if err != nil {
 		return Report{}, err
 	}
-	defer c.order.close()
+	defer c.close()
 	state, err := t.rows.scan(ctx, func(r row) error {
 		_, err := c.convert(r, "")
 		if t.office.Progress != nil && c.report.Rows%progressRows == 0 {
@@ -240,9 +202,6 @@ func (t *tableItem) readAll(ctx context.Context) (Report, error) {
 		}
 		return err
 	})
-	if err == nil {
-		err = c.survey.lookBack(state.layout)
-	}
 	if err != nil {
 		return Report{}, err
 	}
@@ -269,22 +228,33 @@ func (t *tableItem) close() {
 	t.prepared = nil
 }
 
-// openTable returns the tableItem of an item that is a table, once the source's other items are open.
-func openTable(c Config, system finder, item *mapping, o Office) (*tableItem, error) {
-	var rows rowScanner
-	var err error
-	switch db, isDatabase := system.(*tables); {
-	case item.documents != nil:
-		err = errors.New("a table has no documents setting")
-	case isDatabase:
-		rows, err = newDatabaseScanner(db, c.Database.Queries[item.Item], item)
-	case c.Tables != nil:
-		rows, err = newExportScanner(c.Tables, item, o)
-	default:
-		err = errors.New("a table comes from an exported file or a database")
-	}
+func (t *tableItem) load(ctx context.Context) (Load, error) {
+	version, err := t.rows.version()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item.Item, err)
+		return Load{}, err
 	}
-	return newTableItem(item, o, rows), nil
+	if last := t.loaded.Load(); last != nil && last.Version == version {
+		return *last, nil
+	}
+	if err := t.probe(ctx, true); err != nil {
+		return Load{}, err
+	}
+	return *t.loaded.Load(), nil
+}
+
+// noteLoad keeps the report of a scan that began at a version. It fails if the export has been replaced since, because
+// the scan may then have read either.
+func (t *tableItem) noteLoad(began string, r Report) error {
+	file, isExport := t.rows.(fileScanner)
+	if !isExport {
+		return nil
+	}
+	load, err := file.current()
+	if err != nil || load.Version != began {
+		return cmp.Or(err, ErrPreparing)
+	}
+	load.Report = r
+	load.Modified = t.item.latestModified()
+	t.loaded.Store(&load)
+	return nil
 }

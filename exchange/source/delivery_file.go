@@ -56,11 +56,11 @@ func (t *tableItem) writeOnce(ctx context.Context, s selection) (_ *tableFile, e
 }
 
 func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter, m *exchange.Manifest) error {
-	c, err := t.newRowConverter()
+	c, err := newRowConverter(t.item, t.rows, t.office)
 	if err != nil {
 		return err
 	}
-	defer c.order.close()
+	defer c.close()
 	clear(c.wanted)
 	var fields []exchange.CatalogueField
 	var positions []int
@@ -88,9 +88,6 @@ func (t *tableItem) writeRows(ctx context.Context, s selection, to *pieceWriter,
 		return out.Write(values, invalid)
 	})
 	if err != nil {
-		return err
-	}
-	if err := c.survey.lookBack(state.layout); err != nil {
 		return err
 	}
 	report, err := c.finish(state)

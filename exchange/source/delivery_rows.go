@@ -28,23 +28,21 @@ type rowConverter struct {
 	sawRounded, sawZeroEnd bool // see finish
 }
 
-// newRowConverter begins a pass over all rows. The caller closes the result's order.
-func (t *tableItem) newRowConverter() (*rowConverter, error) {
-	item := t.item
+// newRowConverter begins a pass over all rows. The caller closes the result.
+func newRowConverter(item *mapping, rows rowScanner, o Office) (*rowConverter, error) {
 	n := len(item.Fields)
-	c := &rowConverter{item: item, columns: t.rows.columns(), area: item.position(item.Table.Area),
+	c := &rowConverter{item: item, columns: rows.columns(), area: item.position(item.Table.Area),
 		person: item.position(item.Table.Person), wanted: slices.Repeat([]bool{true}, n),
 		values: make([]string, n), invalid: make([]bool, n), report: Report{Scanned: true},
 		survey: newSurvey(item)}
-	if _, isExport := t.rows.(exportScanner); isExport {
-		c.order = newRowOrder(item, t.office)
+	if _, isExport := rows.(fileScanner); isExport {
+		c.order = newRowOrder(item, o)
 	}
 	return c, c.order.restart()
 }
 
-func (m *mapping) position(name exchange.Field) int {
-	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
-}
+// close deletes the converter's temporary files.
+func (c *rowConverter) close() { c.order.close() }
 
 // convert sets values and invalid if the row counts and lies in the area, and reports that. "" is every area.
 func (c *rowConverter) convert(r row, area string) (bool, error) {
@@ -139,8 +137,11 @@ func (c *rowConverter) identify(r row) bool {
 	return true
 }
 
-// finish returns the report. Its Incomplete says why the rows cannot be delivered.
+// finish returns the report. Its Incomplete says why the rows cannot be delivered. It may return errReadAgain.
 func (c *rowConverter) finish(state loadState) (Report, error) {
+	if err := c.survey.lookBack(state.layout); err != nil {
+		return Report{}, err
+	}
 	r := &c.report
 	switch r.AsOf = state.asOf; {
 	case float64(r.Unidentified)*100 > c.item.maxUnidentified*float64(r.Rows):
@@ -162,5 +163,5 @@ func (c *rowConverter) finish(state loadState) (Report, error) {
 		}
 		size.load.file.Store(file)
 	}
-	return c.item.withDoubts(*r, size).withHold(c.item.admit(size)), nil
+	return withHold(c.item.withDoubts(*r, size), c.item.admit(size)), nil
 }

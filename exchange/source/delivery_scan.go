@@ -6,81 +6,11 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"xinqiao/exchange/source/internal/dialect"
 )
-
-// rowScanner reads all rows of an item that is a table. It is safe for concurrent use.
-type rowScanner interface {
-	// version changes with the data. It is empty if the source cannot tell.
-	version() (string, error)
-	// columns returns the source's names of the item's fields, in the catalogue's order.
-	columns() []string
-	// ping tests cheaply that the source can be reached.
-	ping(ctx context.Context) error
-	// scan calls visit with each row of one state of the data, and describes that state. After an error,
-	// rows may be missing. The row's values are reused.
-	scan(ctx context.Context, visit func(row) error) (loadState, error)
-}
-
-// exportScanner reads an exported file.
-type exportScanner struct {
-	export *export // for its path and hash file; nothing is loaded into it
-}
-
-func newExportScanner(t *Tables, item *mapping, o Office) (rowScanner, error) {
-	config := t.Items[item.Item]
-	if config.Subject != "" {
-		return nil, errors.New("a table has no subject: the catalogue names the fields with the area and the person")
-	}
-	if err := config.check(item); err != nil {
-		return nil, err
-	}
-	return exportScanner{&export{Table: config, item: item, office: o, path: filepath.Join(t.Dir, config.File)}}, nil
-}
-
-func (s exportScanner) columns() []string { return s.export.item.contract.fieldColumns }
-
-func (s exportScanner) version() (string, error) {
-	v, _, err := s.export.readHash()
-	return v.String(), err
-}
-
-func (s exportScanner) ping(context.Context) error {
-	if _, _, err := s.export.readHash(); err != nil {
-		return err
-	}
-	_, err := os.Stat(s.export.path)
-	return err
-}
-
-func (s exportScanner) scan(ctx context.Context, visit func(row) error) (loadState, error) {
-	x := s.export
-	v, _, err := x.readHash()
-	if err != nil {
-		return loadState{}, err
-	}
-	file, modified, done, err := x.openVerified(ctx, v.hash)
-	if err != nil {
-		return loadState{}, err
-	}
-	defer func() { _ = done() }() // it was only read
-	rows := exportReader{export: x, file: file}
-	err = rows.each(visit)
-	if err == nil {
-		err = rows.eachUndeclared(func(sheet string, _ row) error { return undeclaredSheet(sheet) })
-	}
-	if err != nil {
-		return loadState{}, x.errorf("%w", err)
-	}
-	rows.state.asOf = earlierTime(modified, rows.state.stated)
-	rows.state.file = &fileComparison{export: x, hash: v.hash, modified: modified}
-	return rows.state, nil
-}
 
 // databaseScanner runs an item's scan query.
 type databaseScanner struct {
@@ -91,11 +21,13 @@ type databaseScanner struct {
 	names   []string
 }
 
-func newDatabaseScanner(db *tables, q Query, item *mapping) (rowScanner, error) {
+// openTable implements tableOpener.
+func (t *tables) openTable(item *mapping) (rowScanner, error) {
+	q := t.config.Queries[item.Item]
 	if q.Scan == "" || q.SQL != "" {
 		return nil, errors.New("a table has a scan query that returns all rows, and no sql")
 	}
-	s := databaseScanner{db: db, item: item, query: q, checker: db.newChecker(q, item)}
+	s := databaseScanner{db: t, item: item, query: q, checker: t.newChecker(q, item)}
 	for _, f := range item.Fields {
 		s.names = append(s.names, string(f.Name))
 	}

@@ -14,104 +14,23 @@ import (
 	"xinqiao/policy"
 )
 
-// Config is one of the department's own systems: exactly one kind, and what all kinds
-// have.
-type Config struct {
-	// Within bounds a question to it, waiting included: 5s when left out, 10s at most.
-	Within   time.Duration `yaml:"within,omitempty"`
-	Database *Database     `yaml:"database,omitempty"`
-	Service  *Service      `yaml:"service,omitempty"`
-	Tables   *Tables       `yaml:"tables,omitempty"`
-}
-
-// Only returns the configuration of an export's or a database's item without the source's other items. It reports false
-// if the source has no such item.
-func (c Config) Only(item exchange.Item) (Config, bool) {
-	switch {
-	case c.Tables != nil && c.Tables.Items[item].About != "":
-		c.Tables = new(*c.Tables)
-		c.Tables.Items = map[exchange.Item]Table{item: c.Tables.Items[item]}
-	case c.Database != nil && c.Database.Queries[item].About != "":
-		c.Database = new(*c.Database)
-		c.Database.Queries = map[exchange.Item]Query{item: c.Database.Queries[item]}
-	default:
-		return Config{}, false
-	}
-	return c, true
-}
-
-// kind is a kind of source as it is configured.
-type kind interface {
-	// about returns the items that it has, and whose identifiers each takes.
-	about() map[exchange.Item]exchange.SubjectKind
-	// files returns where it names files, by the name of the key.
-	files() map[string]*string
-	// options returns an item's options, which may be nil.
-	options(item exchange.Item) *Options
-	// open connects to nothing yet. items are those of about, as catalogued.
-	open(o Office, items []*mapping) (finder, error)
-}
-
-func (c Config) kind() (kind, error) {
-	var found []kind
-	listed := false // an empty list declares a connection to which items are added later
-	if c.Database != nil {
-		found, listed = append(found, c.Database), c.Database.Queries != nil
-	}
-	if c.Service != nil {
-		found, listed = append(found, c.Service), c.Service.Items != nil
-	}
-	if c.Tables != nil {
-		found, listed = append(found, c.Tables), c.Tables.Items != nil
-	}
-	switch {
-	case len(found) != 1:
-		return nil, errors.New("a source is one of database, service and tables")
-	case !listed:
-		return nil, errors.New("it has no item")
-	case c.Within < 0 || c.Within > maxWithin:
-		return nil, fmt.Errorf("within is not between 0s and %v", maxWithin)
-	}
-	return found[0], nil
-}
-
-// Check reports what can be seen to be wrong without the catalogue.
-func (c Config) Check() error {
-	k, err := c.kind()
-	if err != nil {
-		return err
-	}
-	for item := range k.about() {
-		if _, err := cmp.Or(k.options(item), &Options{}).Concurrency.bounds(); err != nil {
-			return fmt.Errorf("%s: %w", item, err)
-		}
-	}
-	return nil
-}
-
-// Files returns where the configuration names files, by the name of the key.
-func (c Config) Files() map[string]*string {
-	k, err := c.kind()
-	if err != nil {
-		return nil
-	}
-	return k.files()
-}
-
 // Department is all sources of one: what its own systems have, and the vault for the
 // rest.
 type Department struct {
-	Vault  *Vault
-	live   []*live
-	logins *Logins
+	Vault *Vault
+	// Logins, if set, keeps refused database logins across reloads.
+	Logins *Logins
+	// IndexCache, if set, keeps the indexes of exports across reloads and restarts.
+	IndexCache *IndexCache
+
+	live []*live
 }
 
 // Attach adds one of the department's own systems and connects to nothing yet. No two
 // may have the same item.
 func (d *Department) Attach(name string, c Config, o Office) error {
-	d.logins = cmp.Or(o.Logins, d.logins, &Logins{})
-	o.Logins = d.logins
-	l, err := openLive(name, c, o)
+	d.Logins = cmp.Or(d.Logins, &Logins{})
+	l, err := d.openLive(name, c, o)
 	if err != nil {
 		return fmt.Errorf("source %s: %w", name, err)
 	}

@@ -43,8 +43,9 @@ func (d *Documents) check(export bool) error {
 	return nil
 }
 
-// holds reports whether the source can look the subject up.
-func (d *Documents) holds(s exchange.Subject) bool {
+// finds reports whether the source can look the subject up.
+func (m *mapping) finds(s exchange.Subject) bool {
+	d := m.documents
 	return s.Document == "" || d != nil && (d.Keys || s.Document != exchange.Passport || d.Country != "")
 }
 

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -18,6 +17,7 @@ type export struct {
 	Table
 	item   *mapping
 	office Office
+	cache  *IndexCache // may be nil
 	path   string
 
 	loading         sync.Mutex // held while the files are examined; protects the next three fields
@@ -46,13 +46,13 @@ func (s *snapshot) has(hash gm.Digest) bool {
 }
 
 // asOf returns the time of the data of a usable snapshot.
-func (s *snapshot) asOf() time.Time { return earlierTime(s.modified, s.index.size.load.stated) }
+func (s *snapshot) asOf() time.Time { return earlierTime(s.modified, s.index.statedTime()) }
 
 // noteOrigin tells the request which data it reads.
 func (s *snapshot) noteOrigin(ctx context.Context) {
 	origin := lookup.OriginOf(ctx)
 	origin.Version = s.version.String()
-	origin.Stated = s.index.size.load.stated
+	origin.Stated = s.index.statedTime()
 }
 
 func (s *snapshot) usable() bool { return s != nil && s.err == nil && !s.index.damaged.Load() }
@@ -64,14 +64,8 @@ func (s *snapshot) closeUnless(other *snapshot) {
 	}
 }
 
-// exportError is an export that cannot be used. It matches ErrAnswer, whose text is about services.
-type exportError struct{ error }
-
-func (exportError) Is(target error) bool { return target == ErrAnswer }
-func (e exportError) Unwrap() error      { return e.error }
-
 func (x *export) errorf(format string, args ...any) error {
-	return exportError{fmt.Errorf("%s: %w", x.File, fmt.Errorf(format, args...))}
+	return unusable(fmt.Errorf("%s: %w", x.File, fmt.Errorf(format, args...)))
 }
 
 // read calls lookup with the version that the hash file names. While a new export is written or indexed, that is the
@@ -128,8 +122,7 @@ func (x *export) reportOf(s *snapshot) Report {
 	if s == nil || s.err != nil {
 		return Report{}
 	}
-	size := s.index.size
-	r := x.item.withDoubts(s.index.report, size).withHold(cmp.Or(x.item.hold(size), x.item.lostRun(size)))
+	r := s.index.currentReport()
 	r.AsOf = s.asOf()
 	if r.WarningKey = x.warning.Load(); r.WarningKey != nil {
 		r.Warning = r.WarningKey.Error()

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"errors"
 	"hash/maphash"
 	"maps"
 	"slices"
@@ -36,18 +35,11 @@ type StatusCount struct {
 	Before, After int
 }
 
-// CompareExport reads an item's export and the file at path, which has that hash, by the item's mapping. Its memory
+// compare reads an item's export and the file at path, which has that hash, by the item's mapping. Its memory
 // does not grow with the files.
-func (d *Department) CompareExport(ctx context.Context, item exchange.Item, path string, hash gm.Digest) (
+func (d directory) compare(ctx context.Context, item exchange.Item, path string, hash gm.Digest) (
 	Difference, error) {
-	var x *export
-	if l := d.of(item); l != nil {
-		dir, _ := l.system.(directory)
-		x = dir.exports[item]
-	}
-	if x == nil {
-		return Difference{}, errors.New("the item is not an export with a row for each subject")
-	}
+	x := d.exports[item]
 	x.await(ctx)
 	c := exportComparison{export: x, seed: maphash.MakeSeed()}
 	var served gm.Digest
@@ -108,7 +100,7 @@ func (c *exportComparison) addFile(ctx context.Context, number byte, path string
 	}
 	defer index.endBuild()
 	statuses := profile.NewBuilder(slices.Clone(c.statusColumns))
-	index.survey.known = hindsight{kinds: index.survey.known.kinds} // the rest is about one file
+	index.forgetFile()
 	reader := exportReader{export: x, file: file, subjects: index.subjects}
 	yieldRow := rowYielder(ctx)
 	err = reader.each(func(r row) error {
@@ -140,26 +132,11 @@ func statusColumnsOf(p *Profile) (columns []profile.Column) {
 
 // addRow uses index only to find the row's subjects and status, as a load would.
 func (c *exportComparison) addRow(index *index, statuses *profile.Builder, number byte, r row) error {
-	if index.survey.takeHeading(r) {
-		return nil
-	}
-	if err := cmp.Or(index.readOwners(r), index.resolveContinuation(r)); err != nil {
+	subjects, status, err := index.identify(r)
+	if err != nil || subjects == nil {
 		return err
 	}
-	var subjects []string
-	for _, id := range index.allOwners() {
-		if id.State == normalize.Valid && !slices.Contains(subjects, index.group(id.Key)) {
-			subjects = append(subjects, index.group(id.Key))
-		}
-	}
-	if subjects == nil {
-		return nil
-	}
-	judged, err := index.survey.add(r, subjects[0])
-	if err != nil {
-		return err
-	}
-	content := []byte{byte(judged.status)}
+	content := []byte{byte(status)}
 	for i, f := range index.item.Fields {
 		content = diskmap.Append(content, index.item.comparable(f, r.values[i]))
 	}

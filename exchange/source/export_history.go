@@ -2,7 +2,6 @@ package source
 
 import (
 	"cmp"
-	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -108,26 +107,6 @@ func (s loadSize) acceptFile() {
 	}
 }
 
-// GoBack lets the loaded export with this hash replace a later one. Unlike Accept, it ends no other hold.
-func (d *Department) GoBack(ctx context.Context, item exchange.Item, hash gm.Digest) error {
-	l := d.of(item)
-	if l == nil {
-		return unknownItem()
-	}
-	m := l.items[item]
-	size := cmp.Or(m.latest.Load(), &loadSize{})
-	f := size.file()
-	if f == nil || f.Hash != hash || f.superseded == nil {
-		return nil
-	}
-	wanted := *f
-	wanted.superseded = nil
-	size.load.file.Store(&wanted)
-	last, _ := m.counts.get(item)
-	_ = m.admitPlaced(*size, last) // the item's report names a hold that remains
-	return l.probe(ctx, item, true)
-}
-
 // lostRun returns ErrHeld if consecutive rows have disappeared. It concerns only their subjects.
 func (m *mapping) lostRun(size loadSize) error {
 	f := size.file()
@@ -148,4 +127,19 @@ func (s loadSize) lostRow(keys []string) error {
 		return errLostRow
 	}
 	return nil
+}
+
+// goBack lets the loaded export replace a later one, if it has this hash. It reports whether it had been superseded.
+func (m *mapping) goBack(hash gm.Digest) bool {
+	size := cmp.Or(m.latest.Load(), &loadSize{})
+	f := size.file()
+	if f == nil || f.Hash != hash || f.superseded == nil {
+		return false
+	}
+	wanted := *f
+	wanted.superseded = nil
+	size.load.file.Store(&wanted)
+	last, _ := m.counts.get(m.Item)
+	_ = m.admitPlaced(*size, last) // the item's report names a hold that remains
+	return true
 }

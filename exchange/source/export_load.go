@@ -68,10 +68,11 @@ func (x *export) load(ctx context.Context, v version, previous *snapshot) (*snap
 	if err != nil {
 		return nil, err
 	}
-	comparison := fileComparison{export: x, hash: v.hash, modified: modified, order: newRowOrder(x.item, x.office)}
+	comparison := x.comparison(v.hash, modified)
+	comparison.order = newRowOrder(x.item, x.office)
 	defer comparison.order.close()
 	damaged := previous != nil && previous.hash == v.hash // or it would have been kept above
-	index, err := x.office.IndexCache.index(ctx, x, file, v.hash, !damaged && comparison.hasRecord(),
+	index, err := x.cache.index(ctx, x, file, v.hash, !damaged && comparison.hasRecord(),
 		func() (*index, error) { return x.parse(ctx, file, comparison.order) })
 	next := &snapshot{version: v, modified: modified, large: x.isLarge(file.size), index: index}
 	switch {
@@ -153,7 +154,7 @@ func (x *export) parse(ctx context.Context, file *pinnedFile, order *rowOrder) (
 		if err != nil || index.holdsOn(file.modified) {
 			return index, err
 		}
-		asOf = earlierTime(file.modified, index.size.load.stated) // a footer may state it
+		asOf = earlierTime(file.modified, index.statedTime()) // a footer may state it
 		index.close()
 		return nil, errReadAgain
 	})
@@ -171,7 +172,7 @@ func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrde
 	defer index.endBuild()
 	index.order = order
 	rows := exportReader{export: x, file: file, subjects: index.subjects}
-	rows.begin = func(stated time.Time) { index.survey.asOf = cmp.Or(asOf, earlierTime(file.modified, stated)) }
+	rows.begin = func(stated time.Time) { index.setTime(cmp.Or(asOf, earlierTime(file.modified, stated))) }
 	yieldRow := rowYielder(ctx)
 	err = rows.each(func(r row) error {
 		yieldRow()
@@ -190,7 +191,11 @@ func (x *export) parseOnce(ctx context.Context, file *pinnedFile, order *rowOrde
 	return index, nil
 }
 
-// holdsOn reports whether the same rows are in force if the file has this modification time. x may be nil.
-func (x *index) holdsOn(modified time.Time) bool {
-	return x == nil || x.day == "" || x.day == x.item.dayOf(earlierTime(modified, x.size.load.stated))
+func (v version) describe(r Report, modified time.Time) Load {
+	return Load{Report: r, Version: v.String(), Hash: v.hash, Hashed: v.hashed, Modified: modified}
+}
+
+// comparison returns that of the content with this hash.
+func (x *export) comparison(hash gm.Digest, modified time.Time) *fileComparison {
+	return &fileComparison{item: x.item, file: x.File, subject: x.Subject, hash: hash, modified: modified}
 }

@@ -36,9 +36,9 @@ func (s *orderStore) tag(parts ...any) (string, error) {
 }
 
 // name returns that of an export's record. It begins with a tag of the item.
-func (s *orderStore) name(x *export, hash gm.Digest) (string, error) {
-	item, itemErr := s.tag(x.item.Item)
-	content, err := s.tag(x.item.Item, hash[:], x.Subject, x.item.otherSubjects)
+func (s *orderStore) name(m *mapping, subject string, hash gm.Digest) (string, error) {
+	item, itemErr := s.tag(m.Item)
+	content, err := s.tag(m.Item, hash[:], subject, m.otherSubjects)
 	return orderPrefix + item + "-" + content, errors.Join(itemErr, err)
 }
 
@@ -75,20 +75,15 @@ func (s *orderStore) keepOnly(item exchange.Item, names ...string) error {
 	return s.remove(func(itemTag, name string) bool { return itemTag == tag && !slices.Contains(names, name) })
 }
 
-// Prune deletes the records of all items that d does not read from an export. Call it after WithKeys.
-func (c *RowCounts) Prune(d *Department) error {
+// Prune deletes the records of all but these items. Call it after WithKeys.
+func (c *RowCounts) Prune(exports []exchange.Item) error {
 	wanted := map[string]bool{}
-	for _, l := range d.live {
-		if _, isExport := l.system.(directory); !isExport {
-			continue
+	for _, item := range exports {
+		tag, err := c.orders.tag(item)
+		if err != nil {
+			return err
 		}
-		for item := range l.items {
-			tag, err := c.orders.tag(item)
-			if err != nil {
-				return err
-			}
-			wanted[tag] = true
-		}
+		wanted[tag] = true
 	}
 	return c.orders.remove(func(itemTag, _ string) bool { return !wanted[itemTag] })
 }

@@ -92,18 +92,3 @@ func (e *exportRows) each(visit func(row) error) error {
 		}
 	}
 }
-
-// unitsByColumn returns the units that the catalogue gives to the item's fields.
-func (m *mapping) unitsByColumn() map[string]string {
-	units := map[string]string{}
-	for i, f := range m.Fields {
-		units[m.contract.fieldColumns[i]] = f.Unit
-	}
-	return units
-}
-
-// isAmount reports whether a field is a number that does not label its row, as a year does.
-func (m *mapping) isAmount(field int) bool {
-	_, selects := m.param(m.Fields[field].Name)
-	return m.Fields[field].Type == "number" && !selects && !m.isKey(m.Fields[field])
-}

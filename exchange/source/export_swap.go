@@ -25,9 +25,6 @@ const (
 var ErrIndexing error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
 	Msg: "the export is being indexed", Hint: "retry later with the same idempotency key"}
 
-// ErrIndexFile reports an export that is not loaded because its index cannot be written, as on a full disk.
-var ErrIndexFile = errors.New("the index cannot be stored; check the free space in the data directory")
-
 // attempt is a load in the background.
 type attempt struct {
 	version version
@@ -157,8 +154,7 @@ func (x *export) abandon() {
 func (x *export) swap(next *snapshot) {
 	x.reading.Lock()
 	if next.usable() {
-		next.index.size.load.file.Store(next.file)
-		_ = x.item.admit(next.index.size) // each lookup checks the hold, which the owner can end at any time
+		next.index.admitFile(next.file)
 	}
 	previous := x.loaded.Swap(next)
 	x.reading.Unlock()

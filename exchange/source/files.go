@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/chunks"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // originals are the files of one of the department's own systems. A record names one in a field
@@ -35,6 +36,11 @@ type shelf struct {
 
 	mu sync.Mutex // protects what follows
 	on map[string]*volume
+}
+
+// newShelf returns an empty shelf.
+func newShelf(from originals, e gm.Engine, clock func() time.Time) *shelf {
+	return &shelf{engine: e, clock: clock, from: from, on: map[string]*volume{}}
 }
 
 // volume is a file that was read, or is being read.
@@ -169,7 +175,7 @@ func (s *shelf) cut(ctx context.Context, v *volume, n int) ([]byte, error) {
 		return nil, err
 	}
 	if sum := s.engine.Sum(b); string(sum[:]) != string(v.hashes[n*gm.HashSize:][:gm.HashSize]) {
-		return nil, fmt.Errorf("%w: the file has changed since it was asked for", ErrDamaged)
+		return nil, fmt.Errorf("%w: the file has changed since it was asked for", lookup.ErrDamaged)
 	}
 	return b, nil
 }

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,61 +13,11 @@ import (
 	"xinqiao/exchange/internal/supply/lookup"
 )
 
-// ErrResting reports a source that was not asked: it has not answered for a while, or
-// too many questions wait for it already.
-var ErrResting error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
-	Msg:  "the source does not keep up and is left alone for a moment",
-	Hint: "retry later with the same idempotency key"}
-
-// Each item of a source has its own bounds, so that one that is slow takes neither the
-// source's connections nor this node's time from the others.
+// The circuit breaker of an item.
 const (
-	defaultRunning = 4   // others use the source as well
-	defaultWaiting = 128 // so that half of all places hold the 64 requests that one department can send at once
-	maxRunning     = 256
-	maxWaiting     = 4096
-	tolerated      = 3 // failures in a row
-	restFor        = 10 * time.Second
+	tolerated = 3 // failures in a row
+	restFor   = 10 * time.Second
 )
-
-// Concurrency bounds the lookups of one item. A lookup beyond the bounds is refused at once.
-type Concurrency struct {
-	// Running is how many lookups the source gets at once. The default is 4.
-	Running *int `yaml:"running,omitempty"`
-	// Waiting is how many more may wait. The default is 128, or three times Running if that is more.
-	Waiting *int `yaml:"waiting,omitempty"`
-	// PerRequester is how many of them all may be one department's. The default is half.
-	PerRequester *int `yaml:"per_requester,omitempty"`
-}
-
-// bounds is a Concurrency with its defaults.
-type bounds struct{ running, waiting, perRequester int }
-
-// bounds validates c, which may be nil.
-func (c *Concurrency) bounds() (b bounds, err error) {
-	c = cmp.Or(c, &Concurrency{})
-	b.running = *cmp.Or(c.Running, new(defaultRunning))
-	b.waiting = *cmp.Or(c.Waiting, new(max(defaultWaiting, 3*b.running)))
-	all := b.running + b.waiting
-	b.perRequester = *cmp.Or(c.PerRequester, new((all+1)/2))
-	switch {
-	case b.running < 1 || b.running > maxRunning:
-		return b, fmt.Errorf("concurrency.running must be between 1 and %d", maxRunning)
-	case b.waiting < 0 || b.waiting > maxWaiting:
-		return b, fmt.Errorf("concurrency.waiting must be between 0 and %d", maxWaiting)
-	case b.perRequester < 1 || b.perRequester > all:
-		return b, fmt.Errorf("concurrency.per_requester must be between 1 and %d, the sum of running and waiting", all)
-	}
-	return b, nil
-}
-
-// running returns how many lookups of the items may run at once.
-func running(items []*mapping) (n int) {
-	for _, item := range items {
-		n += item.bounds.running
-	}
-	return n
-}
 
 // guard stands before one item of a source.
 type guard struct {

@@ -2,7 +2,6 @@ package source
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"sync/atomic"
@@ -28,6 +27,9 @@ type heldError struct{ *exchange.Message }
 func (heldError) Unwrap() error { return ErrHeld }
 
 func heldf(format string, args ...any) error { return heldError{exchange.Messagef(format, args...)} }
+
+// heldBecause returns ErrHeld with a cause.
+func heldBecause(cause *exchange.Message) error { return heldError{cause} }
 
 // meaningHold is a hold under which no row is served either.
 func meaningHold(cause *exchange.Message) error { return meaningError{heldError{cause}} }
@@ -193,30 +195,31 @@ func (m *mapping) accept(rows int, tooOld error, record func() error) error {
 	return nil
 }
 
-// Accept ends the hold on an item whose data has really changed. rows must be the number that it has now, so that the
-// owner accepts only the load that they have examined.
-func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) error {
-	return d.AcceptAfter(ctx, item, rows, func() error { return nil })
+// latestStated returns the time that the last load states for its data. loaded is false if no rows have been read.
+func (m *mapping) latestStated() (stated time.Time, loaded bool) {
+	last := m.latest.Load()
+	if last == nil || last.load == nil {
+		return time.Time{}, false
+	}
+	return last.load.stated, true
 }
 
-// AcceptAfter is Accept, and calls record once the load is found acceptable. If that fails, the hold stays.
-func (d *Department) AcceptAfter(ctx context.Context, item exchange.Item, rows int, record func() error) error {
-	l := d.of(item)
-	if l == nil {
-		return unknownItem()
+// latestModified returns the modification time of the last load, which must be an export.
+func (m *mapping) latestModified() time.Time { return m.latest.Load().file().Modified }
+
+// acceptedRowCount returns the number of rows in the last load that has passed or was accepted.
+func (m *mapping) acceptedRowCount() int {
+	last, _ := m.counts.get(m.Item)
+	return last.Rows
+}
+
+// withHold returns a report with the cause of a hold, if there is one.
+func withHold(r Report, held error) Report {
+	if held != nil {
+		cause, _ := errors.AsType[heldError](held)
+		r.Held = true
+		r.Incomplete = held.Error()
+		r.IncompleteKey = cause.Message
 	}
-	if err := l.probe(ctx, item, true); err != nil {
-		return err
-	}
-	r := l.report(item)
-	if r.Rows != rows || !r.Held && !r.Scanned {
-		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource,
-			Msg:  fmt.Sprintf("the node has counted %d rows, not %d", r.Rows, rows),
-			Hint: "run xinqiao source check, and make sure that the load has finished"}
-	}
-	m := l.items[item]
-	if err := m.accept(rows, m.checkAge(r.AsOf, l.office.Clock()), record); err != nil {
-		return err
-	}
-	return l.probe(ctx, item, true)
+	return r
 }

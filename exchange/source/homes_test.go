@@ -49,7 +49,7 @@ func (h *homes) open(format string, args ...any) {
 	}
 	h.Department = &source.Department{}
 	office := source.Office{Items: []exchange.CatalogueItem{h.item}, Engine: gm.Emmansun(), Clock: h.clock.read,
-		RowCounts: h.counts, Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, h.keys, nil }}
+		RowCounts: h.counts, Signer: func() (gm.Digest, material.Signer, error) { return gm.Digest{7}, h.keys, nil }}
 	if h.about == exchange.Organisation {
 		office.Population = exchange.Real
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -409,3 +410,11 @@ func (x *index) resolveZeroEnded() {
 		x.doubtful.addAll(x.zeroEnded)
 	}
 }
+
+// holdsOn reports whether the same rows are in force if the file has this modification time. x may be nil.
+func (x *index) holdsOn(modified time.Time) bool {
+	return x == nil || x.day == "" || x.day == x.item.dayOf(earlierTime(modified, x.size.load.stated))
+}
+
+// setTime sets the time of the data, with which end dates are compared. Call it before add.
+func (x *index) setTime(asOf time.Time) { x.survey.asOf = asOf }

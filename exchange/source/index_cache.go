@@ -19,7 +19,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/source/internal/diskmap"
-	"xinqiao/exchange/source/internal/profile"
 	"xinqiao/ledger/durable"
 )
 
@@ -58,14 +57,11 @@ func (c *IndexCache) path(item exchange.Item) string {
 	return filepath.Join(c.dir, url.PathEscape(string(item))+".idx")
 }
 
-// Prune deletes the indexes of all items that d does not read from an export.
-func (c *IndexCache) Prune(d *Department) {
+// Prune deletes the indexes of all but these items.
+func (c *IndexCache) Prune(keep []exchange.Item) {
 	wanted := map[string]bool{}
-	for _, l := range d.live {
-		files, _ := l.system.(directory)
-		for item := range files.exports {
-			wanted[c.path(item)] = !l.items[item].retired.Load()
-		}
+	for _, item := range keep {
+		wanted[c.path(item)] = true
 	}
 	entries, _ := os.ReadDir(c.dir) // it may not exist
 	for _, e := range entries {
@@ -131,19 +127,6 @@ func (c *IndexCache) index(
 	return cached, nil
 }
 
-// indexState is the part of a finished index that is not in its rows.
-type indexState struct {
-	Report                 Report
-	Rows, Stated, LastLine int
-	Quarantine, Doubtful   suspects
-	Profile                *profile.Profile
-	Day                    string
-	Unidentified           unidentifiedRows
-	Counted                bool
-	StatedTime             time.Time
-	Gaps                   []gap
-}
-
 func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, built *index) error {
 	inputs, err := c.inputs(x, content)
 	if err = errors.Join(err, os.MkdirAll(c.dir, 0o700)); err != nil {
@@ -152,35 +135,23 @@ func (c *IndexCache) save(ctx context.Context, x *export, content gm.Digest, bui
 	c.writing.Lock()
 	defer c.writing.Unlock()
 	// The ledger shares the disk, and stops if it is full.
-	if disk, err := durable.StatDisk(c.dir); err == nil && disk.Free < uint64(built.rows.Size()+1<<30) {
+	if disk, err := durable.StatDisk(c.dir); err == nil && disk.Free < uint64(built.storedSize()+1<<30) {
 		return fmt.Errorf("it would leave less than 1 GiB free in %s", c.dir)
 	}
 	wrap := func(key []byte) ([]byte, error) { return c.keys.SealLocal(cachePurpose, inputs, key) }
 	return durable.Replace(c.path(x.item.Item), 0o600, func(w io.Writer) error {
-		return built.rows.Save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap, indexState{built.report,
-			built.size.rows, built.size.stated, built.lastLine, built.quarantine, built.doubtful,
-			built.size.load.Profile, built.day, built.unidentified, built.size.counted, built.size.load.stated,
-			built.gaps})
+		return built.save(&syncingWriter{ctx: ctx, w: w}, x.office.Engine, wrap)
 	}, nil)
 }
 
 func (c *IndexCache) load(x *export, content gm.Digest) (*index, error) {
-	var s indexState
-	rows, err := diskmap.Load(c.path(x.item.Item), x.office.Engine, func(wrapped []byte) ([]byte, error) {
+	return loadIndex(x.item, c.path(x.item.Item), x.office.Engine, func(wrapped []byte) ([]byte, error) {
 		inputs, err := c.inputs(x, content)
 		if err != nil {
 			return nil, err
 		}
 		return c.keys.OpenLocal(cachePurpose, inputs, wrapped)
-	}, &s)
-	if err != nil {
-		return nil, err
-	}
-	size := loadSize{rows: s.Rows, stated: s.Stated, counted: s.Counted,
-		load: &measuredLoad{Profile: s.Profile, stated: s.StatedTime}}
-	return &index{item: x.item, rows: rows, report: s.Report, size: size,
-		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day,
-		unidentified: s.Unidentified, gaps: s.Gaps}, nil
+	})
 }
 
 // syncingWriter syncs a file every syncEvery bytes, and fails once ctx has ended.

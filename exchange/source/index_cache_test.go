@@ -32,18 +32,20 @@ type cachedRegister struct {
 	dir    string
 	table  Table
 	office Office
-	*Department
+	cache  *IndexCache
+	item   *mapping
+	opened directory
 }
 
 func newCachedRegister(t *testing.T) *cachedRegister {
-	r := &cachedRegister{T: t, dir: t.TempDir(), Department: &Department{},
+	r := &cachedRegister{T: t, dir: t.TempDir(),
 		table: Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{"v": "v"}},
 		office: Office{Engine: gm.Emmansun(), Clock: time.Now, RowCounts: &RowCounts{}, Items: []exchange.CatalogueItem{
 			{Item: cachedItem, Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}}}}}
-	r.office.IndexCache = NewIndexCache(t.TempDir(), r.newKeys(), r.office.Engine, slog.New(slog.DiscardHandler))
-	r.office.IndexCache.program = func() ([]byte, error) { return []byte("one"), nil }
+	r.cache = NewIndexCache(t.TempDir(), r.newKeys(), r.office.Engine, slog.New(slog.DiscardHandler))
+	r.cache.program = func() ([]byte, error) { return []byte("one"), nil }
 	r.export("canary", true)
-	t.Cleanup(func() { _ = r.Close() })
+	t.Cleanup(func() { _ = r.opened.close() })
 	return r
 }
 
@@ -72,7 +74,7 @@ func (r *cachedRegister) export(value string, withHash bool) {
 	}
 }
 
-func (r *cachedRegister) path() string { return r.office.IndexCache.path(cachedItem) }
+func (r *cachedRegister) path() string { return r.cache.path(cachedItem) }
 
 func (r *cachedRegister) stored() []byte {
 	b, _ := os.ReadFile(r.path()) // nil if there is none
@@ -80,29 +82,37 @@ func (r *cachedRegister) stored() []byte {
 }
 
 func (r *cachedRegister) find(id string) (recordSet, error) {
-	return r.live[0].system.findAll(r.Context(), r.office.Items[0], id)
+	return r.opened.findAll(r.Context(), r.office.Items[0], id)
 }
 
-func (r *cachedRegister) open(o Office) {
-	r.must(r.Close())
-	r.Department = &Department{}
-	r.must(r.Attach("s", Config{Tables: &Tables{r.dir, map[exchange.Item]Table{cachedItem: r.table}}}, o))
+func (r *cachedRegister) open(cache *IndexCache) {
+	r.must(r.opened.close())
+	config := &Tables{r.dir, map[exchange.Item]Table{cachedItem: r.table}}
+	item, err := bind(cachedItem, config.specs()[cachedItem], r.office, time.Second)
+	r.must(err)
+	opened, err := config.open(r.office, []*mapping{item}, cache)
+	r.must(err)
+	r.item = item
+	r.opened = opened.(directory)
+}
+
+func (r *cachedRegister) report() Report {
+	return r.item.completeReport(r.opened.report(cachedItem), time.Now())
 }
 
 // restart reports whether the cached index was left as it was. It fails if any result differs without the cache.
 func (r *cachedRegister) restart() (reused bool) {
 	r.Helper()
-	before, uncached := r.stored(), r.office
-	uncached.IndexCache = nil
+	before := r.stored()
 	var results [2][]any
-	for i, o := range []Office{uncached, r.office} {
-		r.open(o)
+	for i, cache := range []*IndexCache{nil, r.cache} {
+		r.open(cache)
 		for _, id := range []string{cachedID, "990205197101010011", "990305197202020022", "990405197202020022",
 			"99010219900101001X", "990909195005050055"} {
 			found, err := r.find(id)
 			results[i] = append(results[i], found.records, found.asOf, fmt.Sprint(found.doubt, err))
 		}
-		results[i] = append(results[i], r.Reports())
+		results[i] = append(results[i], r.report())
 	}
 	if !reflect.DeepEqual(results[0], results[1]) {
 		r.Errorf("a fresh load gives\n%+v\nand the cache\n%+v", results[0], results[1])
@@ -113,7 +123,7 @@ func (r *cachedRegister) restart() (reused bool) {
 func TestCachedIndexDependsOnAllInputs(t *testing.T) {
 	t.Parallel()
 	r := newCachedRegister(t)
-	cache := r.office.IndexCache
+	cache := r.cache
 	for _, c := range []struct {
 		name   string
 		change func()
@@ -134,8 +144,8 @@ func TestCachedIndexDependsOnAllInputs(t *testing.T) {
 			t.Errorf("%s: want one rebuild, and then none", c.name)
 		}
 	}
-	x := r.live[0].system.(directory).exports[cachedItem]
-	x.item.format.Zone = time.FixedZone(defaultZone, 8*3600)
+	x := r.opened.exports[cachedItem]
+	x.item.format.Zone = time.FixedZone(x.item.format.Zone.String(), 8*3600)
 	if _, err := cache.load(x, x.loaded.Load().hash); err == nil {
 		t.Error("the index outlives the rules of its time zone")
 	}
@@ -149,8 +159,8 @@ func TestCachedIndexIsCheckedLikeANewOne(t *testing.T) {
 		func(s string) bool { return bytes.Contains(r.stored(), []byte(s)) }) {
 		t.Error("personal data is stored in clear")
 	}
-	r.must(r.office.RowCounts.set(cachedItem, acceptedRows{Rows: 100}))
-	if !r.restart() || !r.Reports()[0].Held {
+	r.must(r.item.admit(loadSize{rows: 100, stated: 100}))
+	if !r.restart() || !r.report().Held {
 		t.Error("want the same index, and a hold")
 	}
 	r.export("CANARY", false)
@@ -167,7 +177,7 @@ func TestDamagedCachedPageIsRebuilt(t *testing.T) {
 	damaged := r.stored()
 	damaged[0] ^= 1
 	r.must(os.WriteFile(r.path(), damaged, 0o600))
-	r.open(r.office)
+	r.open(r.cache)
 	if _, err := r.find(cachedID); !errors.Is(err, diskmap.ErrStorage) {
 		t.Errorf("the damaged page: %v", err)
 	}
@@ -179,13 +189,13 @@ func TestDamagedCachedPageIsRebuilt(t *testing.T) {
 func TestCachedIndexIsDeleted(t *testing.T) {
 	t.Parallel()
 	r := newCachedRegister(t)
-	cache := r.office.IndexCache
+	cache := r.cache
 	r.restart()
-	if cache.Prune(r.Department); r.stored() == nil {
+	if cache.Prune([]exchange.Item{cachedItem}); r.stored() == nil {
 		t.Error("an index in use was deleted")
 	}
 	r.must(os.WriteFile(cache.path("other")+".new", nil, 0o600))
-	cache.Prune(&Department{})
+	cache.Prune(nil)
 	r.must(os.Remove(cache.dir)) // fails unless it is empty
 	r.restart()
 	r.table.Subject = "missing"

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
@@ -151,4 +152,44 @@ func (x *index) incomplete() error {
 		return nil
 	}
 	return fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
+}
+
+// currentReport returns the report of an export, with the doubts and the hold that apply to it now.
+func (x *index) currentReport() Report {
+	r := x.item.withDoubts(x.report, x.size)
+	return withHold(r, cmp.Or(x.item.hold(x.size), x.item.lostRun(x.size)))
+}
+
+// statedTime returns the time that an export states for its data, or the zero time.
+func (x *index) statedTime() time.Time { return x.size.load.stated }
+
+// admitFile compares an export with the item's reference. Each lookup checks the hold again, because the owner can end
+// it at any time.
+func (x *index) admitFile(f *fileLoad) {
+	x.size.load.file.Store(f)
+	_ = x.item.admit(x.size)
+}
+
+// forgetFile prepares an index for identify. It keeps only what earlier loads have shown about the columns, because
+// the rest is about one file.
+func (x *index) forgetFile() { x.survey.known = hindsight{kinds: x.survey.known.kinds} }
+
+// identify returns the subjects and the status of the next row as add would find them, without storing the row.
+func (x *index) identify(r row) (subjects []string, status rowStatus, err error) {
+	if x.survey.takeHeading(r) {
+		return nil, status, nil
+	}
+	if err := cmp.Or(x.readOwners(r), x.resolveContinuation(r)); err != nil {
+		return nil, status, err
+	}
+	for _, id := range x.allOwners() {
+		if id.State == normalize.Valid && !slices.Contains(subjects, x.group(id.Key)) {
+			subjects = append(subjects, x.group(id.Key))
+		}
+	}
+	if subjects == nil {
+		return nil, status, nil
+	}
+	judged, err := x.survey.add(r, subjects[0])
+	return subjects, judged.status, err
 }

@@ -3,13 +3,11 @@ package source
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source/internal/diskmap"
 )
 
 func TestSuspectsAreBounded(t *testing.T) {
@@ -52,15 +50,5 @@ func TestFirstDuplicatesAreReported(t *testing.T) {
 	r := indexOf(t, "990102198808080037", "", 2*maxFindings+10).report
 	if n := len(r.Findings); r.Duplicates != 2*maxFindings+9 || n != maxFindings || r.Findings[n-1].Line != n+1 {
 		t.Errorf("%d duplicates, %d findings, the last %+v", r.Duplicates, n, r.Findings[n-1])
-	}
-}
-
-func TestUnreadableIndexIsNotNoRecord(t *testing.T) {
-	t.Parallel()
-	const id = "990102198808080037"
-	s := &snapshot{index: indexOf(t, id, strings.Repeat("a", 2<<20), 1)}
-	s.index.close()
-	if _, _, err := s.index.lookup(s.index.item.keys(id), ""); !errors.Is(err, diskmap.ErrStorage) || s.has(s.hash) {
-		t.Errorf("got %v; loaded again: %v", err, !s.has(s.hash))
 	}
 }

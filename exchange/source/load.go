@@ -1,8 +1,8 @@
 package source
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"xinqiao/crypto/gm"
@@ -12,20 +12,6 @@ import (
 func unknownItem() error {
 	return &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeUnknownItem,
 		Msg: "no configured source has this item", Hint: "run xinqiao source check to list the items"}
-}
-
-// A Load is the data from which an item is answered. A database or service has only the Report.
-type Load struct {
-	Report  Report
-	Version string // changes whenever the export's hash file is written
-	Hash    gm.Digest
-	Hashed  time.Time // when that was
-	// Modified is the time of the file. That of the data, in the Report, may be earlier.
-	Modified time.Time
-}
-
-func (v version) describe(r Report, modified time.Time) Load {
-	return Load{Report: r, Version: v.String(), Hash: v.hash, Hashed: v.hashed, Modified: modified}
 }
 
 // Load describes an item's data, after reading a new export as a request would.
@@ -41,12 +27,7 @@ func (d *Department) Load(ctx context.Context, item exchange.Item) (load Load, e
 	if t := l.items[item].table; t != nil {
 		return t.load(ctx)
 	}
-	x := dir.exports[item]
-	err = x.read(func(s *snapshot) error {
-		load = s.version.describe(x.reportOf(s), s.modified)
-		return nil
-	})
-	return load, err
+	return dir.load(item)
 }
 
 // CheckAge returns ErrHeld if data of that time is too old for the item.
@@ -58,36 +39,42 @@ func (d *Department) CheckAge(item exchange.Item, asOf time.Time) error {
 	return l.items[item].checkAge(asOf, l.office.Clock())
 }
 
-func (t *tableItem) load(ctx context.Context) (Load, error) {
-	version, err := t.rows.version()
-	if err != nil {
-		return Load{}, err
-	}
-	if last := t.loaded.Load(); last != nil && last.Version == version {
-		return *last, nil
-	}
-	if err := t.probe(ctx, true); err != nil {
-		return Load{}, err
-	}
-	return *t.loaded.Load(), nil
+// Accept ends the hold on an item whose data has really changed. rows must be the number that it has now, so that the
+// owner accepts only the load that they have examined.
+func (d *Department) Accept(ctx context.Context, item exchange.Item, rows int) error {
+	return d.AcceptAfter(ctx, item, rows, func() error { return nil })
 }
 
-// noteLoad keeps the report of a scan that began at a version. It fails if the export has been replaced since, because
-// the scan may then have read either.
-func (t *tableItem) noteLoad(began string, r Report) error {
-	s, isExport := t.rows.(exportScanner)
-	if !isExport {
+// AcceptAfter is Accept, and calls record once the load is found acceptable. If that fails, the hold stays.
+func (d *Department) AcceptAfter(ctx context.Context, item exchange.Item, rows int, record func() error) error {
+	l := d.of(item)
+	if l == nil {
+		return unknownItem()
+	}
+	if err := l.probe(ctx, item, true); err != nil {
+		return err
+	}
+	r := l.report(item)
+	if r.Rows != rows || !r.Held && !r.Scanned {
+		return &exchange.Error{Kind: exchange.Conflict, Code: exchange.CodeSource,
+			Msg:  fmt.Sprintf("the node has counted %d rows, not %d", r.Rows, rows),
+			Hint: "run xinqiao source check, and make sure that the load has finished"}
+	}
+	m := l.items[item]
+	if err := m.accept(rows, m.checkAge(r.AsOf, l.office.Clock()), record); err != nil {
+		return err
+	}
+	return l.probe(ctx, item, true)
+}
+
+// GoBack lets the loaded export with this hash replace a later one. Unlike Accept, it ends no other hold.
+func (d *Department) GoBack(ctx context.Context, item exchange.Item, hash gm.Digest) error {
+	l := d.of(item)
+	if l == nil {
+		return unknownItem()
+	}
+	if !l.items[item].goBack(hash) {
 		return nil
 	}
-	v, _, err := s.export.readHash()
-	if err != nil || v.String() != began {
-		return cmp.Or(err, ErrPreparing)
-	}
-	t.loaded.Store(new(v.describe(r, t.item.latest.Load().file().Modified)))
-	return nil
-}
-
-// Irregular returns the number of findings of all kinds.
-func (r Report) Irregular() int {
-	return r.Repaired + r.Quarantined + r.Unidentified + r.Duplicates + r.BadCells + r.TooManyRows + r.Doubtful
+	return l.probe(ctx, item, true)
 }

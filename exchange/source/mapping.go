@@ -154,9 +154,9 @@ func newMapping(
 	return m, m.checkCodes()
 }
 
-func (m *mapping) checkSubjectOptions(c Config) error {
+func (m *mapping) checkSubjectOptions(spec itemSpec) error {
 	switch {
-	case m.continuationRows && (c.Tables == nil || m.Table != nil):
+	case m.continuationRows && (spec.Access != readsFile || m.Table != nil):
 		return errors.New("continuation_rows needs an exported file with a subject column")
 	case m.Table != nil && len(m.otherSubjects) > 0:
 		return errors.New("a table has no other_subjects")
@@ -319,4 +319,27 @@ func (m *mapping) decode(f exchange.CatalogueField, raw string) (string, bool) {
 		}
 	}
 	return raw, text == "" || f.Type == "date" || f.Type == "number" || slices.Contains(f.Values, text)
+}
+
+// subjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
+// two identifiers for equal, must not show another's record.
+const subjectColumn = "subject_id"
+
+// unitsByColumn returns the units that the catalogue gives to the item's fields.
+func (m *mapping) unitsByColumn() map[string]string {
+	units := map[string]string{}
+	for i, f := range m.Fields {
+		units[m.contract.fieldColumns[i]] = f.Unit
+	}
+	return units
+}
+
+// isAmount reports whether a field is a number that does not label its row, as a year does.
+func (m *mapping) isAmount(field int) bool {
+	_, selects := m.param(m.Fields[field].Name)
+	return m.Fields[field].Type == "number" && !selects && !m.isKey(m.Fields[field])
+}
+
+func (m *mapping) position(name exchange.Field) int {
+	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
 }

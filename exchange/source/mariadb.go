@@ -2,12 +2,10 @@ package source
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"database/sql/driver"
 	"errors"
 	"net"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
@@ -52,19 +50,6 @@ func tlsOfURL(u *url.URL) (*tls.Config, error) {
 	var err error
 	c.RootCAs, err = readRoots(roots)
 	return c, err
-}
-
-// readRoots reads the CA certificates that a server's own must lead to.
-func readRoots(file string) (*x509.CertPool, error) {
-	pem, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(pem) {
-		return nil, errors.New("the CA's file holds no certificate")
-	}
-	return pool, nil
 }
 
 // stateOfMariaDB returns the SQLSTATE of an error that a server has sent, or "".

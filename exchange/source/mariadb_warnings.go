@@ -146,7 +146,7 @@ func (q *query) checkLookupWarnings(
 		return nil, err
 	}
 	if rule := q.checker.rules[dialect.Warnings]; rule.settle(w.finding()).Result != dialect.Fine {
-		return heldError{rule.describe(dialect.Warnings, w.finding()).Message()}, nil
+		return heldBecause(rule.describe(dialect.Warnings, w.finding()).Message()), nil
 	}
 	return nil, nil
 }

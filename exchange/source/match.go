@@ -4,60 +4,23 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
-	"time"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/diskmap"
-	"xinqiao/policy"
 )
 
-// A matchable is a finder that can show all rows of an item as they were at one time.
-type matchable interface {
-	// currentIndex returns an index with the rows' values, and the time of the data. The caller closes the index.
-	currentIndex(ctx context.Context, item exchange.Item) (*index, time.Time, error)
-}
-
-// Match returns what one snapshot of an item's source says about each person, in their order, and the time of the data.
-// people yields canonical citizen numbers with names. A source that cannot certify "no record" fails the whole match,
-// with ErrHeld or ErrIncomplete. A lookup's timeout and concurrency limit do not apply.
-func (d *Department) Match(ctx context.Context, permit policy.Permit, item exchange.CatalogueItem,
-	people iter.Seq2[string, string]) ([]exchange.Presence, time.Time, error) {
-	l := d.of(item.Item)
-	switch {
-	case !permit.Valid() || permit.Item() != item.Item || permit.Holder() != item.Holder || !item.IsMatch():
-		return nil, time.Time{}, ErrPermit
-	case l == nil:
-		return nil, time.Time{}, ErrUnattached
-	case !l.items[item.Item].IsMatch():
-		return nil, time.Time{}, ErrResting // a new version of the catalogue is being published
-	}
-	x, asOf, err := l.system.(matchable).currentIndex(ctx, item.Item) // checkMatch has refused the other kinds
-	if err != nil {
-		return nil, asOf, fmt.Errorf("match %s: %w", item.Item, err)
-	}
-	defer x.close()
-	found, err := x.match(ctx, x.item.checkAge(asOf, l.office.Clock()), people)
-	if err != nil {
-		return nil, asOf, fmt.Errorf("match %s: %w", item.Item, err)
-	}
-	return found, asOf, nil
-}
-
 // checkMatch checks the source of an item about rolls.
-func (m *mapping) checkMatch(c Config) error {
+func (m *mapping) checkMatch(spec itemSpec) error {
 	switch {
 	case !m.IsMatch():
-	case c.Service != nil:
+	case spec.Access == callsService:
 		return errors.New("a match needs all rows, which a service does not give: use an exported file or a database")
 	case len(m.Fields) != 1 || m.NeedsLists():
 		return errors.New("a match has only the field name, and no rows or params")
-	case c.Database != nil:
-		if q := c.Database.Queries[m.Item]; q.SQL != "" || q.Scan == "" || q.Scan == noScan {
-			return errors.New("a match has no sql: set scan to a SELECT of subject_id and name for all rows")
-		}
+	case spec.Access == runsQuery && !spec.ScansOnly:
+		return errors.New("a match has no sql: set scan to a SELECT of subject_id and name for all rows")
 	}
 	return nil
 }

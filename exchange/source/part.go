@@ -1,8 +1,6 @@
 package source
 
 import (
-	"archive/zip"
-	"bytes"
 	"context"
 	"encoding/binary"
 	"encoding/hex"
@@ -10,64 +8,20 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math"
 	"os"
-	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/chunks"
+	"xinqiao/exchange/internal/supply/lookup"
 )
-
-// ErrPart reports a file that is not what it is said to be, or could harm whoever opens it.
-var ErrPart = errors.New("the file is not taken")
-
-// notTaken says what is wrong with a file.
-func notTaken(format string, args ...any) error {
-	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "source.Part",
-		Msg:  fmt.Sprintf(format, args...),
-		Hint: "send a PDF, OFD, PNG or JPEG file as it is on your disk", Err: ErrPart}
-}
 
 const (
 	purposePart = "xinqiao/vault-part/v1"
 	suffixPart  = ".part"
 	maxSealed   = exchange.PieceSize + 4096 // a sealed piece
 )
-
-// DescribePart reads a file once and says what it is, by how it begins.
-func DescribePart(e gm.Engine, r io.Reader) (exchange.Part, error) {
-	p, _, err := describe(e, r)
-	return p, err
-}
-
-// describe also returns the hashes of the pieces, one behind the other.
-func describe(e gm.Engine, r io.Reader) (p exchange.Part, hashes []byte, err error) {
-	d := newPartDigest(e)
-	buf := make([]byte, exchange.PieceSize)
-	for {
-		n, err := io.ReadFull(r, buf)
-		if err != nil && !endedEarly(err) {
-			return p, nil, err
-		}
-		if n > 0 {
-			d.add(buf[:n])
-		}
-		if d.media == "" || d.size > exchange.MaxPart {
-			return p, nil, notTaken("the file is no PDF, OFD, PNG or JPEG file, or longer than %d bytes",
-				exchange.MaxPart)
-		}
-		if err != nil {
-			return d.part(), d.hashes, nil
-		}
-	}
-}
-
-func endedEarly(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
 // piece is the additional data of a sealed piece: whose record the file belongs to, which
 // file, and where in it the piece stands.
@@ -121,11 +75,6 @@ func (v *Vault) PlacePart(s exchange.Subject, item exchange.Item, p exchange.Par
 		return fmt.Errorf("place a file: %w", err)
 	}
 	return v.dir.Sync()
-}
-
-// magic is how the files of a type begin.
-func magic(media string) string {
-	return map[string]string{"application/pdf": "%PDF-", "application/ofd": "PK\x03\x04", "image/png": "\x89PNG\r\n\x1a\n", "image/jpeg": "\xff\xd8\xff"}[media]
 }
 
 // sealPieces writes the pieces and behind them the list of their hashes, and compares all of it
@@ -250,11 +199,11 @@ func (v *Vault) pieceOf(f io.ReaderAt, tag gm.Digest, p exchange.Part, n int) ([
 	var length [4]byte
 	for at, i := int64(0), 0; ; i++ {
 		if _, err := f.ReadAt(length[:], at); err != nil {
-			return nil, fmt.Errorf("read a file: %w: %w", ErrDamaged, err)
+			return nil, fmt.Errorf("read a file: %w: %w", lookup.ErrDamaged, err)
 		}
 		size := binary.BigEndian.Uint32(length[:])
 		if size > maxSealed {
-			return nil, fmt.Errorf("read a file: %w", ErrDamaged)
+			return nil, fmt.Errorf("read a file: %w", lookup.ErrDamaged)
 		}
 		if at += int64(len(length)); i < n {
 			at += int64(size)
@@ -262,76 +211,12 @@ func (v *Vault) pieceOf(f io.ReaderAt, tag gm.Digest, p exchange.Part, n int) ([
 		}
 		sealed := make([]byte, size)
 		if _, err := f.ReadAt(sealed, at); err != nil {
-			return nil, fmt.Errorf("read a file: %w: %w", ErrDamaged, err)
+			return nil, fmt.Errorf("read a file: %w: %w", lookup.ErrDamaged, err)
 		}
 		plain, err := v.keys.OpenLocal(purposePart, canon.MustMarshal(piece{Format: 1, Tag: tag, Number: uint32(n)}), sealed)
 		if err != nil && !exchange.Is(err, exchange.Unavailable) {
-			err = fmt.Errorf("%w: %w", ErrDamaged, err)
+			err = fmt.Errorf("%w: %w", lookup.ErrDamaged, err)
 		}
 		return plain, err
 	}
-}
-
-// Bounds of an archive, as an OFD file is one. Nothing here unpacks it; its readers do.
-const (
-	maxEntries   = 10_000
-	maxDirectory = 2 << 20
-	maxUnpacked  = 1 << 30
-)
-
-// checkArchive refuses an archive that unpacks outside of its folder or into more than anybody
-// expects. Its directory is bounded before it is read.
-func checkArchive(r io.ReaderAt, size int64) error {
-	bad := func(why string, args ...any) error { return notTaken("the file's archive "+why, args...) }
-	const end = 22 // the record that ends an archive, without its comment
-	tail := make([]byte, min(size, end+math.MaxUint16))
-	if _, err := r.ReadAt(tail, size-int64(len(tail))); err != nil {
-		return err
-	}
-	// Readers search backwards for the end record, so the last one counts, even inside a comment.
-	start := bytes.LastIndex(tail[:max(0, len(tail)-end+4)], []byte("PK\x05\x06"))
-	if start < 0 {
-		return bad("is cut off")
-	}
-	tail = tail[start:]
-	le := binary.LittleEndian
-	entries, length, at, comment := le.Uint16(tail[10:]), le.Uint32(tail[12:]), le.Uint32(tail[16:]), le.Uint16(tail[20:])
-	if end+int(comment) != len(tail) || entries == 0 || entries > maxEntries || length > maxDirectory ||
-		int64(at)+int64(length)+int64(len(tail)) != size {
-		return bad("is cut off, or has too many entries or something behind them")
-	}
-	z, err := zip.NewReader(r, size)
-	if err != nil {
-		return bad("does not read")
-	}
-	var packed, unpacked uint64
-	var nested string
-	seen := map[string]bool{}
-	for _, f := range z.File {
-		name := strings.TrimSuffix(f.Name, "/")
-		if !utf8.ValidString(name) { // Windows names entries in GBK
-			name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
-		}
-		switch {
-		case strings.Contains(f.Name, `\`):
-			return bad("has backslashes in the entry %#.100q: zip it with forward slashes", name)
-		case !fs.ValidPath(name) || strings.Contains(f.Name, ":") || f.Mode()&^(fs.ModeDir|fs.ModePerm) != 0:
-			return bad("has the entry %#.100q, which leads out of it", name)
-		case seen[name]:
-			return bad("has the entry %#.100q twice", name)
-		case strings.HasSuffix(name, "/OFD.xml"):
-			nested = name
-		}
-		seen[name] = true
-		if packed, unpacked = packed+f.CompressedSize64, unpacked+f.UncompressedSize64; packed > uint64(size) || unpacked > maxUnpacked {
-			return bad("unpacks into more than a document has")
-		}
-	}
-	switch {
-	case seen["OFD.xml"]:
-		return nil
-	case nested != "":
-		return bad("has %#.100q, but OFD.xml must be at the top: zip the folder's contents", nested)
-	}
-	return bad("is no OFD document: it has no OFD.xml")
 }

@@ -1,16 +1,18 @@
 package source
 
 import (
+	"archive/zip"
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"io"
 	"strings"
 	"testing"
 )
 
 func ofdWithComment(t *testing.T, comment string) []byte {
 	t.Helper()
-	file := archive(t, 10, "OFD.xml")
+	file := zipOf(t, "OFD.xml")
 	binary.LittleEndian.PutUint16(file[len(file)-2:], uint16(len(comment)))
 	return append(file, comment...)
 }
@@ -56,10 +58,52 @@ func TestArchiveRefusalNamesCause(t *testing.T) {
 		"`a` twice":                                    {"a", "a"},
 		"no OFD.xml":                                   {"a"},
 	} {
-		file := archive(t, 10, names...)
+		file := zipOf(t, names...)
 		err := checkArchive(bytes.NewReader(file), int64(len(file)))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Count(err.Error(), ErrPart.Error()) != 1 {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
+}
+
+// TestArchiveBomb: an archive that says that it unpacks into more than a document has.
+func TestArchiveBomb(t *testing.T) {
+	t.Parallel()
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, name := range []string{"OFD.xml", "bomb"} {
+		w, err := z.CreateRaw(&zip.FileHeader{Name: name, Method: zip.Deflate, CompressedSize64: 1, UncompressedSize64: maxUnpacked})
+		if err == nil {
+			_, err = io.WriteString(w, "x")
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := checkArchive(bytes.NewReader(b.Bytes()), int64(b.Len())); !errors.Is(err, ErrPart) {
+		t.Error(err)
+	}
+}
+
+// zipOf returns an archive with a few bytes in each entry.
+func zipOf(t *testing.T, names ...string) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	z := zip.NewWriter(&b)
+	for _, name := range names {
+		w, err := z.Create(name)
+		if err == nil {
+			_, err = w.Write(make([]byte, 10))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := z.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"hash/crc32"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // partOf describes content as a file of the type, which it may not be.
@@ -111,7 +111,7 @@ func TestPart(t *testing.T) {
 		if err := os.WriteFile(files[0], content, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := v.Piece(one, item, p, 0); !errors.Is(err, ErrDamaged) {
+		if _, err := v.Piece(one, item, p, 0); !errors.Is(err, lookup.ErrDamaged) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -137,7 +137,7 @@ func TestPartRefused(t *testing.T) {
 	shorter.Size, longer.Size, sum.CRC = good.Size-1, good.Size+1, good.CRC+1
 	other.Hash, list.Pieces = strings.Repeat("0", 64), strings.Repeat("0", 64)
 	fine := archive(t, 10, "OFD.xml", "Doc_0/Document.xml")
-	many := make([]string, maxEntries+1)
+	many := make([]string, 10_001) // one more than an archive may have
 	for i := range many {
 		many[i] = "d/" + hex.EncodeToString([]byte{byte(i >> 8), byte(i)})
 	}
@@ -171,27 +171,5 @@ func TestPartRefused(t *testing.T) {
 	}
 	if err := v.PlacePart(exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, "civil/x-record", partOf(ofd, fine), bytes.NewReader(fine)); err != nil {
 		t.Errorf("a document in order: %v", err)
-	}
-}
-
-// TestArchiveBomb: an archive that says that it unpacks into more than a document has.
-func TestArchiveBomb(t *testing.T) {
-	t.Parallel()
-	var b bytes.Buffer
-	z := zip.NewWriter(&b)
-	for _, name := range []string{"OFD.xml", "bomb"} {
-		w, err := z.CreateRaw(&zip.FileHeader{Name: name, Method: zip.Deflate, CompressedSize64: 1, UncompressedSize64: maxUnpacked})
-		if err == nil {
-			_, err = io.WriteString(w, "x")
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := checkArchive(bytes.NewReader(b.Bytes()), int64(b.Len())); !errors.Is(err, ErrPart) {
-		t.Error(err)
 	}
 }

@@ -3,7 +3,6 @@ package source
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,32 +41,6 @@ type ColumnProfile struct {
 	Unit         string         `json:"unit,omitempty"`     // that the data states for a field
 }
 
-func (s *survey) describe(p *profile.Profile) *Profile {
-	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, UnreadSheets: p.UnreadSheets, Pages: p.Pages,
-		Declared: s.item.contract.declared, Contract: s.item.contract.Settled(s.item.titleOf).Terms()}
-	s.read(p, shown)
-	shown.Proposals = append(shown.Proposals, s.propose(p)...)
-	for _, c := range p.Columns {
-		out := ColumnProfile{Name: c.Name, Label: c.Label(), Dominant: c.Dominant,
-			BlankPercent: int(math.Ceil(100 * float64(c.Shape.Blank) / float64(p.Rows)))}
-		if c.Coded() {
-			out.Values = map[string]int{}
-			for value, g := range c.Groups {
-				if g.Common() {
-					out.Values[value] = g.Rows
-				}
-			}
-		} else {
-			out.Typical = p.Typical(&c)
-		}
-		if c.Role == profile.Amount {
-			out.Unit = p.UnitOf(&c)
-		}
-		shown.Columns = append(shown.Columns, out)
-	}
-	return shown
-}
-
 // Notes describes what the file says outside its rows.
 func (p *Profile) Notes() (notes []*exchange.Message) {
 	if len(p.Units) > 0 {
@@ -81,7 +54,8 @@ func (p *Profile) Notes() (notes []*exchange.Message) {
 
 // Label returns the Label of the column with a name.
 func (p *Profile) Label(name string) string {
-	if i := slices.IndexFunc(p.Columns, func(c ColumnProfile) bool { return sameName(c.Name, name) }); i >= 0 {
+	hasName := func(c ColumnProfile) bool { return profile.Fold(c.Name) == profile.Fold(name) }
+	if i := slices.IndexFunc(p.Columns, hasName); i >= 0 {
 		return p.Columns[i].Label
 	}
 	return name

@@ -2,12 +2,10 @@ package source
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source/internal/profile"
 	"xinqiao/exchange/table"
 )
 
@@ -141,20 +139,13 @@ func (p *Profile) QuestionsWithRemedies() []*exchange.Message {
 	return texts
 }
 
-// propose returns the proposals about stand-ins and sheets. Those about rows in force are a columnReport's.
-func (s *survey) propose(p *profile.Profile) (all []Proposal) {
-	for _, c := range p.Columns {
-		f, _ := s.item.fieldIn(c.Name)
-		for _, value := range slices.Sorted(maps.Keys(c.StandIns)) {
-			same := func(declared string) bool { return s.item.comparable(f, declared) == s.item.comparable(f, value) }
-			if !slices.ContainsFunc(c.Declared, same) {
-				all = append(all, Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value], Proposed: SetNoValue,
-					Yes: SetNoValue, No: SetRealValues})
-			}
-		}
+func unidentifiedQuestion(q Proposal) *exchange.Message {
+	otherwise := exchange.Messagef(`If no, the item gives no "no record" until their numbers are filled in.`)
+	if q.ByName {
+		otherwise = exchange.Messagef(`If no, a request gets "no record" only if it states a name that is on none ` +
+			`of them.`)
 	}
-	for _, sheet := range p.OtherSheets {
-		all = append(all, Proposal{Value: sheet, Yes: SetSheets, No: SetIgnoredSheets})
-	}
-	return all
+	return exchange.Messagef("Some rows have no usable number (rows: %d, on lines %s). Can they be ignored, because "+
+		"they are test data or about people who have no such number? %v "+
+		"Your answer also covers later loads with up to %s%% of such rows.", q.Rows, q.Lines, otherwise, q.Value)
 }

@@ -2,41 +2,12 @@ package source
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
-	"strings"
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
 )
-
-// A Reading says how an item reads its table: what the owner confirms, and what the signers of its first rule see.
-type Reading struct {
-	Rows       int `json:"rows"`
-	NotInForce int `json:"notInForce,omitempty"` // rows that do not count
-	Undecided  int `json:"undecided,omitempty"`  // rows that get no answer until the owner decides
-	// Subjects counts the people or organisations with a row that counts, UndecidedSubjects those with one that may.
-	Subjects          int                 `json:"subjects,omitempty"`
-	UndecidedSubjects int                 `json:"undecidedSubjects,omitempty"`
-	Identifiers       []IdentifierReading `json:"identifiers,omitempty"`
-	// Key has the labels of the columns that tell one subject's rows apart. It is empty if each has one row.
-	Key     []string        `json:"key,omitempty"`
-	Repeats int             `json:"repeats,omitempty"` // rows that have another row's subject and key
-	Match   bool            `json:"match,omitempty"`   // the item is matched against rolls
-	Columns []ColumnReading `json:"columns,omitempty"`
-}
-
-// An IdentifierReading says whose identifiers a column holds. With neither Subject nor Other, nobody has said.
-type IdentifierReading struct {
-	Name    string `json:"name"`
-	Label   string `json:"label"`
-	Subject bool   `json:"subject,omitempty"` // a row is about them
-	Other   bool   `json:"other,omitempty"`   // a row is not about them
-	// NameColumn is the label of the column with that subject's name. NameChecked is true if the item compares it.
-	NameColumn  string `json:"nameColumn,omitempty"`
-	NameChecked bool   `json:"nameChecked,omitempty"`
-}
 
 // read fills in the reading, the proposals and the doubts.
 func (s *survey) read(p *profile.Profile, shown *Profile) {
@@ -142,14 +113,4 @@ func doubtAboutSubject(name, label string) *exchange.Message {
 	return exchange.Messagef("Does column %s identify the one whom a row is about, and not a relative or an agent? "+
 		"No row gets an answer until you say. If it does, add %s to the columns of the item's contract.",
 		label, name+": {confirmed: true}")
-}
-
-var subjectAlias = regexp.MustCompile("(?i)([\\pL\\d_]+)[\"`\\]]?\\s+AS\\s+" + subjectColumn + `\b`)
-
-// subjectLabel returns the database's own name for the column that a query selects as the subject, or "".
-func subjectLabel(q Query) string {
-	if m := subjectAlias.FindStringSubmatch(q.Scan + " " + q.SQL); m != nil {
-		return strings.Clone(m[1])
-	}
-	return ""
 }

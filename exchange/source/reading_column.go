@@ -10,40 +10,6 @@ import (
 	"xinqiao/exchange/source/internal/profile"
 )
 
-// A ColumnReading is a column that has few values, or that could end a row.
-type ColumnReading struct {
-	Name       string `json:"name"`
-	Label      string `json:"label"`
-	MayEndRows bool   `json:"mayEndRows,omitempty"` // false if it seems only to describe them
-	// Unasked is true if it belongs in the opening question: it may not be harmless, and the owner has not said.
-	Unasked bool `json:"unasked,omitempty"`
-	Remarks bool `json:"remarks,omitempty"` // any text may turn up in it
-	// Counts is the setting for the owner's answer that a value counts: real_values if Values are only some of them.
-	Counts Setting `json:"counts,omitempty"`
-	// Note is the table's own explanation of its marks.
-	Note   string         `json:"note,omitempty"`
-	Values []ValueReading `json:"values,omitempty"`
-	// OpenRareRows counts the rows whose values are open, and too many to be listed.
-	OpenRareRows int `json:"openRareRows,omitempty"`
-	// Households has the values that raise a question about the other rows of a household, and counts those rows.
-	Households []ValueReading `json:"households,omitempty"`
-}
-
-// A ValueReading is a value, or one of the patterns of a ColumnContract. A rare value is replaced by its
-// reading.Digest, and has the first line with it.
-type ValueReading struct {
-	Value  string  `json:"value"`
-	Rows   int     `json:"rows,omitempty"`
-	Effect Setting `json:"effect"` // in_force, not_in_force or unconfirmed
-	Line   int     `json:"line,omitempty"`
-}
-
-// IsOpen reports whether the owner has yet to say if the rows count.
-func (v ValueReading) IsOpen() bool { return v.Effect == SetUnconfirmed }
-
-// IsColumn is false for marks, sheets and headings, and for a column without a title of its own.
-func (c ColumnReading) IsColumn() bool { return !reading.IsPseudoColumn(c.Name) }
-
 // A columnReport compares what one load shows of a column with what the contract says about it.
 type columnReport struct {
 	ColumnReading

@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/material"
 	"xinqiao/exchange/source"
 )
 
@@ -69,14 +70,14 @@ func (h *holder) attach(config string, p exchange.Population, fields ...exchange
 		return err
 	}
 	h.attachTwin(c, p)
-	d := &source.Department{}
+	d := &source.Department{IndexCache: h.cache}
 	h.Department = d
 	h.t.Cleanup(func() { _ = d.Close() })
 	item := exchange.CatalogueItem{Item: marriage, Holder: "minzheng", Version: 1, Fields: fields, NameField: "name"}
 	return d.Attach("register", c, source.Office{Items: []exchange.CatalogueItem{item}, Engine: gm.Emmansun(),
-		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, IndexCache: h.cache, Progress: h.progress,
+		Clock: h.clock.read, Population: p, IndexDir: h.indexDir, Progress: h.progress,
 		Yield:  func(context.Context) { h.yields.Add(1) },
-		Signer: func() (gm.Digest, source.Signer, error) { return gm.Digest{7}, h.keys, nil }})
+		Signer: func() (gm.Digest, material.Signer, error) { return gm.Digest{7}, h.keys, nil }})
 }
 
 // attachExport maps the columns 号码 and 值 to the subject and to the field v.

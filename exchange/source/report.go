@@ -1,23 +1,12 @@
 package source
 
 import (
-	"cmp"
-	"embed"
-	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"time"
 
 	"xinqiao/exchange"
 )
-
-//go:embed i18n
-var translations embed.FS
-
-// Translations holds i18n/zh-CN.json for lang.LoadTranslations: the texts of reports, and of packages normalize and
-// table.
-func Translations() fs.FS { return translations }
 
 // Report describes the data that is loaded for one item. It contains no identifier and no rare value.
 type Report struct {
@@ -164,15 +153,6 @@ func (r Report) Reliable() bool {
 		r.Quarantined+r.Duplicates+r.BadCells+r.TooManyRows+r.Doubtful == 0
 }
 
-// withHold returns the report with the cause of a hold, if there is one.
-func (r Report) withHold(held error) Report {
-	if held != nil {
-		cause, _ := errors.AsType[heldError](held)
-		r.Held, r.Incomplete, r.IncompleteKey = true, held.Error(), cause.Message
-	}
-	return r
-}
-
 // Summary returns the counts in one line.
 func (r Report) Summary() string {
 	if !r.Scanned {
@@ -183,46 +163,19 @@ func (r Report) Summary() string {
 		r.AsOf.In(exchange.Zone()).Format(time.RFC3339))
 }
 
-// reporter is a finder that knows about all rows of an item.
-type reporter interface {
-	// report describes what is loaded. It does no I/O and does not wait for a load in progress.
-	report(item exchange.Item) Report
+// Irregular returns the number of findings of all kinds.
+func (r Report) Irregular() int {
+	return r.Repaired + r.Quarantined + r.Unidentified + r.Duplicates + r.BadCells + r.TooManyRows + r.Doubtful
 }
 
-// Reports describes what is loaded now, ordered by source and item. Errors are those of the last Probe.
-func (d *Department) Reports() []Report {
-	reports := []Report{}
-	for _, l := range d.live {
-		for item, a := range l.items {
-			if !a.retired.Load() {
-				reports = append(reports, l.report(item))
-			}
-		}
+// Expiry warns that the data will soon be too old. It returns nil if it will not.
+func (r Report) Expiry() *exchange.Message {
+	if r.Expires.IsZero() {
+		return nil
 	}
-	slices.SortFunc(reports, func(a, b Report) int {
-		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Item, b.Item))
-	})
-	return reports
+	return exchange.Messagef("the data is of %s, and is served only until %s", calendarDay(r.AsOf),
+		calendarDay(r.Expires))
 }
 
-func (l *live) report(name exchange.Item) (r Report) {
-	item := l.items[name]
-	if system, ok := l.system.(reporter); item.table != nil {
-		r = item.table.lastReport()
-	} else if ok {
-		r = system.report(name)
-	}
-	r.Source, r.Item = l.name, name
-	r.Uncovered = slices.Concat(r.Uncovered, item.uncoveredKinds())
-	reference, _ := item.counts.get(name)
-	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil
-	r = item.withAge(r, l.office.Clock())
-	probed := *cmp.Or(item.probed.Load(), new(error))
-	if probed != nil {
-		r.Error = probed.Error()
-	}
-	if db, ok := l.system.(*tables); ok {
-		r.Checks = append(db.checkers[name].report(probed), r.Checks...)
-	}
-	return r
-}
+// calendarDay returns the date of a time, as reports show it.
+func calendarDay(t time.Time) string { return t.In(exchange.Zone()).Format(time.DateOnly) }

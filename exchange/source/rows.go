@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,22 +12,6 @@ import (
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
-
-// maxSubjectRows bounds the rows of one subject that are read before the parameters select among them.
-const maxSubjectRows = 10_000
-
-// ErrTooManyRows reports a subject with more rows than a response may have. None of them is released.
-var ErrTooManyRows error = &exchange.Error{Kind: exchange.Integrity, Code: exchange.DenyRows,
-	Msg: "the subject has more rows than the item allows", Hint: "raise rows.max in the catalogue",
-	Reasons: []exchange.Reason{{Code: exchange.DenyRows, Detail: "max"}}}
-
-// recordSet is all that a system has about one subject.
-type recordSet struct {
-	records []record
-	asOf    time.Time // zero for current data
-	gaps    []gap     // of the export or the scan
-	evidence
-}
 
 // FetchRows returns the subject's rows that the permit's parameters select, of an item that is a list or has
 // parameters, and the time of the data as FetchDated does. A result without rows certifies that there are none.
@@ -59,7 +42,7 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 	if item.about != subject.Kind || subject.ID == "" {
 		return nil, asOf, item.checkKind(subject.Kind)
 	}
-	if !item.documents.holds(subject) {
+	if !item.finds(subject) {
 		return nil, asOf, ErrDocument
 	}
 	err = item.guard.pass(ctx, permit.Requester(), l.within, l.office.Clock, func(ctx context.Context) error {
@@ -104,36 +87,4 @@ func (l *live) findAll(ctx context.Context, item *attached, id string) (recordSe
 	found.records, err = item.recordsInForce(found.records)
 	item.noteBirthDates(ctx, found.records)
 	return found, cmp.Or(err, foreign)
-}
-
-// selectRecords returns the records in the requested periods. A list also says that there are no others, so it needs
-// the certainty of a "no record", however many rows it has.
-func (m *mapping) selectRecords(found recordSet, params exchange.Params) (selected []record, err error) {
-	if err := found.certify(m.claimOf(found.records)); err != nil {
-		return nil, err
-	}
-	if found.records, err = m.withoutFiller(found.records); err != nil {
-		return nil, err
-	}
-	for _, r := range found.records {
-		in, err := material.Selected(m.Params, params, func(name exchange.Field) (string, bool) {
-			f, _ := m.Field(name)
-			value, bad := m.convert(f, r.values[name])
-			return value, bad == nil
-		})
-		if cell, ok := errors.AsType[material.CellError](err); ok {
-			return nil, r.badValue(cell.Field, fmt.Errorf("%w: %w", ErrMapping, err))
-		} else if err != nil {
-			return nil, err
-		} else if in {
-			selected = append(selected, r)
-		}
-	}
-	switch {
-	case m.Rows != nil && len(selected) > m.Rows.Max:
-		return nil, ErrTooManyRows
-	case m.claimOf(selected) == allRows:
-		return selected, cmp.Or(found.certify(allRows), checkGaps(found.gaps, params, m.clock()))
-	}
-	return selected, nil
 }

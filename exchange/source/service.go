@@ -19,15 +19,6 @@ import (
 	"xinqiao/exchange/source/internal/session"
 )
 
-// ErrAnswer reports an answer that a service gave and that is neither a record nor "no
-// record" as the configuration describes them.
-var ErrAnswer error = &unrecognised{errors.New("the service does not answer as the configuration says")}
-
-// unrecognised lets the broker, which does not import this package, tell an error from an outage.
-type unrecognised struct{ error }
-
-func (*unrecognised) Is(target error) bool { return target == lookup.ErrUnrecognised }
-
 // Service is an HTTP service of the department that knows the records of some items. Values in its JSON or XML
 // responses are named by paths such as /data/name. deploy/docs/integrate/services.md describes paths and placeholders.
 type Service struct {
@@ -113,6 +104,7 @@ type Question struct {
 	Options *Options `yaml:",inline"`
 }
 
+// files implements kind.
 func (s *Service) files() map[string]*string {
 	all := map[string]*string{"service.ca": &s.CA, "service.token_file": &s.TokenFile, "service.cert": &s.Cert,
 		"service.key": &s.Key}
@@ -127,15 +119,15 @@ func (s *Service) files() map[string]*string {
 	return all
 }
 
-func (s *Service) about() map[exchange.Item]exchange.SubjectKind {
-	all := map[exchange.Item]exchange.SubjectKind{}
+// specs implements kind.
+func (s *Service) specs() map[exchange.Item]itemSpec {
+	all := map[exchange.Item]itemSpec{}
 	for item, q := range s.Items {
-		all[item] = q.About
+		all[item] = itemSpec{About: q.About, Options: q.Options, Access: callsService, Columns: q.Fields,
+			Subject: q.Subject, Dated: q.AsOf != ""}
 	}
 	return all
 }
-
-func (s *Service) options(item exchange.Item) *Options { return s.Items[item].Options }
 
 // web is a service at work.
 type web struct {
@@ -169,6 +161,7 @@ type endpoint struct {
 	unpaged atomic.Pointer[Check]
 }
 
+// open returns the finder of the items, and connects to nothing yet.
 func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	w := &web{url: strings.TrimSuffix(s.URL, "/"), clock: o.Clock, encoding: s.Encoding,
 		items: map[exchange.Item]*endpoint{}, signatures: s.Signatures}
@@ -218,7 +211,7 @@ func (s *Service) open(o Office, items []*mapping) (finder, error) {
 	}
 	// No proxy of the environment. readBody decompresses, within its limit.
 	w.client = http.Client{Transport: &http.Transport{TLSClientConfig: conf, DisableCompression: true,
-		MaxIdleConnsPerHost: max(running(items), defaultRunning), IdleConnTimeout: idleWithin,
+		MaxIdleConnsPerHost: idleConnections(items), IdleConnTimeout: idleWithin,
 		TLSHandshakeTimeout: maxWithin, MaxResponseHeaderBytes: 64 << 10},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	return w, nil

@@ -139,7 +139,7 @@ func (e *endpoint) read(row responseRow, id string) (record, error) {
 		found.others = append(found.others, other.Literal())
 	}
 	found.status = e.statusOf(row)
-	found.birthDate = e.item.birthDateIn(row)
+	found.birthDate = e.birthDateIn(row)
 	if !e.SubjectOmitted {
 		subject, _, err := row.get(e.Subject)
 		if errors.Is(err, document.ErrReference) {
@@ -257,4 +257,19 @@ func (e *endpoint) checkUnmapped(row responseRow) error {
 	}
 	return fmt.Errorf(`%w: the record has a member %s: name it in fields or in ignore, or set ignore: ["*"]`,
 		ErrMapping, path)
+}
+
+// birthDateIn returns a record's birth date, if the item reports those.
+func (e *endpoint) birthDateIn(row responseRow) string {
+	if !e.item.reportsBirthDates() {
+		return ""
+	}
+	leaves := map[string]string{}
+	row.value.Leaves("", leaves)
+	for _, path := range slices.Sorted(maps.Keys(leaves)) {
+		if e.item.hasBirthDates(path) && !strings.Contains(path, "*") { // a nested list is about something else
+			return leaves[path]
+		}
+	}
+	return ""
 }

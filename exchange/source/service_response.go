@@ -12,22 +12,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/document"
-	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // maxAnswer bounds a response, compressed or not. It is more than a material's values can be together.
 const maxAnswer = 4 << 20
-
-// nameDenial returns a denial that depends on the request's name. Verifiers accept only the details that released
-// nodes give, and for DenyIncomplete there is none.
-func nameDenial(code exchange.Code, msg string) error {
-	why := exchange.Reason{Code: code}
-	if code == exchange.DenyIdentity {
-		why.Detail = "name"
-	}
-	return &exchange.Error{Kind: exchange.Integrity, Code: code, Msg: msg, Err: lookup.ErrName,
-		Reasons: []exchange.Reason{why}}
-}
 
 // response is a complete, well-formed response.
 type response struct {

@@ -78,25 +78,6 @@ type TrialField struct {
 	Err    error          `json:"-"` // the error whose text Error is
 }
 
-// Try makes one lookup in the service that has the item, and shows its mapping. Nothing is signed or recorded. It
-// fails if the lookup cannot be made; what is wrong with the response is in the result.
-func Try(ctx context.Context, sources map[string]Config, o Office, r TrialRequest) (Trial, error) {
-	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		if s := sources[name].Service; s == nil || s.Items[r.Item].About == "" {
-			continue
-		}
-		l, err := openLive(name, sources[name], o)
-		if err != nil {
-			return Trial{}, fmt.Errorf("source %s: %w", name, err)
-		}
-		defer l.system.close()
-		ctx, cancel := context.WithTimeout(ctx, l.within)
-		defer cancel()
-		return l.system.(*web).try(ctx, r)
-	}
-	return Trial{}, exchange.Errorf("no service under sources has the item %s", r.Item)
-}
-
 // Sample returns the values of each record at a path in a saved response, by their paths in the record.
 func (s *Service) Sample(saved []byte, record string) (rows []map[string]string, err error) {
 	res, err := parseResponse(http.StatusOK, saved, s.Encoding)
@@ -111,6 +92,7 @@ func (s *Service) Sample(saved []byte, record string) (rows []map[string]string,
 	return rows, err
 }
 
+// try makes one lookup, and shows its mapping.
 func (w *web) try(ctx context.Context, r TrialRequest) (Trial, error) {
 	e := w.items[r.Item]
 	subject := normalize.Subject(exchange.Subject{Kind: e.item.about, ID: r.ID}, e.item.population)
@@ -194,7 +176,7 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 			header = append(header, column{path, path == e.Subject})
 		}
 	}
-	s := newSurvey(e.item)
+	var table [][]string
 	for _, r := range rows {
 		var cells []string
 		for _, c := range header {
@@ -202,11 +184,9 @@ func (e *endpoint) profileOf(rows []responseRow) *Profile {
 			text, _ := v.Text()
 			cells = append(cells, text)
 		}
-		_, _ = s.add(row{header: header, cells: cells}, "the subject") // the header has the contract's columns
+		table = append(table, cells)
 	}
-	var report Report
-	s.finish(loadState{}, &report)
-	return report.Profile
+	return e.item.profileOf(header, table)
 }
 
 // trial builds a Trial.

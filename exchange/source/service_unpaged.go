@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source/internal/dialect"
 )
 
 // An item without Paging reads one response. These checks keep a first page from passing for all rows.
@@ -32,14 +31,13 @@ func (e *endpoint) lacksPaging(rows int) bool {
 }
 
 func (e *endpoint) unstatedPaging() Check {
-	withholds := dialect.NoResponses // only those from several rows
+	c := Check{Name: pagingCheck, Result: CheckUnknown} // it withholds only the responses from several rows
 	if e.item.NeedsLists() {
-		withholds = dialect.AllResponses
+		c.Withholds = WithholdsAll
 	}
-	return newCheck(pagingCheck, dialect.Finding{
-		Cause: exchange.Messagef("a response may have only the first page of a subject's rows"),
-		Remedy: exchange.Messagef(`Under the item, describe the service's paging, or add "never_pages: true" if one ` +
-			`response always has all rows (item add --total PATH or none)`)}, withholds)
+	return c.Explained(exchange.Messagef("a response may have only the first page of a subject's rows"),
+		exchange.Messagef(`Under the item, describe the service's paging, or add "never_pages: true" if one `+
+			`response always has all rows (item add --total PATH or none)`))
 }
 
 // checkPagingStated returns ErrHeld if an answer from that many rows lacks the owner's statement about paging.
@@ -56,16 +54,16 @@ func (e *endpoint) checkSinglePage(r response, rows int) error {
 	if sign == "" {
 		return nil
 	}
-	return e.fail(newCheck(pagingCheck, dialect.Finding{Result: dialect.NotFine,
-		Cause: exchange.Messagef("%s shows that a response has only some of a subject's rows", sign),
-		Remedy: exchange.Messagef(`Under the item, describe the service's paging. If that value means something ` +
-			`else, list its path under ignore, starting with $`)}, dialect.NoResponses))
+	c := Check{Name: pagingCheck, Result: CheckNotFine}
+	return e.fail(c.Explained(exchange.Messagef("%s shows that a response has only some of a subject's rows", sign),
+		exchange.Messagef(`Under the item, describe the service's paging. If that value means something `+
+			`else, list its path under ignore, starting with $`)))
 }
 
 // fail keeps a check for the report, and returns it as ErrHeld.
 func (e *endpoint) fail(c Check) error {
 	e.unpaged.Store(&c)
-	return heldError{c.Message()}
+	return heldBecause(c.Message())
 }
 
 // pagingField matches the end of the paths at which services say how many rows or pages they have, or that more follow.

@@ -8,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"regexp"
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
@@ -136,21 +135,4 @@ func (s *staged) piece(n int) ([]byte, error) {
 		return nil, fmt.Errorf("read a piece: %w", asDamage(err))
 	}
 	return plain, nil
-}
-
-var executable = regexp.MustCompile(`^(MZ|#!|\x7fELF)`)
-
-// typeOf returns the media type of a file that begins so, "" for those that are not taken.
-func typeOf(b []byte) string {
-	for _, media := range []string{"application/pdf", "application/ofd", "image/png", "image/jpeg"} {
-		if bytes.HasPrefix(b, []byte(magic(media))) {
-			return media
-		}
-	}
-	// Viewers accept a byte order mark or a download's headers before a PDF. Markup and programs are refused.
-	before, _, isPDF := bytes.Cut(b[:min(len(b), 1024)], []byte(magic("application/pdf")))
-	if isPDF && !bytes.Contains(before, []byte("<")) && !executable.Match(before) {
-		return "application/pdf"
-	}
-	return ""
 }

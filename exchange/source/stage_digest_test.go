@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // TestStagedFileIsWhatIsStored: the vault describes and stores the chunks that are on the disk, whoever staged them and
@@ -78,7 +79,7 @@ func TestStagedFileIsWhatIsStored(t *testing.T) {
 				t.Errorf("stored under another description: %v", err)
 			}
 			damageInPlace(t, v, id)
-			if err := v.PlacePart(subject, item, want, v.Staged(id, 2)); !errors.Is(err, ErrDamaged) {
+			if err := v.PlacePart(subject, item, want, v.Staged(id, 2)); !errors.Is(err, lookup.ErrDamaged) {
 				t.Errorf("a damaged chunk: %v", err)
 			}
 		})

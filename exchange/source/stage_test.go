@@ -10,6 +10,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 )
 
 // TestStage: what has come of a file lies sealed, each piece in its place, until it is deleted.
@@ -52,7 +53,7 @@ func TestStage(t *testing.T) {
 	if err := errors.Join(os.Rename(files[0], files[0]+"x"), os.Rename(files[1], files[0]), os.Rename(files[0]+"x", files[1])); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := v.Describe(v.Staged([16]byte{1}, 2)); !errors.Is(err, ErrDamaged) {
+	if _, err := v.Describe(v.Staged([16]byte{1}, 2)); !errors.Is(err, lookup.ErrDamaged) {
 		t.Errorf("swapped pieces: %v", err)
 	}
 	if err := v.Unstage([16]byte{1}, 3); err != nil {

@@ -11,12 +11,6 @@ import (
 	"xinqiao/exchange/internal/supply/vaultdir"
 )
 
-// ErrUnattached reports an item of which the vault never had any record. That somebody has none
-// would be news about them, and nobody here knows it.
-var ErrUnattached error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
-	Msg:  "nothing here has records of this item",
-	Hint: "attach a source to it in node.yaml, or issue the first record (xinqiao manual integrate/sources)"}
-
 func (v *Vault) itemName(item exchange.Item) (string, error) {
 	tag, err := v.keys.LocalTag(purpose, canon.MustMarshal(location{Format: 2, Item: item}))
 	return v.dir.Path(hex.EncodeToString(tag[:]) + vaultdir.ItemSuffix), err

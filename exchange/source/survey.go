@@ -217,3 +217,14 @@ func (s *survey) finish(state loadState, r *Report) *measuredLoad {
 	r.Profile = s.describe(p)
 	return &measuredLoad{Profile: p, stated: state.stated}
 }
+
+// profileOf measures the rows of one subject. The header must have the columns that the contract names.
+func (m *mapping) profileOf(header []column, rows [][]string) *Profile {
+	s := newSurvey(m)
+	for _, cells := range rows {
+		_, _ = s.add(row{header: header, cells: cells}, "the subject") // only a missing column is an error
+	}
+	var r Report
+	s.finish(loadState{}, &r)
+	return r.Profile
+}

@@ -38,26 +38,29 @@ type Table struct {
 	Options *Options `yaml:",inline"`
 }
 
+// files implements kind.
 func (t *Tables) files() map[string]*string { return map[string]*string{"tables.dir": &t.Dir} }
 
-func (t *Tables) about() map[exchange.Item]exchange.SubjectKind {
-	all := map[exchange.Item]exchange.SubjectKind{}
+// specs implements kind.
+func (t *Tables) specs() map[exchange.Item]itemSpec {
+	all := map[exchange.Item]itemSpec{}
 	for item, table := range t.Items {
-		all[item] = table.About
+		all[item] = itemSpec{About: table.About, Options: table.Options, Access: readsFile, Columns: table.Fields,
+			Dated: true, NamesSheet: table.Sheet != ""}
 	}
 	return all
 }
 
-func (t *Tables) options(item exchange.Item) *Options { return t.Items[item].Options }
-
-func (t *Tables) open(o Office, items []*mapping) (finder, error) {
-	d := directory{dir: t.Dir, exports: map[exchange.Item]*export{}}
+// open returns the finder of the items, and reads nothing yet. cache may be nil.
+func (t *Tables) open(o Office, items []*mapping, cache *IndexCache) (finder, error) {
+	d := directory{config: t, office: o, exports: map[exchange.Item]*export{}}
 	for _, item := range items {
 		table := t.Items[item.Item]
 		if err := table.check(item); err != nil {
 			return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item.Item, err)
 		}
-		d.exports[item.Item] = &export{Table: table, item: item, office: o, path: filepath.Join(t.Dir, table.File)}
+		d.exports[item.Item] = &export{Table: table, item: item, office: o, cache: cache,
+			path: filepath.Join(t.Dir, table.File)}
 	}
 	return d, nil
 }
@@ -81,13 +84,14 @@ func (t Table) check(item *mapping) error {
 
 // directory is a directory of exports at work. Records name files in it, or in folders of it.
 type directory struct {
-	dir     string
+	config  *Tables
+	office  Office
 	exports map[exchange.Item]*export
 }
 
 // open opens a file, and nothing outside of the directory, be it by a link.
 func (d directory) open(name string) (*os.File, fs.FileInfo, error) {
-	root, err := os.OpenRoot(d.dir)
+	root, err := os.OpenRoot(d.config.Dir)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -156,3 +160,16 @@ func (d directory) currentIndex(ctx context.Context, item exchange.Item) (x *ind
 }
 
 func (d directory) report(item exchange.Item) Report { return d.exports[item].report() }
+
+// await implements loader.
+func (d directory) await(ctx context.Context, item exchange.Item) { d.exports[item].await(ctx) }
+
+// load describes an item's data, after reading a new export as a request would.
+func (d directory) load(item exchange.Item) (load Load, err error) {
+	x := d.exports[item]
+	err = x.read(func(s *snapshot) error {
+		load = s.version.describe(x.reportOf(s), s.modified)
+		return nil
+	})
+	return load, err
+}

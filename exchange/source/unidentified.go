@@ -141,14 +141,3 @@ func (u *unidentifiedRows) settle(m *mapping, r *Report) {
 		Value: strconv.FormatFloat(math.Min(share, 100), 'f', -1, 64), Lines: strings.Join(lines, ", "),
 		ByName: m.takesName(), Yes: SetMaxNobodys, No: SetMaxUnidentified})
 }
-
-func unidentifiedQuestion(q Proposal) *exchange.Message {
-	otherwise := exchange.Messagef(`If no, the item gives no "no record" until their numbers are filled in.`)
-	if q.ByName {
-		otherwise = exchange.Messagef(`If no, a request gets "no record" only if it states a name that is on none ` +
-			`of them.`)
-	}
-	return exchange.Messagef("Some rows have no usable number (rows: %d, on lines %s). Can they be ignored, because "+
-		"they are test data or about people who have no such number? %v "+
-		"Your answer also covers later loads with up to %s%% of such rows.", q.Rows, q.Lines, otherwise, q.Value)
-}

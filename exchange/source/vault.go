@@ -11,30 +11,11 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/material"
 	"xinqiao/policy"
 )
-
-// Errors of every source; all are found with errors.Is.
-var (
-	// ErrNoRecord is an answer, not a failure: the source has no record of the
-	// subject. Its exchange.Kind is NotFound.
-	ErrNoRecord error = &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound,
-		Msg: "the source has no record of the subject", Hint: "check the identifier with the applicant"}
-	// ErrPermit reports a permit that permits nothing, or nothing here.
-	ErrPermit = errors.New("the permit does not open this record")
-	// ErrMismatch reports a material that is not about the subject or item it is
-	// put or found under.
-	ErrMismatch = errors.New("the material is about another subject or item")
-)
-
-// LocalKeys seals data at rest on this node; crypto/keyring is one.
-type LocalKeys interface {
-	SealLocal(purpose string, aad, plaintext []byte) ([]byte, error)
-	OpenLocal(purpose string, aad, sealed []byte) ([]byte, error)
-	LocalTag(purpose string, data []byte) (gm.Digest, error)
-}
 
 // purpose separates the vault's keys from others derived from the same keyring.
 const purpose = "xinqiao/vault/v1"
@@ -203,5 +184,5 @@ func asDamage(err error) error {
 	if err == nil || exchange.Is(err, exchange.Unavailable) {
 		return err
 	}
-	return fmt.Errorf("%w: %w", ErrDamaged, err)
+	return fmt.Errorf("%w: %w", lookup.ErrDamaged, err)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/material"
 )
 
@@ -59,7 +60,7 @@ func (r storedRow) material() (id [16]byte) {
 func (v *Vault) RepairRows(s exchange.Subject, item exchange.Item, slot []byte, m *material.Material,
 	others [][16]byte) error {
 	rows, err := v.readRows(s, item)
-	if err != nil && !errors.Is(err, ErrDamaged) {
+	if err != nil && !errors.Is(err, lookup.ErrDamaged) {
 		return err
 	}
 	// Nothing vouches for a row without a licence. It stays, and keeps the rest refused until PutRows replaces it.

@@ -21,6 +21,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/source"
 	"xinqiao/policy"
@@ -304,7 +305,7 @@ func TestDiskIsNotTrusted(t *testing.T) {
 			t.Fatal(err)
 		}
 		m, err := v.Fetch(t.Context(), open, wife())
-		if !errors.Is(err, source.ErrDamaged) || m.Body != nil || exchange.KindOf(err) == exchange.NotFound {
+		if !errors.Is(err, lookup.ErrDamaged) || m.Body != nil || exchange.KindOf(err) == exchange.NotFound {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

@@ -117,6 +117,6 @@ func (s *Set) retire() error {
 	c := s.host.Config
 	c.Sources = now.configs
 	now.Retire(Retired(c))
-	s.indexes.Prune(now.Department)
+	s.indexes.Prune(now.IndexedExports())
 	return nil
 }

@@ -101,12 +101,12 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 	var verified sync.Map // an item → its export's hash
 	used := readExports(c)
 	office := source.Office{Items: slices.Concat(published, drafts), Engine: h.ID.Engine, Clock: h.Clock,
-		Population: c.Population, IndexDir: c.Data, IndexCache: newIndexCache(h), Yield: h.Priority.Yield,
+		Population: c.Population, IndexDir: c.Data, Yield: h.Priority.Yield,
 		UseExport: func(item exchange.Item, hash gm.Digest, _ time.Time) error {
 			verified.Store(item, hash)
 			return nil
 		}}
-	var all source.Department
+	all := source.Department{IndexCache: newIndexCache(h)}
 	for name, own := range c.Sources {
 		if own.Tables != nil {
 			err = errors.Join(err, all.Attach(name, own, office))
@@ -129,7 +129,7 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 		}
 	}
 	if slices.Sort(outdated); err == nil {
-		office.IndexCache.Prune(&all)
+		all.IndexCache.Prune(all.IndexedExports())
 	}
 	return outdated, errors.Join(err, all.Close())
 }

@@ -80,7 +80,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	if err != nil {
 		return nil, err
 	}
-	all := &source.Department{Vault: vault}
+	all := &source.Department{Vault: vault, Logins: &s.logins, IndexCache: s.indexes}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, all.Close())
@@ -88,7 +88,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	}()
 	office := source.Office{Items: items, Engine: s.host.ID.Engine, Signer: s.issuer, Clock: s.host.Clock,
 		Population: s.host.Config.Population, IndexDir: s.host.Config.Data, Indexed: s.noteIndexed, RowCounts: s.counts,
-		Logins: &s.logins, IndexCache: s.indexes, Yield: s.host.Priority.Yield, UseExport: s.useExport(mappings)}
+		Yield: s.host.Priority.Yield, UseExport: s.useExport(mappings)}
 	for name, own := range configs {
 		if err := all.Attach(name, own, office); err != nil {
 			return nil, err
@@ -314,15 +314,15 @@ func (s *Set) Use(next *source.Department) error {
 
 // prune deletes what is kept about the exports that are no longer read.
 func (s *Set) prune(inUse *source.Department) {
-	s.indexes.Prune(inUse)
-	if err := s.counts.Prune(inUse); err != nil {
+	s.indexes.Prune(inUse.IndexedExports())
+	if err := s.counts.Prune(inUse.Exports()); err != nil {
 		s.host.Log.Warn("failed to delete the record of an export's rows", "err", err)
 	}
 }
 
 // issuer returns what this department issues materials with: the certificate in force
 // here and its key.
-func (s *Set) issuer() (cert gm.Digest, key source.Signer, err error) {
+func (s *Set) issuer() (cert gm.Digest, key material.Signer, err error) {
 	certs, ok := s.host.Ledger.AppliedCerts(s.host.Config.Department)
 	if ok {
 		cert = s.host.ID.Engine.Sum(certs.Sign)

@@ -1,0 +1,13 @@
+package source
+
+import (
+	"embed"
+	"io/fs"
+)
+
+//go:embed i18n
+var translations embed.FS
+
+// Translations holds i18n/zh-CN.json for lang.LoadTranslations: the texts of reports, and of packages normalize and
+// table.
+func Translations() fs.FS { return translations }
