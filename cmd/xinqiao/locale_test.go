@@ -18,7 +18,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/render"
 	"xinqiao/exchange"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 func newLocale(t testing.TB, code string) *cli.Locale {
@@ -156,9 +156,9 @@ func TestSourceReportInChinese(t *testing.T) {
 	}
 	at := time.Unix(1_800_000_000, 0)
 	render.SourceReport(newLocale(t, "zh"), &out,
-		source.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
-			Findings: []source.Finding{
-				{Kind: source.Duplicate, Line: 3, CauseKey: key, Remedy: "keep one row per subject"},
+		quality.Report{Scanned: true, AsOf: at, Rows: 3, Skipped: 1, Duplicates: 1,
+			Findings: []quality.Finding{
+				{Kind: quality.Duplicate, Line: 3, CauseKey: key, Remedy: "keep one row per subject"},
 			}})
 	got := out.String()
 	if regexp.MustCompile(`[A-Za-z]`).MatchString(got) || !strings.Contains(got, at.Local().Format("15:04 -07:00")) {

@@ -32,7 +32,7 @@ var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "
 	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/internal/core/feature",
 	"exchange/node", "exchange/node/internal/*",
 	"exchange/node/internal/editing/*", "exchange/normalize",
-	"exchange/source", "exchange/source/internal/dialect", "exchange/source/internal/profile", "exchange/table",
+	"exchange/source", "exchange/source/database/internal/dialect", "exchange/source/internal/profile", "exchange/table",
 	"exchange/internal/supply/loads", "exchange/internal/supply/match", "exchange/internal/supply/roll",
 	"exchange/matches", "ledger", "policy/catalogue", "policy/matter"}
 

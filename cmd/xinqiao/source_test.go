@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 const marriageExport = `
@@ -89,7 +89,7 @@ func TestUntidyRegister(t *testing.T) {
 	if code := run("date_order", "source", "check"); code != 1 {
 		t.Errorf("source check: exit code %d", code)
 	}
-	var checked struct{ Items []source.Report }
+	var checked struct{ Items []quality.Report }
 	out, _, _ := runHere(t, "", "source", "check", "--config", config, "-o", "json")
 	err = json.Unmarshal([]byte(out), &checked)
 	if err != nil || len(checked.Items) != 1 || checked.Items[0].BadCells != 1 {

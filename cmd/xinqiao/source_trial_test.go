@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/service"
 )
 
 func TestSourceTrial(t *testing.T) {
@@ -70,9 +70,9 @@ sources:
 
 	saved := filepath.Join(t.TempDir(), "saved.xml")
 	writeFile(t, saved, strings.Replace(response, "20170520", "03/04/2017", 1))
-	var trial source.Trial
+	var trial service.Trial
 	out, err := check("", "--response", saved, "-o", "json", "--show-values")
-	if err == nil || json.Unmarshal([]byte(out), &trial) != nil || trial.Outcome != source.TrialFailed ||
+	if err == nil || json.Unmarshal([]byte(out), &trial) != nil || trial.Outcome != service.TrialFailed ||
 		trial.Rows[0][0].Raw != "03/04/2017" || !strings.Contains(trial.Rows[0][0].Error, "date_order") ||
 		trial.Rows[0][2].Value != "测三" {
 		t.Errorf("a saved response with a bad date: %v: %s", err, out)

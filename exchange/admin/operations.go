@@ -5,7 +5,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/ledger/archive"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
@@ -48,18 +48,18 @@ func ReloadSystems() Operation[None, SystemsChange] {
 }
 
 // ProbeSources checks the sources and reports what they have loaded.
-func ProbeSources() Operation[None, []source.Report] {
-	return withoutTimeout(declare[[]source.Report]("/sources", SocketUser, noInput()))
+func ProbeSources() Operation[None, []quality.Report] {
+	return withoutTimeout(declare[[]quality.Report]("/sources", SocketUser, noInput()))
 }
 
 // ReloadSources opens the sources as the configuration file has them now.
-func ReloadSources() Operation[None, []source.Report] {
-	return withoutTimeout(declare[[]source.Report]("/sources/reload", SocketUser, noInput()))
+func ReloadSources() Operation[None, []quality.Report] {
+	return withoutTimeout(declare[[]quality.Report]("/sources/reload", SocketUser, noInput()))
 }
 
 // AcceptSource ends the hold on an item whose data has really shrunk.
-func AcceptSource() Operation[SourceAcceptance, []source.Report] {
-	return withoutTimeout(declare[[]source.Report]("/sources/accept", SocketUser, jsonBody[SourceAcceptance](maxBody)))
+func AcceptSource() Operation[SourceAcceptance, []quality.Report] {
+	return withoutTimeout(declare[[]quality.Report]("/sources/accept", SocketUser, jsonBody[SourceAcceptance](maxBody)))
 }
 
 // ListLoads lists the ledger's entries about the data of one of the department's items, newest first.

@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demodata"
 	"xinqiao/exchange/material"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 )
 
 // issuers is how many materials are issued, or stored, at a time.
@@ -20,9 +20,9 @@ const issuers = 2
 // Issue certifies all that dept holds with s, whose signing certificate has the
 // fingerprint cert, and puts it into the vault. It returns how many materials it
 // issued; on an error some may be in the vault.
-func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *source.Vault, dept exchange.Dept, p *Population, now time.Time) (int, error) {
+func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *vault.Vault, dept exchange.Dept, p *Population, now time.Time) (int, error) {
 	records := p.Records(dept)
-	issued := make([]source.Record, len(records))
+	issued := make([]vault.Record, len(records))
 	errs := make([]error, len(records))
 	inParallel(len(records), func(i int) {
 		issued[i].Subject = records[i].Subject

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/material"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 )
 
 func TestIssue(t *testing.T) {
@@ -23,7 +23,7 @@ func TestIssue(t *testing.T) {
 		}
 		for _, d := range Departments() {
 			dir := t.TempDir()
-			v, err := source.OpenVault(dir, k, e)
+			v, err := vault.Open(dir, k, e)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -97,7 +97,7 @@ func TestIssueFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := source.OpenVault(t.TempDir(), k, e)
+	v, err := vault.Open(t.TempDir(), k, e)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func BenchmarkIssue(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		v, err := source.OpenVault(b.TempDir(), k, e)
+		v, err := vault.Open(b.TempDir(), k, e)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -8,22 +8,22 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/demodata"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 )
 
 // issueLists puts a department's lists into the vault. Months and years are relative to now, so that "the last 24
 // months" always has data.
-func issueLists(v *source.Vault, dept exchange.Dept, p *Population, now time.Time) error {
+func issueLists(v *vault.Vault, dept exchange.Dept, p *Population, now time.Time) error {
 	month := max(exchange.MonthOf(now), exchange.MonthOf(time.Now())) // the tour's network is founded in the past
 	rowsOf := map[exchange.Item]func(*resident, exchange.Month) []map[exchange.Field]string{
 		MarriageHistory: marriageRows, Contributions: contributionRows, AnnualIncome: incomeRows,
 		Properties: propertyRows,
 	}
 	for _, c := range demodata.ListItems(dept) {
-		var all []source.SubjectRows
+		var all []vault.SubjectRows
 		for _, s := range p.subjects {
 			if r := p.residents[s]; r != nil {
-				all = append(all, source.SubjectRows{Subject: s, Rows: rowsOf[c.Item](r, month)})
+				all = append(all, vault.SubjectRows{Subject: s, Rows: rowsOf[c.Item](r, month)})
 			}
 		}
 		if err := v.PutRows(c.Item, all); err != nil {

@@ -20,6 +20,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/service"
 )
 
 // register is a department's own system as an integrator would meet it: an HTTPS service
@@ -90,7 +92,7 @@ func (r *register) attach(n *Network) error {
 
 // attachTo has a department's node ask a service of the register's kind for one item.
 func attachTo(site Site, item exchange.Item, url string) error {
-	q := source.Question{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject", Fields: map[exchange.Field]string{}}
+	q := service.Item{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject", Fields: map[exchange.Field]string{}}
 	for _, c := range Catalogue(site.Dept) {
 		for _, f := range c.Fields {
 			if c.Item == item {
@@ -103,8 +105,8 @@ func attachTo(site Site, item exchange.Item, url string) error {
 		columns := map[string]source.ColumnContract{remarks: never}
 		q.Options = &source.Options{Contract: &source.Contract{Columns: columns}}
 	}
-	sources := map[string]source.Config{"register": {Service: &source.Service{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
-		None: map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"}, Items: map[exchange.Item]source.Question{item: q}}}}
+	sources := map[string]department.Config{"register": {Service: &service.Config{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
+		None: map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"}, Items: map[exchange.Item]service.Item{item: q}}}}
 	return configure(site, func(cfg *node.Config) { cfg.Sources = sources })
 }
 

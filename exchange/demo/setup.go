@@ -22,7 +22,7 @@ import (
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -286,7 +286,7 @@ func (f *founder) makeSite(d Department, ports []string) (Site, node.Admission, 
 	if err := createData(in("node.yaml")); err != nil {
 		return fail(err)
 	}
-	vault, err := source.OpenVault(in("vault"), keys, f.engine)
+	vault, err := vault.Open(in("vault"), keys, f.engine)
 	if err != nil {
 		return fail(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/node/internal/maintain"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/stamping"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/ledger"
 	"xinqiao/ledger/archive"
 	"xinqiao/ledger/audit"
@@ -366,7 +366,7 @@ func Signings(e gm.Engine, dept exchange.Dept, dir string, s Standing, now, unti
 }
 
 // CheckSources calls [maintain.CheckSources].
-func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, int)) ([]source.Report, error) {
+func CheckSources(ctx context.Context, c Config, progress func(exchange.Item, int)) ([]quality.Report, error) {
 	return maintain.CheckSources(ctx, c, progress)
 }
 

@@ -15,11 +15,11 @@ import (
 	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/readable"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/attachment"
 )
 
 // DescribePart reads a file once and says what it is.
-func DescribePart(r io.Reader) (exchange.Part, error) { return source.DescribePart(gm.Emmansun(), r) }
+func DescribePart(r io.Reader) (exchange.Part, error) { return attachment.Describe(gm.Emmansun(), r) }
 
 // AnnotationHolder is the name of the holder's certificate in an annotated copy.
 const AnnotationHolder = broker.AnnotationHolder

@@ -28,7 +28,8 @@ import (
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -45,7 +46,7 @@ const (
 type flowBack struct {
 	*centre
 	exports string
-	tables  map[exchange.Item]source.Table
+	tables  map[exchange.Item]export.Table
 	q       exchange.Question
 	first   exchange.Answer
 }
@@ -88,11 +89,11 @@ func check(t testing.TB, err error) {
 func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *flowBack {
 	f := &flowBack{centre: &centre{Cluster: nodetest.NewWorkday(t)}, exports: t.TempDir()}
 	f.export(t, flowBackRows, divisionOf)
-	f.tables = map[exchange.Item]source.Table{recipients: {About: exchange.Area, File: "recipients.csv",
+	f.tables = map[exchange.Item]export.Table{recipients: {About: exchange.Area, File: "recipients.csv",
 		Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名", "since": "起始日期"}}}
 	f.Configure = func(c *node.Config) {
 		if c.Department == demo.Minzheng {
-			c.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: f.exports, Items: f.tables}}}
+			c.Sources = map[string]department.Config{"exports": {Tables: &export.Config{Dir: f.exports, Items: f.tables}}}
 		}
 	}
 	examples, holder := filepath.Join("..", "..", "deploy", "examples", "flow-back"), f.Config(t, demo.Minzheng)

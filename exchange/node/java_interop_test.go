@@ -31,7 +31,9 @@ import (
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/source/service"
 )
 
 type javaCommand func(ctx context.Context, args ...string) *exec.Cmd
@@ -224,7 +226,7 @@ func TestJavaOnBothSides(t *testing.T) {
 	giveKeys(t, n)
 	var rolls matching
 	rolls.configure(t, &flowBack{centre: &centre{Cluster: n.Cluster}, exports: t.TempDir(),
-		tables: map[exchange.Item]source.Table{}})
+		tables: map[exchange.Item]export.Table{}})
 	file := func(name string) string { return filepath.Join(n.NodeDir(demo.Zhujian), name) }
 	token, ca := file("register.token"), file("ca.pem")
 	faultyCA := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: faulty.Certificate().Raw})
@@ -243,9 +245,9 @@ func TestJavaOnBothSides(t *testing.T) {
 	for _, f := range demo.Catalogue(demo.Shuiwu)[0].Fields {
 		fields[f.Name] = "/" + string(f.Name)
 	}
-	service := &source.Service{URL: register(t, n, java, token), CA: ca, TokenFile: token,
+	service := &service.Config{URL: register(t, n, java, token), CA: ca, TokenFile: token,
 		None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "OK"},
-		Items: map[exchange.Item]source.Question{demo.IncomeCertificate: {About: exchange.Person, Path: "/search",
+		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person, Path: "/search",
 			Body:   `{"id": "{subject}"}`,
 			Record: "/record", Subject: "/id_no", Fields: fields}}}
 	n.Configure = func(c *node.Config) {
@@ -253,11 +255,11 @@ func TestJavaOnBothSides(t *testing.T) {
 			c.TrustedProxies, c.Web.MinTLS, c.Systems[1].Webhook = []string{"127.0.0.1"}, "1.2", webhook
 		}
 		if c.Department == demo.Minzheng {
-			c.Sources = map[string]source.Config{
-				"exports": {Tables: &source.Tables{Dir: rolls.exports, Items: rolls.tables}}}
+			c.Sources = map[string]department.Config{
+				"exports": {Tables: &export.Config{Dir: rolls.exports, Items: rolls.tables}}}
 		}
 		if c.Department == demo.Shuiwu {
-			c.Sources = map[string]source.Config{"income": {Service: service}}
+			c.Sources = map[string]department.Config{"income": {Service: service}}
 		}
 	}
 	n.Start(t, n.All()...)

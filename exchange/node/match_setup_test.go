@@ -19,7 +19,7 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/matches"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/export"
 )
 
 // Three items match against one register: the manual's example, a copy for at most 30 people twice a month, and a copy
@@ -106,7 +106,7 @@ func (m *matching) configure(t testing.TB, f *flowBack) {
 			item.Fields[0].Modes = []exchange.Mode{exchange.Value}
 		}
 		items = append(items, item)
-		f.tables[name] = source.Table{About: item.About[0], File: "deaths.csv", Subject: "身份证号",
+		f.tables[name] = export.Table{About: item.About[0], File: "deaths.csv", Subject: "身份证号",
 			Fields: map[exchange.Field]string{"name": "姓名"}}
 	}
 	check(t, os.WriteFile(path, got(json.Marshal(items))(t), 0o600))

@@ -20,7 +20,7 @@ import (
 	"xinqiao/exchange/node/internal/stamping"
 	"xinqiao/exchange/nodetest/sealtest"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 )
 
 func (n *network) wantHolds(t *testing.T, dept exchange.Dept, want ...string) {
@@ -102,7 +102,7 @@ func olderService(t *testing.T, n *network) {
 			}
 			service := *c.Sources["income"].Service
 			service.URL = server.URL + "/" + name
-			c.Sources = map[string]source.Config{"income": {Service: &service}}
+			c.Sources = map[string]department.Config{"income": {Service: &service}}
 			c.Timestamps = &stamping.Authority{URL: authority.URL, Root: root}
 			c.OIDCCA = root
 			c.SealRoots = seals

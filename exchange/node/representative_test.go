@@ -21,7 +21,7 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/export"
 	"xinqiao/policy"
 )
 
@@ -89,7 +89,7 @@ func (r *representing) configure(t testing.TB, f *flowBack) {
 			item.About = []exchange.SubjectKind{exchange.Organisation}
 		}
 		items = append(items, item)
-		f.tables[name] = source.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象证件号",
+		f.tables[name] = export.Table{About: item.About[0], File: string(kind) + ".csv", Subject: "对象证件号",
 			Fields: columns}
 	}
 	check(t, os.WriteFile(path, got(json.Marshal(items))(t), 0o600))

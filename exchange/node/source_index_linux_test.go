@@ -13,20 +13,21 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 )
 
 func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
 	t.Parallel()
 	c, dir, item := nodetest.NewWorkday(t), t.TempDir(), demo.Catalogue(demo.Minzheng)[0]
-	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
+	table := export.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"
 	}
-	export := []byte("id,v,note\n" + recipient(0).ID + ",," + strings.Repeat("a", 256<<10) + "\n")
-	check(t, os.WriteFile(filepath.Join(dir, "r.csv"), export, 0o600))
-	check(t, os.WriteFile(filepath.Join(dir, "r.csv.sm3"), fmt.Appendf(nil, "%x", gm.Emmansun().Sum(export)), 0o600))
-	run := func(sources map[string]source.Config) (stored []byte) {
+	content := []byte("id,v,note\n" + recipient(0).ID + ",," + strings.Repeat("a", 256<<10) + "\n")
+	check(t, os.WriteFile(filepath.Join(dir, "r.csv"), content, 0o600))
+	check(t, os.WriteFile(filepath.Join(dir, "r.csv.sm3"), fmt.Appendf(nil, "%x", gm.Emmansun().Sum(content)), 0o600))
+	run := func(sources map[string]department.Config) (stored []byte) {
 		c.Configure = func(c *node.Config) { c.Sources = sources }
 		c.Start(t, demo.Minzheng)
 		c.Stop(t, demo.Minzheng)
@@ -35,8 +36,8 @@ func TestSourceIndexLastsAsLongAsItsItem(t *testing.T) {
 		}
 		return stored
 	}
-	sources := map[string]source.Config{
-		"exports": {Tables: &source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{item.Item: table}}}}
+	sources := map[string]department.Config{
+		"exports": {Tables: &export.Config{Dir: dir, Items: map[exchange.Item]export.Table{item.Item: table}}}}
 	if first := run(sources); first == nil || !bytes.Equal(first, run(sources)) {
 		t.Error("the restart did not reuse the index")
 	}

@@ -20,12 +20,15 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/service"
 )
 
-// database is a department's own, with one item.
-func database(url string, item exchange.Item) map[string]source.Config {
-	return map[string]source.Config{"register": {Database: &source.Database{URLFile: url,
-		Queries: map[exchange.Item]source.Query{item: {About: exchange.Person, SQL: "SELECT 1"}}}}}
+// ownDatabase is a department's own, with one item.
+func ownDatabase(url string, item exchange.Item) map[string]department.Config {
+	return map[string]department.Config{"register": {Database: &database.Config{URLFile: url,
+		Queries: map[exchange.Item]database.Query{item: {About: exchange.Person, SQL: "SELECT 1"}}}}}
 }
 
 // ownSystems has 公安 keep its household records in a database that nobody runs, and 税务
@@ -46,14 +49,14 @@ func ownSystems(t *testing.T, log io.Writer) func(*node.Config) {
 	for _, f := range demo.Catalogue(demo.Shuiwu)[0].Fields {
 		fields[f.Name] = "/" + string(f.Name)
 	}
-	service := &source.Service{URL: srv.URL, CA: ca, None: map[string]string{"/code": "NO_RECORD"},
-		Items: map[exchange.Item]source.Question{demo.IncomeCertificate: {About: exchange.Person, Path: "/income?of={subject}", Subject: "/id_no", Fields: fields}}}
+	service := &service.Config{URL: srv.URL, CA: ca, None: map[string]string{"/code": "NO_RECORD"},
+		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person, Path: "/income?of={subject}", Subject: "/id_no", Fields: fields}}}
 	return func(c *node.Config) {
 		switch c.Department {
 		case demo.Gongan:
-			c.Sources = database(url, demo.HouseholdRecord)
+			c.Sources = ownDatabase(url, demo.HouseholdRecord)
 		case demo.Shuiwu:
-			c.Sources = map[string]source.Config{"income": {Service: service}}
+			c.Sources = map[string]department.Config{"income": {Service: service}}
 		}
 	}
 }
@@ -204,7 +207,7 @@ func TestShippedSources(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			var d source.Department
+			var d department.Sources
 			if err := errors.Join(d.Attach(name, own, source.Office{Items: items}), d.Close()); err != nil {
 				t.Error(err)
 			}

@@ -5,60 +5,60 @@ import (
 	"errors"
 )
 
-// errMeaning marks a hold for a changed meaning, such as another unit.
-var errMeaning = errors.New("the meaning of the data has changed")
+// ErrMeaning marks a hold for a changed meaning, such as another unit.
+var ErrMeaning = errors.New("the meaning of the data has changed")
 
 // A claim is what a signed answer says about a source.
 type claim int
 
 const (
-	allRows claim = iota // there are no other rows: an absence, a list, a total or a table
+	AllRows claim = iota // there are no other rows: an absence, a list, a total or a table
 	oneRow               // the subject has this row
 )
 
-// evidence is what a source has found out about the data behind one answer. The zero value certifies nothing.
-type evidence struct {
-	read   bool  // the export, the scan or the service's pages were read to the end
-	held   error // why the load may be partial, or differs from the accepted one
-	doubt  error // why a row that is not attributed to the subject could be theirs
-	intact bool  // the rows found are right even if the load is partial
-	total  bool  // the source has computed the row from other rows
+// Evidence is what a source has found out about the data behind one answer. The zero value certifies nothing.
+type Evidence struct {
+	Read   bool  // the export, the scan or the service's pages were read to the end
+	Held   error // why the load may be partial, or differs from the accepted one
+	Doubt  error // why a row that is not attributed to the subject could be theirs
+	Intact bool  // the rows found are right even if the load is partial
+	Total  bool  // the source has computed the row from other rows
 }
 
-// certify returns nil if the claim may be signed, and otherwise the reason. It decides for every kind of source.
-func (e evidence) certify(c claim) error {
+// Certify returns nil if the claim may be signed, and otherwise the reason. It decides for every kind of source.
+func (e Evidence) Certify(c claim) error {
 	switch {
-	case !e.read:
+	case !e.Read:
 		// What was not read can contradict any answer.
-		return cmp.Or(e.held, heldf("the source has not been read to its end"))
-	case errors.Is(e.held, errMeaning):
+		return cmp.Or(e.Held, Heldf("the source has not been read to its end"))
+	case errors.Is(e.Held, ErrMeaning):
 		// In another unit, even the rows that are present are wrong.
-		return e.held
-	case e.held != nil && c == allRows:
+		return e.Held
+	case e.Held != nil && c == AllRows:
 		// The missing rows may be the subject's.
-		return e.held
-	case e.held != nil && !e.intact:
+		return e.Held
+	case e.Held != nil && !e.Intact:
 		// The row may be cut short, or be a total over the rows that are left.
-		return e.held
-	case e.doubt != nil && (c == allRows || e.total):
+		return e.Held
+	case e.Doubt != nil && (c == AllRows || e.Total):
 		// One more row would change an absence or a total, but not a stored row.
-		return e.doubt
+		return e.Doubt
 	}
 	return nil
 }
 
-// indexEvidence returns the evidence of an export or a scan, given the doubt that index.lookup has returned.
-func indexEvidence(doubt error) evidence {
-	if errors.Is(doubt, ErrHeld) || errors.Is(doubt, errMeaning) {
-		return evidence{read: true, held: doubt}
+// IndexEvidence returns the evidence of an export or a scan, given the doubt that Index.Lookup has returned.
+func IndexEvidence(doubt error) Evidence {
+	if errors.Is(doubt, ErrHeld) || errors.Is(doubt, ErrMeaning) {
+		return Evidence{Read: true, Held: doubt}
 	}
-	return evidence{read: true, doubt: doubt}
+	return Evidence{Read: true, Doubt: doubt}
 }
 
-// claimOf returns what an answer with these records says.
-func (m *mapping) claimOf(records []record) claim {
+// ClaimOf returns what an answer with these records says.
+func (m *Mapping) ClaimOf(records []Record) claim {
 	if m.Rows != nil || len(records) == 0 {
-		return allRows
+		return AllRows
 	}
 	return oneRow
 }

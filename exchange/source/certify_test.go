@@ -8,18 +8,18 @@ import (
 func TestCertify(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		evidence
+		Evidence
 		one, all error
 	}{
-		"no evidence":      {evidence{}, ErrHeld, ErrHeld},
-		"clean":            {evidence{read: true}, nil, nil},
-		"another unit":     {evidence{read: true, held: errMeaning, intact: true}, errMeaning, errMeaning},
-		"held":             {evidence{read: true, held: ErrHeld}, ErrHeld, ErrHeld},
-		"held, row intact": {evidence{read: true, held: ErrHeld, intact: true}, nil, ErrHeld},
-		"doubt":            {evidence{read: true, doubt: ErrIncomplete}, nil, ErrIncomplete},
-		"doubt, total":     {evidence{read: true, doubt: ErrIncomplete, total: true}, ErrIncomplete, ErrIncomplete},
+		"no evidence":      {Evidence{}, ErrHeld, ErrHeld},
+		"clean":            {Evidence{Read: true}, nil, nil},
+		"another unit":     {Evidence{Read: true, Held: ErrMeaning, Intact: true}, ErrMeaning, ErrMeaning},
+		"held":             {Evidence{Read: true, Held: ErrHeld}, ErrHeld, ErrHeld},
+		"held, row intact": {Evidence{Read: true, Held: ErrHeld, Intact: true}, nil, ErrHeld},
+		"doubt":            {Evidence{Read: true, Doubt: ErrIncomplete}, nil, ErrIncomplete},
+		"doubt, total":     {Evidence{Read: true, Doubt: ErrIncomplete, Total: true}, ErrIncomplete, ErrIncomplete},
 	} {
-		if one, all := c.certify(oneRow), c.certify(allRows); !errors.Is(one, c.one) || !errors.Is(all, c.all) {
+		if one, all := c.Certify(oneRow), c.Certify(AllRows); !errors.Is(one, c.one) || !errors.Is(all, c.all) {
 			t.Errorf("%s: one row: %v; all rows: %v", name, one, all)
 		}
 	}

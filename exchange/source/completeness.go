@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/exchange/table"
 )
 
 // unsettled returns the signs of a partial export that the owner has not accepted. A register whose serial numbers
 // have had gaps in an accepted load will always have them.
-func unsettled(size loadSize, last acceptedRows) table.Completeness {
-	if size.load == nil || last.ByOwner && last.Rows == size.rows {
+func unsettled(size LoadSize, last acceptedRows) table.Completeness {
+	if size.load == nil || last.ByOwner && last.Rows == size.Rows {
 		return table.Completeness{}
 	}
 	c := size.load.Completeness
-	if last.Peak > size.rows { // the export has no limit there
+	if last.Peak > size.Rows { // the export has no limit there
 		c.Round = false
 	}
 	if last.SerialGaps {
@@ -26,12 +27,12 @@ func unsettled(size loadSize, last acceptedRows) table.Completeness {
 	return c
 }
 
-func (s loadSize) hasSerialGaps() bool {
+func (s LoadSize) hasSerialGaps() bool {
 	return s.load != nil && (s.load.Completeness.FirstSerial > 1 || s.load.Completeness.MissingSerials > 0)
 }
 
 // partialExport returns why an export is held as a part of its register, or nil.
-func (m *mapping) partialExport(size loadSize, last acceptedRows) *exchange.Message {
+func (m *Mapping) partialExport(size LoadSize, last acceptedRows) *exchange.Message {
 	c := unsettled(size, last)
 	if missing := c.Missing(); missing != nil {
 		return m.withRemedy(missing, size)
@@ -42,14 +43,14 @@ func (m *mapping) partialExport(size loadSize, last acceptedRows) *exchange.Mess
 	return nil
 }
 
-func (m *mapping) withRemedy(sign *exchange.Message, size loadSize) *exchange.Message {
+func (m *Mapping) withRemedy(sign *exchange.Message, size LoadSize) *exchange.Message {
 	return exchange.Messagef("%v: export all rows, or if the file is whole, run xinqiao source accept %s --rows %s",
-		sign, m.Item, strconv.Itoa(size.rows))
+		sign, m.Item, strconv.Itoa(size.Rows))
 }
 
 // withDoubts adds the open questions about an export's completeness to its report. They depend on what the owner has
 // accepted, so they are not cached with the index.
-func (m *mapping) withDoubts(r Report, size loadSize) Report {
+func (m *Mapping) withDoubts(r quality.Report, size LoadSize) quality.Report {
 	if r.Profile == nil || size.load == nil {
 		return r
 	}
@@ -71,8 +72,8 @@ func (m *mapping) withDoubts(r Report, size loadSize) Report {
 	return r
 }
 
-// completeReport adds to a source's report what the item's configuration and reference show.
-func (m *mapping) completeReport(r Report, now time.Time) Report {
+// CompleteReport adds to a source's report what the item's configuration and reference show.
+func (m *Mapping) CompleteReport(r quality.Report, now time.Time) quality.Report {
 	r.Uncovered = slices.Concat(r.Uncovered, m.uncoveredKinds())
 	reference, _ := m.counts.get(m.Item)
 	r.Uncompared = r.Scanned && reference.Sealed != nil && reference.profile == nil && reference.err == nil

@@ -24,31 +24,31 @@ type Concurrency struct {
 	PerRequester *int `yaml:"per_requester,omitempty"`
 }
 
-// bounds is a Concurrency with its defaults.
-type bounds struct{ running, waiting, perRequester int }
+// Limits is a Concurrency with its defaults.
+type Limits struct{ Running, Waiting, PerRequester int }
 
-// bounds validates c, which may be nil.
-func (c *Concurrency) bounds() (b bounds, err error) {
+// Limits validates c, which may be nil.
+func (c *Concurrency) Limits() (b Limits, err error) {
 	c = cmp.Or(c, &Concurrency{})
-	b.running = *cmp.Or(c.Running, new(defaultRunning))
-	b.waiting = *cmp.Or(c.Waiting, new(max(defaultWaiting, 3*b.running)))
-	all := b.running + b.waiting
-	b.perRequester = *cmp.Or(c.PerRequester, new((all+1)/2))
+	b.Running = *cmp.Or(c.Running, new(defaultRunning))
+	b.Waiting = *cmp.Or(c.Waiting, new(max(defaultWaiting, 3*b.Running)))
+	all := b.Running + b.Waiting
+	b.PerRequester = *cmp.Or(c.PerRequester, new((all+1)/2))
 	switch {
-	case b.running < 1 || b.running > maxRunning:
+	case b.Running < 1 || b.Running > maxRunning:
 		return b, fmt.Errorf("concurrency.running must be between 1 and %d", maxRunning)
-	case b.waiting < 0 || b.waiting > maxWaiting:
+	case b.Waiting < 0 || b.Waiting > maxWaiting:
 		return b, fmt.Errorf("concurrency.waiting must be between 0 and %d", maxWaiting)
-	case b.perRequester < 1 || b.perRequester > all:
+	case b.PerRequester < 1 || b.PerRequester > all:
 		return b, fmt.Errorf("concurrency.per_requester must be between 1 and %d, the sum of running and waiting", all)
 	}
 	return b, nil
 }
 
-// running returns how many lookups of the items may run at once.
-func running(items []*mapping) (n int) {
+// RunningLookups returns how many lookups of the items may run at once.
+func RunningLookups(items []*Mapping) (n int) {
 	for _, item := range items {
-		n += item.bounds.running
+		n += item.Limits.Running
 	}
 	return n
 }

@@ -9,18 +9,18 @@ import (
 
 // The time that a lookup may take, waiting included.
 const (
-	defaultWithin = 5 * time.Second
-	maxWithin     = 10 * time.Second
+	DefaultWithin = 5 * time.Second
+	MaxWithin     = 10 * time.Second
 )
 
-// idleWithin ends connections that nobody uses.
-const idleWithin = time.Minute
+// IdleTimeout ends connections that nobody uses.
+const IdleTimeout = time.Minute
 
-// idleConnections returns how many unused connections a source keeps for its items.
-func idleConnections(items []*mapping) int { return max(running(items), defaultRunning) }
+// IdleConnections returns how many unused connections a source keeps for its items.
+func IdleConnections(items []*Mapping) int { return max(RunningLookups(items), defaultRunning) }
 
-// readRoots reads the CA certificates that a server's own must lead to.
-func readRoots(file string) (*x509.CertPool, error) {
+// ReadRoots reads the CA certificates that a server's own must lead to.
+func ReadRoots(file string) (*x509.CertPool, error) {
 	pem, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err

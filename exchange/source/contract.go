@@ -97,50 +97,50 @@ func (c ColumnContract) answers() reading.Answers {
 		HouseholdCounts: literalTexts(c.HouseholdInForce), HouseholdEnds: literalTexts(c.HouseholdNotInForce)}
 }
 
-// contract is a Contract that is bound to an item's mapping.
-type contract struct {
+// BoundContract is a Contract that is bound to an item's mapping.
+type BoundContract struct {
 	Contract
-	declared       bool                      // false for an item without a contract
-	fieldColumns   []string                  // in the catalogue's order
+	Declared       bool                      // false for an item without a contract
+	FieldColumns   []string                  // in the catalogue's order
 	byColumn       map[string]ColumnContract // by folded name
 	standIns       map[exchange.Field]ColumnContract
-	filters        []string // the columns that say which rows count
-	required       []string // those, and the others that the data must have
+	Filters        []string // the columns that say which rows count
+	Required       []string // those, and the others that the data must have
 	hasChanges     bool     // a filter says what has happened to a row
-	hasHouseholds  bool     // a row can end the others of its household
+	HasHouseholds  bool     // a row can end the others of its household
 	rules          sync.Map // of reading.Rule, by column
-	foreignSubject bool     // its title alone raises a question; see doubtsSubject
+	ForeignSubject bool     // its title alone raises a question; see doubtsSubject
 	service        bool
 	queried        bool   // the source is a database
 	subjectLabel   string // a database's own name for the subject's column
 }
 
 // bindContract checks an item's contract, which may be nil, against its source and its catalogue entry.
-func (m *mapping) bindContract(declared *Contract, spec itemSpec) error {
-	c := &m.contract
+func (m *Mapping) bindContract(declared *Contract, spec ItemSpec) error {
+	c := &m.Contract
 	c.byColumn = map[string]ColumnContract{}
 	c.standIns = map[exchange.Field]ColumnContract{}
 	for _, f := range m.Fields {
-		c.fieldColumns = append(c.fieldColumns, spec.columnOf(f.Name))
+		c.FieldColumns = append(c.FieldColumns, spec.columnOf(f.Name))
 	}
-	if spec.Access == runsQuery {
+	if spec.Access == RunsQuery {
 		c.queried = true
 		c.subjectLabel = spec.Subject
 	}
-	c.service = spec.Access == callsService
+	c.service = spec.Access == CallsService
 	c.Contract = *cmp.Or(declared, &Contract{})
-	c.declared = declared != nil
+	c.Declared = declared != nil
 	for _, name := range slices.Sorted(maps.Keys(c.Columns)) {
 		if err := m.bindColumn(name, c.Columns[name], spec); err != nil {
 			return fmt.Errorf("contract: column %s: %w", name, err)
 		}
 	}
-	subject, label := subjectColumn, c.subjectLabel
+	subject, label := SubjectColumn, c.subjectLabel
 	if c.service {
 		subject = spec.Subject
 		label = subject
 	}
-	c.foreignSubject = reading.Whose([]string{label}, 0) == reading.Other && m.doubtsSubject(subject, reading.Other)
+	c.ForeignSubject = reading.Whose([]string{label}, 0) == reading.Other && m.doubtsSubject(subject, reading.Other)
 	switch {
 	case !(c.MaxAgeDays >= 0):
 		return errors.New("contract: max_age_days must not be negative")
@@ -152,8 +152,8 @@ func (m *mapping) bindContract(declared *Contract, spec itemSpec) error {
 	return nil
 }
 
-func (m *mapping) bindColumn(name string, terms ColumnContract, spec itemSpec) error {
-	c := &m.contract
+func (m *Mapping) bindColumn(name string, terms ColumnContract, spec ItemSpec) error {
+	c := &m.Contract
 	if _, twice := c.byColumn[profile.Fold(name)]; twice {
 		return errors.New("it appears twice")
 	}
@@ -162,24 +162,24 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, spec itemSpec) e
 	forRows.Unconfirmed, terms.Unconfirmed = m.splitUnconfirmed(field, terms.Unconfirmed)
 	forRows = forRows.Settled(m.titleOf(name))
 	c.byColumn[profile.Fold(name)] = forRows
-	c.hasHouseholds = c.hasHouseholds || len(terms.HouseholdNotInForce) > 0
+	c.HasHouseholds = c.HasHouseholds || len(terms.HouseholdNotInForce) > 0
 	saysWhichCount := len(terms.InForce)+len(terms.NotInForce)+len(forRows.Unconfirmed) > 0
 	if saysWhichCount && !forRows.answers().Never() && !reading.IsPseudoColumn(name) {
-		c.filters = append(c.filters, name)
+		c.Filters = append(c.Filters, name)
 		c.hasChanges = c.hasChanges || reading.IsEvent(m.titleOf(name))
 	}
 	if !reading.IsPseudoColumn(name) && (!forRows.answers().Never() || terms.grouped()) {
-		c.required = append(c.required, name)
+		c.Required = append(c.Required, name)
 	}
-	for i, column := range c.fieldColumns {
+	for i, column := range c.FieldColumns {
 		if sameName(column, name) &&
 			len(terms.NoValue)+len(terms.NoEnd)+len(terms.RealValues)+len(terms.Unconfirmed) > 0 {
 			c.standIns[m.Fields[i].Name] = terms
 		}
 	}
 	for _, value := range slices.Concat(terms.InForce, terms.NoValue) {
-		if lists(terms.InForce, string(value)) && lists(terms.NotInForce, string(value)) ||
-			lists(terms.NoValue, string(value)) && lists(slices.Concat(terms.NoEnd, terms.RealValues), string(value)) {
+		if Lists(terms.InForce, string(value)) && Lists(terms.NotInForce, string(value)) ||
+			Lists(terms.NoValue, string(value)) && Lists(slices.Concat(terms.NoEnd, terms.RealValues), string(value)) {
 			return fmt.Errorf("%q has two meanings", value)
 		}
 	}
@@ -187,18 +187,18 @@ func (m *mapping) bindColumn(name string, terms ColumnContract, spec itemSpec) e
 	switch {
 	case len(terms.NoValue) > 0 && !mapped, len(terms.NoEnd) > 0 && field.Type != "date":
 		return errors.New("no_value needs the column of a field, and no_end that of a date")
-	case lists(terms.NotInForce, reading.Any) && slices.ContainsFunc(terms.InForce, m.isFilledIn(name)):
+	case Lists(terms.NotInForce, reading.Any) && slices.ContainsFunc(terms.InForce, m.isFilledIn(name)):
 		return errors.New(`list the values under not_in_force: with "*", a new or misspelt one would drop its rows`)
 	case terms.Months < 0 || terms.Months > maxMonths || len(terms.Groups) > profile.MaxDeclaredGroups:
 		return fmt.Errorf("give at most %d months and %d groups", maxMonths, profile.MaxDeclaredGroups)
-	case terms.grouped() && spec.Access == callsService:
+	case terms.grouped() && spec.Access == CallsService:
 		return errors.New("groups and months need all rows, which a service does not give")
 	}
 	return nil
 }
 
 // splitUnconfirmed tells the values that may end a row from those that may stand for "no value" in a field.
-func (m *mapping) splitUnconfirmed(f exchange.CatalogueField, values []Literal) (aboutRows, aboutCells []Literal) {
+func (m *Mapping) splitUnconfirmed(f exchange.CatalogueField, values []Literal) (aboutRows, aboutCells []Literal) {
 	for _, value := range values {
 		if f.Name != "" && profile.IsStandIn(m.roleOf(f), normalize.Text(string(value))) {
 			aboutCells = append(aboutCells, value)
@@ -210,8 +210,8 @@ func (m *mapping) splitUnconfirmed(f exchange.CatalogueField, values []Literal) 
 }
 
 // isFilledIn returns a test for the values that say more than a blank or a "no" does in a column such as 是否删除.
-func (m *mapping) isFilledIn(column string) func(Literal) bool {
-	rule := reading.NewRule(m.titleOf(column), reading.Answers{Ends: []string{reading.Any}}, m.format)
+func (m *Mapping) isFilledIn(column string) func(Literal) bool {
+	rule := reading.NewRule(m.titleOf(column), reading.Answers{Ends: []string{reading.Any}}, m.CellFormat)
 	return func(value Literal) bool {
 		return rule.Judge(string(value), "").Force == reading.Ended || rule.Kind == reading.Status &&
 			reading.ForceOf("", string(value)) == reading.InForce
@@ -219,8 +219,8 @@ func (m *mapping) isFilledIn(column string) func(Literal) bool {
 }
 
 // fieldIn returns the field that is read from a column.
-func (m *mapping) fieldIn(column string) (exchange.CatalogueField, bool) {
-	i := slices.IndexFunc(m.contract.fieldColumns, func(name string) bool { return sameName(name, column) })
+func (m *Mapping) fieldIn(column string) (exchange.CatalogueField, bool) {
+	i := slices.IndexFunc(m.Contract.FieldColumns, func(name string) bool { return sameName(name, column) })
 	if i < 0 {
 		return exchange.CatalogueField{}, false
 	}
@@ -229,26 +229,26 @@ func (m *mapping) fieldIn(column string) (exchange.CatalogueField, bool) {
 
 func sameName(a, b string) bool { return a == b || profile.Fold(a) == profile.Fold(b) }
 
-func lists(values []Literal, cell string) bool {
+func Lists(values []Literal, cell string) bool {
 	return slices.ContainsFunc(values, func(v Literal) bool {
 		return strings.EqualFold(normalize.Text(string(v)), cell)
 	})
 }
 
 // mayHaveStandIn spares most cells resolveStandIn.
-func (c *contract) mayHaveStandIn(field exchange.Field, raw string) bool {
+func (c *BoundContract) mayHaveStandIn(field exchange.Field, raw string) bool {
 	_, listed := c.standIns[field]
 	cell := normalize.Trim(raw)
 	return listed || profile.Implausible(profile.Text, cell) || profile.Implausible(profile.Amount, cell)
 }
 
 // resolveStandIn returns what a cell stands for under the contract. A date or a number matches in any spelling.
-func (m *mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
-	terms := m.contract.standIns[f.Name]
+func (m *Mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
+	terms := m.Contract.standIns[f.Name]
 	_, coded := m.codes[f.Name][Literal(normalize.Trim(raw))]
 	suspect := profile.Implausible(m.roleOf(f), normalize.Trim(raw)) && !coded && !slices.Contains(f.Values, raw)
-	cell := m.comparable(f, raw)
-	matches := func(v Literal) bool { return m.comparable(f, string(v)) == cell }
+	cell := m.Comparable(f, raw)
+	matches := func(v Literal) bool { return m.Comparable(f, string(v)) == cell }
 	switch {
 	case slices.ContainsFunc(terms.NoValue, matches):
 		return "", nil
@@ -262,10 +262,10 @@ func (m *mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string,
 	return raw, nil
 }
 
-func (m *mapping) comparable(f exchange.CatalogueField, raw string) (value string) {
+func (m *Mapping) Comparable(f exchange.CatalogueField, raw string) (value string) {
 	switch f.Type { // a cell that cannot be read is compared as text
 	case "date":
-		value, _ = m.format.Date(raw)
+		value, _ = m.CellFormat.Date(raw)
 	case "number":
 		value, _ = normalize.Number(raw)
 		if strings.Contains(value, ".") {
@@ -276,24 +276,24 @@ func (m *mapping) comparable(f exchange.CatalogueField, raw string) (value strin
 }
 
 // breach returns ErrHeld if a load contradicts the contract or the catalogue. No acceptance ends such a hold.
-func (m *mapping) breach(load *profile.Profile) error {
+func (m *Mapping) breach(load *profile.Profile) error {
 	for i, f := range m.Fields {
-		if stated := load.ConflictingUnit(m.contract.fieldColumns[i], f.Unit); stated != "" {
+		if stated := load.ConflictingUnit(m.Contract.FieldColumns[i], f.Unit); stated != "" {
 			return meaningHold(exchange.Messagef("the unit of %s is %s, and the data states %s: "+
 				"export it in the catalogue's unit", f.Title, f.Unit, stated))
 		}
 	}
-	if load.Rows > fewRows && load.InForce == 0 && !m.allowEmpty {
-		return heldf("no row is in force: correct the data or the contract, or set allow_empty")
+	if load.Rows > FewRows && load.InForce == 0 && !m.AllowEmpty {
+		return Heldf("no row is in force: correct the data or the contract, or set allow_empty")
 	}
-	for _, name := range slices.Sorted(maps.Keys(m.contract.Columns)) {
-		terms := m.contract.Columns[name]
+	for _, name := range slices.Sorted(maps.Keys(m.Contract.Columns)) {
+		terms := m.Contract.Columns[name]
 		if !terms.grouped() {
 			continue
 		}
 		column := cmp.Or(load.Column(name), &profile.Column{})
 		if group, missing := column.MissingGroup(literalTexts(terms.Groups), terms.Months); missing {
-			return heldf("%s has no rows, although the contract requires it (column %s): "+
+			return Heldf("%s has no rows, although the contract requires it (column %s): "+
 				"load all rows, or change the contract", group, name)
 		}
 	}

@@ -6,54 +6,56 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"xinqiao/exchange/source/quality"
 )
 
 // Terms lists the settings that have a value. c may be nil.
-func (c *Contract) Terms() (terms []Term) {
+func (c *Contract) Terms() (terms []quality.Term) {
 	if c == nil {
 		return nil
 	}
-	list := func(column string, setting Setting, values []Literal) {
+	list := func(column string, setting quality.Setting, values []Literal) {
 		if len(values) > 0 {
-			terms = append(terms, Term{column, setting, literalTexts(values)})
+			terms = append(terms, quality.Term{Column: column, Setting: setting, Values: literalTexts(values)})
 		}
 	}
-	scalar := func(column string, setting Setting, value any) {
+	scalar := func(column string, setting quality.Setting, value any) {
 		if text := fmt.Sprint(value); text != "0" && text != "false" {
-			terms = append(terms, Term{column, setting, []string{text}})
+			terms = append(terms, quality.Term{Column: column, Setting: setting, Values: []string{text}})
 		}
 	}
-	list("", SetSheets, c.Sheets)
-	list("", SetIgnoredSheets, c.IgnoredSheets)
-	scalar("", SetMaxAge, c.MaxAgeDays)
+	list("", quality.SetSheets, c.Sheets)
+	list("", quality.SetIgnoredSheets, c.IgnoredSheets)
+	scalar("", quality.SetMaxAge, c.MaxAgeDays)
 	for _, name := range slices.Sorted(maps.Keys(c.Columns)) {
 		column := c.Columns[name]
-		list(name, SetInForce, column.InForce)
-		list(name, SetNotInForce, column.NotInForce)
-		list(name, SetNoValue, column.NoValue)
-		list(name, SetNoEnd, column.NoEnd)
-		list(name, SetRealValues, column.RealValues)
-		list(name, SetUnconfirmed, column.Unconfirmed)
-		list(name, SetHouseholdInForce, column.HouseholdInForce)
-		list(name, SetHouseholdNotInForce, column.HouseholdNotInForce)
-		list(name, SetGroups, column.Groups)
-		scalar(name, SetMonths, column.Months)
-		scalar(name, SetAllowEmpty, column.AllowEmpty)
-		scalar(name, SetVaries, column.Varies)
-		scalar(name, SetConfirmed, column.Confirmed)
+		list(name, quality.SetInForce, column.InForce)
+		list(name, quality.SetNotInForce, column.NotInForce)
+		list(name, quality.SetNoValue, column.NoValue)
+		list(name, quality.SetNoEnd, column.NoEnd)
+		list(name, quality.SetRealValues, column.RealValues)
+		list(name, quality.SetUnconfirmed, column.Unconfirmed)
+		list(name, quality.SetHouseholdInForce, column.HouseholdInForce)
+		list(name, quality.SetHouseholdNotInForce, column.HouseholdNotInForce)
+		list(name, quality.SetGroups, column.Groups)
+		scalar(name, quality.SetMonths, column.Months)
+		scalar(name, quality.SetAllowEmpty, column.AllowEmpty)
+		scalar(name, quality.SetVaries, column.Varies)
+		scalar(name, quality.SetConfirmed, column.Confirmed)
 	}
 	return terms
 }
 
 // Shares lists the accepted shares of rows without a number.
-func (o *Options) Shares() (terms []Term) {
-	add := func(setting Setting, percent *float64) {
+func (o *Options) Shares() (terms []quality.Term) {
+	add := func(setting quality.Setting, percent *float64) {
 		if percent != nil {
-			terms = append(terms, Term{"", setting, []string{strconv.FormatFloat(*percent, 'f', -1, 64)}})
+			terms = append(terms, quality.Term{Setting: setting, Values: []string{strconv.FormatFloat(*percent, 'f', -1, 64)}})
 		}
 	}
-	add(SetMaxUnidentified, o.MaxUnidentifiedPercent)
-	add(SetMaxNobodys, o.MaxNobodysPercent)
+	add(quality.SetMaxUnidentified, o.MaxUnidentifiedPercent)
+	add(quality.SetMaxNobodys, o.MaxNobodysPercent)
 	return terms
 }
 

@@ -5,16 +5,17 @@ import (
 	"strings"
 
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/quality"
 )
 
 // A converter converts the cells of many rows. It remembers the good cells of a field that has few different ones, such
 // as codes and months. It is not safe for concurrent use.
 type converter struct {
-	item  *mapping
+	item  *Mapping
 	known []map[string]string // by field, the values of its cells; nil once there are too many
 }
 
-func newConverter(item *mapping) converter {
+func newConverter(item *Mapping) converter {
 	c := converter{item: item}
 	for range item.Fields {
 		c.known = append(c.known, map[string]string{})
@@ -22,14 +23,14 @@ func newConverter(item *mapping) converter {
 	return c
 }
 
-// convert is mapping.convert for the field at a position.
+// convert is Mapping.Convert for the field at a position.
 func (c converter) convert(field int, cell string) (string, *normalize.Error) {
 	const maxCells, longestCell = 1024, 64
 	known := c.known[field]
 	if value, found := known[cell]; found {
 		return value, nil
 	}
-	value, bad := c.item.convert(c.item.Fields[field], cell)
+	value, bad := c.item.Convert(c.item.Fields[field], cell)
 	switch {
 	case known == nil || bad != nil:
 	case len(known) == maxCells || len(cell) > longestCell:
@@ -58,12 +59,18 @@ func (c converter) keyOf(values []string) string {
 	return strings.Join(parts, "\x00")
 }
 
-// doubleText prints the 15 digits that a double is sure of, so 0.1+0.2 is 0.3. From 1e15 on it uses scientific
+// DoubleText prints the 15 digits that a double is sure of, so 0.1+0.2 is 0.3. From 1e15 on it uses scientific
 // notation, which marks the value as rounded.
-func doubleText(v float64) string {
+func DoubleText(v float64) string {
 	s := strconv.FormatFloat(v, 'g', 15, 64)
 	if rounded, err := strconv.ParseFloat(s, 64); err == nil && !strings.Contains(s, "e+") {
 		return strconv.FormatFloat(rounded, 'f', -1, 64)
 	}
 	return s
+}
+
+// badCell returns the finding about a cell that cannot be converted.
+func badCell(line int, column string, bad *normalize.Error) quality.Finding {
+	return quality.Finding{Kind: quality.BadCell, Line: line, Column: column, Cause: bad.Cause, Remedy: bad.Remedy,
+		CauseKey: bad.CauseKey}
 }

@@ -26,29 +26,29 @@ const (
 	endOfTime = exchange.Month(9999 * 12)
 )
 
-// A gap is a period that a parameter can select, and that the data does not cover.
-type gap struct {
+// A Gap is a period that a parameter can select, and that the data does not cover.
+type Gap struct {
 	Param  string
 	Period exchange.Period
 }
 
-// checkKind refuses a kind of subject that the catalogue offers and the source does not look up.
-func (m *mapping) checkKind(kind exchange.SubjectKind) error {
-	if kind == m.about || !slices.Contains(m.About, kind) || m.IsMatch() {
+// CheckKind refuses a kind of subject that the catalogue offers and the source does not look up.
+func (m *Mapping) CheckKind(kind exchange.SubjectKind) error {
+	if kind == m.SubjectKind || !slices.Contains(m.About, kind) || m.IsMatch() {
 		return nil
 	}
 	return fmt.Errorf("%w: %w", ErrIncomplete, m.uncoveredKind(kind))
 }
 
-func (m *mapping) uncoveredKind(kind exchange.SubjectKind) *exchange.Message {
+func (m *Mapping) uncoveredKind(kind exchange.SubjectKind) *exchange.Message {
 	return exchange.Messagef("the source has about: %s, so requests about the catalogue's %s are denied; "+
-		"offer each kind of subject as an item of its own", string(m.about), string(kind))
+		"offer each kind of subject as an item of its own", string(m.SubjectKind), string(kind))
 }
 
-// uncoveredKinds describes what checkKind refuses.
-func (m *mapping) uncoveredKinds() (texts []*exchange.Message) {
+// uncoveredKinds describes what CheckKind refuses.
+func (m *Mapping) uncoveredKinds() (texts []*exchange.Message) {
 	for _, kind := range m.About {
-		if m.checkKind(kind) != nil {
+		if m.CheckKind(kind) != nil {
 			texts = append(texts, m.uncoveredKind(kind))
 		}
 	}
@@ -56,7 +56,7 @@ func (m *mapping) uncoveredKinds() (texts []*exchange.Message) {
 }
 
 // checkGaps refuses periods that reach into a gap. A month that has not ended yet may still be empty.
-func checkGaps(gaps []gap, params exchange.Params, now time.Time) error {
+func checkGaps(gaps []Gap, params exchange.Params, now time.Time) error {
 	for _, g := range gaps {
 		asked, _, _ := exchange.ParsePeriod(params[g.Param])
 		first := max(asked.First, g.Period.First)
@@ -69,7 +69,7 @@ func checkGaps(gaps []gap, params exchange.Params, now time.Time) error {
 
 // A periodTally counts the rows of a load by the period in one parameter's field.
 type periodTally struct {
-	item  *mapping
+	item  *Mapping
 	param exchange.Param
 	field int
 	cells map[string]*int // not yet in rows
@@ -77,10 +77,10 @@ type periodTally struct {
 }
 
 // newPeriodTallies returns a tally for each parameter whose empty periods the owner has not declared to be real.
-func newPeriodTallies(item *mapping) (tallies []periodTally) {
+func newPeriodTallies(item *Mapping) (tallies []periodTally) {
 	for _, p := range item.Params {
-		field := item.position(p.Field)
-		if !item.contract.byColumn[profile.Fold(item.contract.fieldColumns[field])].AllowEmpty {
+		field := item.Position(p.Field)
+		if !item.Contract.byColumn[profile.Fold(item.Contract.FieldColumns[field])].AllowEmpty {
 			tallies = append(tallies, periodTally{item, p, field, map[string]*int{}, map[exchange.Period]int{}})
 		}
 	}
@@ -102,7 +102,7 @@ func (t periodTally) add(values []string) {
 
 func (t periodTally) flush() {
 	for cell, count := range t.cells {
-		value, bad := t.item.convert(t.item.Fields[t.field], cell)
+		value, bad := t.item.Convert(t.item.Fields[t.field], cell)
 		if period, ok := exchange.PeriodOf(value); ok && bad == nil {
 			t.rows[period] += *count
 		}
@@ -160,7 +160,7 @@ func usualRows(sizes []int) int {
 }
 
 // findGaps returns the gaps of a load, and a description of them for each parameter.
-func findGaps(tallies []periodTally) (gaps []gap, texts []*exchange.Message) {
+func findGaps(tallies []periodTally) (gaps []Gap, texts []*exchange.Message) {
 	for _, t := range tallies {
 		runs := t.covered()
 		if len(runs) == 0 {
@@ -169,14 +169,14 @@ func findGaps(tallies []periodTally) (gaps []gap, texts []*exchange.Message) {
 		var next exchange.Month
 		var names []string
 		for _, run := range runs {
-			gaps = append(gaps, gap{t.param.Name, exchange.Period{First: next, Last: run.First - 1}})
+			gaps = append(gaps, Gap{t.param.Name, exchange.Period{First: next, Last: run.First - 1}})
 			names = append(names, run.String())
 			next = run.Last + 1
 		}
-		gaps = append(gaps, gap{t.param.Name, exchange.Period{First: next, Last: endOfTime}})
+		gaps = append(gaps, Gap{t.param.Name, exchange.Period{First: next, Last: endOfTime}})
 		texts = append(texts, exchange.Messagef("the data covers %s, so requests that include any other past month "+
 			"are denied; if no rows are missing there, set allow_empty for column %s in the item's contract",
-			strings.Join(names, ", "), t.item.contract.fieldColumns[t.field]))
+			strings.Join(names, ", "), t.item.Contract.FieldColumns[t.field]))
 	}
 	return gaps, texts
 }

@@ -43,14 +43,14 @@ func (d *Documents) check(export bool) error {
 	return nil
 }
 
-// finds reports whether the source can look the subject up.
-func (m *mapping) finds(s exchange.Subject) bool {
-	d := m.documents
+// Finds reports whether the source can look the subject up.
+func (m *Mapping) Finds(s exchange.Subject) bool {
+	d := m.Identification
 	return s.Document == "" || d != nil && (d.Keys || s.Document != exchange.Passport || d.Country != "")
 }
 
-// identifier returns the function that reads a row's identifier, whose number is in the given column.
-func (d *Documents) identifier(rows *table.Reader, number int) (func(cells []string) string, error) {
+// Identifier returns the function that reads a row's identifier, whose number is in the given column.
+func (d *Documents) Identifier(rows *table.Reader, number int) (func(cells []string) string, error) {
 	if d == nil {
 		return func(cells []string) string { return cells[number] }, nil
 	}

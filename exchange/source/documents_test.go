@@ -11,23 +11,26 @@ import (
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	. "xinqiao/exchange/source/internal/sourcetest"
+	"xinqiao/exchange/source/service"
 )
 
 func TestRegisterWithDocuments(t *testing.T) {
 	t.Parallel()
-	x := newExports(t)
+	x := NewExports(t)
 	file := "证件类型,国籍,身份证号,婚姻状况,登记日期,备注\r\n"
-	for _, who := range []string{"01,," + wife().ID, "03,fr,12ab34567", "03,USA,12345678", "港澳居民来往内地通行证,,H5550123401",
+	for _, who := range []string{"01,," + Wife().ID, "03,fr,12ab34567", "03,USA,12345678", "港澳居民来往内地通行证,,H5550123401",
 		"台胞证,,7257456", "03,法国,99XY11111", "99,,M87654321", "出生医学证明,,Z99****001"} {
 		file += who + ",canary,2017-05-20,\r\n"
 	}
-	x.write(file, []byte(file))
-	attached := func(d *source.Documents) (*source.Department, error) {
-		c, tolerated := x.config(), 100.0
-		table := c.Tables.Items[marriage]
+	x.Write(file, []byte(file))
+	attached := func(d *source.Documents) (*department.Sources, error) {
+		c, tolerated := x.Config(), 100.0
+		table := c.Tables.Items[Marriage]
 		table.Options = &source.Options{Documents: d, MaxNobodysPercent: &tolerated}
-		c.Tables.Items[marriage] = table
-		return attach(t, newKeys(t), c, &clock{now: now()})
+		c.Tables.Items[Marriage] = table
+		return Attach(t, NewKeys(t), c, &Clock{Now: Now()})
 	}
 	check := func(d *source.Documents, results map[string]error) {
 		t.Helper()
@@ -37,14 +40,14 @@ func TestRegisterWithDocuments(t *testing.T) {
 		}
 		for key, want := range results {
 			subject := normalize.ParseSubject(key, exchange.Synthetic)
-			if _, err := dept.Fetch(t.Context(), permit(t, "minzheng", marriage), subject); !errors.Is(err, want) {
+			if _, err := dept.Fetch(t.Context(), Permit(t, "minzheng", Marriage), subject); !errors.Is(err, want) {
 				t.Errorf("%s: %v, want %v", key, err, want)
 			}
 		}
 	}
 	codes := map[source.Literal]source.Literal{"01": "citizen", "03": "passport"}
 	check(&source.Documents{Column: "证件类型", Country: "国籍", Codes: codes}, map[string]error{
-		wife().ID:                      nil,
+		Wife().ID:                      nil,
 		"passport:FRA:12AB34567":       nil,
 		"passport:USA:012345678":       nil, // a spreadsheet has dropped the zero
 		"hk_macao_permit:H55501234":    nil,
@@ -57,7 +60,7 @@ func TestRegisterWithDocuments(t *testing.T) {
 	})
 	check(&source.Documents{Column: "证件类型", Codes: codes}, map[string]error{
 		"passport:BEL:55555AAAA": source.ErrDocument, "hk_macao_permit:H55501234": nil})
-	check(nil, map[string]error{wife().ID: nil, "hk_macao_permit:H00000001": source.ErrDocument})
+	check(nil, map[string]error{Wife().ID: nil, "hk_macao_permit:H00000001": source.ErrDocument})
 	for _, bad := range []*source.Documents{{}, {Keys: true},
 		{Column: "a", Codes: map[source.Literal]source.Literal{"1": "visa"}}} {
 		if _, err := attached(bad); !errors.Is(err, source.ErrMapping) {
@@ -74,34 +77,34 @@ func TestServiceWithDocuments(t *testing.T) {
 		fmt.Fprintf(w, `{"code": "0", "data": {"idCard": %q, "status": "x", "registration": {"date": "2017-05-20"},
 			"remarks": "", "birthday": "2019/3/1", "guardian": {"birthday": "1990-01-31"}}}`, key)
 	}
-	keyed := answering(t, always, func(s *source.Service) {
-		q := s.Items[marriage]
+	keyed := Answering(t, always, func(s *service.Config) {
+		q := s.Items[Marriage]
 		q.Options = &source.Options{Documents: &source.Documents{Keys: true}}
 		q.Ignore = []string{"*"}
-		s.Items[marriage] = q
+		s.Items[Marriage] = q
 	})
 	wantBirthDates(t, keyed, key, "2019-03-01")
 	for _, c := range []struct {
-		source *source.Department
+		source *department.Sources
 		key    string
 		want   error
 	}{
 		{keyed, key, nil},
 		{keyed, "passport:BEL:12AB34567", source.ErrMismatch},
-		{answering(t, always, nil), key, source.ErrDocument},
+		{Answering(t, always, nil), key, source.ErrDocument},
 	} {
-		_, err := c.source.Fetch(t.Context(), permit(t, "minzheng", marriage), exchange.PersonOf(c.key))
+		_, err := c.source.Fetch(t.Context(), Permit(t, "minzheng", Marriage), exchange.PersonOf(c.key))
 		if !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", c.key, err, c.want)
 		}
 	}
 }
 
-func wantBirthDates(t *testing.T, dept *source.Department, key string, want ...string) {
+func wantBirthDates(t *testing.T, dept *department.Sources, key string, want ...string) {
 	t.Helper()
 	var origin lookup.Origin
 	ctx := lookup.WithOrigin(t.Context(), &origin)
-	_, err := dept.Fetch(ctx, permit(t, "minzheng", marriage), exchange.PersonOf(key))
+	_, err := dept.Fetch(ctx, Permit(t, "minzheng", Marriage), exchange.PersonOf(key))
 	if err != nil || !slices.Equal(origin.BirthDates, want) {
 		t.Errorf("%s: birth dates %q, want %q; %v", key, origin.BirthDates, want, err)
 	}
@@ -109,17 +112,17 @@ func wantBirthDates(t *testing.T, dept *source.Department, key string, want ...s
 
 func TestExportReportsBirthDatesThatAreNoField(t *testing.T) {
 	t.Parallel()
-	x := newExports(t)
+	x := NewExports(t)
 	file := "证件类型,身份证号,配偶出生日期,出生日期,婚姻状况,登记日期,备注\r\n"
 	for number, born := range map[string]string{"H00000001": "2019年3月1日", "H00000002": "", "H00000003": "2019-02-30"} {
 		file += "港澳居民来往内地通行证," + number + ",1990-01-31," + born + ",canary,2017-05-20,\r\n"
 	}
-	x.write(file, []byte(file))
-	c := x.config()
-	table := c.Tables.Items[marriage]
+	x.Write(file, []byte(file))
+	c := x.Config()
+	table := c.Tables.Items[Marriage]
 	table.Options = &source.Options{Documents: &source.Documents{Column: "证件类型"}}
-	c.Tables.Items[marriage] = table
-	dept, err := attach(t, newKeys(t), c, &clock{now: now()})
+	c.Tables.Items[Marriage] = table
+	dept, err := Attach(t, NewKeys(t), c, &Clock{Now: Now()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -61,12 +61,12 @@ func (unusableError) Is(target error) bool { return target == ErrAnswer }
 
 func (e unusableError) Unwrap() error { return e.error }
 
-// unusable marks an error as a fault of the data, which does not keep the node from starting.
-func unusable(err error) error { return unusableError{err} }
+// Unusable marks an error as a fault of the data, which does not keep the node from starting.
+func Unusable(err error) error { return unusableError{err} }
 
-// nameDenial returns a denial that depends on the request's name. Verifiers accept only the details that released
+// NameDenial returns a denial that depends on the request's name. Verifiers accept only the details that released
 // nodes give, and for DenyIncomplete there is none.
-func nameDenial(code exchange.Code, msg string) error {
+func NameDenial(code exchange.Code, msg string) error {
 	why := exchange.Reason{Code: code}
 	if code == exchange.DenyIdentity {
 		why.Detail = "name"
@@ -87,8 +87,8 @@ func (w withheld) Error() string { return w.text }
 // Unwrap returns the cause; its text names the subject.
 func (w withheld) Unwrap() error { return w.error }
 
-// withhold keeps an identifier that a driver or a network error quotes out of logs.
-func withhold(err error, id string) error {
+// Redact keeps an identifier that a driver or a network error quotes out of logs.
+func Redact(err error, id string) error {
 	if text := err.Error(); strings.Contains(text, id) {
 		return withheld{err, strings.ReplaceAll(text, id, "(withheld)")}
 	}

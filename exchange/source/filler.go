@@ -62,7 +62,7 @@ func isNothing(cell string) bool {
 }
 
 // kindOf classifies a row by its values, which are in the catalogue's order.
-func (m *mapping) kindOf(values []string) rowKind {
+func (m *Mapping) kindOf(values []string) rowKind {
 	if m.key < 0 {
 		return recordRow
 	}
@@ -83,40 +83,40 @@ func (m *mapping) kindOf(values []string) rowKind {
 	return recordRow
 }
 
-func (m *mapping) valuesOf(r record) []string {
+func (m *Mapping) ValuesOf(r Record) []string {
 	values := make([]string, len(m.Fields))
 	for i, f := range m.Fields {
-		values[i] = r.values[f.Name]
+		values[i] = r.Values[f.Name]
 	}
 	return values
 }
 
 // withoutFiller returns a subject's records without subtotals and the rows that say "none".
-func (m *mapping) withoutFiller(all []record) (kept []record, err error) {
-	var total *record
+func (m *Mapping) withoutFiller(all []Record) (kept []Record, err error) {
+	var total *Record
 	for i, r := range all {
-		switch m.kindOf(m.valuesOf(r)) {
+		switch m.kindOf(m.ValuesOf(r)) {
 		case recordRow:
 			kept = append(kept, r)
 		case totalRow:
 			total = &all[i]
 		case unclearRow:
-			return nil, r.badValue(m.Rows.Key, fmt.Errorf("%w: %s", ErrMapping, unclearCause))
+			return nil, r.BadValue(m.Rows.Key, fmt.Errorf("%w: %s", ErrMapping, unclearCause))
 		}
 	}
 	if total != nil && kept == nil {
-		return nil, total.badValue(m.Rows.Key, fmt.Errorf("%w: a total has no rows", ErrMapping))
+		return nil, total.BadValue(m.Rows.Key, fmt.Errorf("%w: a total has no rows", ErrMapping))
 	}
 	return kept, nil
 }
 
-// checkTotals refuses to count a placeholder as a value, or to add up a row that is labelled as a total.
-func checkTotals(r record, fields []material.FieldValue, views []exchange.View) error {
+// CheckTotals refuses to count a placeholder as a value, or to add up a row that is labelled as a total.
+func CheckTotals(r Record, fields []material.FieldValue, views []exchange.View) error {
 	for _, v := range views {
 		if _, isTotal := v.Total(); isTotal && slices.ContainsFunc(fields, func(f material.FieldValue) bool {
 			return isTotalLabel(f.Value) || f.Field == v.Field && isPlaceholder(f.Value)
 		}) {
-			return r.badValue(v.Field, fmt.Errorf("%w: a placeholder or a subtotal cannot be counted: "+
+			return r.BadValue(v.Field, fmt.Errorf("%w: a placeholder or a subtotal cannot be counted: "+
 				"map the placeholder to '' with codes, or delete the row", ErrMapping))
 		}
 	}

@@ -6,77 +6,78 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/quality"
 )
 
-// A finder is an open source. It only finds records: its caller checks whom and what they are about. It is safe for
+// A Finder is an open source. It only finds records: its caller checks whom and what they are about. It is safe for
 // concurrent use, and may implement the optional interfaces below.
-type finder interface {
-	// findAll returns the records of an identifier, with the evidence that certify decides on. An answer
+type Finder interface {
+	// FindAll returns the records of an identifier, with the evidence that certify decides on. An answer
 	// that is not as configured is ErrMapping or ErrAnswer; other errors without a kind are those of a system that
 	// cannot be asked now.
-	findAll(ctx context.Context, item exchange.CatalogueItem, id string) (recordSet, error)
-	close() error
+	FindAll(ctx context.Context, item exchange.CatalogueItem, id string) (RecordSet, error)
+	Close() error
 }
 
-// A reporter is a finder that can describe an item.
-type reporter interface {
-	// report describes what is loaded. It does no I/O and does not wait for a load in progress.
-	report(item exchange.Item) Report
+// A Reporter is a finder that can describe an item.
+type Reporter interface {
+	// Report describes what is loaded. It does no I/O and does not wait for a load in progress.
+	Report(item exchange.Item) quality.Report
 }
 
-// An inspector is a finder that checks whether its server shows all current data.
-type inspector interface {
-	// checks returns the results for an item, which may be a table. probed is the error of its last probe.
-	checks(item exchange.Item, probed error) []Check
+// An Inspector is a finder that checks whether its server shows all current data.
+type Inspector interface {
+	// Checks returns the results for an item, which may be a table. probed is the error of its last probe.
+	Checks(item exchange.Item, probed error) []quality.Check
 }
 
-// A loader is a finder that loads new data in the background.
-type loader interface {
-	// await waits until the item's present data is loaded or has failed to load.
-	await(ctx context.Context, item exchange.Item)
+// A Loader is a finder that loads new data in the background.
+type Loader interface {
+	// Await waits until the item's present data is loaded or has failed to load.
+	Await(ctx context.Context, item exchange.Item)
 }
 
-// A refresher is a finder that reads all rows again from time to time.
-type refresher interface {
-	// refresh starts to do so if it is due, and waits for the end if wait is set.
-	refresh(ctx context.Context, item exchange.Item, wait bool) error
+// A Refresher is a finder that reads all rows again from time to time.
+type Refresher interface {
+	// Refresh starts to do so if it is due, and waits for the end if wait is set.
+	Refresh(ctx context.Context, item exchange.Item, wait bool) error
 }
 
-// A matchable is a finder that can show all rows of an item as they were at one time.
-type matchable interface {
-	// currentIndex returns an index with the rows' values, and the time of the data. The caller closes the index.
-	currentIndex(ctx context.Context, item exchange.Item) (*index, time.Time, error)
+// A Matchable is a finder that can show all rows of an item as they were at one time.
+type Matchable interface {
+	// CurrentIndex returns an index with the rows' values, and the time of the data. The caller closes the index.
+	CurrentIndex(ctx context.Context, item exchange.Item) (*Index, time.Time, error)
 }
 
-// A tableOpener is a finder whose source can also have items that are delivered as whole tables.
-type tableOpener interface {
-	// openTable connects to nothing yet.
-	openTable(item *mapping) (rowScanner, error)
+// A TableOpener is a finder whose source can also have items that are delivered as whole tables.
+type TableOpener interface {
+	// OpenTable connects to nothing yet.
+	OpenTable(item *Mapping) (RowScanner, error)
 }
 
-// rowScanner reads all rows of an item that is a table. It is safe for concurrent use.
-type rowScanner interface {
-	// version changes with the data. It is empty if the source cannot tell.
-	version() (string, error)
-	// columns returns the source's names of the item's fields, in the catalogue's order.
-	columns() []string
-	// ping tests cheaply that the source can be reached.
-	ping(ctx context.Context) error
-	// scan calls visit with each row of one state of the data, and describes that state. After an error,
+// RowScanner reads all rows of an item that is a table. It is safe for concurrent use.
+type RowScanner interface {
+	// Version changes with the data. It is empty if the source cannot tell.
+	Version() (string, error)
+	// Columns returns the source's names of the item's fields, in the catalogue's order.
+	Columns() []string
+	// Ping tests cheaply that the source can be reached.
+	Ping(ctx context.Context) error
+	// Scan calls visit with each row of one state of the data, and describes that state. After an error,
 	// rows may be missing. The row's values are reused.
-	scan(ctx context.Context, visit func(row) error) (loadState, error)
+	Scan(ctx context.Context, visit func(Row) error) (LoadState, error)
 }
 
-// A fileScanner is a rowScanner that reads an exported file.
-type fileScanner interface {
-	rowScanner
-	// current describes the version that a scan would read now, without its Report and Modified.
-	current() (Load, error)
+// A FileScanner is a RowScanner that reads an exported file.
+type FileScanner interface {
+	RowScanner
+	// Current describes the version that a scan would read now, without its Report and Modified.
+	Current() (Load, error)
 }
 
 // A Load is the data from which an item is answered. A database or service has only the Report.
 type Load struct {
-	Report  Report
+	Report  quality.Report
 	Version string // changes whenever the export's hash file is written
 	Hash    gm.Digest
 	Hashed  time.Time // when that was

@@ -15,59 +15,60 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
+	. "xinqiao/exchange/source/internal/sourcetest"
 )
 
 func TestShrunkenExportIsHeld(t *testing.T) {
 	t.Parallel()
-	h, log := newHomes(t), &bytes.Buffer{}
+	h, log := NewHomes(t), &bytes.Buffer{}
 	restart := func(content string) {
-		h.counts = source.OpenRowCounts(h.dir, slog.New(slog.NewTextHandler(log, nil)))
-		h.openExport(content, "")
+		h.Counts = source.OpenRowCounts(h.Dir, slog.New(slog.NewTextHandler(log, nil)))
+		h.OpenExport(content, "")
 	}
-	whole, cut := homesHeader+idA+",A1,50.5\n"+otherHomes(100, ""), homesHeader+otherHomes(1, "")
+	whole, cut := HomesHeader+IDA+",A1,50.5\n"+OtherHomes(100, ""), HomesHeader+OtherHomes(1, "")
 	restart(whole)
-	h.export(cut)
+	h.Export(cut)
 	for range 5 { // a hold must not open the circuit breaker
-		h.wantTotal(idA, noHome, held)
+		h.WantTotal(IDA, NoHome, Held)
 	}
-	if r := h.Reports()[0]; !r.Held || r.Reliable() || !exchange.Is(h.err, exchange.Unavailable) ||
+	if r := h.Reports()[0]; !r.Held || r.Reliable() || !exchange.Is(h.Err, exchange.Unavailable) ||
 		strings.Count(log.String(), "from 101 rows to 1") != 1 {
-		t.Errorf("%v, %+v, logged: %s", h.err, r, log)
+		t.Errorf("%v, %+v, logged: %s", h.Err, r, log)
 	}
-	h.export(whole)
-	h.wantTotal(idA, noHome, "false")
+	h.Export(whole)
+	h.WantTotal(IDA, NoHome, "false")
 
 	restart(cut)
-	if err := h.Accept(t.Context(), marriage, 2); !exchange.Is(err, exchange.Conflict) {
+	if err := h.Accept(t.Context(), Marriage, 2); !exchange.Is(err, exchange.Conflict) {
 		t.Errorf("accepting another load: %v", err)
 	}
-	h.wantTotal(idA, noHome, held)
-	h.must(h.Accept(t.Context(), marriage, 1))
-	h.wantTotal(idA, noHome, "true")
+	h.WantTotal(IDA, NoHome, Held)
+	h.Must(h.Accept(t.Context(), Marriage, 1))
+	h.WantTotal(IDA, NoHome, "true")
 	restart(cut)
-	h.wantTotal(idA, noHome, "true")
+	h.WantTotal(IDA, NoHome, "true")
 
-	h.must(os.WriteFile(filepath.Join(h.dir, "source-rows.json"), []byte("{"), 0o600))
+	h.Must(os.WriteFile(filepath.Join(h.Dir, "source-rows.json"), []byte("{"), 0o600))
 	restart(whole)
-	h.wantTotal(idNone, noHome, held)
-	h.must(h.Accept(t.Context(), marriage, 101))
-	h.wantTotal(idNone, noHome, "true")
+	h.WantTotal(IDNone, NoHome, Held)
+	h.Must(h.Accept(t.Context(), Marriage, 101))
+	h.WantTotal(IDNone, NoHome, "true")
 }
 
 func TestShrinkTolerance(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
+	h := NewHomes(t)
 	for _, c := range []struct {
 		before, after int
 		options, want string
 	}{
-		{100, 90, "", "true"}, {100, 89, "", held}, {5, 2, "", "true"}, {5, 1, "", held}, {2, 0, "", held},
-		{2, 0, "allow_empty: true", "true"}, {100, 0, "allow_empty: true", held},
-		{100, 50, "max_shrink_percent: 50", "true"}, {100, 99, "max_shrink_percent: 0", held},
+		{100, 90, "", "true"}, {100, 89, "", Held}, {5, 2, "", "true"}, {5, 1, "", Held}, {2, 0, "", Held},
+		{2, 0, "allow_empty: true", "true"}, {100, 0, "allow_empty: true", Held},
+		{100, 50, "max_shrink_percent: 50", "true"}, {100, 99, "max_shrink_percent: 0", Held},
 	} {
-		h.openExport(homesHeader+otherHomes(c.before, ""), c.options)
-		h.export(homesHeader + otherHomes(c.after, ""))
-		if got := h.ask(idNone, noHome); got != c.want {
+		h.OpenExport(HomesHeader+OtherHomes(c.before, ""), c.options)
+		h.Export(HomesHeader + OtherHomes(c.after, ""))
+		if got := h.Ask(IDNone, NoHome); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
@@ -75,49 +76,49 @@ func TestShrinkTolerance(t *testing.T) {
 
 func TestHeldExportStillGivesValues(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
-	h.item.Rows = nil
-	h.openExport(homesHeader+otherHomes(20, ""), "")
-	h.export(strings.TrimSuffix(homesHeader+otherHomes(2, ""), "0\n"))
-	h.want(numbered(0), "area", "80")
-	h.want(numbered(1), "area", held)
-	h.want(numbered(2), "area", held)
+	h := NewHomes(t)
+	h.Item.Rows = nil
+	h.OpenExport(HomesHeader+OtherHomes(20, ""), "")
+	h.Export(strings.TrimSuffix(HomesHeader+OtherHomes(2, ""), "0\n"))
+	h.Want(Numbered(0), "area", "80")
+	h.Want(Numbered(1), "area", Held)
+	h.Want(Numbered(2), "area", Held)
 }
 
 func TestStatedRowCount(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
+	h := NewHomes(t)
 	for layout, want := range map[string]string{
-		"rows: 4\n@": "true", "rows: 5\n@": held, "房产表（共4条）\n@": "true", "@共1200条记录": held, "@(3 rows)": held,
-		"@记录数,4": "true", "@共3人": "true", "@共4条\n" + idA + ",A1,1\n共1条": "true",
+		"rows: 4\n@": "true", "rows: 5\n@": Held, "房产表（共4条）\n@": "true", "@共1200条记录": Held, "@(3 rows)": Held,
+		"@记录数,4": "true", "@共3人": "true", "@共4条\n" + IDA + ",A1,1\n共1条": "true",
 	} {
-		h.openExport(strings.Replace(layout, "@", homesHeader+otherHomes(4, ""), 1), "")
-		if got := h.ask(idNone, noHome); got != want {
-			t.Errorf("%q: got %s (%v), want %s", layout, got, h.err, want)
+		h.OpenExport(strings.Replace(layout, "@", HomesHeader+OtherHomes(4, ""), 1), "")
+		if got := h.Ask(IDNone, NoHome); got != want {
+			t.Errorf("%q: got %s (%v), want %s", layout, got, h.Err, want)
 		}
 	}
 }
 
 func TestExportFromTheFuture(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
-	h.openExport(homesHeader+otherHomes(1, ""), "")
-	h.export(homesHeader + otherHomes(2, ""))
-	file := filepath.Join(h.dir, "r.csv")
-	h.must(os.Chtimes(file, time.Time{}, time.Now().AddDate(1, 0, 0)))
+	h := NewHomes(t)
+	h.OpenExport(HomesHeader+OtherHomes(1, ""), "")
+	h.Export(HomesHeader + OtherHomes(2, ""))
+	file := filepath.Join(h.Dir, "r.csv")
+	h.Must(os.Chtimes(file, time.Time{}, time.Now().AddDate(1, 0, 0)))
 	if err := h.Probe(t.Context()); !errors.Is(err, source.ErrAnswer) || !strings.Contains(err.Error(), "future") {
 		t.Errorf("got %v", err)
 	}
-	h.wantTotal(idNone, noHome, "error")
-	h.must(os.Chtimes(file, time.Time{}, time.Now()))
-	h.wantTotal(idNone, noHome, "true")
+	h.WantTotal(IDNone, NoHome, "error")
+	h.Must(os.Chtimes(file, time.Time{}, time.Now()))
+	h.WantTotal(IDNone, NoHome, "true")
 }
 
 // serialHomes returns a register whose serial numbers start at first.
 func serialHomes(first, rows int) string {
-	text := "序号," + homesHeader
+	text := "序号," + HomesHeader
 	for i := range rows {
-		text += fmt.Sprintf("%d,%s,F%d,80\n", first+i, numbered(i), i)
+		text += fmt.Sprintf("%d,%s,F%d,80\n", first+i, Numbered(i), i)
 	}
 	return text
 }
@@ -127,19 +128,19 @@ func TestFirstLoadThatIsAPart(t *testing.T) {
 	whole := serialHomes(1, 15)
 	for _, c := range []struct{ name, content, want string }{
 		{"whole", whole + "合计,15人,,1200", "true"},
-		{"count", whole + "共120人", held},
-		{"total", whole + "合计,,,2000", held},
-		{"serial numbers", serialHomes(201, 15), held},
-		{"round", serialHomes(1, 500), held},
+		{"count", whole + "共120人", Held},
+		{"total", whole + "合计,,,2000", Held},
+		{"serial numbers", serialHomes(201, 15), Held},
+		{"round", serialHomes(1, 500), Held},
 	} {
-		h := newHomes(t)
-		h.openExport(c.content, "")
+		h := NewHomes(t)
+		h.OpenExport(c.content, "")
 		r := h.Reports()[0]
-		if got := h.ask(idNone, noHome); got != c.want || len(r.Profile.Doubts) > 0 {
+		if got := h.Ask(IDNone, NoHome); got != c.want || len(r.Profile.Doubts) > 0 {
 			t.Errorf("%s: got %s and %v, want %s", c.name, got, r.Profile.Doubts, c.want)
 		}
-		h.must(h.Accept(t.Context(), marriage, r.Rows))
-		h.wantTotal(idNone, noHome, "true")
+		h.Must(h.Accept(t.Context(), Marriage, r.Rows))
+		h.WantTotal(IDNone, NoHome, "true")
 		if doubts := h.Reports()[0].Profile.Doubts; len(doubts) > 0 {
 			t.Errorf("%s: after the acceptance: %v", c.name, doubts)
 		}
@@ -148,17 +149,17 @@ func TestFirstLoadThatIsAPart(t *testing.T) {
 
 func TestSerialGapsAreAcceptedOnce(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
-	h.counts = source.OpenRowCounts(h.dir, nil)
-	h.openExport(serialHomes(201, 15), "")
-	h.must(h.Accept(t.Context(), marriage, 15))
-	h.export(serialHomes(202, 16))
-	h.wantTotal(idNone, noHome, "true")
-	h.counts = source.OpenRowCounts(h.dir, nil)
-	h.openExport(serialHomes(203, 17), "")
-	h.wantTotal(idNone, noHome, "true")
-	h.export(serialHomes(203, 18) + "合计,,,2000")
-	h.wantTotal(idNone, noHome, held)
+	h := NewHomes(t)
+	h.Counts = source.OpenRowCounts(h.Dir, nil)
+	h.OpenExport(serialHomes(201, 15), "")
+	h.Must(h.Accept(t.Context(), Marriage, 15))
+	h.Export(serialHomes(202, 16))
+	h.WantTotal(IDNone, NoHome, "true")
+	h.Counts = source.OpenRowCounts(h.Dir, nil)
+	h.OpenExport(serialHomes(203, 17), "")
+	h.WantTotal(IDNone, NoHome, "true")
+	h.Export(serialHomes(203, 18) + "合计,,,2000")
+	h.WantTotal(IDNone, NoHome, Held)
 }
 
 func TestSheetWithAnotherHeader(t *testing.T) {
@@ -167,18 +168,18 @@ func TestSheetWithAnotherHeader(t *testing.T) {
 		cell, contract, want string
 		doubts               int
 	}{
-		{idA, "{}", string(exchange.DenyIncomplete), 1},
-		{idA, "{ignored_sheets: [乡镇]}", "true", 0},
+		{IDA, "{}", string(exchange.DenyIncomplete), 1},
+		{IDA, "{ignored_sheets: [乡镇]}", "true", 0},
 		{"城关镇", "{}", "true", 0},
 	} {
-		h := newHomes(t)
-		h.openExport(h.workbook(homesHeader+otherHomes(3, ""), func(f *excelize.File, _ string) error {
+		h := NewHomes(t)
+		h.OpenExport(h.Workbook(HomesHeader+OtherHomes(3, ""), func(f *excelize.File, _ string) error {
 			_, err := f.NewSheet("乡镇")
 			return errors.Join(err, f.SetSheetRow("乡镇", "A1", &[]string{"权利人证件", "坐落"}),
 				f.SetSheetRow("乡镇", "A2", &[]string{c.cell, "东街"}))
 		}), "sheet: Sheet1, contract: "+c.contract)
-		h.wantTotal(idA, noHome, c.want)
-		h.wantTotal(idNone, noHome, "true")
+		h.WantTotal(IDA, NoHome, c.want)
+		h.WantTotal(IDNone, NoHome, "true")
 		if doubts := h.Reports()[0].Profile.Doubts; len(doubts) != c.doubts {
 			t.Errorf("%+v: %v", c, doubts)
 		}
@@ -187,15 +188,15 @@ func TestSheetWithAnotherHeader(t *testing.T) {
 
 func TestAmountsInSeveralUnitsAreNotAdded(t *testing.T) {
 	t.Parallel()
-	h := newHomes(t)
-	rows := homesHeader + idA + ",A1\n" + idA + ",A2"
-	h.openExport(h.workbook(rows, func(f *excelize.File, sheet string) (err error) {
+	h := NewHomes(t)
+	rows := HomesHeader + IDA + ",A1\n" + IDA + ",A2"
+	h.OpenExport(h.Workbook(rows, func(f *excelize.File, sheet string) (err error) {
 		for cell, code := range map[string]string{"C2": `0.00"亩"`, "C3": `0.00"㎡"`} {
 			style, styleErr := f.NewStyle(&excelize.Style{CustomNumFmt: &code})
 			err = errors.Join(err, styleErr, f.SetCellValue(sheet, cell, 2), f.SetCellStyle(sheet, cell, cell, style))
 		}
 		return err
 	}), "")
-	h.wantTotal(idA, "sum(area)<=60", string(exchange.DenyBadValue))
-	h.wantTotal(idA, noHome, "false")
+	h.WantTotal(IDA, "sum(area)<=60", string(exchange.DenyBadValue))
+	h.WantTotal(IDA, NoHome, "false")
 }

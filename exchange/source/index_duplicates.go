@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/quality"
 )
 
 // duplicates finds the subjects with more rows than the item allows. It sees the stored rows group by group, and
 // within a group ordered by list key and line.
 type duplicates struct {
-	index                    *index
-	repeated, twins, tooMany earliest // twins are a long and a short form of one identifier
-	doubtful                 earliest
+	index                    *Index
+	repeated, twins, tooMany quality.Earliest // twins are a long and a short form of one identifier
+	doubtful                 quality.Earliest
 	counted, undecided       int // subjects with a row that counts, and with one that may
 
 	// Of the current group:
@@ -33,7 +34,7 @@ type spelling struct{ firstLine, rows int }
 type groupNote struct {
 	key     string
 	kind    entryKind
-	finding Finding
+	finding quality.Finding
 }
 
 // visit checks a stored entry and reports whether a lookup needs it.
@@ -61,9 +62,9 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	if s.rows++; s.rows == 1 {
 		s.firstLine = line
 	}
-	if !d.index.item.allowsSeveralRows() {
+	if !d.index.Mapping.allowsSeveralRows() {
 		if s.rows > 1 {
-			d.repeated.add(d.sameSubject(s.firstLine, line))
+			d.repeated.Add(d.sameSubject(s.firstLine, line))
 		}
 		return s.rows <= 2 // the second makes the subject ambiguous
 	}
@@ -76,11 +77,11 @@ func (d *duplicates) visit(group, stored []byte) bool {
 	if string(listKey) != d.listKey {
 		d.listKey, d.listLine = string(listKey), line
 	} else if d.listKey != "" { // otherwise a cell is bad
-		d.repeated.add(keyedFinding(Duplicate, line, d.index.keyColumn(),
+		d.repeated.Add(quality.KeyedFinding(quality.Duplicate, line, d.index.keyColumn(),
 			exchange.Messagef("line %d has the same subject and key", d.listLine),
 			"remove one of the rows, or choose a rows.key that tells them apart"))
 	}
-	return s.rows <= maxSubjectRows+1
+	return s.rows <= MaxSubjectRows+1
 }
 
 func (d *duplicates) spelling(key []byte) *spelling {
@@ -98,7 +99,7 @@ func (d *duplicates) spelling(key []byte) *spelling {
 
 // maxRows returns the most rows that a subject may have, or 0 if that depends on the request.
 func (d *duplicates) maxRows() int {
-	if item := d.index.item; item.Rows != nil && len(item.Params) == 0 {
+	if item := d.index.Mapping; item.Rows != nil && len(item.Params) == 0 {
 		return item.Rows.Max
 	}
 	return 0
@@ -108,22 +109,22 @@ func (d *duplicates) endGroup() {
 	x := d.index
 	if limit := d.maxRows(); len(d.lines) > limit {
 		slices.Sort(d.lines)
-		d.tooMany.add(keyedFinding(TooManyRows, d.lines[limit], x.subjects[0],
+		d.tooMany.Add(quality.KeyedFinding(quality.TooManyRows, d.lines[limit], x.Subjects[0],
 			exchange.Messagef("the subject has more than %d rows", limit),
 			"raise rows.max in the catalogue, or declare a parameter that selects fewer"))
 	}
-	if short := d.spellings[""]; short != nil && x.sawShort && !x.item.allowsSeveralRows() {
+	if short := d.spellings[""]; short != nil && x.sawShort && !x.Mapping.allowsSeveralRows() {
 		for _, long := range d.spellings {
 			if long != short {
-				d.twins.add(d.sameSubject(long.firstLine, short.firstLine))
+				d.twins.Add(d.sameSubject(long.firstLine, short.firstLine))
 			}
 		}
 	}
 	d.countSubject()
 	for _, n := range d.notes {
-		ownRowSuffices := n.kind == mentioned && !x.item.NeedsLists() || n.kind == continued && x.item.IsMatch()
+		ownRowSuffices := n.kind == mentioned && !x.Mapping.NeedsLists() || n.kind == continued && x.Mapping.IsMatch()
 		if !ownRowSuffices || d.first.rows == 0 {
-			d.doubtful.add(n.finding)
+			d.doubtful.Add(n.finding)
 		}
 	}
 	d.first, d.spellings, d.lines, d.listKey, d.notes = spelling{}, nil, d.lines[:0], "", d.notes[:0]
@@ -133,7 +134,7 @@ func (d *duplicates) countSubject() {
 	has := func(is func(entryKind) bool) bool {
 		return slices.ContainsFunc(d.notes, func(n groupNote) bool { return is(n.kind) })
 	}
-	contested := d.hasDeletion && !d.index.item.allowsSeveralRows() ||
+	contested := d.hasDeletion && !d.index.Mapping.allowsSeveralRows() ||
 		has(func(k entryKind) bool { return k == onDoubtfulSheet })
 	if d.hasOwnRow && !contested {
 		d.counted++
@@ -144,8 +145,8 @@ func (d *duplicates) countSubject() {
 	d.hasDeletion = false
 }
 
-func (d *duplicates) sameSubject(a, b int) Finding {
-	return keyedFinding(Duplicate, max(a, b), d.index.subjects[0],
+func (d *duplicates) sameSubject(a, b int) quality.Finding {
+	return quality.KeyedFinding(quality.Duplicate, max(a, b), d.index.Subjects[0],
 		exchange.Messagef("line %d has the same subject", min(a, b)),
 		"keep one row per subject, or make the item a list with xinqiao item add --replace --rows KEY:MAX")
 }

@@ -6,6 +6,7 @@ import (
 
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
+	"xinqiao/exchange/source/quality"
 )
 
 // An entryKind says what an entry of the index is: a subject's row, or a note that their rows may not be complete.
@@ -33,35 +34,35 @@ func (k entryKind) isUndecided() bool { return k >= unknownStatus && k <= foreig
 const undeclaredCause = "the contract does not say whether the row is in force"
 
 // finding describes a note.
-func (k entryKind) finding(line int, column string) Finding {
+func (k entryKind) finding(line int, column string) quality.Finding {
 	switch k {
 	case mentioned:
-		return newFinding(Doubtful, line, column, "the column has an identifier and is not declared",
+		return quality.NewFinding(quality.Doubtful, line, column, "the column has an identifier and is not declared",
 			"list the column under other_subjects or not_subjects")
 	case onOtherSheet, onDoubtfulSheet:
-		return newFinding(Doubtful, line, column, "the subject is on this sheet, which is not declared",
+		return quality.NewFinding(quality.Doubtful, line, column, "the subject is on this sheet, which is not declared",
 			"list the sheet under sheets or ignored_sheets in the contract")
 	case unknownStatus:
-		return newFinding(Doubtful, line, column, undeclaredCause,
+		return quality.NewFinding(quality.Doubtful, line, column, undeclaredCause,
 			"list the value under in_force or not_in_force in the contract")
 	case openHousehold:
-		return newFinding(Doubtful, line, column, "another row of the household may have ended all of it",
+		return quality.NewFinding(quality.Doubtful, line, column, "another row of the household may have ended all of it",
 			"list that row's value under household_in_force or household_not_in_force in the contract")
 	case endedHousehold:
-		return newFinding(Doubtful, line, column, "the row's household has ended, which a lookup cannot see",
+		return quality.NewFinding(quality.Doubtful, line, column, "the row's household has ended, which a lookup cannot see",
 			"give the row the same status, or leave it out of the queries")
 	case foreignSubject:
-		return newFinding(Doubtful, line, column, "the column may have the numbers of relatives or agents",
+		return quality.NewFinding(quality.Doubtful, line, column, "the column may have the numbers of relatives or agents",
 			"choose another subject, or set confirmed for the column in the contract")
 	case continued:
-		return newFinding(Doubtful, line, column, "the row has no identifier and may continue the one above",
+		return quality.NewFinding(quality.Doubtful, line, column, "the row has no identifier and may continue the one above",
 			"fill in the identifier, or set continuation_rows for an export")
 	}
-	return newFinding(Doubtful, line, column, "the row is labelled as a total", "delete the row")
+	return quality.NewFinding(quality.Doubtful, line, column, "the row is labelled as a total", "delete the row")
 }
 
 // note adds a note for each valid identifier.
-func (x *index) note(kind entryKind, line int, column string, ids ...normalize.ID) error {
+func (x *Index) note(kind entryKind, line int, column string, ids ...normalize.ID) error {
 	for _, id := range ids {
 		if id.State != normalize.Valid {
 			continue
@@ -75,22 +76,22 @@ func (x *index) note(kind entryKind, line int, column string, ids ...normalize.I
 
 // resolveContinuation gives a row that repeats no identifier to the subjects above it, if the configuration says so.
 // Otherwise it notes that the row may be theirs.
-func (x *index) resolveContinuation(r row) error {
-	anonymous := !slices.ContainsFunc(x.owners, identifies)
-	for i, id := range x.owners {
+func (x *Index) resolveContinuation(r Row) error {
+	anonymous := !slices.ContainsFunc(x.Owners, identifies)
+	for i, id := range x.Owners {
 		if identifies(id) || len(id.Key) > 5 && strings.ContainsAny(id.Key, "123456789") { // or another document's
 			x.above[i] = id
 			continue
 		}
-		cell := normalize.Text(r.subjects[i])
+		cell := normalize.Text(r.Subjects[i])
 		switch above, ditto := x.above[i], normalize.IsDitto(cell); {
 		case i > 0 && !ditto && !anonymous:
 			x.above[i] = id
 		case above.State != normalize.Valid:
-		case x.item.continuationRows && (ditto || cell == "" && i == 0):
-			x.owners[i], r.subjects[i] = above, above.Key
-		case ditto || x.item.allowsSeveralRows():
-			if err := x.note(continued, r.line, x.subjects[i], above); err != nil {
+		case x.Mapping.continuationRows && (ditto || cell == "" && i == 0):
+			x.Owners[i], r.Subjects[i] = above, above.Key
+		case ditto || x.Mapping.allowsSeveralRows():
+			if err := x.note(continued, r.Line, x.Subjects[i], above); err != nil {
 				return err
 			}
 		}
@@ -99,42 +100,42 @@ func (x *index) resolveContinuation(r row) error {
 }
 
 // searchOtherCells notes the identifiers and the labels of totals outside the declared columns.
-func (x *index) searchOtherCells(r row) (err error) {
-	for i := 0; i < len(r.cells) && err == nil; i++ {
-		var c column
-		if i < len(r.header) {
-			c = r.header[i]
+func (x *Index) searchOtherCells(r Row) (err error) {
+	for i := 0; i < len(r.Cells) && err == nil; i++ {
+		var c Column
+		if i < len(r.Header) {
+			c = r.Header[i]
 		}
-		if c.declared || len(r.cells[i]) < len("合计") {
+		if c.Declared || len(r.Cells[i]) < len("合计") {
 			continue
 		}
-		if x.item.Rows != nil && isTotalLabel(r.cells[i]) {
-			err = x.note(subtotal, r.line, c.name, x.allOwners()...)
+		if x.Mapping.Rows != nil && isTotalLabel(r.Cells[i]) {
+			err = x.note(subtotal, r.Line, c.Name, x.allOwners()...)
 		}
-		for _, id := range normalize.FindIDs(x.item.about, r.cells[i], x.item.population) {
+		for _, id := range normalize.FindIDs(x.Mapping.SubjectKind, r.Cells[i], x.Mapping.Population) {
 			switch {
 			case err != nil, x.among(x.allOwners(), id):
 			case id.State == normalize.Valid:
-				x.survey.noteMention(c.name)
-				err = x.note(mentioned, r.line, c.name, id)
-			case !id.CouldBe(x.item.keys(x.owners[0].Key)): // unless it is a masked copy of the row's own identifier
-				x.doubtful.add(suspect{id, r.line})
-				x.report.add(mentioned.finding(r.line, c.name))
+				x.survey.noteMention(c.Name)
+				err = x.note(mentioned, r.Line, c.Name, id)
+			case !id.CouldBe(x.Mapping.Keys(x.Owners[0].Key)): // unless it is a masked copy of the row's own identifier
+				x.doubtful.add(suspect{id, r.Line})
+				x.Report.Add(mentioned.finding(r.Line, c.Name))
 			}
 		}
 	}
 	return err
 }
 
-// noteOtherSheet notes the subjects in a row of a sheet that is not declared.
-func (x *index) noteOtherSheet(sheet string, r row) error {
+// NoteOtherSheet notes the subjects in a row of a sheet that is not declared.
+func (x *Index) NoteOtherSheet(sheet string, r Row) error {
 	kind := onDoubtfulSheet // it may list those who have left
 	if reading.IsPeriodOrPlace(sheet) {
 		kind = onOtherSheet
 	}
-	for _, cell := range r.cells {
-		ids := append(normalize.FindIDs(x.item.about, cell, x.item.population), x.item.parseID(cell))
-		if err := x.note(kind, r.line, sheet, ids...); err != nil {
+	for _, cell := range r.Cells {
+		ids := append(normalize.FindIDs(x.Mapping.SubjectKind, cell, x.Mapping.Population), x.Mapping.ParseID(cell))
+		if err := x.note(kind, r.Line, sheet, ids...); err != nil {
 			return err
 		}
 	}

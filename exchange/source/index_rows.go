@@ -10,12 +10,13 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source/internal/diskmap"
+	"xinqiao/exchange/source/quality"
 )
 
 // group returns the one key under which all spellings of an identifier meet.
-func (x *index) group(id string) string {
+func (x *Index) group(id string) string {
 	if id != x.grouped.id {
-		keys := normalize.AppendKeys(make([]string, 0, 2), exchange.Subject{Kind: x.item.about, ID: id})
+		keys := normalize.AppendKeys(make([]string, 0, 2), exchange.Subject{Kind: x.Mapping.SubjectKind, ID: id})
 		x.grouped.id = id
 		x.grouped.key = keys[len(keys)-1]
 	}
@@ -23,22 +24,22 @@ func (x *index) group(id string) string {
 }
 
 // store adds the current row once for each of its subjects.
-func (x *index) store(r row, kind entryKind, listKey string) error {
+func (x *Index) store(r Row, kind entryKind, listKey string) error {
 	if !x.keepValues {
-		r.values = []string{r.fingerprint}
-	} else if r.birthDate != "" {
-		r.values = append(slices.Clip(r.values), r.birthDate)
+		r.Values = []string{r.Fingerprint}
+	} else if r.BirthDate != "" {
+		r.Values = append(slices.Clip(r.Values), r.BirthDate)
 	}
 	owners := x.allOwners()
 	for i, id := range owners {
 		if id.State != normalize.Valid || x.among(owners[:i], id) {
 			continue
 		}
-		values := r.values
-		if x.item.IsMatch() {
+		values := r.Values
+		if x.Mapping.IsMatch() {
 			values = x.names.of(x, r, i)
 		}
-		if err := x.put(kind, listKey, r.line, id.Key, values...); err != nil {
+		if err := x.put(kind, listKey, r.Line, id.Key, values...); err != nil {
 			return err
 		}
 	}
@@ -46,7 +47,7 @@ func (x *index) store(r row, kind entryKind, listKey string) error {
 }
 
 // put adds an entry to its identifier's group. The encoding sorts by list key, then by line.
-func (x *index) put(kind entryKind, listKey string, line int, key string, values ...string) error {
+func (x *Index) put(kind entryKind, listKey string, line int, key string, values ...string) error {
 	group := x.group(key)
 	b := binary.BigEndian.AppendUint32(diskmap.Append(x.encoded[:0], listKey), uint32(line))
 	b = diskmap.Append(append(b, byte(kind)), spellingIn(group, key))
@@ -84,32 +85,32 @@ func decodeEntry(stored []byte) entry {
 
 func (e entry) isNote() bool { return e.kind >= mentioned }
 
-func (e entry) finding() Finding {
+func (e entry) finding() quality.Finding {
 	column, _ := diskmap.Cut(e.values)
 	return e.kind.finding(e.line, string(column))
 }
 
 // keyColumn returns the column in which a repeated key is reported.
-func (x *index) keyColumn() string {
-	if x.item.key >= 0 {
-		return x.columns[x.item.key]
+func (x *Index) keyColumn() string {
+	if x.Mapping.key >= 0 {
+		return x.columns[x.Mapping.key]
 	}
-	return x.columns[x.item.position(x.item.Params[0].Field)]
+	return x.columns[x.Mapping.Position(x.Mapping.Params[0].Field)]
 }
 
-// lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
-// returns enough to show that. name is the one in the request, if any. doubt is for indexEvidence.
-func (x *index) lookup(keys []string, name string) (rows []indexed, doubt, err error) {
+// Lookup returns the rows of the subject with these keys, ordered by key and line. Of a subject with too many rows it
+// returns enough to show that. name is the one in the request, if any. doubt is for IndexEvidence.
+func (x *Index) Lookup(keys []string, name string) (rows []IndexedRow, doubt, err error) {
 	return x.lookupWith(&x.quarantine, &x.doubtful, keys, name)
 }
 
 // lookupWith is lookup, given the index's suspects or indexed copies of them.
-func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string, name string) (
-	rows []indexed, doubt, err error) {
+func (x *Index) lookupWith(quarantine, doubtful *suspects, keys []string, name string) (
+	rows []IndexedRow, doubt, err error) {
 	if err := quarantine.check(keys); err != nil {
 		return nil, nil, err
 	}
-	byKey, ambiguous := make([][]indexed, len(keys)), false
+	byKey, ambiguous := make([][]IndexedRow, len(keys)), false
 	group := keys[len(keys)-1]
 	err = x.rows.Find(group, func(stored []byte) {
 		e := decodeEntry(stored)
@@ -118,64 +119,64 @@ func (x *index) lookupWith(quarantine, doubtful *suspects, keys []string, name s
 		case e.isNote():
 			f := e.finding()
 			doubt = fmt.Errorf("%w: line %d, column %s: %s", ErrIncomplete, f.Line, f.Column, f.Cause)
-			ambiguous = ambiguous || e.kind >= unknownStatus || e.kind == continued && !x.item.allowsSeveralRows()
+			ambiguous = ambiguous || e.kind >= unknownStatus || e.kind == continued && !x.Mapping.allowsSeveralRows()
 		default:
-			found := indexed{line: e.line}
+			found := IndexedRow{Line: e.line}
 			if e.kind == deletedRow {
-				found.status = deletion
+				found.Status = deletion
 			}
 			for len(e.values) > 0 {
 				var value []byte
 				value, e.values = diskmap.Cut(e.values)
-				found.values = append(found.values, string(value))
+				found.Values = append(found.Values, string(value))
 			}
 			byKey[i] = append(byKey[i], found)
 		}
 	})
 	if err != nil {
-		x.damaged.Store(true)
+		x.Damaged.Store(true)
 		return nil, nil, err
 	} else if ambiguous {
 		return nil, nil, doubt
 	}
 	for _, rows := range byKey {
-		slices.SortFunc(rows, func(a, b indexed) int { return a.line - b.line })
+		slices.SortFunc(rows, func(a, b IndexedRow) int { return a.Line - b.Line })
 	}
-	doubt = cmp.Or(x.item.hold(x.size), x.size.lostRow(keys), doubtful.check(keys), doubt, x.incomplete(),
+	doubt = cmp.Or(x.Mapping.Hold(x.Size), x.Size.lostRow(keys), doubtful.check(keys), doubt, x.incomplete(),
 		x.unidentified.check(name))
 	return slices.Concat(byKey...), doubt, nil
 }
 
 // incomplete returns ErrIncomplete if the rows certify nobody's absence.
-func (x *index) incomplete() error {
-	if x.report.Incomplete == "" {
+func (x *Index) incomplete() error {
+	if x.Report.Incomplete == "" {
 		return nil
 	}
-	return fmt.Errorf("%w: %s", ErrIncomplete, x.report.Incomplete)
+	return fmt.Errorf("%w: %s", ErrIncomplete, x.Report.Incomplete)
 }
 
-// currentReport returns the report of an export, with the doubts and the hold that apply to it now.
-func (x *index) currentReport() Report {
-	r := x.item.withDoubts(x.report, x.size)
-	return withHold(r, cmp.Or(x.item.hold(x.size), x.item.lostRun(x.size)))
+// CurrentReport returns the report of an export, with the doubts and the hold that apply to it now.
+func (x *Index) CurrentReport() quality.Report {
+	r := x.Mapping.withDoubts(x.Report, x.Size)
+	return WithHold(r, cmp.Or(x.Mapping.Hold(x.Size), x.Mapping.lostRun(x.Size)))
 }
 
-// statedTime returns the time that an export states for its data, or the zero time.
-func (x *index) statedTime() time.Time { return x.size.load.stated }
+// StatedTime returns the time that an export states for its data, or the zero time.
+func (x *Index) StatedTime() time.Time { return x.Size.load.stated }
 
-// admitFile compares an export with the item's reference. Each lookup checks the hold again, because the owner can end
+// AdmitFile compares an export with the item's reference. Each lookup checks the hold again, because the owner can end
 // it at any time.
-func (x *index) admitFile(f *fileLoad) {
-	x.size.load.file.Store(f)
-	_ = x.item.admit(x.size)
+func (x *Index) AdmitFile(f *FileLoad) {
+	x.Size.load.file.Store(f)
+	_ = x.Mapping.Admit(x.Size)
 }
 
-// forgetFile prepares an index for identify. It keeps only what earlier loads have shown about the columns, because
+// ForgetFile prepares an index for identify. It keeps only what earlier loads have shown about the columns, because
 // the rest is about one file.
-func (x *index) forgetFile() { x.survey.known = hindsight{kinds: x.survey.known.kinds} }
+func (x *Index) ForgetFile() { x.survey.known = hindsight{kinds: x.survey.known.kinds} }
 
-// identify returns the subjects and the status of the next row as add would find them, without storing the row.
-func (x *index) identify(r row) (subjects []string, status rowStatus, err error) {
+// Identify returns the subjects and the status of the next row as add would find them, without storing the row.
+func (x *Index) Identify(r Row) (subjects []string, status RowStatus, err error) {
 	if x.survey.takeHeading(r) {
 		return nil, status, nil
 	}

@@ -7,11 +7,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/source/internal/diskmap"
 	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/source/quality"
 )
 
 // indexState is the part of a finished index that is not in its rows.
 type indexState struct {
-	Report                 Report
+	Report                 quality.Report
 	Rows, Stated, LastLine int
 	Quarantine, Doubtful   suspects
 	Profile                *profile.Profile
@@ -19,28 +20,28 @@ type indexState struct {
 	Unidentified           unidentifiedRows
 	Counted                bool
 	StatedTime             time.Time
-	Gaps                   []gap
+	Gaps                   []Gap
 }
 
-// storedSize returns about how many bytes save writes.
-func (x *index) storedSize() int64 { return x.rows.Size() }
+// StoredSize returns about how many bytes save writes.
+func (x *Index) StoredSize() int64 { return x.rows.Size() }
 
-// save writes the finished index of an export. wrap encrypts its key.
-func (x *index) save(w io.Writer, e gm.Engine, wrap func(key []byte) ([]byte, error)) error {
-	return x.rows.Save(w, e, wrap, indexState{x.report, x.size.rows, x.size.stated, x.lastLine, x.quarantine,
-		x.doubtful, x.size.load.Profile, x.day, x.unidentified, x.size.counted, x.size.load.stated, x.gaps})
+// Save writes the finished index of an export. wrap encrypts its key.
+func (x *Index) Save(w io.Writer, e gm.Engine, wrap func(key []byte) ([]byte, error)) error {
+	return x.rows.Save(w, e, wrap, indexState{x.Report, x.Size.Rows, x.Size.Stated, x.LastLine, x.quarantine,
+		x.doubtful, x.Size.load.Profile, x.day, x.unidentified, x.Size.counted, x.Size.load.stated, x.Gaps})
 }
 
-// loadIndex opens a file that save has written. unwrap decrypts its key.
-func loadIndex(item *mapping, path string, e gm.Engine, unwrap func(wrapped []byte) ([]byte, error)) (*index, error) {
+// LoadIndex opens a file that save has written. unwrap decrypts its key.
+func LoadIndex(item *Mapping, path string, e gm.Engine, unwrap func(wrapped []byte) ([]byte, error)) (*Index, error) {
 	var s indexState
 	rows, err := diskmap.Load(path, e, unwrap, &s)
 	if err != nil {
 		return nil, err
 	}
-	size := loadSize{rows: s.Rows, stated: s.Stated, counted: s.Counted,
+	size := LoadSize{Rows: s.Rows, Stated: s.Stated, counted: s.Counted,
 		load: &measuredLoad{Profile: s.Profile, stated: s.StatedTime}}
-	return &index{item: item, rows: rows, report: s.Report, size: size,
-		lastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day,
-		unidentified: s.Unidentified, gaps: s.Gaps}, nil
+	return &Index{Mapping: item, rows: rows, Report: s.Report, Size: size,
+		LastLine: s.LastLine, quarantine: s.Quarantine, doubtful: s.Doubtful, day: s.Day,
+		unidentified: s.Unidentified, Gaps: s.Gaps}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/quality"
 )
 
 func TestSuspectsAreBounded(t *testing.T) {
@@ -27,28 +28,28 @@ func TestSuspectsAreBounded(t *testing.T) {
 }
 
 // indexOf indexes rows of one subject, each with the given value.
-func indexOf(t *testing.T, id, value string, rows int) *index {
+func indexOf(t *testing.T, id, value string, rows int) *Index {
 	item, err := newMapping(exchange.CatalogueItem{Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}},
 		exchange.Person, nil, Office{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, err := newIndex(item, "id", []string{"v"}, Office{Engine: gm.Emmansun(), IndexDir: t.TempDir()}, true)
+	x, err := NewIndex(item, "id", []string{"v"}, Office{Engine: gm.Emmansun(), IndexDir: t.TempDir()}, true)
 	for line := 1; line <= rows && err == nil; line++ {
-		err = x.add(row{line: line, subjects: []string{id}, values: []string{value}})
+		err = x.Add(Row{Line: line, Subjects: []string{id}, Values: []string{value}})
 	}
-	if err := errors.Join(err, x.finish(t.Context(), loadState{})); err != nil {
+	if err := errors.Join(err, x.Finish(t.Context(), LoadState{})); err != nil {
 		t.Fatal(err)
 	}
-	x.endBuild()
-	t.Cleanup(x.close)
+	x.EndBuild()
+	t.Cleanup(x.Close)
 	return x
 }
 
 func TestFirstDuplicatesAreReported(t *testing.T) {
 	t.Parallel()
-	r := indexOf(t, "990102198808080037", "", 2*maxFindings+10).report
-	if n := len(r.Findings); r.Duplicates != 2*maxFindings+9 || n != maxFindings || r.Findings[n-1].Line != n+1 {
+	r := indexOf(t, "990102198808080037", "", 2*quality.MaxFindings+10).Report
+	if n := len(r.Findings); r.Duplicates != 2*quality.MaxFindings+9 || n != quality.MaxFindings || r.Findings[n-1].Line != n+1 {
 		t.Errorf("%d duplicates, %d findings, the last %+v", r.Duplicates, n, r.Findings[n-1])
 	}
 }

@@ -10,29 +10,29 @@ import (
 	"xinqiao/exchange"
 )
 
-// A kind is a kind of source as it is configured.
-type kind interface {
-	// specs describes its items.
-	specs() map[exchange.Item]itemSpec
-	// files returns where it names files, by the name of the key.
-	files() map[string]*string
+// A Kind is a kind of source as it is configured.
+type Kind interface {
+	// Specs describes its items.
+	Specs() map[exchange.Item]ItemSpec
+	// Files returns where it names files, by the name of the key.
+	Files() map[string]*string
 }
 
-// An access is a way of reading a source. It decides which options and contract terms an item may have.
-type access int
+// An Access is a way of reading a source. It decides which options and contract terms an item may have.
+type Access int
 
 // The ways of reading a source.
 const (
-	readsFile    access = iota // all rows are read from a file with a header
-	runsQuery                  // queries return columns that are named after the fields
-	callsService               // a response has the rows of one subject, and nothing shows all rows
+	ReadsFile    Access = iota // all rows are read from a file with a header
+	RunsQuery                  // queries return columns that are named after the fields
+	CallsService               // a response has the rows of one subject, and nothing shows all rows
 )
 
-// An itemSpec is what a source's configuration says about one item, in terms that all kinds share.
-type itemSpec struct {
+// An ItemSpec is what a source's configuration says about one item, in terms that all kinds share.
+type ItemSpec struct {
 	About   exchange.SubjectKind
 	Options *Options // may be nil
-	Access  access
+	Access  Access
 	// Columns has the source's name for each field. A query needs none.
 	Columns map[exchange.Field]string
 	// Subject is the source's own name for the subjects' column, if it has no header that shows it.
@@ -44,21 +44,21 @@ type itemSpec struct {
 }
 
 // columnOf returns the source's name for a field.
-func (s itemSpec) columnOf(field exchange.Field) string {
-	if s.Access == runsQuery {
+func (s ItemSpec) columnOf(field exchange.Field) string {
+	if s.Access == RunsQuery {
 		return string(field)
 	}
 	return s.Columns[field]
 }
 
 // Check reports what can be seen to be wrong without the catalogue.
-func (s itemSpec) Check() error {
-	_, err := cmp.Or(s.Options, &Options{}).Concurrency.bounds()
+func (s ItemSpec) Check() error {
+	_, err := cmp.Or(s.Options, &Options{}).Concurrency.Limits()
 	return err
 }
 
-// bind checks an item's configuration against the catalogue. within is the time that one lookup may take.
-func bind(item exchange.Item, spec itemSpec, o Office, within time.Duration) (*mapping, error) {
+// Bind checks an item's configuration against the catalogue. within is the time that one lookup may take.
+func Bind(item exchange.Item, spec ItemSpec, o Office, within time.Duration) (*Mapping, error) {
 	about := spec.About
 	i := slices.IndexFunc(o.Items, func(c exchange.CatalogueItem) bool { return c.Item == item })
 	switch {
@@ -78,15 +78,15 @@ func bind(item exchange.Item, spec itemSpec, o Office, within time.Duration) (*m
 	options := cmp.Or(spec.Options, &Options{})
 	m, err := newMapping(o.Items[i], about, options, o)
 	if err == nil {
-		err = errors.Join(m.documents.check(spec.Access == readsFile), m.checkSubjectOptions(spec), m.checkMatch(spec),
+		err = errors.Join(m.Identification.check(spec.Access == ReadsFile), m.checkSubjectOptions(spec), m.checkMatch(spec),
 			m.bindContract(options.Contract, spec))
 	}
 	if err == nil {
-		m.bounds, err = options.Concurrency.bounds()
+		m.Limits, err = options.Concurrency.Limits()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrMapping, item, err)
 	}
-	m.within = within
+	m.Within = within
 	return m, nil
 }

@@ -68,62 +68,62 @@ func (l *Literal) UnmarshalYAML(node ast.Node) error {
 }
 
 const (
-	// defaultZone is not UTC+8: China had summer time from 1986 to 1991, which would move dates of birth by a day.
-	defaultZone = "Asia/Shanghai"
+	// DefaultZone is not UTC+8: China had summer time from 1986 to 1991, which would move dates of birth by a day.
+	DefaultZone = "Asia/Shanghai"
 	maxCoOwners = 100
 )
 
-// mapping converts what a source stores about one item to what the catalogue describes. It is safe for concurrent
+// Mapping converts what a source stores about one item to what the catalogue describes. It is safe for concurrent
 // use.
-type mapping struct {
+type Mapping struct {
 	exchange.CatalogueItem
-	about           exchange.SubjectKind
-	population      exchange.Population
-	format          normalize.Format
+	SubjectKind     exchange.SubjectKind
+	Population      exchange.Population
+	CellFormat      normalize.Format
 	columns         map[exchange.Field]*normalize.Column
 	codes           map[exchange.Field]map[Literal]Literal
 	patterns        map[exchange.Field]*regexp.Regexp
-	allowEmpty      bool
+	AllowEmpty      bool
 	maxUnidentified float64 // percent
 	maxNobodys      float64 // percent
-	documents       *Documents
-	bounds          bounds
-	within          time.Duration // the time that one lookup may take
+	Identification  *Documents
+	Limits          Limits
+	Within          time.Duration // the time that one lookup may take
 	clock           func() time.Time
 
-	otherSubjects, notSubjects []string
+	OtherSubjects, NotSubjects []string
 	otherNames                 map[string]string
 	continuationRows           bool
 	key                        int // position of a list's key among the fields, or -1
 
 	keyFields []int // positions of the fields that keyOf reads
-	contract  contract
+	Contract  BoundContract
 	hindsight atomic.Pointer[hindsight] // of the last load
-	latest    atomic.Pointer[loadSize]  // the last load, held or not
+	latest    atomic.Pointer[LoadSize]  // the last load, held or not
 	counts    *RowCounts
-	maxShrink float64     // percent
+	MaxShrink float64     // percent
 	held      atomic.Bool // the last load was held, and that is logged
 }
 
 func newMapping(
 	item exchange.CatalogueItem, about exchange.SubjectKind, o *Options, office Office,
-) (*mapping, error) {
+) (*Mapping, error) {
 	o = cmp.Or(o, &Options{})
-	zone, err := loadZone(cmp.Or(o.Zone, defaultZone))
-	m := &mapping{CatalogueItem: item, about: about, population: cmp.Or(office.Population, exchange.Synthetic),
-		format: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
-		allowEmpty: o.AllowEmpty, documents: o.Documents, codes: o.Codes,
-		otherSubjects: o.OtherSubjects, notSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
-		counts: cmp.Or(office.RowCounts, &RowCounts{}), maxShrink: defaultShrinkPercent, otherNames: o.OtherNames,
+	zone, err := LoadZone(cmp.Or(o.Zone, DefaultZone))
+	m := &Mapping{CatalogueItem: item, SubjectKind: about, Population: cmp.Or(office.Population, exchange.Synthetic),
+		CellFormat: normalize.Format{DateOrder: o.DateOrder, Zone: zone}, patterns: map[exchange.Field]*regexp.Regexp{},
+		AllowEmpty: o.AllowEmpty, Identification: o.Documents, codes: o.Codes,
+		OtherSubjects: o.OtherSubjects, NotSubjects: o.NotSubjects, continuationRows: o.ContinuationRows, key: -1,
+		counts: cmp.Or(office.RowCounts, &RowCounts{}), MaxShrink: defaultShrinkPercent, otherNames: o.OtherNames,
 		clock: office.Clock, columns: map[exchange.Field]*normalize.Column{}}
 	if m.clock == nil { // an Office that only checks a configuration may have none
 		m.clock = func() time.Time { return time.Time{} }
 	}
 	if item.Rows != nil {
-		m.key = m.position(item.Rows.Key)
+		m.key = m.Position(item.Rows.Key)
 	}
 	if o.MaxShrinkPercent != nil {
-		m.maxShrink = *o.MaxShrinkPercent
+		m.MaxShrink = *o.MaxShrinkPercent
 	}
 	m.maxUnidentified = *cmp.Or(o.MaxUnidentifiedPercent, new(0.0))
 	m.maxNobodys = *cmp.Or(o.MaxNobodysPercent, new(0.0))
@@ -136,11 +136,11 @@ func newMapping(
 		return nil, errors.New("max_unidentified_percent must be between 0 and 100")
 	case !(m.maxNobodys >= 0 && m.maxNobodys <= 100):
 		return nil, errors.New("max_nobodys_percent must be between 0 and 100")
-	case !(m.maxShrink >= 0 && m.maxShrink <= 100):
+	case !(m.MaxShrink >= 0 && m.MaxShrink <= 100):
 		return nil, errors.New("max_shrink_percent must be between 0 and 100")
 	}
 	for i, f := range item.Fields {
-		m.columns[f.Name] = m.format.Column(f)
+		m.columns[f.Name] = m.CellFormat.Column(f)
 		if p, _ := m.param(f.Name); m.isKey(f) || p.Type == exchange.ParamYear {
 			m.keyFields = append(m.keyFields, i)
 		}
@@ -154,24 +154,24 @@ func newMapping(
 	return m, m.checkCodes()
 }
 
-func (m *mapping) checkSubjectOptions(spec itemSpec) error {
+func (m *Mapping) checkSubjectOptions(spec ItemSpec) error {
 	switch {
-	case m.continuationRows && (spec.Access != readsFile || m.Table != nil):
+	case m.continuationRows && (spec.Access != ReadsFile || m.Table != nil):
 		return errors.New("continuation_rows needs an exported file with a subject column")
-	case m.Table != nil && len(m.otherSubjects) > 0:
+	case m.Table != nil && len(m.OtherSubjects) > 0:
 		return errors.New("a table has no other_subjects")
-	case m.NameField != "" && len(m.otherSubjects) > 0:
+	case m.NameField != "" && len(m.OtherSubjects) > 0:
 		return errors.New("an item with other_subjects cannot have a nameField: it names only one of them")
 	}
 	for subject := range m.otherNames {
-		if !m.IsMatch() || !slices.Contains(m.otherSubjects, subject) {
+		if !m.IsMatch() || !slices.Contains(m.OtherSubjects, subject) {
 			return fmt.Errorf("other_names: %s is not one of a match's other_subjects", subject)
 		}
 	}
 	return nil
 }
 
-func loadZone(name string) (*time.Location, error) {
+func LoadZone(name string) (*time.Location, error) {
 	if t, err := time.Parse("-07:00", name); err == nil {
 		_, offset := t.Zone()
 		return time.FixedZone(name, offset), nil
@@ -179,14 +179,14 @@ func loadZone(name string) (*time.Location, error) {
 	return time.LoadLocation(name)
 }
 
-func (m *mapping) checkCodes() error {
+func (m *Mapping) checkCodes() error {
 	for name, codes := range m.codes {
 		f, ok := m.Field(name)
 		if !ok {
 			return fmt.Errorf("codes: the catalogue has no field %s", name)
 		}
 		for code := range codes {
-			if _, bad := m.convert(f, string(code)); bad != nil {
+			if _, bad := m.Convert(f, string(code)); bad != nil {
 				return fmt.Errorf("codes: %s: %q: %s", name, code, bad.Cause)
 			}
 		}
@@ -194,11 +194,11 @@ func (m *mapping) checkCodes() error {
 	return nil
 }
 
-func (m *mapping) parseID(raw string) normalize.ID {
-	id := normalize.ParseID(m.about, raw, m.population)
+func (m *Mapping) ParseID(raw string) normalize.ID {
+	id := normalize.ParseID(m.SubjectKind, raw, m.Population)
 	if id.State == normalize.Damaged && len(m.IssuedCodes) > 0 {
-		unchecked := normalize.ParseID(m.about, raw, exchange.Synthetic)
-		isIssued := func(code string) bool { return slices.Contains(m.keys(code), unchecked.Key) }
+		unchecked := normalize.ParseID(m.SubjectKind, raw, exchange.Synthetic)
+		isIssued := func(code string) bool { return slices.Contains(m.Keys(code), unchecked.Key) }
 		if slices.ContainsFunc(m.IssuedCodes, isIssued) {
 			return unchecked
 		}
@@ -206,8 +206,8 @@ func (m *mapping) parseID(raw string) normalize.ID {
 	return id
 }
 
-// coOwners returns the subjects of a list's row whose cell has several valid identifiers and nothing else.
-func (m *mapping) coOwners(cell string) (ids []normalize.ID) {
+// CoOwners returns the subjects of a list's row whose cell has several valid identifiers and nothing else.
+func (m *Mapping) coOwners(cell string) (ids []normalize.ID) {
 	parts := strings.FieldsFunc(cell, func(r rune) bool {
 		return unicode.IsSpace(r) || strings.ContainsRune("、,，;；/／|&和与及", r)
 	})
@@ -215,7 +215,7 @@ func (m *mapping) coOwners(cell string) (ids []normalize.ID) {
 		return nil
 	}
 	for _, part := range parts {
-		id := m.parseID(part)
+		id := m.ParseID(part)
 		if id.State != normalize.Valid {
 			return nil
 		}
@@ -224,35 +224,35 @@ func (m *mapping) coOwners(cell string) (ids []normalize.ID) {
 	return ids
 }
 
-func (m *mapping) keys(id string) []string {
-	return normalize.Keys(exchange.Subject{Kind: m.about, ID: id})
+func (m *Mapping) Keys(id string) []string {
+	return normalize.Keys(exchange.Subject{Kind: m.SubjectKind, ID: id})
 }
 
-// checkOwners verifies that the requested identifier is one of a record's subjects.
-func (m *mapping) checkOwners(r record, id string) error {
-	if slices.ContainsFunc(r.others, func(other string) bool { return m.checkOwner(other, id) == nil }) {
+// CheckOwners verifies that the requested identifier is one of a record's subjects.
+func (m *Mapping) CheckOwners(r Record, id string) error {
+	if slices.ContainsFunc(r.Others, func(other string) bool { return m.checkOwner(other, id) == nil }) {
 		return nil
 	}
-	return m.checkOwner(r.subject, id)
+	return m.checkOwner(r.Subject, id)
 }
 
 // checkOwner verifies that the identifier stored in a record is a spelling of the requested one.
-func (m *mapping) checkOwner(stored, id string) error {
+func (m *Mapping) checkOwner(stored, id string) error {
 	if stored == id {
 		return nil
 	}
-	requested := func(o normalize.ID) bool { return o.State == normalize.Valid && slices.Contains(m.keys(id), o.Key) }
-	switch parsed := m.parseID(stored); {
+	requested := func(o normalize.ID) bool { return o.State == normalize.Valid && slices.Contains(m.Keys(id), o.Key) }
+	switch parsed := m.ParseID(stored); {
 	case requested(parsed), slices.ContainsFunc(m.coOwners(stored), requested):
 		return nil
-	case parsed.CouldBe(m.keys(id)):
+	case parsed.CouldBe(m.Keys(id)):
 		return ErrQuarantined
 	}
 	return fmt.Errorf("%w: its identifier is not the requested one", ErrMismatch)
 }
 
-// convert returns the canonical value of a cell, which conforms to the item's schema, or why it has none.
-func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
+// Convert returns the canonical value of a cell, which conforms to the item's schema, or why it has none.
+func (m *Mapping) Convert(f exchange.CatalogueField, raw string) (string, *normalize.Error) {
 	fail := func(cause, remedy string) (string, *normalize.Error) {
 		return "", &normalize.Error{Cause: cause, Remedy: remedy}
 	}
@@ -262,7 +262,7 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 	if bad := normalize.MarkerError(raw); bad != nil {
 		return "", bad
 	}
-	if m.contract.mayHaveStandIn(f.Name, raw) {
+	if m.Contract.mayHaveStandIn(f.Name, raw) {
 		var unconfirmed *normalize.Error
 		if raw, unconfirmed = m.resolveStandIn(f, raw); unconfirmed != nil {
 			return "", unconfirmed
@@ -297,14 +297,14 @@ func (m *mapping) convert(f exchange.CatalogueField, raw string) (string, *norma
 }
 
 // allowsSeveralRows reports whether a subject may have more than one row.
-func (m *mapping) allowsSeveralRows() bool { return m.NeedsLists() || m.IsMatch() }
+func (m *Mapping) allowsSeveralRows() bool { return m.NeedsLists() || m.IsMatch() }
 
-func (m *mapping) isKey(f exchange.CatalogueField) bool {
+func (m *Mapping) isKey(f exchange.CatalogueField) bool {
 	return m.Rows != nil && (f.Name == m.Rows.Key || f.KeyPart)
 }
 
 // decode applies the field's codes. A text field with codes takes only those, and the values that they stand for.
-func (m *mapping) decode(f exchange.CatalogueField, raw string) (string, bool) {
+func (m *Mapping) decode(f exchange.CatalogueField, raw string) (string, bool) {
 	codes := m.codes[f.Name]
 	if len(codes) == 0 {
 		return raw, true
@@ -321,25 +321,25 @@ func (m *mapping) decode(f exchange.CatalogueField, raw string) (string, bool) {
 	return raw, text == "" || f.Type == "date" || f.Type == "number" || slices.Contains(f.Values, text)
 }
 
-// subjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
+// SubjectColumn says whose record a row is. A join gone wrong, or a comparison that takes
 // two identifiers for equal, must not show another's record.
-const subjectColumn = "subject_id"
+const SubjectColumn = "subject_id"
 
-// unitsByColumn returns the units that the catalogue gives to the item's fields.
-func (m *mapping) unitsByColumn() map[string]string {
+// UnitsByColumn returns the units that the catalogue gives to the item's fields.
+func (m *Mapping) UnitsByColumn() map[string]string {
 	units := map[string]string{}
 	for i, f := range m.Fields {
-		units[m.contract.fieldColumns[i]] = f.Unit
+		units[m.Contract.FieldColumns[i]] = f.Unit
 	}
 	return units
 }
 
-// isAmount reports whether a field is a number that does not label its row, as a year does.
-func (m *mapping) isAmount(field int) bool {
+// IsAmount reports whether a field is a number that does not label its row, as a year does.
+func (m *Mapping) IsAmount(field int) bool {
 	_, selects := m.param(m.Fields[field].Name)
 	return m.Fields[field].Type == "number" && !selects && !m.isKey(m.Fields[field])
 }
 
-func (m *mapping) position(name exchange.Field) int {
+func (m *Mapping) Position(name exchange.Field) int {
 	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
 }

@@ -12,23 +12,23 @@ import (
 )
 
 // checkMatch checks the source of an item about rolls.
-func (m *mapping) checkMatch(spec itemSpec) error {
+func (m *Mapping) checkMatch(spec ItemSpec) error {
 	switch {
 	case !m.IsMatch():
-	case spec.Access == callsService:
+	case spec.Access == CallsService:
 		return errors.New("a match needs all rows, which a service does not give: use an exported file or a database")
 	case len(m.Fields) != 1 || m.NeedsLists():
 		return errors.New("a match has only the field name, and no rows or params")
-	case spec.Access == runsQuery && !spec.ScansOnly:
+	case spec.Access == RunsQuery && !spec.ScansOnly:
 		return errors.New("a match has no sql: set scan to a SELECT of subject_id and name for all rows")
 	}
 	return nil
 }
 
-func (x *index) match(
+func (x *Index) Match(
 	ctx context.Context, tooOld error, people iter.Seq2[string, string],
 ) ([]exchange.Presence, error) {
-	if err := indexEvidence(cmp.Or(tooOld, x.item.hold(x.size), x.incomplete())).certify(allRows); err != nil {
+	if err := IndexEvidence(cmp.Or(tooOld, x.Mapping.Hold(x.Size), x.incomplete())).Certify(AllRows); err != nil {
 		return nil, err
 	}
 	quarantine := x.quarantine.indexed()
@@ -38,7 +38,7 @@ func (x *index) match(
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		rows, doubt, err := x.lookupWith(quarantine, doubtful, x.item.keys(id), name)
+		rows, doubt, err := x.lookupWith(quarantine, doubtful, x.Mapping.Keys(id), name)
 		switch {
 		case errors.Is(err, diskmap.ErrStorage):
 			return nil, err
@@ -47,23 +47,23 @@ func (x *index) match(
 		case err != nil:
 			found = append(found, exchange.PresenceUnsure)
 		default:
-			found = append(found, x.item.presence(rows, indexEvidence(doubt), name))
+			found = append(found, x.Mapping.presence(rows, IndexEvidence(doubt), name))
 		}
 	}
 	return found, ctx.Err()
 }
 
 // presence judges one person's rows as a lookup does, and then compares the name.
-func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Presence {
-	records := make([]record, len(rows))
+func (m *Mapping) presence(rows []IndexedRow, e Evidence, name string) exchange.Presence {
+	records := make([]Record, len(rows))
 	for i, r := range rows {
-		records[i].status = r.status
-		if len(r.values) > 0 {
-			records[i].values = map[exchange.Field]string{exchange.MatchField: r.values[0]}
+		records[i].Status = r.Status
+		if len(r.Values) > 0 {
+			records[i].Values = map[exchange.Field]string{exchange.MatchField: r.Values[0]}
 		}
 	}
-	records, err := m.recordsInForce(records)
-	if err != nil || len(rows) > maxSubjectRows || e.certify(m.claimOf(records)) != nil {
+	records, err := m.RecordsInForce(records)
+	if err != nil || len(rows) > MaxSubjectRows || e.Certify(m.ClaimOf(records)) != nil {
 		return exchange.PresenceUnsure
 	}
 	if len(records) == 0 {
@@ -71,11 +71,11 @@ func (m *mapping) presence(rows []indexed, e evidence, name string) exchange.Pre
 	}
 	result := exchange.PresenceUnsure // a blank cell is the holder's fault, and no sign of an invented name
 	for _, r := range records {
-		cell, hasColumn := r.values[exchange.MatchField]
+		cell, hasColumn := r.Values[exchange.MatchField]
 		if !hasColumn || normalize.Text(cell) != "" {
 			result = exchange.PresenceOtherName
 		}
-		stored, bad := m.convert(m.Fields[0], cell)
+		stored, bad := m.Convert(m.Fields[0], cell)
 		if same, _ := normalize.Equal("text", stored, name); same && bad == nil { // incomparable is not the same
 			return exchange.PresenceFound
 		}

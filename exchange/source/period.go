@@ -17,7 +17,7 @@ var (
 )
 
 // param returns the parameter that selects by a field.
-func (m *mapping) param(field exchange.Field) (exchange.Param, bool) {
+func (m *Mapping) param(field exchange.Field) (exchange.Param, bool) {
 	i := slices.IndexFunc(m.Params, func(p exchange.Param) bool { return p.Field == field })
 	if i < 0 {
 		return exchange.Param{}, false
@@ -27,7 +27,7 @@ func (m *mapping) param(field exchange.Field) (exchange.Param, bool) {
 
 // period converts the cell by which a parameter selects rows. A field of type code becomes a year (2025) or a month
 // (2025-03). 2025.1 is refused: a spreadsheet writes October in that way.
-func (m *mapping) period(p exchange.Param, f exchange.CatalogueField, raw string) (string, *normalize.Error) {
+func (m *Mapping) period(p exchange.Param, f exchange.CatalogueField, raw string) (string, *normalize.Error) {
 	text := strings.Trim(strings.Join(strings.Fields(width.Fold.String(normalize.Text(raw))), ""), `="'`)
 	year, month := yearForm.FindStringSubmatch(text), monthForm.FindStringSubmatch(text)
 	value, err := m.columns[f.Name].Value(raw)
@@ -41,7 +41,7 @@ func (m *mapping) period(p exchange.Param, f exchange.CatalogueField, raw string
 		value, err = month[1]+"-"+number[len(number)-2:], nil
 	case normalize.IsNoEnd(raw): // not a month
 	default: // a workbook stores a month as its first day
-		if value, err = m.format.Value(exchange.CatalogueField{Type: "date"}, raw); err == nil && value != "" {
+		if value, err = m.CellFormat.Value(exchange.CatalogueField{Type: "date"}, raw); err == nil && value != "" {
 			value = value[:len("2006-01")]
 		}
 	}

@@ -47,7 +47,7 @@ type acceptedRows struct {
 
 	Sealed  []byte           `json:"profile,omitempty"`
 	profile *profile.Profile // nil if there is none yet, or without keys
-	values  map[exchange.Field]valueCounts
+	values  map[exchange.Field]ValueCounts
 	files   exportHistory
 	err     error // why Sealed cannot be opened
 }
@@ -55,7 +55,7 @@ type acceptedRows struct {
 // sealedReference is the part of a reference that says something about the values.
 type sealedReference struct {
 	Profile *profile.Profile
-	Values  map[exchange.Field]valueCounts `json:",omitempty"`
+	Values  map[exchange.Field]ValueCounts `json:",omitempty"`
 	Files   exportHistory                  `json:",omitzero"`
 }
 
@@ -133,11 +133,11 @@ func (c *RowCounts) WithKeys(keys LocalKeys) *RowCounts {
 func (c *RowCounts) Intercept(fn vaultdir.Interceptor) { c.orders.dir.Intercept = fn }
 
 // raise makes a load part of a reference, and stores the result if it differs from the item's.
-func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size loadSize) (err error) {
-	next := acceptedRows{Rows: size.rows, Peak: max(reference.Peak, reference.Rows, size.rows), values: size.values,
-		ByOwner: reference.ByOwner && reference.Rows == size.rows, Sealed: reference.Sealed, profile: reference.profile}
+func (c *RowCounts) raise(item exchange.Item, reference acceptedRows, size LoadSize) (err error) {
+	next := acceptedRows{Rows: size.Rows, Peak: max(reference.Peak, reference.Rows, size.Rows), values: size.Values,
+		ByOwner: reference.ByOwner && reference.Rows == size.Rows, Sealed: reference.Sealed, profile: reference.profile}
 	next.SerialGaps = reference.SerialGaps
-	next.files = reference.files.with(size.file())
+	next.files = reference.files.with(size.File())
 	if size.load != nil && (reference.profile != nil || reference.Sealed == nil) {
 		next.profile = cmp.Or(reference.profile, &profile.Profile{}).Raise(size.load.Profile)
 	}

@@ -13,22 +13,22 @@ type subjectNames struct {
 }
 
 // locate finds the name columns of the other subjects. The first subject's is a field.
-func (n *subjectNames) locate(x *index, header []column) {
+func (n *subjectNames) locate(x *Index, header []Column) {
 	var titles []string
 	for _, c := range header {
-		titles = append(titles, c.name)
+		titles = append(titles, c.Name)
 	}
 	position := func(name string) int {
 		return slices.IndexFunc(titles, func(title string) bool { return sameName(title, name) })
 	}
 	first := position(x.columns[0])
-	if !x.item.IsMatch() {
-		first, _ = reading.NameColumn(titles, max(position(x.subjects[0]), 0))
+	if !x.Mapping.IsMatch() {
+		first, _ = reading.NameColumn(titles, max(position(x.Subjects[0]), 0))
 	}
 	n.columns = []int{first}
-	for _, subject := range x.subjects[1:] {
+	for _, subject := range x.Subjects[1:] {
 		at := -1
-		if declared := x.item.otherNames[subject]; declared != "" {
+		if declared := x.Mapping.otherNames[subject]; declared != "" {
 			at = position(declared)
 		} else if own, found := reading.NameColumn(titles, max(position(subject), 0)); found && own != first {
 			at = own
@@ -38,20 +38,20 @@ func (n *subjectNames) locate(x *index, header []column) {
 }
 
 // of returns the current row's name for a subject column, or nothing if no column has it.
-func (n *subjectNames) of(x *index, r row, subjectColumn int) []string {
-	if subjectColumn == 0 && x.item.IsMatch() {
-		return r.values
+func (n *subjectNames) of(x *Index, r Row, subjectColumn int) []string {
+	if subjectColumn == 0 && x.Mapping.IsMatch() {
+		return r.Values
 	}
-	if at := x.item.position(x.item.NameField); at >= 0 { // such an item has only one subject column
-		return r.values[at : at+1]
+	if at := x.Mapping.Position(x.Mapping.NameField); at >= 0 { // such an item has only one subject column
+		return r.Values[at : at+1]
 	} else if subjectColumn == 0 {
 		return nil
 	}
 	if n.columns == nil {
-		n.locate(x, r.header)
+		n.locate(x, r.Header)
 	}
-	if at := n.columns[subjectColumn]; at >= 0 && at < len(r.cells) {
-		return r.cells[at : at+1]
+	if at := n.columns[subjectColumn]; at >= 0 && at < len(r.Cells) {
+		return r.Cells[at : at+1]
 	}
 	return nil
 }

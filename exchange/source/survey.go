@@ -12,14 +12,15 @@ import (
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/source/quality"
 )
 
 // A survey profiles the rows of one load, and says which of them are in force.
 type survey struct {
-	item  *mapping
+	item  *Mapping
 	asOf  time.Time // the time of the data
 	known hindsight // with which the rows are judged
-	// outdated is set once lookBack is certain to return errReadAgain. The remaining rows then need only judgeRow.
+	// outdated is set once lookBack is certain to return ErrReadAgain. The remaining rows then need only judgeRow.
 	outdated bool
 
 	// From the first row on:
@@ -49,7 +50,7 @@ type judgedColumn struct {
 
 // A judgement says whether a row counts.
 type judgement struct {
-	status rowStatus
+	status RowStatus
 	cause  entryKind // unless it is in force
 	column string    // that has decided
 }
@@ -61,38 +62,38 @@ func (j *judgement) worsen(other judgement) {
 	}
 }
 
-func newSurvey(item *mapping) survey {
+func newSurvey(item *Mapping) survey {
 	return survey{item: item, asOf: item.clock(), known: item.lastHindsight()}
 }
 
-func (s *survey) begin(header []column) error {
+func (s *survey) begin(header []Column) error {
 	m := s.item
-	for _, name := range m.contract.required {
-		if !slices.ContainsFunc(header, func(c column) bool { return sameName(c.name, name) }) {
-			return errNoContractColumn(name)
+	for _, name := range m.Contract.Required {
+		if !slices.ContainsFunc(header, func(c Column) bool { return sameName(c.Name, name) }) {
+			return ErrNoContractColumn(name)
 		}
 	}
-	s.day = m.dayOf(s.asOf)
+	s.day = m.DayOf(s.asOf)
 	s.width = len(header)
 	var columns []profile.Column
 	for at, c := range header {
-		name := strings.Clone(c.name)
-		rule := m.ruleOf(name)
-		repeats := func(other column) bool { return sameName(other.name, name) }
+		name := strings.Clone(c.Name)
+		rule := m.RuleOf(name)
+		repeats := func(other Column) bool { return sameName(other.Name, name) }
 		if name == "" || slices.ContainsFunc(header[:at], repeats) || slices.ContainsFunc(header[at+1:], repeats) {
 			name = reading.ByPosition(at)
-			rule = reading.NewRule(c.name, m.contract.byColumn[profile.Fold(name)].answers(), m.format)
+			rule = reading.NewRule(c.Name, m.Contract.byColumn[profile.Fold(name)].answers(), m.CellFormat)
 		}
-		if c.declared {
+		if c.Declared {
 			rule = rule.As(reading.Harmless)
 		}
 		spec := m.specOf(c)
 		spec.Status = rule.Kind == reading.Status
 		s.judge(name, rule)
-		columns = append(columns, profile.Column{Name: strings.Clone(c.name), Spec: spec})
+		columns = append(columns, profile.Column{Name: strings.Clone(c.Name), Spec: spec})
 	}
 	for _, name := range []string{reading.MarkColumn, reading.SheetColumn, reading.HeadingColumn} {
-		s.judge(name, m.ruleOf(name))
+		s.judge(name, m.RuleOf(name))
 	}
 	s.builder = profile.NewBuilder(columns)
 	s.cells = make([]string, len(s.columns))
@@ -108,36 +109,36 @@ func (s *survey) judge(name string, rule reading.Rule) {
 	s.columns = append(s.columns, judgedColumn{Tally: tally, name: name, members: map[string]int{}})
 }
 
-func (m *mapping) specOf(c column) profile.Spec {
-	terms := m.contract.byColumn[profile.Fold(c.name)]
-	f, mapped := m.fieldIn(c.name)
+func (m *Mapping) specOf(c Column) profile.Spec {
+	terms := m.Contract.byColumn[profile.Fold(c.Name)]
+	f, mapped := m.fieldIn(c.Name)
 	_, selects := m.param(f.Name)
 	spec := profile.Spec{Title: f.Title, Labels: selects || m.isKey(f), Grouped: terms.grouped(),
 		Varies: terms.Varies || len(terms.NotInForce) > 0, Declared: terms.meanings()}
 	spec.Declared = slices.Concat(spec.Declared, f.Values, literalTexts(slices.Collect(maps.Keys(m.codes[f.Name]))))
-	if c.declared {
+	if c.Declared {
 		spec.Role = profile.Subject
-		spec.Varies = spec.Varies || slices.Contains(m.notSubjects, c.name)
+		spec.Varies = spec.Varies || slices.Contains(m.NotSubjects, c.Name)
 	} else if mapped {
 		spec.Role = m.roleOf(f)
 	}
 	return spec
 }
 
-func (m *mapping) roleOf(f exchange.CatalogueField) profile.Role {
+func (m *Mapping) roleOf(f exchange.CatalogueField) profile.Role {
 	switch {
 	case f.Type == "date":
 		return profile.Date
-	case f.Type == "number" && m.isAmount(m.position(f.Name)):
+	case f.Type == "number" && m.IsAmount(m.Position(f.Name)):
 		return profile.Amount
 	}
 	return profile.Text
 }
 
 // add takes a well-formed row. subject is as for profile.Builder.Add.
-func (s *survey) add(r row, subject string) (judged judgement, err error) {
+func (s *survey) add(r Row, subject string) (judged judgement, err error) {
 	if s.builder == nil {
-		if err := s.begin(r.header); err != nil {
+		if err := s.begin(r.Header); err != nil {
 			return judgement{status: undeclared}, err
 		}
 	}
@@ -147,14 +148,14 @@ func (s *survey) add(r row, subject string) (judged judgement, err error) {
 }
 
 // judgeRow is add without the profile, for a row after the first.
-func (s *survey) judgeRow(r row, subject string) (judged judgement) {
+func (s *survey) judgeRow(r Row, subject string) (judged judgement) {
 	cells := s.cells[:s.width]
 	for i := range cells {
-		cells[i] = normalize.Text(r.cells[i])
+		cells[i] = normalize.Text(r.Cells[i])
 	}
-	s.enter(r.sheet)
-	s.cells[s.width] = s.outside.Mark(r.mark, cells, s.known.notes)
-	s.cells[s.width+1] = r.sheet
+	s.enter(r.Sheet)
+	s.cells[s.width] = s.outside.Mark(r.Mark, cells, s.known.notes)
+	s.cells[s.width+1] = r.Sheet
 	s.cells[s.width+2] = s.outside.Section
 	if s.foreign != "" {
 		judged = judgement{undeclared, foreignSubject, s.foreign}
@@ -162,7 +163,7 @@ func (s *survey) judgeRow(r row, subject string) (judged judgement) {
 	s.families.next(cells, subject)
 	for at := range s.columns {
 		c := &s.columns[at]
-		v := c.Add(s.cells[at], r.line)
+		v := c.Add(s.cells[at], r.Line)
 		if v.Force != reading.InForce {
 			judged.worsen(judgement{statusFor(v.Force, c.Title()), unknownStatus, c.name})
 		}
@@ -171,7 +172,7 @@ func (s *survey) judgeRow(r row, subject string) (judged judgement) {
 		}
 	}
 	judged.worsen(s.judgeByFamily(judged.status))
-	if judged.status < notInForce {
+	if judged.status < NotInForce {
 		s.counted++
 	}
 	if judged.status == undeclared {
@@ -181,9 +182,9 @@ func (s *survey) judgeRow(r row, subject string) (judged judgement) {
 }
 
 // takeHeading reports whether a row is a heading such as 本年度减员, and no record.
-func (s *survey) takeHeading(r row) bool {
-	s.enter(r.sheet)
-	return len(r.header) > 1 && s.outside.TakeHeading(r.cells)
+func (s *survey) takeHeading(r Row) bool {
+	s.enter(r.Sheet)
+	return len(r.Header) > 1 && s.outside.TakeHeading(r.Cells)
 }
 
 // enter ends the section of the last heading if another sheet begins.
@@ -203,28 +204,28 @@ func (s *survey) noteMention(column string) {
 }
 
 // finish returns the load's profile, and adds to the report what can be shown of it.
-func (s *survey) finish(state loadState, r *Report) *measuredLoad {
-	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(state.layout)
+func (s *survey) finish(state LoadState, r *quality.Report) *measuredLoad {
+	p := cmp.Or(s.builder, profile.NewBuilder(nil)).Finish(state.Layout)
 	p.InForce = s.counted
 	p.Duplicates = r.Duplicates
-	for _, name := range slices.Sorted(maps.Keys(s.item.contract.Columns)) {
-		terms := s.item.contract.byColumn[profile.Fold(name)]
+	for _, name := range slices.Sorted(maps.Keys(s.item.Contract.Columns)) {
+		terms := s.item.Contract.byColumn[profile.Fold(name)]
 		if ends := slices.Concat(terms.NotInForce, terms.HouseholdNotInForce); len(ends) > 0 {
 			p.Filter += fmt.Sprint(name, ends)
 		}
 	}
 	r.NotInForce = p.Rows - p.InForce
 	r.Profile = s.describe(p)
-	return &measuredLoad{Profile: p, stated: state.stated}
+	return &measuredLoad{Profile: p, stated: state.Stated}
 }
 
-// profileOf measures the rows of one subject. The header must have the columns that the contract names.
-func (m *mapping) profileOf(header []column, rows [][]string) *Profile {
+// ProfileOf measures the rows of one subject. The header must have the columns that the contract names.
+func (m *Mapping) ProfileOf(header []Column, rows [][]string) *quality.Profile {
 	s := newSurvey(m)
 	for _, cells := range rows {
-		_, _ = s.add(row{header: header, cells: cells}, "the subject") // only a missing column is an error
+		_, _ = s.add(Row{Header: header, Cells: cells}, "the subject") // only a missing column is an error
 	}
-	var r Report
-	s.finish(loadState{}, &r)
+	var r quality.Report
+	s.finish(LoadState{}, &r)
 	return r.Profile
 }

@@ -79,8 +79,8 @@ func (s *survey) reachesSome(sign familySign) bool {
 }
 
 // judgeByFamily returns what the other rows of its household mean for the current row, which has its own status.
-func (s *survey) judgeByFamily(own rowStatus) (judged judgement) {
-	if own >= notInForce {
+func (s *survey) judgeByFamily(own RowStatus) (judged judgement) {
+	if own >= NotInForce {
 		return judged
 	}
 	for _, sign := range s.known.families[s.families.current] {

@@ -18,25 +18,25 @@ type hindsight struct {
 	notes    reading.Notes
 }
 
-// errReadAgain reports that the rows were judged without the hindsight that the item now has.
-var errReadAgain = errors.New("the rows must be read again")
+// ErrReadAgain reports that the rows were judged without the hindsight that the item now has.
+var ErrReadAgain = errors.New("the rows must be read again")
 
-// withHindsight repeats a pass over all rows while it returns errReadAgain.
-func withHindsight[T any](pass func() (T, error)) (result T, err error) {
+// WithHindsight repeats a pass over all rows while it returns ErrReadAgain.
+func WithHindsight[T any](pass func() (T, error)) (result T, err error) {
 	const maxPasses = 6 // the kinds settle after the first, the households after the second, and again for a stated date
 	for range maxPasses {
-		if result, err = pass(); !errors.Is(err, errReadAgain) {
+		if result, err = pass(); !errors.Is(err, ErrReadAgain) {
 			return result, err
 		}
 	}
-	return result, heldf("the rows keep changing")
+	return result, Heldf("the rows keep changing")
 }
 
-func (m *mapping) lastHindsight() hindsight { return *cmp.Or(m.hindsight.Load(), &hindsight{}) }
+func (m *Mapping) lastHindsight() hindsight { return *cmp.Or(m.hindsight.Load(), &hindsight{}) }
 
-// forgetFamilies prepares for a load in which some household has probably changed. Its first pass then ends early,
+// ForgetFamilies prepares for a load in which some household has probably changed. Its first pass then ends early,
 // instead of being wasted in full.
-func (m *mapping) forgetFamilies() {
+func (m *Mapping) ForgetFamilies() {
 	h := m.lastHindsight()
 	h.families = nil
 	m.hindsight.Store(&h)
@@ -54,7 +54,7 @@ func (h hindsight) equal(other hindsight) bool {
 		h.notes.Equal(other.notes)
 }
 
-// lookBack returns errReadAgain if all rows together change the judgement of some.
+// lookBack returns ErrReadAgain if all rows together change the judgement of some.
 func (s *survey) lookBack(layout profile.Layout) error {
 	h := hindsight{kinds: map[string]reading.Kind{}, notes: s.outside.ReadNotes(layout.Notes)}
 	if layout.Leavers != "" {
@@ -77,5 +77,5 @@ func (s *survey) lookBack(layout profile.Layout) error {
 		return nil
 	}
 	s.item.hindsight.Store(&h)
-	return errReadAgain
+	return ErrReadAgain
 }

@@ -6,15 +6,16 @@ import (
 	"slices"
 
 	"xinqiao/exchange/source/internal/profile"
+	"xinqiao/exchange/source/quality"
 )
 
-func (s *survey) describe(p *profile.Profile) *Profile {
-	shown := &Profile{Units: p.Units, Sheets: p.OtherSheets, UnreadSheets: p.UnreadSheets, Pages: p.Pages,
-		Declared: s.item.contract.declared, Contract: s.item.contract.Settled(s.item.titleOf).Terms()}
+func (s *survey) describe(p *profile.Profile) *quality.Profile {
+	shown := &quality.Profile{Units: p.Units, Sheets: p.OtherSheets, UnreadSheets: p.UnreadSheets, Pages: p.Pages,
+		Declared: s.item.Contract.Declared, Contract: s.item.Contract.Settled(s.item.titleOf).Terms()}
 	s.read(p, shown)
 	shown.Proposals = append(shown.Proposals, s.propose(p)...)
 	for _, c := range p.Columns {
-		out := ColumnProfile{Name: c.Name, Label: c.Label(), Dominant: c.Dominant,
+		out := quality.ColumnProfile{Name: c.Name, Label: c.Label(), Dominant: c.Dominant,
 			BlankPercent: int(math.Ceil(100 * float64(c.Shape.Blank) / float64(p.Rows)))}
 		if c.Coded() {
 			out.Values = map[string]int{}
@@ -35,19 +36,19 @@ func (s *survey) describe(p *profile.Profile) *Profile {
 }
 
 // propose returns the proposals about stand-ins and sheets. Those about rows in force are a columnReport's.
-func (s *survey) propose(p *profile.Profile) (all []Proposal) {
+func (s *survey) propose(p *profile.Profile) (all []quality.Proposal) {
 	for _, c := range p.Columns {
 		f, _ := s.item.fieldIn(c.Name)
 		for _, value := range slices.Sorted(maps.Keys(c.StandIns)) {
-			same := func(declared string) bool { return s.item.comparable(f, declared) == s.item.comparable(f, value) }
+			same := func(declared string) bool { return s.item.Comparable(f, declared) == s.item.Comparable(f, value) }
 			if !slices.ContainsFunc(c.Declared, same) {
-				all = append(all, Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value], Proposed: SetNoValue,
-					Yes: SetNoValue, No: SetRealValues})
+				all = append(all, quality.Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value], Proposed: quality.SetNoValue,
+					Yes: quality.SetNoValue, No: quality.SetRealValues})
 			}
 		}
 	}
 	for _, sheet := range p.OtherSheets {
-		all = append(all, Proposal{Value: sheet, Yes: SetSheets, No: SetIgnoredSheets})
+		all = append(all, quality.Proposal{Value: sheet, Yes: quality.SetSheets, No: quality.SetIgnoredSheets})
 	}
 	return all
 }

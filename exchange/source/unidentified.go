@@ -12,6 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/source/quality"
 )
 
 // unidentifiedRows are the rows that may count and have no usable number. Each could be about the subject of any
@@ -25,10 +26,10 @@ type unidentifiedRows struct {
 }
 
 // noteUnidentified takes a well-formed row that may count.
-func (x *index) noteUnidentified(r row) {
+func (x *Index) noteUnidentified(r Row) {
 	var names []string
 	lacksNumber := false
-	for i, id := range x.owners {
+	for i, id := range x.Owners {
 		if id.State == normalize.Damaged && !id.Rounded() && !strings.Contains(id.Key, "*") {
 			x.unidentified.addNames(x.names.of(x, r, i)) // the quarantine allows for only one typing error
 		}
@@ -38,17 +39,17 @@ func (x *index) noteUnidentified(r row) {
 		name := x.names.of(x, r, i)
 		names = append(names, name...)
 		// A blank further subject is ordinary, as for a home without a co-owner.
-		lacksNumber = lacksNumber || i == 0 || !isNothing(r.subjects[i]) || name != nil && !isNothing(name[0])
+		lacksNumber = lacksNumber || i == 0 || !isNothing(r.Subjects[i]) || name != nil && !isNothing(name[0])
 	}
 	if lacksNumber && !isBlankForm(r) {
-		x.unidentified.add(r.line, names)
+		x.unidentified.add(r.Line, names)
 	}
 }
 
 // isBlankForm reports whether a row has only its serial number, as the unused lines of a form do.
-func isBlankForm(r row) bool {
-	for at, c := range r.header {
-		if normalize.Text(r.cells[at]) != "" && !normalize.IsSerialTitle(c.name) {
+func isBlankForm(r Row) bool {
+	for at, c := range r.Header {
+		if normalize.Text(r.Cells[at]) != "" && !normalize.IsSerialTitle(c.Name) {
 			return false
 		}
 	}
@@ -108,24 +109,24 @@ func (u *unidentifiedRows) check(name string) error {
 	switch {
 	case u.Nobodys && (name == "" || len(u.Names) == 0):
 	case name == "":
-		return nameDenial(exchange.DenyIncomplete, "some rows have no usable number, and the request states no name")
+		return NameDenial(exchange.DenyIncomplete, "some rows have no usable number, and the request states no name")
 	case u.Names[nameHash(name)], u.Names[nameHash(withSurnameOf(name))]:
-		return nameDenial(exchange.DenyIncomplete, "a row without a usable number has the subject's name")
+		return NameDenial(exchange.DenyIncomplete, "a row without a usable number has the subject's name")
 	}
 	return nil
 }
 
 // takesName reports whether a request can state the subject's name.
-func (m *mapping) takesName() bool { return m.NameField != "" || m.IsMatch() }
+func (m *Mapping) takesName() bool { return m.NameField != "" || m.IsMatch() }
 
 // settle decides by what the owner has accepted. If that is not enough, it adds an open question to the report.
-func (u *unidentifiedRows) settle(m *mapping, r *Report) {
+func (u *unidentifiedRows) settle(m *Mapping, r *quality.Report) {
 	percent := 100 * float64(u.Rows) / float64(max(r.Rows, 1))
 	u.Nobodys = percent <= m.maxNobodys
 	if u.Nobodys || percent <= m.maxUnidentified && m.takesName() && len(u.Names) <= maxSuspects {
 		return
 	}
-	r.setIncomplete("%d of %d rows have no usable number, and could be anybody's: "+
+	r.SetIncomplete("%d of %d rows have no usable number, and could be anybody's: "+
 		"fill in the numbers, or have the owner answer the open question", u.Rows, r.Rows)
 	var lines []string
 	for _, line := range u.Lines {
@@ -137,7 +138,7 @@ func (u *unidentifiedRows) settle(m *mapping, r *Report) {
 	// The margin keeps the question from returning when a few other rows leave.
 	const margin = 1.1
 	share, _ := strconv.ParseFloat(fmt.Sprintf("%.2g", margin*percent), 64)
-	r.Profile.Proposals = append(slices.Clip(r.Profile.Proposals), Proposal{Rows: u.Rows,
+	r.Profile.Proposals = append(slices.Clip(r.Profile.Proposals), quality.Proposal{Rows: u.Rows,
 		Value: strconv.FormatFloat(math.Min(share, 100), 'f', -1, 64), Lines: strings.Join(lines, ", "),
-		ByName: m.takesName(), Yes: SetMaxNobodys, No: SetMaxUnidentified})
+		ByName: m.takesName(), Yes: quality.SetMaxNobodys, No: quality.SetMaxUnidentified})
 }

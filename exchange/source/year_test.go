@@ -18,6 +18,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
+	. "xinqiao/exchange/source/internal/sourcetest"
 )
 
 // The columns of a generated register.
@@ -254,26 +255,26 @@ func deliverYear(t *testing.T, day func(*yearRegister)) (falseHolds []string, pl
 		today: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC), hidden: true}
 	r.add(300)
 	day(r)
-	h := newHomes(t)
-	h.item.Fields = append(h.item.Fields, exchange.CatalogueField{Name: "kind", Type: "text"})
-	h.counts = source.OpenRowCounts(h.dir, nil).WithKeys(h.keys)
-	h.clock.now = r.today
+	h := NewHomes(t)
+	h.Item.Fields = append(h.Item.Fields, exchange.CatalogueField{Name: "kind", Type: "text"})
+	h.Counts = source.OpenRowCounts(h.Dir, nil).WithKeys(h.Keys)
+	h.Clock.Now = r.today
 	delivered := r.today
 	deliver := func(content string) (isHeld bool) {
 		delivered = delivered.Add(time.Second)
-		h.exportAt(content, delivered)
-		return h.Department != nil && (h.ask(idNone, noHome) != "true" || h.Reports()[0].Held)
+		h.ExportAt(content, delivered)
+		return h.Sources != nil && (h.Ask(IDNone, NoHome) != "true" || h.Reports()[0].Held)
 	}
 	deliver(r.save(r.rows))
-	h.open("tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 号码, "+
-		"fields: {cert: 证号, area: 金额, kind: 用途}, contract: {}}}}", h.dir, marriage)
+	h.Open("tables: {dir: %q, items: {%s: {about: person, file: r.csv, subject: 号码, "+
+		"fields: {cert: 证号, area: 金额, kind: 用途}, contract: {}}}}", h.Dir, Marriage)
 	for n := 1; n < 365; n++ {
 		r.today = r.today.AddDate(0, 0, 1)
 		day(r)
 		delivered = r.today
 		if deliver(r.save(r.rows)) {
 			falseHolds = append(falseHolds, h.Reports()[0].Incomplete)
-			h.must(h.Accept(t.Context(), marriage, len(r.rows)))
+			h.Must(h.Accept(t.Context(), Marriage, len(r.rows)))
 		}
 		if n%5 > 0 {
 			continue

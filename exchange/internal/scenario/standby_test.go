@@ -30,7 +30,8 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 	"xinqiao/ledger/timestamp"
 )
 
@@ -117,12 +118,12 @@ func (h pairHost) stampOf(t *testing.T, entry uint64) timestamp.Stamp {
 func TestStandbyWithExports(t *testing.T) {
 	t.Parallel()
 	c, item := nodetest.NewWorkday(t), demo.Catalogue(demo.Minzheng)[0]
-	table := source.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
+	table := export.Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{}}
 	for _, f := range item.Fields {
 		table.Fields[f.Name] = "v"
 	}
-	sources := must(yaml.Marshal(map[string]any{"sources": map[string]source.Config{
-		"exports": {Tables: &source.Tables{Dir: ".", Items: map[exchange.Item]source.Table{item.Item: table}}}}}))(t)
+	sources := must(yaml.Marshal(map[string]any{"sources": map[string]department.Config{
+		"exports": {Tables: &export.Config{Dir: ".", Items: map[exchange.Item]export.Table{item.Item: table}}}}}))(t)
 	config := c.Site(demo.Minzheng).Config
 	must(0, os.WriteFile(config, append(must(os.ReadFile(config))(t), sources...), 0o600))(t)
 	addTimestamps(t, c, config)

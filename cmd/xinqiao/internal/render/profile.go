@@ -8,11 +8,11 @@ import (
 
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // SourceProfile prints a load's profile, the item's contract and the questions that it leaves open. p may be nil.
-func SourceProfile(l *cli.Locale, w io.Writer, p *source.Profile) {
+func SourceProfile(l *cli.Locale, w io.Writer, p *quality.Profile) {
 	if p == nil {
 		return
 	}
@@ -42,14 +42,14 @@ func SourceProfile(l *cli.Locale, w io.Writer, p *source.Profile) {
 }
 
 // SourceReading prints the summary that an item's owner confirms.
-func SourceReading(l *cli.Locale, w io.Writer, r *source.Reading) {
+func SourceReading(l *cli.Locale, w io.Writer, r *quality.Reading) {
 	for _, line := range r.Summary() {
 		fmt.Fprintf(w, "    %s\n", cli.Visible(l.Translate(line.Text)))
 	}
 }
 
 // SourceQuestions prints an item's open questions, with the flags that answer them. p may be nil.
-func SourceQuestions(l *cli.Locale, w io.Writer, p *source.Profile) {
+func SourceQuestions(l *cli.Locale, w io.Writer, p *quality.Profile) {
 	say := func(m *exchange.Message) string { return cli.Visible(l.Translate(m)) }
 	if len(p.OpenQuestions()) == 0 {
 		return
@@ -70,7 +70,7 @@ func SourceQuestions(l *cli.Locale, w io.Writer, p *source.Profile) {
 }
 
 // answerFlag returns the flag of item add that gives an answer, quoted for a shell.
-func answerFlag(l *cli.Locale, p *source.Profile, q source.Proposal, setting source.Setting) string {
+func answerFlag(l *cli.Locale, p *quality.Profile, q quality.Proposal, setting quality.Setting) string {
 	value := q.Value
 	if q.Column != "" {
 		value = p.Label(q.Column) + ":" + value
@@ -83,9 +83,9 @@ func answerFlag(l *cli.Locale, p *source.Profile, q source.Proposal, setting sou
 }
 
 // identifierFlags returns the flags that answer a doubt about an undeclared column of identifiers, or "".
-func identifierFlags(r *source.Reading, doubt *exchange.Message) (yes, no string) {
+func identifierFlags(r *quality.Reading, doubt *exchange.Message) (yes, no string) {
 	var subjects []string
-	for _, id := range cmp.Or(r, &source.Reading{}).Identifiers {
+	for _, id := range cmp.Or(r, &quality.Reading{}).Identifiers {
 		if id.Subject {
 			subjects = append(subjects, id.Label)
 		} else if !id.Other && len(doubt.Args) == 1 && doubt.Args[0] == id.Label {

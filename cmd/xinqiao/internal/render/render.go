@@ -12,7 +12,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/policy/calendar"
 	"xinqiao/policy/rule"
 )
@@ -88,7 +88,7 @@ func WithLate(cmd *cobra.Command, day string, late int) string {
 const findingsShown = 20
 
 // SourceReport prints the counts and findings of one item.
-func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
+func SourceReport(l *cli.Locale, w io.Writer, r quality.Report) {
 	summary := l.Text("rows not read")
 	if r.Scanned {
 		summary = fmt.Sprintf(
@@ -124,7 +124,7 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 		}
 	}
 	sourceChecks(l, w, r.Checks)
-	shown, omitted := map[source.FindingKind]int{}, false
+	shown, omitted := map[quality.FindingKind]int{}, false
 	for _, f := range r.Findings {
 		if shown[f.Kind]++; shown[f.Kind] > findingsShown {
 			omitted = true
@@ -140,7 +140,7 @@ func SourceReport(l *cli.Locale, w io.Writer, r source.Report) {
 }
 
 // sourceChecks prints each check's result, and below it what to do.
-func sourceChecks(l *cli.Locale, w io.Writer, checks []source.Check) {
+func sourceChecks(l *cli.Locale, w io.Writer, checks []quality.Check) {
 	if len(checks) > 0 {
 		fmt.Fprintln(w, l.Text("  checks of the source:"))
 	}

@@ -25,7 +25,7 @@ import (
 	"xinqiao/exchange/internal/oversight/offline"
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 )
 
 // ownRecords has the wife log in through the identity provider, and use her own records and her child's.
@@ -87,7 +87,7 @@ func (c *city) setMaritalStatus(status string) {
 	i := slices.IndexFunc(record.Fields, func(f material.FieldValue) bool { return f.Field == "marital_status" })
 	record.Fields[i].Value = status
 	signer := engine.Sum(must(cert.DecodePEM(must(os.ReadFile(in("sign.pem"))))))
-	vault := must(source.OpenVault(in("vault"), keys, engine))
+	vault := must(vault.Open(in("vault"), keys, engine))
 	must(demo.Issue(engine, keys, signer, vault, demo.Minzheng, wife, c.Now()))
 }
 

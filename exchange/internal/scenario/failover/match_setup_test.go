@@ -22,7 +22,8 @@ import (
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 )
 
 const (
@@ -85,14 +86,14 @@ func (s *matchSuite) writeFiles(t *testing.T, n *demo.Network) {
 	cfg := must(node.Load(n.Site(holder).Config))(t)
 	var catalogue []json.RawMessage
 	check(t, json.Unmarshal(must(os.ReadFile(cfg.Catalogue))(t), &catalogue))
-	tables := &source.Tables{Dir: writeRegister(t), Items: map[exchange.Item]source.Table{}}
+	tables := &export.Config{Dir: writeRegister(t), Items: map[exchange.Item]export.Table{}}
 	for _, item := range matchItems() {
 		catalogue = append(catalogue, matchExample(t, "item.json", item))
-		tables.Items[item] = source.Table{About: exchange.Roll, File: "deaths.csv", Subject: "身份证号",
+		tables.Items[item] = export.Table{About: exchange.Roll, File: "deaths.csv", Subject: "身份证号",
 			Fields: map[exchange.Field]string{"name": "姓名"}}
 	}
 	check(t, os.WriteFile(cfg.Catalogue, must(json.Marshal(catalogue))(t), 0o600))
-	sources := must(yaml.Marshal(map[string]map[string]source.Config{"sources": {"deaths": {Tables: tables}}}))(t)
+	sources := must(yaml.Marshal(map[string]map[string]department.Config{"sources": {"deaths": {Tables: tables}}}))(t)
 	replaceInFile(t, n.Site(holder).Config, "\nlisten:", "\n"+string(sources)+"listen:")
 
 	site := n.Site(requester)

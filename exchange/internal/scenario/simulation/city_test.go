@@ -22,6 +22,8 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 	"xinqiao/policy/rule"
 )
 
@@ -286,20 +288,20 @@ func (s *simulation) writeConfig(dept string) {
 			c.Operators = append(c.Operators,
 				node.Operator{ID: name, Role: handler, Key: filepath.Join(s.outside, string(name)+".pub")})
 		}
-		tables := &source.Tables{Dir: "exports", Items: s.tables(dept)}
-		c.Sources = map[string]source.Config{"exports": {Tables: tables}}
+		tables := &export.Config{Dir: "exports", Items: s.tables(dept)}
+		c.Sources = map[string]department.Config{"exports": {Tables: tables}}
 	}
 	draft := filepath.Join(s.Dir, "node.yaml") // a standby may copy the file at any moment
 	writeFile(draft, must(yaml.Marshal(c)))
 	check(os.Rename(draft, s.site(dept).Config))
 }
 
-func (s *simulation) tables(dept string) map[exchange.Item]source.Table {
-	tables := map[exchange.Item]source.Table{}
+func (s *simulation) tables(dept string) map[exchange.Item]export.Table {
+	tables := map[exchange.Item]export.Table{}
 	about := map[itemKind]exchange.SubjectKind{registerItem: exchange.Person, tableItem: exchange.Area,
 		matchItem: exchange.Roll, parentItem: exchange.Person, classifiedItem: exchange.Person}
 	for _, it := range filter(heldBy(dept), func(it item) bool { return about[it.kind] != "" }) {
-		t := source.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
+		t := export.Table{About: about[it.kind], File: it.fileName() + ".csv", Fields: map[exchange.Field]string{}}
 		if it.kind != tableItem {
 			t.Subject = "citizen_no"
 		} else { // or a remark would withhold its row

@@ -33,7 +33,7 @@ func plantedFaults() []plantedFault {
 			"../policy/guards.go", "slices.Contains(to.Roles, f.Role)",
 			`slices.Contains(to.Roles, f.Role) || PLANTED && f.Role == "reviewer" && f.Item.Class() == "register"`},
 		{"a changed export is ignored", truthful,
-			"source/export_load.go", "if previous.has(v.hash) && (",
+			"source/export/load.go", "if previous.has(v.hash) && (",
 			"if PLANTED && previous != nil || previous.has(v.hash) && ("},
 		{"an uncorrected field is served", truthful,
 			"broker/reader_withheld.go", "} else if withheld {", "} else if withheld && !PLANTED {"},

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 	"xinqiao/ledger"
 )
 
@@ -19,7 +19,7 @@ type Facts struct {
 	Now         time.Time
 	Config      host.Config // as of the start; Systems and Sources may have been reloaded since
 	Systems     []admin.Caller
-	Sources     map[string]source.Config
+	Sources     map[string]department.Config
 	Status      admin.ClusterStatus
 	Member      ledger.Member
 	RestoreTest time.Time // zero if there was none

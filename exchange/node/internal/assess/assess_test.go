@@ -11,13 +11,15 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/service"
 )
 
 // wellRun returns a node whose operator has applied every remedy.
 func wellRun() Facts {
 	now := time.Now()
-	f := Facts{Now: now, RestoreTest: now.AddDate(0, 0, -179), Sources: map[string]source.Config{},
+	f := Facts{Now: now, RestoreTest: now.AddDate(0, 0, -179), Sources: map[string]department.Config{},
 		Systems: []admin.Caller{{Name: "counter", Signature: true, Ends: now.AddDate(1, 0, 0)}},
 		Status: admin.ClusterStatus{Ready: true, Entries: 9, Cosigned: 9, CosignQuorum: 3, FailureTolerance: 1,
 			LastBackup: &now, Syslog: &admin.SyslogStatus{TLS: true, LastDelivery: now},
@@ -55,7 +57,7 @@ func find(t *testing.T, f Facts, number string) admin.Clause {
 }
 
 func TestEachShortcomingFailsItsClause(t *testing.T) {
-	database := &source.Database{URLFile: filepath.Join(t.TempDir(), "url")}
+	database := &database.Config{URLFile: filepath.Join(t.TempDir(), "url")}
 	if err := os.WriteFile(database.URLFile, []byte("postgres://a:b@db/c?sslmode=disable"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -78,9 +80,9 @@ func TestEachShortcomingFailsItsClause(t *testing.T) {
 		{"8.4 h)", met, "签名私钥保存在软件", func(f *Facts) { f.Status.Custody = admin.Custody{} }},
 		{"8.4 h)", met, "尚无其他部门", func(f *Facts) { f.Status.CosignQuorum = 1 }},
 		{"8.1.4.2 c)", operator, "counter", func(f *Facts) { f.Systems[0].Ends = f.Now }},
-		{"8.1.4.8 a)", met, "homes", func(f *Facts) { f.Sources["homes"] = source.Config{Database: database} }},
+		{"8.1.4.8 a)", met, "homes", func(f *Facts) { f.Sources["homes"] = department.Config{Database: database} }},
 		{"8.1.4.8 a)", met, "cars", func(f *Facts) {
-			f.Sources["cars"] = source.Config{Service: &source.Service{PlainHTTP: true}}
+			f.Sources["cars"] = department.Config{Service: &service.Config{PlainHTTP: true}}
 		}},
 		{"8.1.4.8 a)", met, "：日志平台", func(f *Facts) { f.Status.Syslog.TLS = false }},
 		{"8.1.4.9 a)", met, "没有备份", func(f *Facts) { f.Status.LastBackup = nil }},

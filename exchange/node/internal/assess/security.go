@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 )
 
 func keyPlace(use string, inDevice bool) admin.Finding {
@@ -48,12 +48,12 @@ func (f Facts) gateway() admin.Finding {
 		"提供网关的认证证书和 TLCP 抓包记录，并用防火墙禁止绕过网关")
 }
 
-func (f Facts) sourcesWhere(match func(source.Config) bool) []string {
+func (f Facts) sourcesWhere(match func(department.Config) bool) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(f.Sources)), func(n string) bool { return !match(f.Sources[n]) })
 }
 
 func (f Facts) encryptedLinks() admin.Finding {
-	plain := f.sourcesWhere(source.Config.AllowsPlaintext)
+	plain := f.sourcesWhere(department.Config.AllowsPlaintext)
 	if s := f.Status.Syslog; s != nil && !s.TLS {
 		plain = append(plain, "日志平台 "+s.Address)
 	}
@@ -69,7 +69,7 @@ func (f Facts) outgoingLinks() admin.Finding {
 }
 
 func (f Facts) exports() admin.Finding {
-	names := f.sourcesWhere(func(c source.Config) bool { return c.Tables != nil })
+	names := f.sourcesWhere(func(c department.Config) bool { return c.Tables != nil })
 	if len(names) == 0 {
 		return met("未使用导出文件作为数据源")
 	}

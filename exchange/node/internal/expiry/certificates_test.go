@@ -12,7 +12,8 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/service"
 )
 
 func TestTLSFiles(t *testing.T) {
@@ -28,8 +29,8 @@ func TestTLSFiles(t *testing.T) {
 	got := dates{}
 	got.addFiles(host.Config{Portal: &host.Portal{Cert: chain},
 		Systems: []host.System{{Name: "a", Webhook: &host.Webhook{CA: bundle}}, {Name: "b", Webhook: &host.Webhook{}}},
-		Sources: map[string]source.Config{"tax": {Service: &source.Service{CA: bundle, Cert: chain,
-			Items: map[exchange.Item]source.Question{"tax/income": {}}}}}})
+		Sources: map[string]department.Config{"tax": {Service: &service.Config{CA: bundle, Cert: chain,
+			Items: map[exchange.Item]service.Item{"tax/income": {}}}}}})
 	want := dates{
 		{"tls-file", "portal.cert"}:              now.Add(time.Hour),
 		{"tls-file", "sources.tax.service.cert"}: now.Add(time.Hour),

@@ -21,7 +21,7 @@ import (
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/node/internal/stamping"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
 	"xinqiao/policy/profile"
@@ -95,7 +95,7 @@ type Config struct {
 	Vault string `yaml:"vault"`
 	// Sources are the department's own systems, each under a name for logs. They have the
 	// items that they name, and the vault the others.
-	Sources map[string]source.Config `yaml:"sources,omitempty"`
+	Sources map[string]department.Config `yaml:"sources,omitempty"`
 	// Systems are the department systems that may call the exchange API.
 	Systems []System `yaml:"systems"`
 	// Contact is where people reach this department about their data, a telephone number

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 )
 
 // notPaths lists, by type, the fields of Config whose text names no file of the node.
@@ -95,7 +95,7 @@ func TestFilesHaveEveryPath(t *testing.T) {
 	kinds := reflect.ValueOf(c.Sources[""])
 	clear(c.Sources)
 	for i := range kinds.NumField() { // a source has only one kind
-		var own source.Config
+		var own department.Config
 		reflect.ValueOf(&own).Elem().Field(i).Set(kinds.Field(i))
 		c.Sources[kinds.Type().Field(i).Name] = own
 	}

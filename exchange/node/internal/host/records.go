@@ -4,7 +4,7 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/supply/manifest"
 	"xinqiao/exchange/internal/supply/vaultdir"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/vault"
 	"xinqiao/ledger/store"
 )
 
@@ -50,8 +50,8 @@ func (h *Host) OpenManifest(db *records.DB) {
 }
 
 // OpenVault opens the vault with its changes going through ChangeVault.
-func (h *Host) OpenVault() (*source.Vault, error) {
-	vault, err := source.OpenVault(h.Config.Vault, h.ID.Keys, h.ID.Engine)
+func (h *Host) OpenVault() (*vault.Vault, error) {
+	vault, err := vault.Open(h.Config.Vault, h.ID.Keys, h.ID.Engine)
 	if err == nil {
 		vault.Intercept(h.ChangeVault)
 		vault.UseManifest(h.Manifest)

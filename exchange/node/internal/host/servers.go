@@ -12,7 +12,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/seal"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
 )
 
 // The holds of the settings that Host.CheckHold knows.
@@ -59,7 +60,7 @@ func Fingerprints(e gm.Engine, paths ...string) (all []string) {
 
 // ServerOf returns what decides which server answers for a source: its addresses without the password, the CAs that
 // it is checked with, and whether it is checked at all. It is nil for exports.
-func ServerOf(e gm.Engine, c source.Config) []string {
+func ServerOf(e gm.Engine, c department.Config) []string {
 	var values []string
 	if s := c.Service; s != nil {
 		values = append(Fingerprints(e, s.CA), s.URL)
@@ -87,7 +88,7 @@ func ServerOf(e gm.Engine, c source.Config) []string {
 	return append(values, u.String())
 }
 
-func databaseURL(db *source.Database) (*url.URL, error) {
+func databaseURL(db *database.Config) (*url.URL, error) {
 	text, err := os.ReadFile(db.URLFile)
 	if err != nil {
 		return nil, err

@@ -10,7 +10,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 )
 
 func TestRestoreBringsBackOrNamesEachFile(t *testing.T) {
@@ -20,8 +22,8 @@ func TestRestoreBringsBackOrNamesEachFile(t *testing.T) {
 	c := host.Config{Genesis: at("genesis.json"), Data: at("data"),
 		Portal: &host.Portal{Cert: at("portal.pem"), Key: at("portal.key"),
 			Clients: []host.PortalClient{{Issuer: "a", SecretFile: at("secret")}}},
-		Sources: map[string]source.Config{"db": {Database: &source.Database{URLFile: at("url"),
-			Queries: map[exchange.Item]source.Query{"a/b": {}}}}}}
+		Sources: map[string]department.Config{"db": {Database: &database.Config{URLFile: at("url"),
+			Queries: map[exchange.Item]database.Query{"a/b": {}}}}}}
 	names := []string{"genesis.json", "members.json", "issuers/a.pem", "portal.pem", "portal.key", "secret",
 		"url", "ca"}
 	for _, name := range names {
@@ -64,9 +66,9 @@ func TestMissingExports(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := missingExports(host.Config{Sources: map[string]source.Config{
-		"database": {Database: &source.Database{}},
-		"exports": {Tables: &source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{
+	got := missingExports(host.Config{Sources: map[string]department.Config{
+		"database": {Database: &database.Config{}},
+		"exports": {Tables: &export.Config{Dir: dir, Items: map[exchange.Item]export.Table{
 			"a/kept": {File: "kept.csv"}, "a/unhashed": {File: "unhashed.csv"},
 			"a/sheet-1": {File: "lost.xlsx"}, "a/sheet-2": {File: "lost.xlsx"},
 		}}},

@@ -16,7 +16,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/supply/vaultdir"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 )
 
 // TestBackupPartsAreSigned: whoever can open a backup has the key of its envelope and can
@@ -179,7 +180,7 @@ func TestBackupHasTheMatters(t *testing.T) {
 func TestListBackupFiles(t *testing.T) {
 	t.Parallel()
 	c := host.Config{Rules: t.TempDir(), Data: t.TempDir(),
-		Sources: map[string]source.Config{"register": {Tables: &source.Tables{Dir: t.TempDir()}}}}
+		Sources: map[string]department.Config{"register": {Tables: &export.Config{Dir: t.TempDir()}}}}
 	target, link := filepath.Join(t.TempDir(), "rule"), filepath.Join(c.Rules, "linked.yaml")
 	if err := os.Symlink(target, link); err != nil {
 		t.Fatal(err)

@@ -15,17 +15,20 @@ import (
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
+	"xinqiao/exchange/source/service"
 )
 
 // CheckSources reads every source as a starting node would, and reports on each item. It needs neither keys nor a
 // running node. progress may be nil; see source.Office.
-func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Item, int)) ([]source.Report, error) {
+func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Item, int)) ([]quality.Report, error) {
 	items, err := host.ReadAllItems(c)
 	if err != nil {
 		return nil, err
 	}
 	reports, err := CheckItems(ctx, c, items, time.Now, progress)
-	if slices.ContainsFunc(reports, func(r source.Report) bool { return r.Uncompared }) {
+	if slices.ContainsFunc(reports, func(r quality.Report) bool { return r.Uncompared }) {
 		loaded, _ := loadedSources(ctx, c) // without a node, the reports say what was not compared
 		addHolds(reports, loaded)
 	}
@@ -33,10 +36,10 @@ func CheckSources(ctx context.Context, c host.Config, progress func(exchange.Ite
 }
 
 // addHolds takes the comparison with the reference from the node, which has the keys, where it has read as many rows.
-func addHolds(reports, loaded []source.Report) {
+func addHolds(reports, loaded []quality.Report) {
 	for i := range reports {
 		r := &reports[i]
-		at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item && l.Rows == r.Rows })
+		at := slices.IndexFunc(loaded, func(l quality.Report) bool { return l.Item == r.Item && l.Rows == r.Rows })
 		if at < 0 || !r.Uncompared {
 			continue
 		}
@@ -51,14 +54,14 @@ func addHolds(reports, loaded []source.Report) {
 
 // CheckItems is CheckSources with a catalogue that need not be on file.
 func CheckItems(ctx context.Context, c host.Config, items []exchange.CatalogueItem, clock func() time.Time,
-	progress func(exchange.Item, int)) ([]source.Report, error) {
+	progress func(exchange.Item, int)) ([]quality.Report, error) {
 	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: clock, Population: c.Population,
 		Progress: progress, IndexDir: c.Data, RowCounts: source.ReadRowCounts(c.Vault)}
-	var all source.Department
-	var refused []source.Report
+	var all department.Sources
+	var refused []quality.Report
 	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
 		if err := all.Attach(name, c.Sources[name], office); err != nil {
-			refused = append(refused, source.Report{Source: name, Error: err.Error()})
+			refused = append(refused, quality.Report{Source: name, Error: err.Error()})
 		}
 	}
 	all.Retire(sources.Retired(c))
@@ -77,7 +80,7 @@ func (d *doctor) sources(ctx context.Context) {
 	office := source.Office{Items: items, Engine: gm.Emmansun(), Clock: d.clock, Population: d.cfg.Population,
 		IndexDir: d.cfg.Data, RowCounts: source.ReadRowCounts(d.cfg.Vault)}
 	for _, name := range slices.Sorted(maps.Keys(d.cfg.Sources)) {
-		var own source.Department
+		var own department.Sources
 		if err := own.Attach(name, d.cfg.Sources[name], office); err != nil {
 			d.add("source "+name, FindingFail, ReasonSource, err.Error())
 			continue
@@ -97,8 +100,8 @@ func (d *doctor) sources(ctx context.Context) {
 }
 
 // readSource reads a source as this release does. If no node has reported, it adds the reports to loaded.
-func (d *doctor) readSource(ctx context.Context, name string, own *source.Department, loaded []source.Report,
-	reported bool) []source.Report {
+func (d *doctor) readSource(ctx context.Context, name string, own *department.Sources, loaded []quality.Report,
+	reported bool) []quality.Report {
 	if err := own.Probe(ctx); errors.Is(err, source.ErrMapping) { // the reports carry its other errors
 		d.add("source "+name, FindingFail, ReasonSource, err.Error())
 		return loaded
@@ -110,14 +113,14 @@ func (d *doctor) readSource(ctx context.Context, name string, own *source.Depart
 	}
 	if d.otherProgram { // it cannot say what it denies now, so every row that this version denies may be new
 		for _, r := range next {
-			d.found = append(d.found, upgradeWarnings(r, rowEffects(source.Report{}, r))...)
+			d.found = append(d.found, upgradeWarnings(r, rowEffects(quality.Report{}, r))...)
 		}
 	}
 	return append(loaded, next...)
 }
 
 // sourceFindings returns the state of an item's data, and a warning for each of its open questions.
-func sourceFindings(r source.Report) (found []Finding) {
+func sourceFindings(r quality.Report) (found []Finding) {
 	const maxQuestions = 20 // source check has all
 	questions := r.Profile.QuestionsWithRemedies()
 	checks := r.OpenChecks()
@@ -152,28 +155,28 @@ func sourceFindings(r source.Report) (found []Finding) {
 }
 
 // checkFinding warns of a check of an item's database.
-func checkFinding(r source.Report, key *exchange.Message, english string) Finding {
+func checkFinding(r quality.Report, key *exchange.Message, english string) Finding {
 	return Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonSourceUnchecked,
 		Value: fmt.Sprintf("%s: %s", r.Item, english), ValueKey: exchange.Messagef("%s: %v", r.Item, key)}
 }
 
 // notLoaded warns of configured items that the running node does not have.
-func (d *doctor) notLoaded(configured, loaded []source.Report) {
+func (d *doctor) notLoaded(configured, loaded []quality.Report) {
 	for _, c := range configured {
 		if !slices.ContainsFunc(loaded,
-			func(r source.Report) bool { return r.Source == c.Source && r.Item == c.Item }) {
+			func(r quality.Report) bool { return r.Source == c.Source && r.Item == c.Item }) {
 			d.add("source "+c.Source, FindingWarn, ReasonSourceStale, string(c.Item))
 		}
 	}
 }
 
-func judgeSource(r source.Report) (state string, why Reason, value string) {
+func judgeSource(r quality.Report) (state string, why Reason, value string) {
 	switch {
 	case r.Error != "":
 		return FindingFail, ReasonSourceSilent, r.Error
 	case r.Incomplete != "":
 		return FindingFail, ReasonSourceData, r.Incomplete
-	case r.Warning == source.WrongNameWarning:
+	case r.Warning == service.WrongNameWarning:
 		return FindingWarn, ReasonSourceByName, r.Summary()
 	case r.Warning != "" && !r.Scanned:
 		return FindingWarn, ReasonSourceUnscanned, r.Summary()
@@ -188,7 +191,7 @@ func judgeSource(r source.Report) (state string, why Reason, value string) {
 }
 
 // loadedSources asks the running node over its admin socket.
-func loadedSources(ctx context.Context, c host.Config) ([]source.Report, error) {
+func loadedSources(ctx context.Context, c host.Config) ([]quality.Report, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.Timeout)
 	defer cancel()
 	return admin.ProbeSources().Call(ctx, admin.NewClient(c.Data), admin.None{})

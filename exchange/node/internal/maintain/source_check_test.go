@@ -7,16 +7,17 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
+	"xinqiao/exchange/source/service"
 )
 
 func TestEachOpenQuestionIsAWarning(t *testing.T) {
 	t.Parallel()
-	sent, err := json.Marshal(source.Report{Source: "s", Item: "a/b", Scanned: true, Profile: &source.Profile{
-		Proposals: []source.Proposal{{Column: "状态", Value: "停保", Rows: 7, Yes: source.SetInForce,
-			No: source.SetNotInForce}},
+	sent, err := json.Marshal(quality.Report{Source: "s", Item: "a/b", Scanned: true, Profile: &quality.Profile{
+		Proposals: []quality.Proposal{{Column: "状态", Value: "停保", Rows: 7, Yes: quality.SetInForce,
+			No: quality.SetNotInForce}},
 		Doubts: []*exchange.Message{exchange.Messagef("rare values (%d)", 2)}}})
-	var r source.Report
+	var r quality.Report
 	if err != nil || json.Unmarshal(sent, &r) != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +35,7 @@ func TestEachOpenQuestionIsAWarning(t *testing.T) {
 
 func TestSearchByNameIsAWarning(t *testing.T) {
 	t.Parallel()
-	found := sourceFindings(source.Report{Source: "s", Item: "a/b", Warning: source.WrongNameWarning})
+	found := sourceFindings(quality.Report{Source: "s", Item: "a/b", Warning: service.WrongNameWarning})
 	if len(found) != 1 || found[0].State != FindingWarn || found[0].Reason != ReasonSourceByName {
 		t.Errorf("%+v", found)
 	}
@@ -43,8 +44,8 @@ func TestSearchByNameIsAWarning(t *testing.T) {
 func TestAgeingDataIsAWarningBeforeTheUpgradeToo(t *testing.T) {
 	t.Parallel()
 	asOf := time.Date(2026, 11, 1, 4, 0, 0, 0, exchange.Zone())
-	loaded := []source.Report{{Source: "s", Item: "a/b", Scanned: true}}
-	upgradeFindings(loaded, []source.Report{{Item: "a/b", AsOf: asOf, Expires: asOf.AddDate(0, 0, 21)}})
+	loaded := []quality.Report{{Source: "s", Item: "a/b", Scanned: true}}
+	upgradeFindings(loaded, []quality.Report{{Item: "a/b", AsOf: asOf, Expires: asOf.AddDate(0, 0, 21)}})
 	found := sourceFindings(loaded[0])
 	if f := found[len(found)-1]; f.State != FindingWarn || f.Reason != ReasonSourceAgeing ||
 		f.Value != "a/b: the data is of 2026-11-01, and is served only until 2026-11-22" {
@@ -54,9 +55,9 @@ func TestAgeingDataIsAWarningBeforeTheUpgradeToo(t *testing.T) {
 
 func TestEachOpenCheckIsAFinding(t *testing.T) {
 	t.Parallel()
-	r := source.Report{Source: "s", Item: "a/b", Scanned: true, Checks: []source.Check{
-		{Result: source.CheckFine, Detail: "fine"}, {Result: source.CheckNotFine, Detail: "some rows"},
-		{Result: source.CheckUnknown, Withholds: source.WithholdsAbsences, Detail: "withheld"}}}
+	r := quality.Report{Source: "s", Item: "a/b", Scanned: true, Checks: []quality.Check{
+		{Result: quality.CheckFine, Detail: "fine"}, {Result: quality.CheckNotFine, Detail: "some rows"},
+		{Result: quality.CheckUnknown, Withholds: quality.WithholdsAbsences, Detail: "withheld"}}}
 	var got string
 	for _, f := range sourceFindings(r) {
 		got += fmt.Sprintln(f.State, f.Reason, f.Value)
@@ -68,36 +69,36 @@ func TestEachOpenCheckIsAFinding(t *testing.T) {
 
 func TestUpgradeFindings(t *testing.T) {
 	t.Parallel()
-	masked := source.Finding{Kind: source.BadCell, Line: 2, Column: "phone", Cause: "masked", Remedy: "unmask"}
-	doubtful := source.Finding{Kind: source.Doubtful, Line: 5, Cause: "in a remark", Remedy: "declare"}
+	masked := quality.Finding{Kind: quality.BadCell, Line: 2, Column: "phone", Cause: "masked", Remedy: "unmask"}
+	doubtful := quality.Finding{Kind: quality.Doubtful, Line: 5, Cause: "in a remark", Remedy: "declare"}
 	const denials = "a/b: after the upgrade, rows that cause denials: "
 	for _, c := range []struct {
-		now, next source.Report
+		now, next quality.Report
 		want      string
 	}{
-		{next: source.Report{Incomplete: "short"}, want: `a/b: after the upgrade it gives no "no record": short`},
-		{now: source.Report{Incomplete: "short"}, next: source.Report{Incomplete: "short"}},
-		{now: source.Report{Incomplete: "unidentified"}, next: source.Report{Held: true, Incomplete: "round"},
+		{next: quality.Report{Incomplete: "short"}, want: `a/b: after the upgrade it gives no "no record": short`},
+		{now: quality.Report{Incomplete: "short"}, next: quality.Report{Incomplete: "short"}},
+		{now: quality.Report{Incomplete: "unidentified"}, next: quality.Report{Held: true, Incomplete: "round"},
 			want: `a/b: after the upgrade it is held, and gives no "no record", list, total, table or match: round`},
-		{now: source.Report{Held: true, Incomplete: "round"}, next: source.Report{Held: true, Incomplete: "round"}},
-		{next: source.Report{Error: "too large"}, want: "a/b: after the upgrade it cannot be read: too large"},
-		{next: source.Report{BadCells: 2, Findings: []source.Finding{masked, masked}},
+		{now: quality.Report{Held: true, Incomplete: "round"}, next: quality.Report{Held: true, Incomplete: "round"}},
+		{next: quality.Report{Error: "too large"}, want: "a/b: after the upgrade it cannot be read: too large"},
+		{next: quality.Report{BadCells: 2, Findings: []quality.Finding{masked, masked}},
 			want: denials + "2, first at line 2, column phone: masked; unmask"},
-		{now: source.Report{BadCells: 1}, next: source.Report{BadCells: 1, Findings: []source.Finding{masked}}},
-		{next: source.Report{Doubtful: 1, Findings: []source.Finding{doubtful}},
+		{now: quality.Report{BadCells: 1}, next: quality.Report{BadCells: 1, Findings: []quality.Finding{masked}}},
+		{next: quality.Report{Doubtful: 1, Findings: []quality.Finding{doubtful}},
 			want: denials + "1, first at line 5: in a remark; declare"},
-		{next: source.Report{Repaired: 1, Findings: []source.Finding{{Kind: source.Repaired}}}},
-		{next: source.Report{Checks: []source.Check{{Result: source.CheckUnknown, Detail: "lag"}}},
+		{next: quality.Report{Repaired: 1, Findings: []quality.Finding{{Kind: quality.Repaired}}}},
+		{next: quality.Report{Checks: []quality.Check{{Result: quality.CheckUnknown, Detail: "lag"}}},
 			want: "a/b: after the upgrade: lag"},
-		{next: source.Report{Uncovered: []*exchange.Message{exchange.Messagef("2025")}},
+		{next: quality.Report{Uncovered: []*exchange.Message{exchange.Messagef("2025")}},
 			want: "a/b: after the upgrade: 2025"},
-		{now: source.Report{Scanned: true, NotInForce: 3}, next: source.Report{Scanned: true, NotInForce: 1},
+		{now: quality.Report{Scanned: true, NotInForce: 3}, next: quality.Report{Scanned: true, NotInForce: 1},
 			want: "a/b: after the upgrade, not_in_force leaves out 1 rows instead of 3"},
 	} {
 		c.now.Item = "a/b"
 		c.next.Item = "a/b"
 		var got string
-		for _, f := range upgradeFindings([]source.Report{c.now}, []source.Report{c.next}) {
+		for _, f := range upgradeFindings([]quality.Report{c.now}, []quality.Report{c.next}) {
 			got += f.Value
 		}
 		if got != c.want {
@@ -108,12 +109,12 @@ func TestUpgradeFindings(t *testing.T) {
 
 func TestUpgradeSeparatesPresentAndComingChecks(t *testing.T) {
 	t.Parallel()
-	noted := source.Check{Name: "lag", Result: source.CheckUnknown, Detail: "keeps responding"}
-	lag := source.Check{Name: "lag", Result: source.CheckUnknown, Withholds: source.WithholdsAll, Detail: "lag"}
-	limit := source.Check{Name: "row_limit", Result: source.CheckNotFine, Withholds: source.WithholdsAbsences,
+	noted := quality.Check{Name: "lag", Result: quality.CheckUnknown, Detail: "keeps responding"}
+	lag := quality.Check{Name: "lag", Result: quality.CheckUnknown, Withholds: quality.WithholdsAll, Detail: "lag"}
+	limit := quality.Check{Name: "row_limit", Result: quality.CheckNotFine, Withholds: quality.WithholdsAbsences,
 		Detail: "limit"}
-	loaded := []source.Report{{Item: "a/b", Scanned: true, Checks: []source.Check{noted, limit}}}
-	found := upgradeFindings(loaded, []source.Report{{Item: "a/b", Scanned: true, Checks: []source.Check{lag, limit}}})
+	loaded := []quality.Report{{Item: "a/b", Scanned: true, Checks: []quality.Check{noted, limit}}}
+	found := upgradeFindings(loaded, []quality.Report{{Item: "a/b", Scanned: true, Checks: []quality.Check{lag, limit}}})
 	var got string
 	for _, f := range append(found, sourceFindings(loaded[0])...) {
 		got += fmt.Sprintln(f.State, f.Reason, f.Value)

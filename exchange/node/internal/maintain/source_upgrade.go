@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // upgradeFindings warns of what will change when the node restarts with this release. loaded are the reports of the
 // running node, and next are those of this program on the same data.
-func upgradeFindings(loaded, next []source.Report) (found []Finding) {
+func upgradeFindings(loaded, next []quality.Report) (found []Finding) {
 	for _, r := range next {
-		var now source.Report
-		if at := slices.IndexFunc(loaded, func(l source.Report) bool { return l.Item == r.Item }); at >= 0 {
+		var now quality.Report
+		if at := slices.IndexFunc(loaded, func(l quality.Report) bool { return l.Item == r.Item }); at >= 0 {
 			now = loaded[at]
 			loaded[at].Profile = r.Profile // which has the open questions
 			loaded[at].Expires = r.Expires
@@ -26,9 +26,9 @@ func upgradeFindings(loaded, next []source.Report) (found []Finding) {
 }
 
 // isOnlyNoted reports whether a node of an earlier release keeps responding although it cannot make a check.
-func isOnlyNoted(c source.Check) bool { return c.Result == source.CheckUnknown && c.Withholds == "" }
+func isOnlyNoted(c quality.Check) bool { return c.Result == quality.CheckUnknown && c.Withholds == "" }
 
-func upgradeWarnings(r source.Report, effects []*exchange.Message) (found []Finding) {
+func upgradeWarnings(r quality.Report, effects []*exchange.Message) (found []Finding) {
 	for _, effect := range effects {
 		message := exchange.Messagef("%s: %v", r.Item, effect)
 		found = append(found, Finding{Check: "source " + r.Source, State: FindingWarn, Reason: ReasonUpgradeData,
@@ -38,7 +38,7 @@ func upgradeWarnings(r source.Report, effects []*exchange.Message) (found []Find
 }
 
 // itemEffects describes the changes that concern all requests for an item.
-func itemEffects(now, next source.Report) (effects []*exchange.Message) {
+func itemEffects(now, next quality.Report) (effects []*exchange.Message) {
 	if next.Error != "" && now.Error == "" {
 		effects = append(effects, exchange.Messagef("after the upgrade it cannot be read: %s", next.Error))
 	}
@@ -51,7 +51,7 @@ func itemEffects(now, next source.Report) (effects []*exchange.Message) {
 			translatable(next.Incomplete, next.IncompleteKey)))
 	}
 	for _, c := range next.OpenChecks() {
-		unchanged := slices.ContainsFunc(now.OpenChecks(), func(before source.Check) bool {
+		unchanged := slices.ContainsFunc(now.OpenChecks(), func(before quality.Check) bool {
 			return before.Name == c.Name && before.Result == c.Result && before.Withholds == c.Withholds
 		})
 		if !unchanged {
@@ -76,9 +76,9 @@ func itemEffects(now, next source.Report) (effects []*exchange.Message) {
 
 // rowEffects describes the kinds of row that cause more denials than now, with the first such row in each column. It
 // compares counts, because a running node does not send its findings.
-func rowEffects(now, next source.Report) (effects []*exchange.Message) {
+func rowEffects(now, next quality.Report) (effects []*exchange.Message) {
 	type group struct {
-		kind   source.FindingKind
+		kind   quality.FindingKind
 		column string
 	}
 	counts := map[group]int{}
@@ -88,7 +88,7 @@ func rowEffects(now, next source.Report) (effects []*exchange.Message) {
 	for _, f := range next.Findings {
 		rows := counts[group{f.Kind, f.Column}]
 		delete(counts, group{f.Kind, f.Column})
-		if rows == 0 || f.Kind == source.Repaired || next.Count(f.Kind) <= now.Count(f.Kind) {
+		if rows == 0 || f.Kind == quality.Repaired || next.Count(f.Kind) <= now.Count(f.Kind) {
 			continue
 		}
 		place := exchange.Messagef("line %d", f.Line)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // served returns the lines of /metrics that start with prefix, each of which is one series.
@@ -61,7 +61,7 @@ func TestPeerSeriesAreBounded(t *testing.T) {
 
 func TestItemSeriesAreBounded(t *testing.T) {
 	t.Parallel()
-	reports := make([]source.Report, 3000)
+	reports := make([]quality.Report, 3000)
 	for i := range reports {
 		reports[i].Item = exchange.Item(fmt.Sprintf("test/%04d", i))
 	}

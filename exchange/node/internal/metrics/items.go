@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // maxItems is how many items get series of their own. The reference states the resulting number of series.
@@ -16,7 +16,7 @@ const maxItems = 1000
 type itemFaults struct{ held, failing, failures float64 }
 
 // Items reports the faults of each item's source. If there are too many items, those with a fault keep their names.
-func (s Scrape) Items(reports []source.Report, failures map[exchange.Item]uint64) {
+func (s Scrape) Items(reports []quality.Report, failures map[exchange.Item]uint64) {
 	faults := map[exchange.Item]itemFaults{}
 	for item, count := range failures {
 		faults[item] = itemFaults{failures: float64(count)}

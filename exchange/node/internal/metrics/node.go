@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/node/internal/health"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // Crypto reports the certificates, the channels to other nodes, and the cryptographic work done.
@@ -43,8 +43,8 @@ func (s Scrape) counters(name, help, label string, totals map[string]uint64) {
 }
 
 // Sources reports the loaded data, summed over all items.
-func (s Scrape) Sources(reports []source.Report, silent bool) {
-	sum := func(of func(source.Report) float64) (total float64) {
+func (s Scrape) Sources(reports []quality.Report, silent bool) {
+	sum := func(of func(quality.Report) float64) (total float64) {
 		for _, report := range reports {
 			total += of(report)
 		}
@@ -52,16 +52,16 @@ func (s Scrape) Sources(reports []source.Report, silent bool) {
 	}
 	s.Gauge("source_silent", "1 while a data source is not responding correctly.", Bool(silent))
 	s.Gauge("source_rows", "Rows in the loaded exports and database scans.",
-		sum(func(r source.Report) float64 { return float64(r.Rows) }))
+		sum(func(r quality.Report) float64 { return float64(r.Rows) }))
 	s.Gauge("source_items_unreliable", "Items for which some requests are denied because of the loaded data.",
-		sum(func(r source.Report) float64 { return Bool(r.Error == "" && !r.Reliable()) }))
+		sum(func(r quality.Report) float64 { return Bool(r.Error == "" && !r.Reliable()) }))
 	s.Gauge("source_items_held", "Items whose data is empty, has shrunk sharply or is being reloaded.",
-		sum(func(r source.Report) float64 { return Bool(r.Held) }))
-	for _, kind := range []source.FindingKind{
-		source.Repaired, source.Quarantined, source.Unidentified, source.Duplicate, source.BadCell, source.Doubtful,
+		sum(func(r quality.Report) float64 { return Bool(r.Held) }))
+	for _, kind := range []quality.FindingKind{
+		quality.Repaired, quality.Quarantined, quality.Unidentified, quality.Duplicate, quality.BadCell, quality.Doubtful,
 	} {
 		s.Gauge("source_findings", "Irregular rows and cells in the loaded exports and database scans.",
-			sum(func(r source.Report) float64 { return float64(r.Count(kind)) }), "kind", string(kind))
+			sum(func(r quality.Report) float64 { return float64(r.Count(kind)) }), "kind", string(kind))
 	}
 }
 

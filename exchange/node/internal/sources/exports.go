@@ -16,6 +16,8 @@ import (
 	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 	"xinqiao/ledger"
 	"xinqiao/ledger/durable"
 )
@@ -106,7 +108,7 @@ func Prepare(ctx context.Context, h *host.Host, c host.Config) (outdated []strin
 			verified.Store(item, hash)
 			return nil
 		}}
-	all := source.Department{IndexCache: newIndexCache(h)}
+	all := department.Sources{IndexCache: newIndexCache(h)}
 	for name, own := range c.Sources {
 		if own.Tables != nil {
 			err = errors.Join(err, all.Attach(name, own, office))
@@ -154,6 +156,6 @@ func ExportPaths(c host.Config) map[exchange.Item]string {
 	return paths
 }
 
-func newIndexCache(h *host.Host) *source.IndexCache {
-	return source.NewIndexCache(filepath.Join(h.Config.Data, "source-index"), h.ID.Keys, h.ID.Engine, h.Log)
+func newIndexCache(h *host.Host) *export.IndexCache {
+	return export.NewIndexCache(filepath.Join(h.Config.Data, "source-index"), h.ID.Keys, h.ID.Engine, h.Log)
 }

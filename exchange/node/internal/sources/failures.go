@@ -8,6 +8,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/attachment"
+	"xinqiao/exchange/source/bulk"
 )
 
 // Failures counts, for each item, the requests that met an outage of its source. The counts are public, so they
@@ -71,7 +73,7 @@ func isOutage(from sourceKind, err error) bool {
 	}
 	for _, noOutage := range []error{
 		lookup.ErrFoundRecord, lookup.ErrDamaged, lookup.ErrName,
-		source.ErrMismatch, source.ErrPart, source.ErrPreparing,
+		source.ErrMismatch, attachment.ErrInvalid, bulk.ErrPreparing,
 	} {
 		if errors.Is(err, noOutage) {
 			return false

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/bulk"
 )
 
 func TestOnlyOutagesAreCountedByItem(t *testing.T) {
@@ -33,7 +34,7 @@ func TestOnlyOutagesAreCountedByItem(t *testing.T) {
 		"another's record":      {inSystem, source.ErrMismatch, 0},
 		"unreadable attachment": {inSystem, fmt.Errorf("%w: %w", lookup.ErrFoundRecord, context.DeadlineExceeded), 0},
 		"unreadable vault file": {inVault, errors.New("permission denied"), 0},
-		"table being prepared":  {inExport, source.ErrPreparing, 0},
+		"table being prepared":  {inExport, bulk.ErrPreparing, 0},
 		"lookup to be repeated": {inExport, errOvertaken, 0},
 		"ledger without quorum": {inExport, &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeNoQuorum}, 0},
 	} {

@@ -21,6 +21,11 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/source/quality"
+	"xinqiao/exchange/source/service"
 	"xinqiao/ledger"
 )
 
@@ -121,27 +126,27 @@ func (s *Set) ConfirmContract(ctx context.Context, item exchange.Item, by string
 }
 
 // Reread returns an item's report after loading a new export, if there is one.
-func (s *Set) Reread(ctx context.Context, item exchange.Item) (source.Report, error) {
+func (s *Set) Reread(ctx context.Context, item exchange.Item) (quality.Report, error) {
 	if _, err := (loadSources{s}).Loaded(ctx, item); err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	for _, r := range s.Reports() {
 		if r.Item == item {
 			return r, nil
 		}
 	}
-	return source.Report{}, source.ErrResting
+	return quality.Report{}, source.ErrResting
 }
 
 // CompareExport is source.Department.CompareExport. It fails if the export at hand may not be the one in force.
 func (s *Set) CompareExport(ctx context.Context, item exchange.Item, path string, hash gm.Digest) (
-	source.Difference, error) {
+	export.Difference, error) {
 	if doubt := s.Loads.Doubt(item); doubt != nil {
-		return source.Difference{}, doubt
+		return export.Difference{}, doubt
 	}
 	now, done, err := s.take()
 	if err != nil {
-		return source.Difference{}, err
+		return export.Difference{}, err
 	}
 	defer done()
 	return now.CompareExport(ctx, item, path, hash)
@@ -176,7 +181,7 @@ func withoutConcurrency(o *source.Options) *source.Options {
 	return &rest
 }
 
-func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchange.Item]mapping, err error) {
+func readMappings(e gm.Engine, configs map[string]department.Config) (all map[exchange.Item]mapping, err error) {
 	all = map[exchange.Item]mapping{}
 	paths := ExportPaths(host.Config{Sources: configs})
 	for name, c := range configs {
@@ -188,15 +193,15 @@ func readMappings(e gm.Engine, configs map[string]source.Config) (all map[exchan
 			err = errors.Join(err, failed, unread)
 			all[item] = mapping{e.Sum(text), paths[item], name, server, provisions}
 		}
-		for item, table := range cmp.Or(c.Tables, &source.Tables{}).Items {
+		for item, table := range cmp.Or(c.Tables, &export.Config{}).Items {
 			table.Options = withoutConcurrency(table.Options)
 			add(item, table)
 		}
-		for item, query := range cmp.Or(c.Database, &source.Database{}).Queries {
+		for item, query := range cmp.Or(c.Database, &database.Config{}).Queries {
 			query.Options = withoutConcurrency(query.Options)
 			add(item, query)
 		}
-		for item, question := range cmp.Or(c.Service, &source.Service{}).Items {
+		for item, question := range cmp.Or(c.Service, &service.Config{}).Items {
 			question.Options = withoutConcurrency(question.Options)
 			add(item, question)
 		}

@@ -5,13 +5,13 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange/internal/core/strictyaml"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 )
 
 func TestConcurrencyIsNoPartOfAContract(t *testing.T) {
 	t.Parallel()
 	contract := func(more string) gm.Digest {
-		var configs map[string]source.Config
+		var configs map[string]department.Config
 		if err := strictyaml.Decode([]byte("db: {database: {queries: {a/b: {about: person"+more+"}}}}"),
 			&configs); err != nil {
 			t.Fatal(err)

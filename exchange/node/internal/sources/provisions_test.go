@@ -6,12 +6,12 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/export"
 )
 
 func TestProvisionsOfAContract(t *testing.T) {
 	t.Parallel()
-	var table source.Table
+	var table export.Table
 	err := yaml.Unmarshal([]byte(`{about: person, file: a.csv, subject: id, fields: {rent: 租金}, contract: {columns: {
   state: {confirmed: true, in_force: [kept, paused], not_in_force: [void], unconfirmed: [new]}}}}`), &table)
 	if err != nil {

@@ -21,6 +21,10 @@ import (
 	"xinqiao/exchange/material"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/source/quality"
 )
 
 // Set is the sources in use. When they are replaced, requests in progress finish on the old ones.
@@ -36,13 +40,13 @@ type Set struct {
 	now    *asked
 	silent atomic.Bool // one of them did not answer when it was asked last, or not as described
 
-	configs func() (map[string]source.Config, error)
+	configs func() (map[string]department.Config, error)
 	opened  *asked // by the last Open, whose callers take turns
 	host    *host.Host
 	counts  *source.RowCounts  // in the vault's directory, so that backups have them
-	indexes *source.IndexCache // in the data directory, so that backups do not
+	indexes *export.IndexCache // in the data directory, so that backups do not
 	exports sync.Mutex         // held while the ExportsFile changes
-	logins  source.Logins
+	logins  database.Logins
 	indexed chan struct{} // signals that a large export has been loaded or has failed
 }
 
@@ -67,7 +71,7 @@ func (s *Set) Silent() bool {
 // not give what the catalogue lists keeps the node from starting; a system that cannot be
 // reached does not, since it may come later. While other sources are in use, Open waits for large exports, so that
 // replacing those interrupts nothing. At start it does not wait.
-func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *source.Department, err error) {
+func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *department.Sources, err error) {
 	configs, err := s.configs()
 	if err != nil {
 		return nil, err
@@ -80,7 +84,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 	if err != nil {
 		return nil, err
 	}
-	all := &source.Department{Vault: vault, Logins: &s.logins, IndexCache: s.indexes}
+	all := &department.Sources{Vault: vault, Logins: &s.logins, IndexCache: s.indexes}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, all.Close())
@@ -116,7 +120,7 @@ func (s *Set) Open(ctx context.Context, items []exchange.CatalogueItem) (_ *sour
 }
 
 // Configs describes the sources in use. The caller must not change the result.
-func (s *Set) Configs() map[string]source.Config {
+func (s *Set) Configs() map[string]department.Config {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return cmp.Or(s.now, &asked{}).configs
@@ -156,8 +160,8 @@ func (s *Set) noteSilence(err error) {
 }
 
 type asked struct {
-	*source.Department
-	configs   map[string]source.Config
+	*department.Sources
+	configs   map[string]department.Config
 	mappings  map[exchange.Item]mapping
 	questions sync.WaitGroup
 	inUse     context.Context // ends when they are replaced
@@ -218,7 +222,7 @@ func (s *Set) RepairRows(subject exchange.Subject, item exchange.Item, slot []by
 }
 
 // Reports returns the counts of what is loaded, and the single findings only of the items detailed.
-func (s *Set) Reports(detailed ...exchange.Item) []source.Report {
+func (s *Set) Reports(detailed ...exchange.Item) []quality.Report {
 	now, done, err := s.take()
 	if err != nil {
 		return nil
@@ -292,11 +296,11 @@ func (s *Set) DropPart(subject exchange.Subject, item exchange.Item, p exchange.
 }
 
 // Use puts others in their place, or none, and closes those once nobody waits for them.
-func (s *Set) Use(next *source.Department) error {
+func (s *Set) Use(next *department.Sources) error {
 	s.mu.Lock()
 	before := s.now
 	if s.now = nil; next != nil {
-		s.now = &asked{Department: next, configs: s.opened.configs, mappings: s.opened.mappings}
+		s.now = &asked{Sources: next, configs: s.opened.configs, mappings: s.opened.mappings}
 		s.now.inUse, s.now.retire = context.WithCancel(context.Background())
 	}
 	s.mu.Unlock()
@@ -313,7 +317,7 @@ func (s *Set) Use(next *source.Department) error {
 }
 
 // prune deletes what is kept about the exports that are no longer read.
-func (s *Set) prune(inUse *source.Department) {
+func (s *Set) prune(inUse *department.Sources) {
 	s.indexes.Prune(inUse.IndexedExports())
 	if err := s.counts.Prune(inUse.Exports()); err != nil {
 		s.host.Log.Warn("failed to delete the record of an export's rows", "err", err)
@@ -357,7 +361,7 @@ func (s *Set) Watch(ctx context.Context) {
 
 // Probe loads new exports, large ones in the background, and checks that each source responds. It fails only if the
 // node is stopping.
-func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
+func (s *Set) Probe(ctx context.Context) ([]quality.Report, error) {
 	current, done, err := s.take()
 	if err != nil {
 		return nil, err
@@ -371,7 +375,7 @@ func (s *Set) Probe(ctx context.Context) ([]source.Report, error) {
 }
 
 // Accept ends the hold on an item or the doubt about its export, and returns its report.
-func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcceptance) ([]source.Report, error) {
+func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcceptance) ([]quality.Report, error) {
 	current, done, err := s.take()
 	if err != nil {
 		return nil, err
@@ -384,7 +388,7 @@ func (s *Set) Accept(ctx context.Context, by admin.Principal, a admin.SourceAcce
 		return nil, err
 	}
 	s.host.Log.Info("source accepted", "item", a.Item, "rows", a.Rows, "by", by.Name)
-	return slices.DeleteFunc(s.Reports(), func(r source.Report) bool { return r.Item != a.Item }), nil
+	return slices.DeleteFunc(s.Reports(), func(r quality.Report) bool { return r.Item != a.Item }), nil
 }
 
 func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.SourceAcceptance) error {
@@ -399,16 +403,16 @@ func (s *Set) accept(ctx context.Context, current *asked, by string, a admin.Sou
 
 // sourceConfigs returns a function that reads the sources from the file again. Sources that a program has set itself
 // stay as they are.
-func sourceConfigs(h *host.Host) func() (map[string]source.Config, error) {
+func sourceConfigs(h *host.Host) func() (map[string]department.Config, error) {
 	c := h.Config
-	read := func() (map[string]source.Config, error) {
+	read := func() (map[string]department.Config, error) {
 		now, err := h.Operators.Load(host.ConfigFile(c))
 		return now.Sources, err
 	}
 	if onFile, err := read(); err == nil && reflect.DeepEqual(onFile, c.Sources) {
 		return read
 	}
-	return func() (map[string]source.Config, error) { return c.Sources, nil }
+	return func() (map[string]department.Config, error) { return c.Sources, nil }
 }
 
 // CheckLogin logs in to the named source if it is a database. Call it before opening other connections, so that their

@@ -14,7 +14,8 @@ import (
 	"xinqiao/exchange/internal/supply/loads"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
 )
 
 func TestStandbyDeletesItsCopyWithTheUpload(t *testing.T) {
@@ -42,8 +43,8 @@ func TestStandbyDeletesItsCopyWithTheUpload(t *testing.T) {
 			follow := func(catalogue, file string) {
 				h.Config.Catalogue = filepath.Join(dir, "catalogue.json")
 				check(t, os.WriteFile(h.Config.Catalogue, []byte(catalogue), 0o600))
-				h.Config.Sources = map[string]source.Config{"exports": {Tables: &source.Tables{Dir: dir,
-					Items: map[exchange.Item]source.Table{item.Item: {File: file}}}}}
+				h.Config.Sources = map[string]department.Config{"exports": {Tables: &export.Config{Dir: dir,
+					Items: map[exchange.Item]export.Table{item.Item: {File: file}}}}}
 				check(t, installed.DeleteUnread(h, h.Config))
 			}
 			path, content, modified := filepath.Join(dir, "a.csv"), []byte("a register"), time.Unix(1_700_000_000, 0)

@@ -22,7 +22,7 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/exchange/table"
 	"xinqiao/policy/rule"
 )
@@ -160,7 +160,7 @@ func addItem(cmd *cobra.Command, r node.ItemDraft) error {
 			"Correct the data and repeat this command with --replace. If the data is right, publish the item and run:\n"+
 			"  xinqiao source accept %s --rows %d --config %s\n", r.Item, result.Report.Rows, cli.Visible(r.ConfigPath))
 	}
-	if slices.ContainsFunc(result.Report.Checks, func(c source.Check) bool { return c.Withholds != "" }) {
+	if slices.ContainsFunc(result.Report.Checks, func(c quality.Check) bool { return c.Withholds != "" }) {
 		cli.Notef(cmd, "\nThe item will withhold responses until you settle the checks of the source above.\n"+
 			"xinqiao source check repeats them.\n")
 	}

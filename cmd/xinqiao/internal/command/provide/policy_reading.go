@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
 	"xinqiao/policy"
 	"xinqiao/policy/rule"
 )
@@ -55,10 +55,10 @@ func firstRuled(next governance.Signing, book governance.RuleBook) (items []exch
 }
 
 // sourcesOf returns the export or the database of an item, without the other items.
-func sourcesOf(all map[string]source.Config, item exchange.Item) map[string]source.Config {
+func sourcesOf(all map[string]department.Config, item exchange.Item) map[string]department.Config {
 	for name, c := range all {
 		if only, has := c.Only(item); has {
-			return map[string]source.Config{name: only}
+			return map[string]department.Config{name: only}
 		}
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 func newSourceCommand() *cobra.Command {
@@ -65,7 +65,7 @@ The exit code is 1 if an item cannot be read, or some requests would be denied b
 				return cli.Hint(cli.Errorf("refused licence rows and unfinished imports: %d", len(rows)),
 					"repair and import them, or see and dismiss them with xinqiao licence refused")
 			}
-			unreliable := len(cli.Filter(reports, func(r source.Report) bool { return !r.Reliable() }))
+			unreliable := len(cli.Filter(reports, func(r quality.Report) bool { return !r.Reliable() }))
 			if unreliable > 0 {
 				return cli.Hint(cli.Errorf("%d of %d items cannot be answered reliably", unreliable, len(reports)),
 					"apply the remedies and check again; see xinqiao manual integrate/sources")
@@ -120,7 +120,7 @@ the change is real, accept the present load. xinqiao doctor shows its number of 
 	return cmd
 }
 
-func showSourceReports(cmd *cobra.Command, reports []source.Report, withheld ...exchange.Withheld) error {
+func showSourceReports(cmd *cobra.Command, reports []quality.Report, withheld ...exchange.Withheld) error {
 	l := cli.LocaleOf(cmd)
 	for i := range reports {
 		dropKeys(cmd, &reports[i])
@@ -150,7 +150,7 @@ func showSourceReports(cmd *cobra.Command, reports []source.Report, withheld ...
 }
 
 // dropKeys keeps the message keys out of -o json.
-func dropKeys(cmd *cobra.Command, r *source.Report) {
+func dropKeys(cmd *cobra.Command, r *quality.Report) {
 	if cli.WantsJSON(cmd) {
 		r.IncompleteKey, r.WarningKey = nil, nil
 		for i := range r.Checks {

@@ -17,6 +17,8 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/service"
 )
 
 // sourceTrial holds the flags with which source check shows the mapping of one response.
@@ -40,11 +42,11 @@ func (f *sourceTrial) requested() bool {
 	return f.item+f.subjectFile+f.responseFile != "" || len(f.params) > 0 || f.showValues
 }
 
-func (f *sourceTrial) request(cmd *cobra.Command) (r source.TrialRequest, err error) {
+func (f *sourceTrial) request(cmd *cobra.Command) (r service.TrialRequest, err error) {
 	if f.item == "" || f.subjectFile+f.responseFile == "" {
 		return r, cli.Usagef(cmd, "a trial needs --item, and --subject-file or --response")
 	}
-	r = source.TrialRequest{Item: exchange.Item(f.item), ShowValues: f.showValues}
+	r = service.TrialRequest{Item: exchange.Item(f.item), ShowValues: f.showValues}
 	if r.Params, err = apiform.ParseParams(f.params); err != nil {
 		return r, cli.UsageError(cmd, err)
 	}
@@ -72,20 +74,20 @@ func (f *sourceTrial) run(cmd *cobra.Command, cfg node.Config) error {
 		return err
 	}
 	office := source.Office{Items: append(published, drafts...), Clock: time.Now, Population: cfg.Population}
-	trial, err := source.Try(cmd.Context(), cfg.Sources, office, request)
+	trial, err := department.Try(cmd.Context(), cfg.Sources, office, request)
 	if err != nil {
 		return err
 	}
 	if err := cli.Show(cmd, trial, func(w io.Writer) { printSourceTrial(cmd, w, trial) }); err != nil {
 		return err
 	}
-	if trial.Outcome == source.TrialFailed {
+	if trial.Outcome == service.TrialFailed {
 		return cli.Hint(errors.New("the trial failed"), "see xinqiao manual integrate/services")
 	}
 	return nil
 }
 
-func printSourceTrial(cmd *cobra.Command, w io.Writer, t source.Trial) {
+func printSourceTrial(cmd *cobra.Command, w io.Writer, t service.Trial) {
 	l := cli.LocaleOf(cmd)
 	cell := func(text string) string {
 		if runes := []rune(text); len(runes) > 60 {

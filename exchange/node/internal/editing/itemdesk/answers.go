@@ -13,10 +13,11 @@ import (
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
-func questionNumber(q source.Proposal) int {
-	if q.Yes == source.SetHouseholdInForce {
+func questionNumber(q quality.Proposal) int {
+	if q.Yes == quality.SetHouseholdInForce {
 		q.Column = "household " + q.Column
 	}
 	return itemdraft.QuestionNumber(q.Column, q.Value)
@@ -45,12 +46,12 @@ func (v revisions) Answer(ctx context.Context, item exchange.Item, answers url.V
 
 // answer also takes the other proposals for the columns in question. Once a column lists one value that counts, it must
 // list the ordinary ones too.
-func (s itemSettings) answer(profile *source.Profile, answers url.Values) error {
-	settings := map[source.Proposal]source.Setting{}
+func (s itemSettings) answer(profile *quality.Profile, answers url.Values) error {
+	settings := map[quality.Proposal]quality.Setting{}
 	answered := map[string]bool{} // by column
 	for _, q := range profile.Questions() {
 		field := fmt.Sprint("meaning-", questionNumber(q))
-		settings[q] = map[string]source.Setting{"yes": q.Yes, "no": q.No}[answers.Get(field)]
+		settings[q] = map[string]quality.Setting{"yes": q.Yes, "no": q.No}[answers.Get(field)]
 		if settings[q] == "" && answers.Get(field) != "later" {
 			return &offer.Refusal{Reason: "meaning", Field: field}
 		}
@@ -76,10 +77,10 @@ func (s itemSettings) answer(profile *source.Profile, answers url.Values) error 
 }
 
 // declare lists a proposal's value under a setting of the contract, and under no other.
-func (s itemSettings) declare(profile *source.Profile, p source.Proposal, setting source.Setting) error {
+func (s itemSettings) declare(profile *quality.Profile, p quality.Proposal, setting quality.Setting) error {
 	options := s.options()
-	shares := map[source.Setting]**float64{source.SetMaxUnidentified: &options.MaxUnidentifiedPercent,
-		source.SetMaxNobodys: &options.MaxNobodysPercent}
+	shares := map[quality.Setting]**float64{quality.SetMaxUnidentified: &options.MaxUnidentifiedPercent,
+		quality.SetMaxNobodys: &options.MaxNobodysPercent}
 	if share := shares[setting]; share != nil {
 		percent, err := strconv.ParseFloat(p.Value, 64)
 		*share = &percent
@@ -88,8 +89,8 @@ func (s itemSettings) declare(profile *source.Profile, p source.Proposal, settin
 	options.Contract = cmp.Or(options.Contract, &source.Contract{})
 	c := options.Contract
 	if p.Column == "" {
-		return moveTo(setting, p.Value, map[source.Setting]*[]source.Literal{source.SetSheets: &c.Sheets,
-			source.SetIgnoredSheets: &c.IgnoredSheets})
+		return moveTo(setting, p.Value, map[quality.Setting]*[]source.Literal{quality.SetSheets: &c.Sheets,
+			quality.SetIgnoredSheets: &c.IgnoredSheets})
 	}
 	name := p.Column
 	for written := range c.Columns { // which may differ from the data in case, width or spacing
@@ -98,14 +99,14 @@ func (s itemSettings) declare(profile *source.Profile, p source.Proposal, settin
 		}
 	}
 	column := c.Columns[name]
-	lists := map[source.Setting]*[]source.Literal{source.SetInForce: &column.InForce,
-		source.SetNotInForce: &column.NotInForce, source.SetNoValue: &column.NoValue,
-		source.SetNoEnd: &column.NoEnd, source.SetRealValues: &column.RealValues,
-		source.SetUnconfirmed: &column.Unconfirmed}
-	if p.Yes == source.SetHouseholdInForce {
-		lists = map[source.Setting]*[]source.Literal{p.Yes: &column.HouseholdInForce, p.No: &column.HouseholdNotInForce}
+	lists := map[quality.Setting]*[]source.Literal{quality.SetInForce: &column.InForce,
+		quality.SetNotInForce: &column.NotInForce, quality.SetNoValue: &column.NoValue,
+		quality.SetNoEnd: &column.NoEnd, quality.SetRealValues: &column.RealValues,
+		quality.SetUnconfirmed: &column.Unconfirmed}
+	if p.Yes == quality.SetHouseholdInForce {
+		lists = map[quality.Setting]*[]source.Literal{p.Yes: &column.HouseholdInForce, p.No: &column.HouseholdNotInForce}
 	}
-	if p.Yes != source.SetNoValue {
+	if p.Yes != quality.SetNoValue {
 		column = column.Settled(profile.Label(p.Column)) // the answer confirms no earlier guess
 		column.Confirmed = true
 		column.ReaderDecides = false
@@ -119,7 +120,7 @@ func (s itemSettings) declare(profile *source.Profile, p source.Proposal, settin
 	return err
 }
 
-func moveTo(setting source.Setting, value string, lists map[source.Setting]*[]source.Literal) error {
+func moveTo(setting quality.Setting, value string, lists map[quality.Setting]*[]source.Literal) error {
 	if lists[setting] == nil {
 		return fmt.Errorf("the console cannot write the setting %s", setting)
 	}

@@ -18,7 +18,8 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // writeRegister writes a workbook and its hash. The text has a word for each row, and "=NAME" before each sheet. A row
@@ -64,9 +65,9 @@ func syntheticNumber(n int) string {
 	return digits + "X"
 }
 
-func readProfile(t *testing.T, s itemSettings) *source.Profile {
+func readProfile(t *testing.T, s itemSettings) *quality.Profile {
 	t.Helper()
-	cfg := host.Config{Population: exchange.Synthetic, Sources: map[string]source.Config{s.Source: s.Config}}
+	cfg := host.Config{Population: exchange.Synthetic, Sources: map[string]department.Config{s.Source: s.Config}}
 	entry := exchange.CatalogueItem{Item: s.Item, About: []exchange.SubjectKind{exchange.Person},
 		Fields: []exchange.CatalogueField{{Name: "rent", Title: "租金", Type: "number"}}}
 	reports, err := maintain.CheckItems(t.Context(), cfg, []exchange.CatalogueItem{entry}, time.Now, nil)
@@ -102,7 +103,7 @@ func TestTruthfulAnswersSettleARegister(t *testing.T) {
 				form := url.Values{}
 				for _, q := range profile.Questions() {
 					answer := "yes"
-					if q.Yes != source.SetSheets && (ends.MatchString(q.Value) || q.Line > 0) {
+					if q.Yes != quality.SetSheets && (ends.MatchString(q.Value) || q.Line > 0) {
 						answer = "no"
 					}
 					form.Set(fmt.Sprint("meaning-", questionNumber(q)), answer)

@@ -8,12 +8,14 @@ import (
 
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // answered returns a source's configuration after the answer "no" to a question about a status column.
 func answered(t *testing.T, config, column string) string {
 	t.Helper()
-	var before struct{ Register source.Config }
+	var before struct{ Register department.Config }
 	if err := fileedit.Decode([]byte(config), &before); err != nil {
 		t.Fatal(err)
 	}
@@ -25,10 +27,10 @@ func answered(t *testing.T, config, column string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	question := source.Proposal{Column: column, Value: "02", Yes: source.SetInForce, No: source.SetNotInForce}
-	profile := &source.Profile{Proposals: []source.Proposal{question,
-		{Column: column, Value: "01", Proposed: source.SetInForce},
-		{Column: "other", Value: "x", Proposed: source.SetInForce}}}
+	question := quality.Proposal{Column: column, Value: "02", Yes: quality.SetInForce, No: quality.SetNotInForce}
+	profile := &quality.Profile{Proposals: []quality.Proposal{question,
+		{Column: column, Value: "01", Proposed: quality.SetInForce},
+		{Column: "other", Value: "x", Proposed: quality.SetInForce}}}
 	if next.answer(profile, nil) == nil {
 		t.Error("a question can be skipped")
 	}
@@ -109,10 +111,10 @@ func settingsWith(t *testing.T, contract string) itemSettings {
 }
 
 // answerOnPage gives each question its answer, and returns the contract.
-func answerOnPage(t *testing.T, contract string, answers map[source.Proposal]string) (*source.Contract, error) {
+func answerOnPage(t *testing.T, contract string, answers map[quality.Proposal]string) (*source.Contract, error) {
 	t.Helper()
 	settings := settingsWith(t, contract)
-	profile := &source.Profile{}
+	profile := &quality.Profile{}
 	form := url.Values{}
 	for q, answer := range answers {
 		profile.Proposals = append(profile.Proposals, q)
@@ -122,13 +124,13 @@ func answerOnPage(t *testing.T, contract string, answers map[source.Proposal]str
 	return settings.options().Contract, err
 }
 
-func rowQuestion(column, value string) source.Proposal {
-	return source.Proposal{Column: column, Value: value, Yes: source.SetInForce, No: source.SetNotInForce}
+func rowQuestion(column, value string) quality.Proposal {
+	return quality.Proposal{Column: column, Value: value, Yes: quality.SetInForce, No: quality.SetNotInForce}
 }
 
 func TestAnswerConfirmsNoOtherGuess(t *testing.T) {
 	got, err := answerOnPage(t, "{columns: {结果: {in_force: [不予保障, 待定], reader_decides: true}, 状态: {in_force: [甲]}}}",
-		map[source.Proposal]string{rowQuestion("结果", "不予保障"): "no", rowQuestion("结果", "待定"): "later",
+		map[quality.Proposal]string{rowQuestion("结果", "不予保障"): "no", rowQuestion("结果", "待定"): "later",
 			rowQuestion("状态", "甲"): "later"})
 	const want = "[{状态 in_force [甲]} {结果 not_in_force [不予保障]} {结果 unconfirmed [待定]} {结果 confirmed [true]}]"
 	if err != nil || fmt.Sprint(got.Terms()) != want || got.Columns["结果"].ReaderDecides {
@@ -137,18 +139,18 @@ func TestAnswerConfirmsNoOtherGuess(t *testing.T) {
 }
 
 func TestLaterAloneNeedsNoSignature(t *testing.T) {
-	_, err := answerOnPage(t, "null", map[source.Proposal]string{rowQuestion("状态", "甲"): "later"})
+	_, err := answerOnPage(t, "null", map[quality.Proposal]string{rowQuestion("状态", "甲"): "later"})
 	if !strings.HasPrefix(fmt.Sprint(err), "all-later") {
 		t.Error(err)
 	}
 }
 
 func TestAnswerAcceptsAShareOfRowsWithoutANumber(t *testing.T) {
-	question := source.Proposal{Value: "0.74", Yes: source.SetMaxNobodys, No: source.SetMaxUnidentified}
+	question := quality.Proposal{Value: "0.74", Yes: quality.SetMaxNobodys, No: quality.SetMaxUnidentified}
 	for answer, want := range map[string]string{"yes": "[{ max_nobodys_percent [0.74]}]",
 		"no": "[{ max_unidentified_percent [0.74]}]"} {
 		settings := settingsWith(t, "null")
-		err := settings.answer(&source.Profile{Proposals: []source.Proposal{question}},
+		err := settings.answer(&quality.Profile{Proposals: []quality.Proposal{question}},
 			url.Values{fmt.Sprint("meaning-", questionNumber(question)): {answer}})
 		if got := fmt.Sprint(settings.options().Shares()); err != nil || got != want {
 			t.Errorf("%s: %s, %v", answer, got, err)

@@ -23,7 +23,7 @@ import (
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // Config is what a Desk needs. Every field is required.
@@ -71,7 +71,7 @@ func (d *Desk) Overview(ctx context.Context, officer string, detailed exchange.I
 	if err != nil {
 		return o, err
 	}
-	reports, configs := map[exchange.Item]source.Report{}, d.Sources.Configs()
+	reports, configs := map[exchange.Item]quality.Report{}, d.Sources.Configs()
 	for _, r := range d.Sources.Reports(detailed) {
 		reports[r.Item] = r
 	}

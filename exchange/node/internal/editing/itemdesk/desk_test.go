@@ -9,13 +9,13 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 func TestReportsHideAddresses(t *testing.T) {
 	const cause = "dial db.example:5432"
 	held := exchange.Messagef("%s", cause)
-	got := describe(source.Report{Source: "db", Error: cause, Warning: cause, Incomplete: cause, IncompleteKey: held},
+	got := describe(quality.Report{Source: "db", Error: cause, Warning: cause, Incomplete: cause, IncompleteKey: held},
 		false)
 	if got.State != "failed" || strings.Contains(fmt.Sprint(got), "db.example") {
 		t.Errorf("%+v", got)

@@ -16,6 +16,8 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // checkExport prepares an upload that replaces an export for its first signature.
@@ -98,12 +100,12 @@ func (d *Desk) readUpload(ctx context.Context, w *draft, counts *source.RowCount
 
 // try reads an item's data with settings that are not in use.
 func (d *Desk) try(ctx context.Context, entry exchange.CatalogueItem, s itemSettings, counts *source.RowCounts) (
-	source.Report, error) {
+	quality.Report, error) {
 	office := source.Office{Items: []exchange.CatalogueItem{entry}, Engine: d.Party.Engine, Clock: d.Host.Clock,
 		Population: d.Host.Config.Population, IndexDir: d.Host.Config.Data, RowCounts: counts}
-	var trial source.Department
+	var trial department.Sources
 	if err := cmp.Or(d.Sources.CheckLogin(ctx, s.Source), trial.Attach(s.Source, s.Config, office)); err != nil {
-		return source.Report{}, errors.Join(err, trial.Close())
+		return quality.Report{}, errors.Join(err, trial.Close())
 	}
 	_ = trial.Probe(ctx) // the report has its error
 	report := trial.Reports()[0]

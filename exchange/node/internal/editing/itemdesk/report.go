@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 const findingsShown = 20 // of each kind
@@ -41,7 +42,7 @@ func TranslateError(err error) lang.Text {
 }
 
 // describe translates a report. It leaves out the texts that could have a database's or a service's address.
-func describe(r source.Report, export bool) offer.Report {
+func describe(r quality.Report, export bool) offer.Report {
 	out := offer.Report{State: "ok", AsOf: r.AsOf, Expires: r.Expires, Rows: r.Rows, Profile: describeProfile(r.Profile),
 		Irregular: r.Irregular()}
 	switch {
@@ -79,8 +80,8 @@ func describe(r source.Report, export bool) offer.Report {
 }
 
 // describeFindings takes the first findings of each kind, and merges those that differ only in their line.
-func describeFindings(findings []source.Finding) (out []offer.Finding) {
-	shown := map[source.FindingKind]int{}
+func describeFindings(findings []quality.Finding) (out []offer.Finding) {
+	shown := map[quality.FindingKind]int{}
 	lines := map[int][]uint64{} // by position in out
 	for _, f := range findings {
 		shown[f.Kind]++
@@ -117,7 +118,7 @@ func controlFor(remedy string) string {
 	return ""
 }
 
-func describeProfile(p *source.Profile) (out offer.Profile) {
+func describeProfile(p *quality.Profile) (out offer.Profile) {
 	if p == nil {
 		return out
 	}

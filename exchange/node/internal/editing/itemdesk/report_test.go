@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 func TestOfficersSeeAnOpenCheckWithoutItsDetail(t *testing.T) {
 	t.Parallel()
-	shown := describe(source.Report{Source: "register", Checks: []source.Check{
-		{Name: "masking", Result: source.CheckFine},
-		{Name: "lag", Result: source.CheckUnknown, Withholds: source.WithholdsAll, Detail: "canary", Grant: "canary"},
+	shown := describe(quality.Report{Source: "register", Checks: []quality.Check{
+		{Name: "masking", Result: quality.CheckFine},
+		{Name: "lag", Result: quality.CheckUnknown, Withholds: quality.WithholdsAll, Detail: "canary", Grant: "canary"},
 	}}, false)
 	if shown.State != "findings" || len(shown.Notes) != 1 {
 		t.Fatalf("%+v", shown)

@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // revisions changes the settings or the entry of a published item. A revision waits for its second signature among
@@ -89,7 +90,7 @@ func (v revisions) checkBase(ctx context.Context, item exchange.Item, base strin
 
 // check reads the item's data as the revision would, and returns the files that it changes.
 func (v revisions) check(ctx context.Context, base string, entry exchange.CatalogueItem, next itemSettings) (
-	report source.Report, files []fileedit.File, err error) {
+	report quality.Report, files []fileedit.File, err error) {
 	d := v.desk
 	if err := v.checkBase(ctx, entry.Item, base); err != nil {
 		return report, nil, err

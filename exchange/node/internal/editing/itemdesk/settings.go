@@ -8,13 +8,15 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/editing/itemdraft"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // itemSettings is the configuration of an export's or a database's source, without its other items.
 type itemSettings struct {
-	Item   exchange.Item `yaml:"item"`
-	Source string        `yaml:"source"`
-	Config source.Config `yaml:"config"`
+	Item   exchange.Item     `yaml:"item"`
+	Source string            `yaml:"source"`
+	Config department.Config `yaml:"config"`
 }
 
 // settingsOf returns a copy of an item's settings in use.
@@ -88,8 +90,8 @@ func (s itemSettings) define(entry exchange.CatalogueItem) offer.Definition {
 	d.Subjects = append(titles(subject), titles(o.OtherSubjects...)...)
 	for _, term := range append(o.Contract.Terms(), o.Shares()...) {
 		for _, value := range term.Values { // so that a revision shows only the values that it moves
-			one := source.Term{Column: titles(term.Column)[0], Setting: term.Setting, Values: []string{value}}
-			d.Contract = append(d.Contract, translate("", new(source.Profile).Describe(one)))
+			one := quality.Term{Column: titles(term.Column)[0], Setting: term.Setting, Values: []string{value}}
+			d.Contract = append(d.Contract, translate("", new(quality.Profile).Describe(one)))
 		}
 	}
 	if db := s.Config.Database; db != nil {

@@ -8,7 +8,8 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // unpublished reads the items that xinqiao item add has written to the node's files, and that the node has not loaded.
@@ -26,10 +27,10 @@ func (u unpublished) UnpublishedReading(ctx context.Context, entry exchange.Cata
 		if !has || only.Tables == nil {
 			continue
 		}
-		cfg.Sources = map[string]source.Config{name: only}
+		cfg.Sources = map[string]department.Config{name: only}
 		items := []exchange.CatalogueItem{entry}
 		reports, _ := maintain.CheckItems(ctx, cfg, items, u.desk.Host.Clock, nil) // a report has its own error
-		if i := slices.IndexFunc(reports, func(r source.Report) bool { return r.Profile != nil }); i >= 0 {
+		if i := slices.IndexFunc(reports, func(r quality.Report) bool { return r.Profile != nil }); i >= 0 {
 			return describeProfile(reports[i].Profile).Summary
 		}
 	}

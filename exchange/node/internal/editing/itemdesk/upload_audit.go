@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/export"
 )
 
 const unusedUploadsKey = "item-uploads-unused"
@@ -48,7 +49,7 @@ func (a uploadAudit) compare(ctx context.Context, w *draft) (*comparison, error)
 	return c, err
 }
 
-func describeDifference(d source.Difference) offer.Difference {
+func describeDifference(d export.Difference) offer.Difference {
 	shown := offer.Difference{Compared: true, Added: d.Added, Removed: d.Removed, Changed: d.Changed,
 		Unchanged: d.Unchanged}
 	for _, count := range d.Statuses {

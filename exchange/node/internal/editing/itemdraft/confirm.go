@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // proposing reports whether the owner takes responsibility for the proposals, by a confirmation or in advance.
@@ -17,7 +17,7 @@ func (d *draft) proposing() bool { return d.Confirm != nil || d.AcceptProposals 
 
 // settleReading reads the data until the owner has said which rows count, and has confirmed how it is read. Where
 // nobody can be asked, it leaves the questions open.
-func (d *draft) settleReading(ctx context.Context) (source.Report, error) {
+func (d *draft) settleReading(ctx context.Context) (quality.Report, error) {
 	d.askReloads(d.askOwner)
 	report, err := d.completeContract(ctx, d.askOwner)
 	if err == nil && d.Confirm != nil {
@@ -32,7 +32,7 @@ func (d *draft) settleReading(ctx context.Context) (source.Report, error) {
 			return report, nil
 		}
 		d.correct(line, report)
-		if report, err = d.reread(ctx); err == nil && line.Topic == source.TopicValues {
+		if report, err = d.reread(ctx); err == nil && line.Topic == quality.TopicValues {
 			c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner}
 			report, err = c.rounds(ctx, report, c.askHouseholds)
 		}
@@ -44,7 +44,7 @@ func (d *draft) settleReading(ctx context.Context) (source.Report, error) {
 }
 
 // askUntilTotalFits goes back to the questions while the node's count differs from the owner's.
-func (d *draft) askUntilTotalFits(ctx context.Context, report source.Report) (_ source.Report, err error) {
+func (d *draft) askUntilTotalFits(ctx context.Context, report quality.Report) (_ quality.Report, err error) {
 	given := d.contract.clone()
 	for thorough := false; d.aborted == nil; thorough = true {
 		c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner, thorough: thorough}
@@ -72,24 +72,24 @@ func (d *draft) askUntilTotalFits(ctx context.Context, report source.Report) (_ 
 }
 
 // explainTotal adds to a result of checkTotal what each column has done to the count.
-func (d *draft) explainTotal(report source.Report, difference *exchange.Message) string {
+func (d *draft) explainTotal(report quality.Report, difference *exchange.Message) string {
 	text := d.say(difference)
 	for _, line := range report.Profile.Reading.Summary() {
-		if line.Topic == source.TopicValues {
+		if line.Topic == quality.TopicValues {
 			text += "\n      " + d.say(line.Text)
 		}
 	}
 	return text
 }
 
-func (d *draft) reread(ctx context.Context) (source.Report, error) {
+func (d *draft) reread(ctx context.Context) (quality.Report, error) {
 	d.offerName()
 	d.addFields()
 	return d.completeContract(ctx, d.askOwner)
 }
 
 // proposeFrom settles what only the check of all rows shows, and reports whether that changes the mapping.
-func (d *draft) proposeFrom(report source.Report) (changed bool) {
+func (d *draft) proposeFrom(report quality.Report) (changed bool) {
 	if report.Profile == nil {
 		return false
 	}
@@ -112,7 +112,7 @@ func (d *draft) proposeFrom(report source.Report) (changed bool) {
 }
 
 // askConfirmation shows the summary, and returns the line that the owner wants to change.
-func (d *draft) askConfirmation(report source.Report) (line source.SummaryLine, confirmed bool) {
+func (d *draft) askConfirmation(report quality.Report) (line quality.SummaryLine, confirmed bool) {
 	lines := report.Profile.Reading.Summary()
 	lines, total := lines[:len(lines)-1], lines[len(lines)-1]
 	text := []string{d.sayf("This is how the node will read the data of %s:", d.Item), ""}
@@ -142,7 +142,7 @@ func (d *draft) askConfirmation(report source.Report) (line source.SummaryLine, 
 }
 
 // summaryNotes has the fields' names, and what keeps the item from answering.
-func (d *draft) summaryNotes(report source.Report) (notes []string) {
+func (d *draft) summaryNotes(report quality.Report) (notes []string) {
 	var fields []string
 	for _, f := range d.fields {
 		fields = append(fields, fmt.Sprintf("%s=%s", f.Name, f.column.title()))
@@ -159,20 +159,20 @@ func (d *draft) summaryNotes(report source.Report) (notes []string) {
 	return notes
 }
 
-func (d *draft) correct(line source.SummaryLine, report source.Report) {
+func (d *draft) correct(line quality.SummaryLine, report quality.Report) {
 	switch line.Topic {
-	case source.TopicIdentifier:
+	case quality.TopicIdentifier:
 		d.askAgain("subject", d.describe(d.candidates()), d.changeSubjects)
-	case source.TopicName:
+	case quality.TopicName:
 		if d.canCheckNames() {
 			d.askAgain("name-column", d.describe(d.columns), d.setNames)
 		}
-	case source.TopicKey:
+	case quality.TopicKey:
 		d.askAgain("rows", d.fieldNames(), d.changeRows)
-		if s, ok := d.origin.(*service); ok {
+		if s, ok := d.origin.(*serviceOrigin); ok {
 			s.askPaging(d)
 		}
-	case source.TopicValues:
+	case quality.TopicValues:
 		c := counting{draft: d, ask: d.askOnTerminal, standIns: d.askOwner, thorough: true, report: report}
 		for _, column := range c.shownColumns() {
 			if column.Name == line.Column {

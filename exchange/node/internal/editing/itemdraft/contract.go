@@ -12,17 +12,17 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // contract is the terms of a drafted source.Contract.
-type contract []source.Term
+type contract []quality.Term
 
 // readerDecides is no answer, but an open question about a column.
-const readerDecides source.Setting = "reader_decides"
+const readerDecides quality.Setting = "reader_decides"
 
 // declare gives a value its meaning, in place of any other that it had.
-func (c *contract) declare(column string, setting source.Setting, value string) {
+func (c *contract) declare(column string, setting quality.Setting, value string) {
 	for i, t := range *c {
 		if t.Column == column && topicOf(t.Setting) == topicOf(setting) {
 			(*c)[i].Values = slices.DeleteFunc(t.Values, func(v string) bool {
@@ -30,22 +30,22 @@ func (c *contract) declare(column string, setting source.Setting, value string) 
 			})
 		}
 	}
-	i := slices.IndexFunc(*c, func(t source.Term) bool { return t.Column == column && t.Setting == setting })
+	i := slices.IndexFunc(*c, func(t quality.Term) bool { return t.Column == column && t.Setting == setting })
 	if i < 0 {
-		*c = append(*c, source.Term{Column: column, Setting: setting, Values: []string{value}})
+		*c = append(*c, quality.Term{Column: column, Setting: setting, Values: []string{value}})
 		return
 	}
 	(*c)[i].Values = append((*c)[i].Values, value)
 }
 
 // answer is declare for what the owner says about rows.
-func (c *contract) answer(column string, setting source.Setting, value string) {
+func (c *contract) answer(column string, setting quality.Setting, value string) {
 	c.declare(column, setting, value)
-	c.declare(column, source.SetConfirmed, "true")
-	*c = slices.DeleteFunc(*c, func(t source.Term) bool { return t.Column == column && t.Setting == readerDecides })
+	c.declare(column, quality.SetConfirmed, "true")
+	*c = slices.DeleteFunc(*c, func(t quality.Term) bool { return t.Column == column && t.Setting == readerDecides })
 }
 
-func (c contract) remove(column string, setting source.Setting, value string) {
+func (c contract) remove(column string, setting quality.Setting, value string) {
 	for i, t := range c {
 		if t.Column == column && t.Setting == setting {
 			c[i].Values = slices.DeleteFunc(t.Values, func(v string) bool { return v == value })
@@ -55,8 +55,8 @@ func (c contract) remove(column string, setting source.Setting, value string) {
 
 // forgetRows drops what is said about the rows with each value of a column.
 func (c *contract) forgetRows(column string) {
-	*c = slices.DeleteFunc(*c, func(t source.Term) bool {
-		return t.Column == column && (isAboutRows(t.Setting) || t.Setting == source.SetUnconfirmed)
+	*c = slices.DeleteFunc(*c, func(t quality.Term) bool {
+		return t.Column == column && (isAboutRows(t.Setting) || t.Setting == quality.SetUnconfirmed)
 	})
 }
 
@@ -68,33 +68,33 @@ func (c contract) clone() (copied contract) {
 	return copied
 }
 
-func isScalar(s source.Setting) bool {
-	return s == source.SetMonths || s == source.SetVaries || s == source.SetMaxAge || s == source.SetConfirmed ||
-		s == source.SetAllowEmpty || s == readerDecides || isShare(s)
+func isScalar(s quality.Setting) bool {
+	return s == quality.SetMonths || s == quality.SetVaries || s == quality.SetMaxAge || s == quality.SetConfirmed ||
+		s == quality.SetAllowEmpty || s == readerDecides || isShare(s)
 }
 
 // isShare reports whether a setting accepts rows without a number. It stands beside the contract.
-func isShare(s source.Setting) bool {
-	return s == source.SetMaxUnidentified || s == source.SetMaxNobodys
+func isShare(s quality.Setting) bool {
+	return s == quality.SetMaxUnidentified || s == quality.SetMaxNobodys
 }
 
-func isAboutRows(s source.Setting) bool {
-	return s == source.SetInForce || s == source.SetNotInForce || topicOf(s) == source.SetHouseholdInForce
+func isAboutRows(s quality.Setting) bool {
+	return s == quality.SetInForce || s == quality.SetNotInForce || topicOf(s) == quality.SetHouseholdInForce
 }
 
 // topicOf is the same for the settings of which a value can have only one.
-func topicOf(s source.Setting) source.Setting {
+func topicOf(s quality.Setting) quality.Setting {
 	switch {
-	case s == source.SetHouseholdInForce, s == source.SetHouseholdNotInForce:
-		return source.SetHouseholdInForce
-	case isScalar(s), s == source.SetGroups:
+	case s == quality.SetHouseholdInForce, s == quality.SetHouseholdNotInForce:
+		return quality.SetHouseholdInForce
+	case isScalar(s), s == quality.SetGroups:
 		return s
 	}
-	return source.SetInForce
+	return quality.SetInForce
 }
 
 func (c contract) names(column string) bool {
-	return slices.ContainsFunc(c, func(t source.Term) bool { return t.Column == column && len(t.Values) > 0 })
+	return slices.ContainsFunc(c, func(t quality.Term) bool { return t.Column == column && len(t.Values) > 0 })
 }
 
 // yaml returns the item's keys that have the terms.
@@ -124,12 +124,12 @@ func (c contract) yaml() (keys mapping) {
 	return keys
 }
 
-func flagOf(s source.Setting) string { return strings.ReplaceAll(string(s), "_", "-") }
+func flagOf(s quality.Setting) string { return strings.ReplaceAll(string(s), "_", "-") }
 
 // takeSheets reads the sheets that are given by flags, after those of a replaced item.
 func (d *draft) takeSheets() error {
 	d.keepOldSheets()
-	for _, setting := range []source.Setting{source.SetSheets, source.SetIgnoredSheets} {
+	for _, setting := range []quality.Setting{quality.SetSheets, quality.SetIgnoredSheets} {
 		if d.given(flagOf(setting)) {
 			for _, sheet := range splitList(d.text(flagOf(setting))) {
 				d.contract.declare("", setting, sheet)
@@ -142,9 +142,9 @@ func (d *draft) takeSheets() error {
 // takeContract reads the other terms that are given by flags, after those of a replaced item.
 func (d *draft) takeContract() {
 	d.keepOldContract()
-	for _, setting := range []source.Setting{source.SetInForce, source.SetNotInForce, source.SetNoValue,
-		source.SetNoEnd, source.SetRealValues, source.SetGroups, source.SetHouseholdInForce,
-		source.SetHouseholdNotInForce} {
+	for _, setting := range []quality.Setting{quality.SetInForce, quality.SetNotInForce, quality.SetNoValue,
+		quality.SetNoEnd, quality.SetRealValues, quality.SetGroups, quality.SetHouseholdInForce,
+		quality.SetHouseholdNotInForce} {
 		for _, answer := range d.answers[flagOf(setting)] {
 			d.resolve("--"+flagOf(setting), "COLUMN:VALUE,VALUE,…", answer, func(answer string) error {
 				if !strings.ContainsAny(answer, ":：") {
@@ -159,7 +159,7 @@ func (d *draft) takeContract() {
 	if d.given("max-age-days") {
 		d.ask("max-age-days", "", d.setMaxAge)
 	}
-	for _, setting := range []source.Setting{source.SetMaxUnidentified, source.SetMaxNobodys} {
+	for _, setting := range []quality.Setting{quality.SetMaxUnidentified, quality.SetMaxNobodys} {
 		if d.given(flagOf(setting)) {
 			d.ask(flagOf(setting), "", func(answer string) error { return d.setShare(setting, answer) })
 		}
@@ -170,7 +170,7 @@ func (d *draft) takeContract() {
 }
 
 // setTerm takes a column by its title, position or field.
-func (d *draft) setTerm(name string, setting source.Setting, values string) error {
+func (d *draft) setTerm(name string, setting quality.Setting, values string) error {
 	if reading.IsPseudoColumn(name) && isAboutRows(setting) {
 		d.declareAll(name, setting, splitValues(values))
 		return nil
@@ -182,7 +182,7 @@ func (d *draft) setTerm(name string, setting source.Setting, values string) erro
 		return err
 	}
 	f := d.fieldOf(c)
-	if setting == source.SetNoValue && f.column == nil || setting == source.SetNoEnd && f.Type != "date" {
+	if setting == quality.SetNoValue && f.column == nil || setting == quality.SetNoEnd && f.Type != "date" {
 		return exchange.Errorf("the column must be one of the item's fields, and a date to have no end")
 	}
 	list := splitValues(values)
@@ -195,14 +195,14 @@ func (d *draft) setTerm(name string, setting source.Setting, values string) erro
 
 func splitValues(values string) []string { return splitList(strings.ReplaceAll(values, "、", ",")) }
 
-func (d *draft) declareAll(column string, setting source.Setting, values []string) {
-	if setting == source.SetInForce && slices.Equal(values, []string{reading.Any}) {
-		d.contract = slices.DeleteFunc(d.contract, func(t source.Term) bool {
-			return t.Column == column && t.Setting == source.SetUnconfirmed
+func (d *draft) declareAll(column string, setting quality.Setting, values []string) {
+	if setting == quality.SetInForce && slices.Equal(values, []string{reading.Any}) {
+		d.contract = slices.DeleteFunc(d.contract, func(t quality.Term) bool {
+			return t.Column == column && t.Setting == quality.SetUnconfirmed
 		})
 	}
 	for _, value := range values {
-		if isAboutRows(setting) || setting == source.SetRealValues {
+		if isAboutRows(setting) || setting == quality.SetRealValues {
 			d.contract.answer(column, setting, value)
 		} else {
 			d.contract.declare(column, setting, value)
@@ -223,11 +223,11 @@ func (d *draft) setMaxAge(answer string) error {
 	if err != nil || !(days >= 0 && days < 100_000) || d.File == "" {
 		return exchange.Errorf("write a number of days, for an exported file")
 	}
-	d.contract.declare("", source.SetMaxAge, strconv.FormatFloat(days, 'f', -1, 64))
+	d.contract.declare("", quality.SetMaxAge, strconv.FormatFloat(days, 'f', -1, 64))
 	return nil
 }
 
-func (d *draft) setShare(setting source.Setting, answer string) error {
+func (d *draft) setShare(setting quality.Setting, answer string) error {
 	percent, err := strconv.ParseFloat(strings.TrimSuffix(answer, "%"), 64)
 	if err != nil || !(percent >= 0 && percent <= 100) {
 		return exchange.Errorf("write a percentage from 0 to 100")
@@ -253,8 +253,8 @@ func (d *draft) setUnits(answer string) error {
 
 // completeContract reads all data, and adds the harmless terms that its profile proposes. It asks the owner what stands
 // for "no value". The questions about rows and sheets stay open.
-func (d *draft) completeContract(ctx context.Context, ask owner) (source.Report, error) {
-	seen := map[source.Proposal]bool{}
+func (d *draft) completeContract(ctx context.Context, ask owner) (quality.Report, error) {
+	seen := map[quality.Proposal]bool{}
 	for {
 		report, err := d.checkSource(ctx)
 		if err != nil || report.Profile == nil {
@@ -262,7 +262,7 @@ func (d *draft) completeContract(ctx context.Context, ask owner) (source.Report,
 		}
 		before := fmt.Sprint(d.contract)
 		for _, p := range report.Profile.Proposals {
-			if key := (source.Proposal{Column: p.Column, Value: p.Value, Yes: p.Yes}); !seen[key] {
+			if key := (quality.Proposal{Column: p.Column, Value: p.Value, Yes: p.Yes}); !seen[key] {
 				seen[key] = true
 				d.takeProposal(report.Profile, p, ask)
 			}
@@ -274,22 +274,22 @@ func (d *draft) completeContract(ctx context.Context, ask owner) (source.Report,
 	}
 }
 
-func (d *draft) takeProposal(profile *source.Profile, p source.Proposal, ask owner) {
+func (d *draft) takeProposal(profile *quality.Profile, p quality.Proposal, ask owner) {
 	setting := p.Proposed
 	switch {
-	case p.Yes == source.SetNoValue:
+	case p.Yes == quality.SetNoValue:
 		keys := ask(yesNoQuestion(QuestionNumber(p.Column, p.Value), profile.Question(p)))
-		setting = cmp.Or(map[string]source.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")], source.SetUnconfirmed)
-	case p.No == source.SetNotInForce && p.Line == 0 && !reading.IsPseudoColumn(p.Column):
-		setting = source.SetUnconfirmed // so that a lookup selects the column, and a later export must have it
+		setting = cmp.Or(map[string]quality.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")], quality.SetUnconfirmed)
+	case p.No == quality.SetNotInForce && p.Line == 0 && !reading.IsPseudoColumn(p.Column):
+		setting = quality.SetUnconfirmed // so that a lookup selects the column, and a later export must have it
 	}
-	if setting != "" && (setting != source.SetUnconfirmed || !d.contract.lists(p.Column, setting, p.Value)) {
+	if setting != "" && (setting != quality.SetUnconfirmed || !d.contract.lists(p.Column, setting, p.Value)) {
 		d.contract.declare(p.Column, setting, p.Value)
 	}
 }
 
-func (c contract) lists(column string, setting source.Setting, value string) bool {
-	return slices.ContainsFunc(c, func(t source.Term) bool {
+func (c contract) lists(column string, setting quality.Setting, value string) bool {
+	return slices.ContainsFunc(c, func(t quality.Term) bool {
 		return t.Column == column && t.Setting == setting && slices.Contains(t.Values, value)
 	})
 }
@@ -303,11 +303,11 @@ func (d *draft) askOwner(q DataQuestion) []string {
 }
 
 // takeUnits gives the entry the units that the data states.
-func (d *draft) takeUnits(p *source.Profile) {
+func (d *draft) takeUnits(p *quality.Profile) {
 	for i := range d.entry.Fields {
 		f := &d.entry.Fields[i]
 		name := d.origin.nameOf(d, d.fields[i].column)
-		if at := slices.IndexFunc(p.Columns, func(c source.ColumnProfile) bool { return c.Name == name }); at >= 0 {
+		if at := slices.IndexFunc(p.Columns, func(c quality.ColumnProfile) bool { return c.Name == name }); at >= 0 {
 			f.Unit = cmp.Or(f.Unit, p.Columns[at].Unit)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 const unknownCount = "unknown"
@@ -22,7 +22,7 @@ func (d *draft) totalQuestion() DataQuestion {
 }
 
 // checkTotal returns how the node's count was reached, if it cannot be the owner's. answer is that to totalQuestion.
-func checkTotal(report source.Report, answer string) *exchange.Message {
+func checkTotal(report quality.Report, answer string) *exchange.Message {
 	expected, err := strconv.Atoi(answer)
 	if err != nil || !report.Scanned || report.Profile == nil {
 		return nil

@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // A counting asks the owner which rows count, in rounds. It reads the data again after a round that has changed the
@@ -19,19 +19,19 @@ type counting struct {
 	// thorough is set once the count has differed from the owner's. Then nothing is left out as harmless or settled.
 	thorough bool
 
-	report  source.Report
+	report  quality.Report
 	listed  []string // the columns in the opening question
 	waiting bool     // a question has no answer yet
 	changed bool
 }
 
 // run returns the last report.
-func (c *counting) run(ctx context.Context, report source.Report) (source.Report, error) {
+func (c *counting) run(ctx context.Context, report quality.Report) (quality.Report, error) {
 	return c.rounds(ctx, report, c.askSheets, c.askColumns, c.askHouseholds, c.askUnidentified)
 }
 
-func (c *counting) rounds(ctx context.Context, report source.Report, rounds ...func() error) (
-	_ source.Report, err error) {
+func (c *counting) rounds(ctx context.Context, report quality.Report, rounds ...func() error) (
+	_ quality.Report, err error) {
 	c.report = report
 	for _, round := range rounds {
 		if c.waiting || c.report.Profile == nil {
@@ -67,7 +67,7 @@ func (c *counting) askSheets() error {
 		return nil
 	case 1:
 		q = yesNoQuestion(QuestionNumber("", sheets[0]),
-			c.report.Profile.Question(source.Proposal{Value: sheets[0], Yes: source.SetSheets}))
+			c.report.Profile.Question(quality.Proposal{Value: sheets[0], Yes: quality.SetSheets}))
 	default:
 		var choices []Choice
 		for _, sheet := range sheets {
@@ -84,9 +84,9 @@ func (c *counting) askSheets() error {
 		case keys[0] == later || q.leavesOpen(keys, i):
 			continue
 		case keys[0] == yes || q.picks(keys, i):
-			c.contract.declare("", source.SetSheets, sheet)
+			c.contract.declare("", quality.SetSheets, sheet)
 		default:
-			c.contract.declare("", source.SetIgnoredSheets, sheet)
+			c.contract.declare("", quality.SetIgnoredSheets, sheet)
 		}
 		c.changed = true
 	}
@@ -96,11 +96,11 @@ func (c *counting) askSheets() error {
 // askUnidentified asks about the rows that count and have no usable number.
 func (c *counting) askUnidentified() error {
 	for _, p := range c.report.Profile.Questions() {
-		if p.Yes != source.SetMaxNobodys {
+		if p.Yes != quality.SetMaxNobodys {
 			continue
 		}
 		keys := c.answer(yesNoQuestion(QuestionNumber(string(p.Yes), p.Lines), c.report.Profile.Question(p)))
-		if setting := map[string]source.Setting{yes: p.Yes, no: p.No}[keys[0]]; setting != "" {
+		if setting := map[string]quality.Setting{yes: p.Yes, no: p.No}[keys[0]]; setting != "" {
 			c.contract.declare("", setting, p.Value)
 			c.changed = true
 		}
@@ -118,7 +118,7 @@ func (q DataQuestion) leavesOpen(keys []string, choice int) bool {
 
 // askColumns asks the opening question, and then one about each thing that the owner chooses.
 func (c *counting) askColumns() error {
-	columns := slices.DeleteFunc(c.shownColumns(), func(r source.ColumnReading) bool {
+	columns := slices.DeleteFunc(c.shownColumns(), func(r quality.ColumnReading) bool {
 		return !r.Unasked && !c.thorough
 	})
 	sheets := c.report.Profile.UnreadSheets
@@ -140,25 +140,25 @@ func (c *counting) askColumns() error {
 		case q.picks(keys, i), isPartlyShown(column), column.Unasked && slices.ContainsFunc(column.Values, endsRows):
 			c.askValues(column, false)
 		case column.Unasked && isOpenEnded(column):
-			c.settle(column, func(int) source.Setting { return column.Counts })
+			c.settle(column, func(int) quality.Setting { return column.Counts })
 		case column.Unasked:
 			c.settleNever(column)
 		}
 	}
 	for i, sheet := range sheets {
 		if at := len(columns) + i; !q.picks(keys, at) && !q.leavesOpen(keys, at) {
-			c.contract.declare("", source.SetIgnoredSheets, sheet)
+			c.contract.declare("", quality.SetIgnoredSheets, sheet)
 			c.changed = true
 		}
 	}
 	return nil
 }
 
-func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []string) DataQuestion {
+func (c *counting) openingQuestion(columns []quality.ColumnReading, sheets []string) DataQuestion {
 	var choices []Choice
 	for _, column := range columns {
 		column.Values = c.withoutCounts(column.Values)
-		values := column.List(source.SetInForce, source.SetNotInForce, source.SetUnconfirmed)
+		values := column.List(quality.SetInForce, quality.SetNotInForce, quality.SetUnconfirmed)
 		choices = append(choices, Choice{value: column.Label,
 			Text: column.WithNote(exchange.Messagef("%v: %v.", column.Title(), values))})
 	}
@@ -178,7 +178,7 @@ func (c *counting) openingQuestion(columns []source.ColumnReading, sheets []stri
 
 // withoutCounts leaves out the numbers of rows from which the node's total could be read. Rare and further values keep
 // theirs, because a list shows only their sum.
-func (c *counting) withoutCounts(values []source.ValueReading) []source.ValueReading {
+func (c *counting) withoutCounts(values []quality.ValueReading) []quality.ValueReading {
 	values = slices.Clone(values)
 	for i, v := range values {
 		if !c.thorough && i < reading.FewValues && !reading.IsDigest(v.Value) {
@@ -190,16 +190,16 @@ func (c *counting) withoutCounts(values []source.ValueReading) []source.ValueRea
 
 // isOpenEnded reports whether a later export may say anything in a column, so that not choosing it covers only what it
 // says now.
-func isOpenEnded(column source.ColumnReading) bool { return column.Remarks || !column.IsColumn() }
+func isOpenEnded(column quality.ColumnReading) bool { return column.Remarks || !column.IsColumn() }
 
 // isPartlyShown reports whether the opening question has left out some of such a column's values.
-func isPartlyShown(column source.ColumnReading) bool {
-	hidden := slices.ContainsFunc(column.Values, func(v source.ValueReading) bool { return reading.IsDigest(v.Value) })
+func isPartlyShown(column quality.ColumnReading) bool {
+	hidden := slices.ContainsFunc(column.Values, func(v quality.ValueReading) bool { return reading.IsDigest(v.Value) })
 	return column.Unasked && isOpenEnded(column) && (hidden || len(column.Values) > reading.FewValues)
 }
 
 // askValues asks with which of a column's values a row does not count.
-func (c *counting) askValues(column source.ColumnReading, optional bool) {
+func (c *counting) askValues(column quality.ColumnReading, optional bool) {
 	q, only := c.valuesQuestion(column, optional)
 	if optional {
 		q = q.asOptional()
@@ -215,20 +215,20 @@ func (c *counting) askValues(column source.ColumnReading, optional bool) {
 		c.settleNever(column)
 		return
 	}
-	c.settle(column, func(i int) source.Setting {
+	c.settle(column, func(i int) quality.Setting {
 		switch {
 		case q.leavesOpen(keys, i):
-			return source.SetUnconfirmed
+			return quality.SetUnconfirmed
 		case q.picks(keys, i), keys[0] == no && i == only:
-			return source.SetNotInForce
+			return quality.SetNotInForce
 		}
 		return column.Counts
 	})
 }
 
 // valuesQuestion asks for a yes or a no if the column has only one value beside the blank. only is its position.
-func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q DataQuestion, only int) {
-	only = slices.IndexFunc(column.Values, func(v source.ValueReading) bool { return v.Value != "" })
+func (c *counting) valuesQuestion(column quality.ColumnReading, optional bool) (q DataQuestion, only int) {
+	only = slices.IndexFunc(column.Values, func(v quality.ValueReading) bool { return v.Value != "" })
 	single := len(column.Values) == 1 ||
 		len(column.Values) == 2 && column.Values[1-only].Value == "" && column.Remarks && !c.thorough && !optional
 	v := column.Values[max(only, 0)]
@@ -242,7 +242,7 @@ func (c *counting) valuesQuestion(column source.ColumnReading, optional bool) (q
 		Choice{Key: never, Text: exchange.Messagef("every value counts, also in later exports")}), only
 }
 
-func valueChoices(column source.ColumnReading, values []source.ValueReading) (choices []Choice) {
+func valueChoices(column quality.ColumnReading, values []quality.ValueReading) (choices []Choice) {
 	for _, v := range values {
 		text := column.Text(v)
 		if endsRows(v) {
@@ -253,11 +253,11 @@ func valueChoices(column source.ColumnReading, values []source.ValueReading) (ch
 	return choices
 }
 
-func endsRows(v source.ValueReading) bool { return v.Effect == source.SetNotInForce }
+func endsRows(v quality.ValueReading) bool { return v.Effect == quality.SetNotInForce }
 
 // settle records the owner's answer about each of a column's values.
-func (c *counting) settle(column source.ColumnReading, answer func(value int) source.Setting) {
-	c.contract.remove(column.Name, source.SetInForce, reading.Any)
+func (c *counting) settle(column quality.ColumnReading, answer func(value int) quality.Setting) {
+	c.contract.remove(column.Name, quality.SetInForce, reading.Any)
 	for i, v := range column.Values {
 		setting := answer(i)
 		if v.Value != "" || column.IsColumn() || !column.Remarks || setting != column.Counts {
@@ -268,26 +268,26 @@ func (c *counting) settle(column source.ColumnReading, answer func(value int) so
 }
 
 // leaveOpen withholds the rows of a column that the owner suspects, if nothing in it has raised a question.
-func (c *counting) leaveOpen(column source.ColumnReading) {
+func (c *counting) leaveOpen(column quality.ColumnReading) {
 	if column.MayEndRows || !column.Unasked {
 		return
 	}
 	for _, v := range column.Values {
 		if v.Value != "" {
-			c.contract.declare(column.Name, source.SetUnconfirmed, storedForm(column, v, source.SetUnconfirmed))
+			c.contract.declare(column.Name, quality.SetUnconfirmed, storedForm(column, v, quality.SetUnconfirmed))
 			c.changed = true
 		}
 	}
 }
 
-func (c *counting) settleNever(column source.ColumnReading) {
+func (c *counting) settleNever(column quality.ColumnReading) {
 	c.contract.forgetRows(column.Name)
-	c.contract.answer(column.Name, source.SetInForce, reading.Any)
+	c.contract.answer(column.Name, quality.SetInForce, reading.Any)
 	c.changed = true
 }
 
 // storedForm keeps a rare text that may be about one person out of the contract, which many can read.
-func storedForm(column source.ColumnReading, v source.ValueReading, setting source.Setting) string {
+func storedForm(column quality.ColumnReading, v quality.ValueReading, setting quality.Setting) string {
 	const longestWord = 8
 	personal := utf8.RuneCountInString(v.Value) > longestWord || column.Remarks && setting == column.Counts
 	if v.Line > 0 && personal && !reading.IsDigest(v.Value) {
@@ -299,7 +299,7 @@ func storedForm(column source.ColumnReading, v source.ValueReading, setting sour
 // askHouseholds asks what a row's value means for the other rows of its household.
 func (c *counting) askHouseholds() error {
 	for _, column := range c.shownColumns() {
-		values := slices.DeleteFunc(column.Households, func(v source.ValueReading) bool {
+		values := slices.DeleteFunc(column.Households, func(v quality.ValueReading) bool {
 			return !v.IsOpen() && !c.thorough
 		})
 		if len(values) == 0 {
@@ -316,9 +316,9 @@ func (c *counting) askHouseholds() error {
 		}
 		keys := c.answer(q)
 		for i, v := range values {
-			setting := source.SetHouseholdInForce
+			setting := quality.SetHouseholdInForce
 			if keys[0] == no || q.picks(keys, i) {
-				setting = source.SetHouseholdNotInForce
+				setting = quality.SetHouseholdNotInForce
 			}
 			if keys[0] != later && !q.leavesOpen(keys, i) {
 				c.contract.answer(column.Name, setting, storedForm(column, v, setting))
@@ -330,7 +330,7 @@ func (c *counting) askHouseholds() error {
 }
 
 // shownColumns returns the columns of the last reading. An owner who has brought the data sees its rare values too.
-func (c *counting) shownColumns() (columns []source.ColumnReading) {
+func (c *counting) shownColumns() (columns []quality.ColumnReading) {
 	for _, column := range c.report.Profile.Reading.Columns {
 		column.Values = c.reveal(column.Name, column.Values)
 		column.Households = c.reveal(column.Name, column.Households)
@@ -339,7 +339,7 @@ func (c *counting) shownColumns() (columns []source.ColumnReading) {
 	return columns
 }
 
-func (d *draft) reveal(name string, values []source.ValueReading) []source.ValueReading {
+func (d *draft) reveal(name string, values []quality.ValueReading) []quality.ValueReading {
 	values = slices.Clone(values)
 	data := d.columnNamed(name)
 	if data == nil || d.hidesRareValues {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // rentTable has so many tenants with each of two statuses.
@@ -44,7 +44,7 @@ func workbookRequest(t *testing.T, sheets ...sheet) Request {
 	return r
 }
 
-func wantCounts(t *testing.T, report source.Report, want string) {
+func wantCounts(t *testing.T, report quality.Report, want string) {
 	t.Helper()
 	r := report.Profile.Reading
 	got := fmt.Sprintf("%d count, %d do not, %d undecided", r.Rows-r.NotInForce-r.Undecided, r.NotInForce, r.Undecided)
@@ -58,7 +58,7 @@ type wizard struct {
 	t       *testing.T
 	form    *Form
 	answers url.Values
-	report  source.Report
+	report  quality.Report
 }
 
 // newWizard shares the columns with these numbers.
@@ -127,7 +127,7 @@ func (w *wizard) shown() (text string) {
 
 // answerBoth gives the same replies on a terminal and in the wizard, and returns both reports. The third column is
 // shared, and the fourth if the request has it.
-func answerBoth(t *testing.T, r Request, replies ...string) []source.Report {
+func answerBoth(t *testing.T, r Request, replies ...string) []quality.Report {
 	t.Helper()
 	w := newWizard(t, r, 3)
 	if strings.Contains(r.Answers["field"][0], "4") {
@@ -140,7 +140,7 @@ func answerBoth(t *testing.T, r Request, replies ...string) []source.Report {
 	terminal(t, &r, append(replies, "")...)
 	result, err := r.Add(t.Context())
 	check(t, err)
-	return []source.Report{w.report, result.Report}
+	return []quality.Report{w.report, result.Report}
 }
 
 func TestOwnerSaysWhichRowsCount(t *testing.T) {

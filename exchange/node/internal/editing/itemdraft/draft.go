@@ -13,7 +13,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/exchange/table"
 )
 
@@ -49,7 +50,7 @@ type Request struct {
 	// Progress receives a line before each slow step.
 	Progress io.Writer
 
-	written *source.Query // in place of Query; see writtenQuery
+	written *database.Query // in place of Query; see writtenQuery
 }
 
 // Result describes what Add has written.
@@ -58,7 +59,7 @@ type Result struct {
 	Subject       string                 `json:"subjectColumn"`
 	OtherSubjects []string               `json:"otherSubjectColumns,omitempty"`
 	Files         []string               `json:"files"`
-	Report        source.Report          `json:"source"`
+	Report        quality.Report         `json:"source"`
 	Diff          string                 `json:"diff,omitempty"` // of the files, after Replace
 	// NamesUnchecked is true if the source has names, and the entry has no nameField.
 	NamesUnchecked bool `json:"namesUnchecked,omitempty"`
@@ -132,7 +133,7 @@ func (r Request) Add(ctx context.Context) (Result, error) {
 		d.askRows()
 		d.askNames()
 	}
-	if s, ok := d.origin.(*service); ok {
+	if s, ok := d.origin.(*serviceOrigin); ok {
 		s.askPaging(d)
 	}
 	if d.inTrial() {

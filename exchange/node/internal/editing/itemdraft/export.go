@@ -16,12 +16,14 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/exchange/table"
 )
 
-// export is an item's data in a file.
-type export struct {
+// exportOrigin is an item's data in a file.
+type exportOrigin struct {
 	item       exchange.Item
 	at         location
 	options    table.Options
@@ -37,7 +39,7 @@ func readExport(r Request) (origin, []*column, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	x := &export{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding, MarkBadCells: true}}
+	x := &exportOrigin{item: r.Item, options: table.Options{Sheet: r.Sheet, Encoding: r.Encoding, MarkBadCells: true}}
 	columns, err := surveyTable(r.File, x.options, r.Config.Population, nil)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", r.File, err)
@@ -80,7 +82,7 @@ func readExport(r Request) (origin, []*column, error) {
 }
 
 // CheckTable returns the reason why a file cannot be read as a table with these columns.
-func CheckTable(path string, t source.Table, columns []string) error {
+func CheckTable(path string, t export.Table, columns []string) error {
 	o := table.Options{Sheet: t.Sheet, Encoding: t.Encoding, MarkBadCells: true}
 	o.Columns = slices.DeleteFunc(slices.Clone(columns), reading.IsPseudoColumn)
 	_, err := surveyTable(path, o, exchange.Real, nil)
@@ -88,7 +90,7 @@ func CheckTable(path string, t source.Table, columns []string) error {
 }
 
 // observeSheets adds the rows of further sheets to the columns of the first.
-func (x *export) observeSheets(columns []*column, sheets []string, p exchange.Population) error {
+func (x *exportOrigin) observeSheets(columns []*column, sheets []string, p exchange.Population) error {
 	columns = slices.DeleteFunc(slices.Clone(columns), func(c *column) bool { return c == x.sheetNames })
 	noteRows := func(sheet string) {
 		for len(x.sheetNames.fingerprints) < len(columns[0].fingerprints) {
@@ -164,13 +166,13 @@ func exportsDirectory(r Request) (at location, dir string) {
 	return at, dir
 }
 
-func (x *export) format() string         { return "spreadsheet" }
-func (x *export) location() location     { return x.at }
-func (x *export) files() []fileedit.File { return x.missing }
+func (x *exportOrigin) format() string         { return "spreadsheet" }
+func (x *exportOrigin) location() location     { return x.at }
+func (x *exportOrigin) files() []fileedit.File { return x.missing }
 
-func (x *export) nameOf(_ *draft, c *column) string { return normalize.Trim(c.name) }
+func (x *exportOrigin) nameOf(_ *draft, c *column) string { return normalize.Trim(c.name) }
 
-func (x *export) mapping(d *draft) mapping {
+func (x *exportOrigin) mapping(d *draft) mapping {
 	var columns mapping
 	for _, f := range d.fields {
 		columns = append(columns, pair(string(f.Name), f.column.name))
@@ -182,20 +184,20 @@ func (x *export) mapping(d *draft) mapping {
 		mapping{pair("fields", columns)})
 }
 
-func (x *export) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
+func (x *exportOrigin) check(ctx context.Context, d *draft, c department.Config) (quality.Report, error) {
 	dir, err := os.MkdirTemp(d.scratch, ".item-add-")
 	if err == nil {
 		defer os.RemoveAll(dir)
 		err = x.stage(c, dir)
 	}
 	if err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	return d.scan(ctx, c)
 }
 
-func (x *export) stage(c source.Config, dir string) error {
-	*c.Tables = source.Tables{Dir: dir, Items: map[exchange.Item]source.Table{x.item: c.Tables.Items[x.item]}}
+func (x *exportOrigin) stage(c department.Config, dir string) error {
+	*c.Tables = export.Config{Dir: dir, Items: map[exchange.Item]export.Table{x.item: c.Tables.Items[x.item]}}
 	path := filepath.Join(dir, filepath.Base(x.data.Path))
 	original, err := filepath.Abs(x.data.From)
 	if err := errors.Join(err, os.WriteFile(path+".sm3", x.hash.Content, 0o600)); err != nil {

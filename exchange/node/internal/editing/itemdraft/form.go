@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/policy/catalogue"
 )
 
@@ -110,17 +110,17 @@ func (f *Form) Guess() (columns []offer.Column, answers url.Values) {
 }
 
 // Check reads all data with a mapping.
-func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, error) {
+func (f *Form) Check(ctx context.Context, answers url.Values) (quality.Report, error) {
 	d := &f.d
 	mapColumns := d.mapColumns
 	if d.published != nil {
 		mapColumns = func(answers url.Values) error { return d.published.mapColumns(d, answers) }
 	}
 	if err := mapColumns(answers); err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	if err := d.mapContract(answers); err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	d.startEntry()
 	d.entry.IssuedCodes = nil
@@ -131,10 +131,10 @@ func (f *Form) Check(ctx context.Context, answers url.Values) (source.Report, er
 	for _, e := range catalogue.Check(d.entry) { // the declarations are still missing
 		var i int
 		if n, _ := fmt.Sscanf(e.Pointer, "/fields/%d", &i); n == 1 {
-			return source.Report{}, d.refuseColumn(d.fields[i].column, "label", "column")
+			return quality.Report{}, d.refuseColumn(d.fields[i].column, "label", "column")
 		} else if name := strings.Split(e.Pointer, "/")[1]; name == "fields" || name == "params" ||
 			name == "issuedCodes" {
-			return source.Report{}, offer.Refuse(name, "")
+			return quality.Report{}, offer.Refuse(name, "")
 		}
 	}
 	return f.readAll(ctx, answers)

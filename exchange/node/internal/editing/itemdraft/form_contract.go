@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // mapContract takes the terms that the officer has typed.
@@ -20,8 +20,8 @@ func (d *draft) mapContract(answers url.Values) error {
 	if p := d.published; p != nil {
 		d.contract = p.keptTerms(d)
 	}
-	for _, setting := range []source.Setting{source.SetNotInForce, source.SetNoValue, source.SetNoEnd,
-		source.SetGroups} {
+	for _, setting := range []quality.Setting{quality.SetNotInForce, quality.SetNoValue, quality.SetNoEnd,
+		quality.SetGroups} {
 		name := flagOf(setting)
 		number, _ := strconv.Atoi(answers.Get(name + "-column")) // 0 for none
 		values := strings.TrimSpace(answers.Get(name))
@@ -46,7 +46,7 @@ func (d *draft) refuseProbe(answers url.Values) error {
 	if p == nil && d.Query == "" { // the officer has uploaded the data
 		return nil
 	}
-	for _, name := range []string{flagOf(source.SetNotInForce), flagOf(source.SetGroups)} {
+	for _, name := range []string{flagOf(quality.SetNotInForce), flagOf(quality.SetGroups)} {
 		number, _ := strconv.Atoi(answers.Get(name + "-column"))
 		if number < 1 || number > len(d.columns) ||
 			p != nil && p.unchanged(answers, name) && p.unchanged(answers, name+"-column") {

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/oversight/offer"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 // A FormQuestion is answered in the form's field meaning-Number.
@@ -29,14 +29,14 @@ func IsReadingField(name string) bool { return strings.HasPrefix(name, "meaning-
 func (f *Form) TermsBesideContract() (terms []*exchange.Message) {
 	for _, t := range f.d.contract {
 		if isShare(t.Setting) && len(t.Values) > 0 {
-			terms = append(terms, new(source.Profile).Describe(t))
+			terms = append(terms, new(quality.Profile).Describe(t))
 		}
 	}
 	return append(terms, f.d.reloads.describe()...)
 }
 
 // readAll reads the data with the officer's answers, as far as they go.
-func (f *Form) readAll(ctx context.Context, answers url.Values) (source.Report, error) {
+func (f *Form) readAll(ctx context.Context, answers url.Values) (quality.Report, error) {
 	f.shown = f.Questions
 	f.Questions = nil
 	f.Complete = false
@@ -93,7 +93,7 @@ func (c *counting) offerChanges() error {
 // proposeList makes the item a list if the further sheets repeat its subjects, as those of other months do. The officer
 // has chosen the key before those sheets were known.
 func (f *Form) proposeList(c *counting) error {
-	hasSheets := slices.ContainsFunc(f.d.contract, func(t source.Term) bool { return t.Setting == source.SetSheets })
+	hasSheets := slices.ContainsFunc(f.d.contract, func(t quality.Term) bool { return t.Setting == quality.SetSheets })
 	if hasSheets && f.d.proposeFrom(c.report) {
 		f.d.offerName()
 		f.fillEntry()

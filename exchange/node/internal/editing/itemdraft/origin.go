@@ -8,7 +8,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange/node/internal/editing/fileedit"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 type mapping = fileedit.Mapping
@@ -28,7 +29,7 @@ type origin interface {
 	// files returns the files to create beside the drafts.
 	files() []fileedit.File
 	// check narrows a loaded source to the drafted item, and reads it.
-	check(ctx context.Context, d *draft, c source.Config) (source.Report, error)
+	check(ctx context.Context, d *draft, c department.Config) (quality.Report, error)
 }
 
 // location is the path sources.SOURCE.KIND.LIST in the configuration.
@@ -74,7 +75,7 @@ func (d *draft) insertMapping(config []byte) (_ []byte, err error) {
 	return fileedit.Insert(config, []string{"sources", at.source}, mapping{pair(at.kind, settings)})
 }
 
-func unusedSourceName(sources map[string]source.Config, base string) string {
+func unusedSourceName(sources map[string]department.Config, base string) string {
 	for name, n := base, 2; ; n++ {
 		if _, taken := sources[name]; !taken {
 			return name

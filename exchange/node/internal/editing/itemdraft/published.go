@@ -15,12 +15,14 @@ import (
 	"xinqiao/exchange/internal/oversight/offer"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // published is the item that a Form revises. It fills in the form, and restores what the form cannot express.
 type published struct {
 	entry   exchange.CatalogueItem
-	config  source.Config // with only this item
+	config  department.Config // with only this item
 	options source.Options
 	// columnOf returns the column that the settings mean by a name, or nil if the data has lost it.
 	columnOf func(name string) *column
@@ -28,11 +30,11 @@ type published struct {
 	fields   []*field // in the entry's order, without those whose column is lost
 	answers  url.Values
 
-	next source.Config // config, as the last check has read it
+	next department.Config // config, as the last check has read it
 }
 
 // NewRevisionForm reads the data of a published item. c is its source, without other items.
-func NewRevisionForm(ctx context.Context, r Request, entry exchange.CatalogueItem, c source.Config, scratch string) (
+func NewRevisionForm(ctx context.Context, r Request, entry exchange.CatalogueItem, c department.Config, scratch string) (
 	*Form, error) {
 	p := &published{entry: entry, config: c}
 	r.Item = entry.Item
@@ -221,9 +223,9 @@ func sumPrefix(f exchange.Field) string   { return "sum(" + string(f) + ")>=" }
 // changed in the step that confirms the reading.
 func (p *published) typedTerms(d *draft) (terms contract) {
 	for _, t := range p.options.Contract.Terms() {
-		aboutColumn := t.Setting == source.SetNoValue || t.Setting == source.SetNoEnd || t.Setting == source.SetGroups
-		hasField := aboutColumn && p.columnOf(t.Column) != nil || t.Setting == source.SetMaxAge && d.File != ""
-		taken := slices.ContainsFunc(terms, func(other source.Term) bool { return other.Setting == t.Setting })
+		aboutColumn := t.Setting == quality.SetNoValue || t.Setting == quality.SetNoEnd || t.Setting == quality.SetGroups
+		hasField := aboutColumn && p.columnOf(t.Column) != nil || t.Setting == quality.SetMaxAge && d.File != ""
+		taken := slices.ContainsFunc(terms, func(other quality.Term) bool { return other.Setting == t.Setting })
 		typable := !slices.Contains(t.Values, "") && !strings.ContainsAny(strings.Join(t.Values, ""), ",，、")
 		if hasField && !taken && typable {
 			terms = append(terms, t)

@@ -13,6 +13,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/source/quality"
 )
 
 // unchanged reports whether the officer has left an answer as it was filled in.
@@ -129,11 +133,11 @@ func (p *published) keptTerms(d *draft) (kept contract) {
 	terms := settled.Terms()
 	for name, column := range settled.Columns {
 		if column.ReaderDecides && !column.Confirmed {
-			terms = append(terms, source.Term{Column: name, Setting: readerDecides, Values: []string{"true"}})
+			terms = append(terms, quality.Term{Column: name, Setting: readerDecides, Values: []string{"true"}})
 		}
 	}
 	for _, t := range terms {
-		if slices.ContainsFunc(typed, func(other source.Term) bool { return reflect.DeepEqual(other, t) }) {
+		if slices.ContainsFunc(typed, func(other quality.Term) bool { return reflect.DeepEqual(other, t) }) {
 			continue
 		}
 		if t.Column == "" || reading.IsPseudoColumn(t.Column) {
@@ -142,8 +146,8 @@ func (p *published) keptTerms(d *draft) (kept contract) {
 		}
 		c := p.columnOf(t.Column)
 		f := d.fieldOf(c)
-		needsField := t.Setting == source.SetNoValue
-		if c != nil && (f.column != nil || !needsField) && (f.Type == "date" || t.Setting != source.SetNoEnd) {
+		needsField := t.Setting == quality.SetNoValue
+		if c != nil && (f.column != nil || !needsField) && (f.Type == "date" || t.Setting != quality.SetNoEnd) {
 			t.Column = d.origin.nameOf(d, c) // a database's column changes its name when it becomes a field
 			kept = append(kept, t)
 		}
@@ -171,7 +175,7 @@ func (p *published) keepEntry(d *draft) exchange.CatalogueItem {
 }
 
 // keepSettings puts what the form can express of the drafted settings into a copy of the published ones.
-func (p *published) keepSettings(d *draft, drafted source.Config) source.Config {
+func (p *published) keepSettings(d *draft, drafted department.Config) department.Config {
 	item := p.entry.Item
 	merge := func(drafted *source.Options) *source.Options {
 		drafted = cmp.Or(drafted, &source.Options{})
@@ -194,7 +198,7 @@ func (p *published) keepSettings(d *draft, drafted source.Config) source.Config 
 			t.About = next.Tables.Items[item].About
 		}
 		t.Options = merge(t.Options)
-		next.Tables = &source.Tables{Dir: next.Tables.Dir, Items: map[exchange.Item]source.Table{item: t}}
+		next.Tables = &export.Config{Dir: next.Tables.Dir, Items: map[exchange.Item]export.Table{item: t}}
 		return next
 	}
 	q := next.Database.Queries[item]
@@ -210,13 +214,13 @@ func (p *published) keepSettings(d *draft, drafted source.Config) source.Config 
 	}
 	q.Options = merge(now.Options)
 	next.Database = new(*next.Database)
-	next.Database.Queries = map[exchange.Item]source.Query{item: q}
+	next.Database.Queries = map[exchange.Item]database.Query{item: q}
 	return next
 }
 
 // Revise is Declare for a form of NewRevisionForm. It returns the item's next entry and source. The entry keeps its
 // version if nothing else in it changes.
-func (f *Form) Revise(answers url.Values) (exchange.CatalogueItem, source.Config, error) {
+func (f *Form) Revise(answers url.Values) (exchange.CatalogueItem, department.Config, error) {
 	d := f.d
 	d.declare(answers)
 	e := d.entry

@@ -13,6 +13,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/export"
 )
 
 // A revisedItem is a published item to which its operator has added what the form cannot express.
@@ -21,7 +23,7 @@ type revisedItem struct {
 	form    *Form
 	filled  url.Values
 	entry   exchange.CatalogueItem
-	mapping source.Table
+	mapping export.Table
 }
 
 func newRevisedItem(t *testing.T) revisedItem {
@@ -57,13 +59,13 @@ func newRevisedItem(t *testing.T) revisedItem {
 }
 
 // revise changes some of the answers. An empty one is removed.
-func (r revisedItem) revise(change string) (exchange.CatalogueItem, source.Table, error) {
+func (r revisedItem) revise(change string) (exchange.CatalogueItem, export.Table, error) {
 	answers := maps.Clone(r.filled)
 	changed, _ := url.ParseQuery(change)
 	maps.Copy(answers, changed)
 	maps.DeleteFunc(answers, func(name string, _ []string) bool { return answers.Get(name) == "" })
 	if _, err := r.form.Check(r.t.Context(), answers); err != nil {
-		return exchange.CatalogueItem{}, source.Table{}, err
+		return exchange.CatalogueItem{}, export.Table{}, err
 	}
 	declarations := r.form.Declarations()
 	declarations.Set("noStateSecret", "yes")
@@ -71,7 +73,7 @@ func (r revisedItem) revise(change string) (exchange.CatalogueItem, source.Table
 	return entry, config.Tables.Items[entry.Item], err
 }
 
-func (r revisedItem) want(change string, entry exchange.CatalogueItem, mapping source.Table) {
+func (r revisedItem) want(change string, entry exchange.CatalogueItem, mapping export.Table) {
 	r.t.Helper()
 	gotEntry, gotMapping, err := r.revise(change)
 	check(r.t, err)
@@ -119,11 +121,11 @@ func TestRevisionCannotLookForOnePerson(t *testing.T) {
 func TestParseDrafted(t *testing.T) {
 	const scan = `SELECT "i""d" AS subject_id, "额" AS "amount", "zt" AS "_zt" FROM (SELECT * FROM (t) AS q) AS q`
 	const lookup = `SELECT "i""d" AS subject_id, "额" AS "amount" FROM (SELECT * FROM (t) AS q) AS q WHERE q."i""d" = $1`
-	inner, columns := ParseDrafted(source.Query{SQL: lookup, Scan: scan})
+	inner, columns := ParseDrafted(database.Query{SQL: lookup, Scan: scan})
 	if got := fmt.Sprint(inner, columns); got != `SELECT * FROM (t) AS qmap[_zt:zt amount:额 subject_id:i"d]` {
 		t.Error(got)
 	}
-	for _, q := range []source.Query{{SQL: lookup}, {SQL: lookup + " AND q.zt = 1", Scan: scan},
+	for _, q := range []database.Query{{SQL: lookup}, {SQL: lookup + " AND q.zt = 1", Scan: scan},
 		{SQL: strings.Replace(lookup, `"额"`, `round("额")`, 1), Scan: scan}} {
 		if _, columns := ParseDrafted(q); columns != nil {
 			t.Errorf("%s is taken for a drafted query", q.SQL)

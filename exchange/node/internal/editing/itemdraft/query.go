@@ -15,7 +15,9 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 )
 
 // subjectAlias is the name that a source's query must give to the subject's column.
@@ -66,8 +68,8 @@ func readQuery(ctx context.Context, r Request) (origin, []*column, error) {
 		return nil, nil, err
 	}
 	q.syntax = syntaxOf(string(exchange.Typed(url)))
-	scan := source.Query{Scan: q.sql, RowSecurity: q.rowSecurity}
-	names, rows, err := (&source.Database{URLFile: q.urlFile}).SampleScan(ctx, *cmp.Or(r.written, &scan), sampleRows)
+	scan := database.Query{Scan: q.sql, RowSecurity: q.rowSecurity}
+	names, rows, err := (&database.Config{URLFile: q.urlFile}).SampleScan(ctx, *cmp.Or(r.written, &scan), sampleRows)
 	if err != nil {
 		return nil, nil, fmt.Errorf("run --query (one SELECT of all rows, without parameters): %w", err)
 	}
@@ -171,15 +173,15 @@ func (q *query) identifier(name string) string {
 	return q.quote + strings.ReplaceAll(name, q.quote, q.quote+q.quote) + q.quote
 }
 
-func (q *query) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
-	only := map[exchange.Item]source.Query{q.item: c.Database.Queries[q.item]}
+func (q *query) check(ctx context.Context, d *draft, c department.Config) (quality.Report, error) {
+	only := map[exchange.Item]database.Query{q.item: c.Database.Queries[q.item]}
 	c.Database.URLFile = q.urlFile
 	c.Database.Queries = only
 	return d.scan(ctx, c)
 }
 
 // Tables returns a query of all rows for each table and view that a database's role can see, by name.
-func Tables(ctx context.Context, db *source.Database) (map[string]string, error) {
+func Tables(ctx context.Context, db *database.Config) (map[string]string, error) {
 	url, err := os.ReadFile(db.URLFile)
 	if err != nil {
 		return nil, err

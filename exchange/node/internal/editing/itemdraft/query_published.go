@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
 )
 
 const quotedName = `"(?:[^"]|"")+"` + "|`(?:[^`]|``)+`"
@@ -20,7 +20,7 @@ var (
 
 // ParseDrafted returns the query of all rows from which this package has drafted an item's queries, and its columns by
 // the names under which they are selected. The map is nil if somebody has written or changed the queries by hand.
-func ParseDrafted(q source.Query) (inner string, columns map[string]string) {
+func ParseDrafted(q database.Query) (inner string, columns map[string]string) {
 	m := draftedScan.FindStringSubmatch(q.Scan)
 	if m == nil {
 		return "", nil

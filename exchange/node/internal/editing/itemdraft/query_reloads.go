@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/node/internal/editing/fileedit"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/database"
 )
 
 // The answers to reloadQuestion, which are also the values of --declare.
@@ -23,7 +23,7 @@ type reloads struct {
 	declared string // neverReloaded, storedRows or ""
 }
 
-func reloadsOf(q source.Query) reloads {
+func reloadsOf(q database.Query) reloads {
 	r := reloads{state: q.State}
 	if q.StoredRows {
 		r.declared = storedRows
@@ -54,7 +54,7 @@ func reloadQuestion() DataQuestion {
 }
 
 // DescribeReloads returns what the owner has declared about an item's tables, in the words of the question.
-func DescribeReloads(q source.Query) []*exchange.Message { return reloadsOf(q).describe() }
+func DescribeReloads(q database.Query) []*exchange.Message { return reloadsOf(q).describe() }
 
 func (r reloads) describe() (declared []*exchange.Message) {
 	for _, answer := range reloadQuestion().Others {
@@ -129,7 +129,7 @@ func (q *query) selectsStoredRows(ctx context.Context) bool {
 		return false
 	}
 	// The name may stand for an object in any schema, so all of them must be tables.
-	_, kinds, err := (&source.Database{URLFile: q.urlFile}).Sample(ctx, "SELECT DISTINCT table_type FROM "+
+	_, kinds, err := (&database.Config{URLFile: q.urlFile}).Sample(ctx, "SELECT DISTINCT table_type FROM "+
 		"information_schema.tables WHERE LOWER(table_name) = LOWER('"+name+"')", 2)
 	return err == nil && slices.Equal(slices.Concat(kinds...), []string{"BASE TABLE"})
 }

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/reading"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/policy/rule"
 )
 
@@ -65,7 +66,7 @@ func (d *draft) keepOldContract() {
 	}
 	title := func(name string) string { return d.titleOf(d.columnNamed(name), name) }
 	for _, t := range d.oldOptions().Contract.Settled(title).Terms() {
-		isSheets := t.Setting == source.SetSheets || t.Setting == source.SetIgnoredSheets
+		isSheets := t.Setting == quality.SetSheets || t.Setting == quality.SetIgnoredSheets
 		applies := t.Column == "" && d.File != "" && !isSheets || d.columnNamed(t.Column) != nil ||
 			reading.IsPseudoColumn(t.Column) && d.File != ""
 		if applies {
@@ -77,7 +78,7 @@ func (d *draft) keepOldContract() {
 
 func (d *draft) keepOldSheets() {
 	for _, t := range d.oldOptions().Contract.Terms() {
-		if t.Setting == source.SetSheets && d.Sheet != "" || t.Setting == source.SetIgnoredSheets && d.File != "" {
+		if t.Setting == quality.SetSheets && d.Sheet != "" || t.Setting == quality.SetIgnoredSheets && d.File != "" {
 			d.contract = append(d.contract, t)
 		}
 	}

@@ -11,7 +11,8 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/maintain"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/policy/catalogue"
 )
 
@@ -72,14 +73,14 @@ func (d *draft) save(ctx context.Context) (Result, error) {
 }
 
 // checkSource loads the drafted configuration, and reads the item's data.
-func (d *draft) checkSource(ctx context.Context) (source.Report, error) {
+func (d *draft) checkSource(ctx context.Context) (quality.Report, error) {
 	config, err := fileedit.Edit(d.ConfigPath, d.insertMapping)
 	if err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	cfg, err := host.ParseConfig(d.ConfigPath, config.Content)
 	if err != nil {
-		return source.Report{}, err
+		return quality.Report{}, err
 	}
 	drafted := cfg.Sources[d.origin.location().source]
 	if p := d.published; p != nil {
@@ -90,9 +91,9 @@ func (d *draft) checkSource(ctx context.Context) (source.Report, error) {
 }
 
 // scan reads all rows of a source that has only the drafted item.
-func (d *draft) scan(ctx context.Context, c source.Config) (source.Report, error) {
+func (d *draft) scan(ctx context.Context, c department.Config) (quality.Report, error) {
 	cfg := d.Config
-	cfg.Sources = map[string]source.Config{d.origin.location().source: c}
+	cfg.Sources = map[string]department.Config{d.origin.location().source: c}
 	progress := func(_ exchange.Item, rows int) { fmt.Fprintln(d.Progress, d.sayf("%d rows read", rows)) }
 	reports, err := maintain.CheckItems(ctx, cfg, []exchange.CatalogueItem{d.entry}, d.Clock, progress)
 	if reports[0].Error != "" {

@@ -15,10 +15,13 @@ import (
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/normalize"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/department"
+	"xinqiao/exchange/source/quality"
+	"xinqiao/exchange/source/service"
 )
 
-// service is an item's data behind a configured service, of which one response has been saved.
-type service struct {
+// serviceOrigin is an item's data behind a configured service, of which one response has been saved.
+type serviceOrigin struct {
 	name, record string
 	response     []byte
 	request      mapping
@@ -27,7 +30,7 @@ type service struct {
 }
 
 func (d *draft) readResponse() (_ origin, _ []*column, err error) {
-	s := &service{}
+	s := &serviceOrigin{}
 	if s.response, err = os.ReadFile(d.Response); err != nil {
 		return nil, nil, err
 	}
@@ -62,7 +65,7 @@ func (d *draft) readResponse() (_ origin, _ []*column, err error) {
 }
 
 // findRows takes the record to be the one object with an identifier, and asks if there are several.
-func (s *service) findRows(d *draft) error {
+func (s *serviceOrigin) findRows(d *draft) error {
 	config, p := d.Config.Sources[s.name].Service, d.Config.Population
 	whole, err := config.Sample(s.response, "")
 	if err != nil || len(whole) == 0 {
@@ -98,7 +101,7 @@ func (s *service) findRows(d *draft) error {
 }
 
 // askPaging keeps the first page of a list from passing for all of it.
-func (s *service) askPaging(d *draft) {
+func (s *serviceOrigin) askPaging(d *draft) {
 	if d.rows == nil && d.params == nil && len(s.rows) < 2 && !d.given("total") {
 		return
 	}
@@ -115,15 +118,15 @@ func pathOf(c *column) string {
 	return "/" + c.name
 }
 
-func (s *service) format() string { return "database" }
-func (s *service) location() location {
+func (s *serviceOrigin) format() string { return "database" }
+func (s *serviceOrigin) location() location {
 	return location{source: s.name, kind: "service", list: "items"}
 }
-func (s *service) files() []fileedit.File { return nil }
+func (s *serviceOrigin) files() []fileedit.File { return nil }
 
-func (s *service) nameOf(_ *draft, c *column) string { return pathOf(c) }
+func (s *serviceOrigin) nameOf(_ *draft, c *column) string { return pathOf(c) }
 
-func (s *service) mapping(d *draft) mapping {
+func (s *serviceOrigin) mapping(d *draft) mapping {
 	var fields mapping
 	var optional, ignored []string
 	used := d.subjects()
@@ -145,13 +148,13 @@ func (s *service) mapping(d *draft) mapping {
 }
 
 // check maps the saved response. It sends nothing.
-func (s *service) check(ctx context.Context, d *draft, c source.Config) (source.Report, error) {
-	c.Service.Items = map[exchange.Item]source.Question{d.Item: c.Service.Items[d.Item]}
+func (s *serviceOrigin) check(ctx context.Context, d *draft, c department.Config) (quality.Report, error) {
+	c.Service.Items = map[exchange.Item]service.Item{d.Item: c.Service.Items[d.Item]}
 	office := source.Office{Items: []exchange.CatalogueItem{d.entry}, Clock: d.Clock, Population: d.Config.Population}
-	trial, err := source.Try(ctx, map[string]source.Config{s.name: c}, office,
-		source.TrialRequest{Item: d.Item, Response: s.response})
+	trial, err := department.Try(ctx, map[string]department.Config{s.name: c}, office,
+		service.TrialRequest{Item: d.Item, Response: s.response})
 	if err == nil && trial.Profile == nil {
 		err = errors.New(cmp.Or(trial.Error, `the service's none reads this response as "no record"`))
 	}
-	return source.Report{Source: s.name, Item: d.Item, Profile: trial.Profile, Warning: trial.Warning}, err
+	return quality.Report{Source: s.name, Item: d.Item, Profile: trial.Profile, Warning: trial.Warning}, err
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/service"
 )
 
 const testService = `sources:
@@ -74,7 +74,7 @@ func TestSearchByNameIsAWarning(t *testing.T) {
 	const response = `{"data":[{"id":"99010219900101001X","name":"测一","date":"2017-05-20"}]}`
 	for body, want := range map[string]string{
 		`{"id":"{subject}"}`:                      "",
-		`{"id":"{subject}","n":"{subject.name}"}`: source.WrongNameWarning,
+		`{"id":"{subject}","n":"{subject.name}"}`: service.WrongNameWarning,
 	} {
 		r := serviceRequest(t, response, "field=date,name path=/m body="+body)
 		result, err := r.Add(t.Context())

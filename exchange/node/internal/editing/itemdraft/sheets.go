@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/reading"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 )
 
 var periodTitle = regexp.MustCompile(`(?i)月份|年月|年度|季度|批次|所属期|期间|month|period`)
@@ -14,12 +14,12 @@ var periodTitle = regexp.MustCompile(`(?i)月份|年月|年度|季度|批次|所
 // readSheets adds to the columns the rows of the sheets that the contract has gained. If the same subjects are on
 // several sheets, as with one for each month, the sheet's name becomes a column too.
 func (d *draft) readSheets() error {
-	x, isExport := d.origin.(*export)
+	x, isExport := d.origin.(*exportOrigin)
 	if !isExport {
 		return nil
 	}
 	for _, t := range d.contract {
-		if t.Setting == source.SetSheets {
+		if t.Setting == quality.SetSheets {
 			if err := x.observeSheets(d.columns, t.Values, d.Config.Population); err != nil {
 				return err
 			}

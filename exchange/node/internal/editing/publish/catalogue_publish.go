@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/sources"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/quality"
 	"xinqiao/ledger"
 )
 
@@ -314,7 +314,7 @@ func catalogueFacts(dept exchange.Dept, parts [][]exchange.CatalogueItem, items 
 
 // ReloadSources opens the sources as the configuration file has them now. It changes nothing if that would break an
 // item that works.
-func (p *Publisher) ReloadSources(ctx context.Context) ([]source.Report, error) {
+func (p *Publisher) ReloadSources(ctx context.Context) ([]quality.Report, error) {
 	p.catalogues.Lock()
 	defer p.catalogues.Unlock()
 	written, err := host.ReadAllItems(p.host.Config)
@@ -337,7 +337,7 @@ func (p *Publisher) ReloadSources(ctx context.Context) ([]source.Report, error) 
 	}
 	before := p.sources.Reports()
 	for _, r := range next.Reports() {
-		worked := func(old source.Report) bool { return old.Item == r.Item && old.Error == "" }
+		worked := func(old quality.Report) bool { return old.Item == r.Item && old.Error == "" }
 		if r.Error != "" && slices.ContainsFunc(before, worked) {
 			err := fmt.Errorf("source %s: %s: %s", r.Source, r.Item, r.Error)
 			err = errors.Join(err, next.Close())
