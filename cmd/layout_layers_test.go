@@ -60,8 +60,8 @@ func layers() []layer {
 		{"exchange/console/internal/matching", area + folders("casework supply")},
 		{"exchange/console/internal/citizen", area + folders("citizen")},
 		{"exchange/console/...", area},
-		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source ledger/archive" +
-			" exchange/internal/privacy/recovery"},
+		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source/quality" +
+			" ledger/archive exchange/internal/privacy/recovery"},
 		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},
 		{"cmd/...", all},
 	}

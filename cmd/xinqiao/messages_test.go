@@ -32,7 +32,8 @@ var foreignSources = []string{"exchange", "exchange/admin", "exchange/broker", "
 	"exchange/internal/readable/stamp", "exchange/internal/core/seal", "exchange/internal/core/feature",
 	"exchange/node", "exchange/node/internal/*",
 	"exchange/node/internal/editing/*", "exchange/normalize",
-	"exchange/source", "exchange/source/database/internal/dialect", "exchange/source/internal/profile", "exchange/table",
+	"exchange/source", "exchange/source/*", "exchange/source/database/internal/dialect",
+	"exchange/source/internal/profile", "exchange/table",
 	"exchange/internal/supply/loads", "exchange/internal/supply/match", "exchange/internal/supply/roll",
 	"exchange/matches", "ledger", "policy/catalogue", "policy/matter"}
 
@@ -200,7 +201,8 @@ func isKeyed(file, function string) bool {
 }
 
 // keyedFiles give a key only to what people read.
-var keyedFiles = regexp.MustCompile(`source/(reading|checks|database_(verdict|checker)|mariadb_|internal/dialect)`)
+var keyedFiles = regexp.MustCompile(`source/(survey_(reading|column)|quality/(reading|summary|checks)|` +
+	`database/(verdict|checker|mariadb_|internal/dialect))`)
 
 func (m messageSet) checkCall(call *ast.CallExpr, named namedStrings, where string) {
 	name := strings.TrimPrefix(types.ExprString(call.Fun), "cli.")

@@ -20,7 +20,9 @@ const issuers = 2
 // Issue certifies all that dept holds with s, whose signing certificate has the
 // fingerprint cert, and puts it into the vault. It returns how many materials it
 // issued; on an error some may be in the vault.
-func Issue(e gm.Engine, s material.Signer, cert gm.Digest, v *vault.Vault, dept exchange.Dept, p *Population, now time.Time) (int, error) {
+func Issue(
+	e gm.Engine, s material.Signer, cert gm.Digest, v *vault.Vault, dept exchange.Dept, p *Population, now time.Time,
+) (int, error) {
 	records := p.Records(dept)
 	issued := make([]vault.Record, len(records))
 	errs := make([]error, len(records))

@@ -92,7 +92,8 @@ func (r *register) attach(n *Network) error {
 
 // attachTo has a department's node ask a service of the register's kind for one item.
 func attachTo(site Site, item exchange.Item, url string) error {
-	q := service.Item{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject", Fields: map[exchange.Field]string{}}
+	q := service.Item{About: exchange.Person, Path: "/{subject}", Record: "/record", Subject: "/subject",
+		Fields: map[exchange.Field]string{}}
 	for _, c := range Catalogue(site.Dept) {
 		for _, f := range c.Fields {
 			if c.Item == item {
@@ -105,8 +106,10 @@ func attachTo(site Site, item exchange.Item, url string) error {
 		columns := map[string]source.ColumnContract{remarks: never}
 		q.Options = &source.Options{Contract: &source.Contract{Columns: columns}}
 	}
-	sources := map[string]department.Config{"register": {Service: &service.Config{URL: url, CA: "../web-ca.pem", TokenFile: "../register.token",
-		None: map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"}, Items: map[exchange.Item]service.Item{item: q}}}}
+	sources := map[string]department.Config{"register": {Service: &service.Config{URL: url, CA: "../web-ca.pem",
+		TokenFile: "../register.token",
+		None:      map[string]string{"/code": "none"}, Found: map[string]string{"/code": "found"},
+		Items: map[exchange.Item]service.Item{item: q}}}}
 	return configure(site, func(cfg *node.Config) { cfg.Sources = sources })
 }
 

@@ -194,8 +194,11 @@ func TestStartRefuses(t *testing.T) {
 		{"unknown engine", func(c *node.Config) { c.Engine = "openssl" }, "identity", nil},
 		{"no rules", func(c *node.Config) { c.Rules = empty }, "run", nil},
 		{"another's catalogue", func(c *node.Config) { c.Catalogue = in(demo.Minzheng, "catalogue.json") }, "exchange", nil},
-		{"no database URL", func(c *node.Config) { c.Sources = ownDatabase(filepath.Join(empty, "none"), demo.HouseholdRecord) }, "exchange", os.ErrNotExist},
-		{"a query for nothing", func(c *node.Config) { c.Sources = ownDatabase(in(demo.Gongan, "token"), "none/such") }, "exchange", source.ErrMapping},
+		{"no database URL", func(c *node.Config) {
+			c.Sources = ownDatabase(filepath.Join(empty, "none"), demo.HouseholdRecord)
+		}, "exchange", os.ErrNotExist},
+		{"a query for nothing", func(c *node.Config) { c.Sources = ownDatabase(in(demo.Gongan, "token"), "none/such") },
+			"exchange", source.ErrMapping},
 		{"token in clear", func(c *node.Config) { c.Systems[0].Token = "letmein" }, "services", nil},
 		{"no key file", func(c *node.Config) { c.Systems[0].Key = filepath.Join(empty, "none") },
 			"services", os.ErrNotExist},

@@ -93,7 +93,8 @@ func startFlowBack(t testing.TB, beforeStart ...func(testing.TB, *flowBack)) *fl
 		Fields: map[exchange.Field]string{"division": "区划", "citizen_no": "身份证号", "name": "姓名", "since": "起始日期"}}}
 	f.Configure = func(c *node.Config) {
 		if c.Department == demo.Minzheng {
-			c.Sources = map[string]department.Config{"exports": {Tables: &export.Config{Dir: f.exports, Items: f.tables}}}
+			c.Sources = map[string]department.Config{"exports": {Tables: &export.Config{Dir: f.exports,
+				Items: f.tables}}}
 		}
 	}
 	examples, holder := filepath.Join("..", "..", "deploy", "examples", "flow-back"), f.Config(t, demo.Minzheng)

@@ -50,7 +50,8 @@ func ownSystems(t *testing.T, log io.Writer) func(*node.Config) {
 		fields[f.Name] = "/" + string(f.Name)
 	}
 	service := &service.Config{URL: srv.URL, CA: ca, None: map[string]string{"/code": "NO_RECORD"},
-		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person, Path: "/income?of={subject}", Subject: "/id_no", Fields: fields}}}
+		Items: map[exchange.Item]service.Item{demo.IncomeCertificate: {About: exchange.Person,
+			Path: "/income?of={subject}", Subject: "/id_no", Fields: fields}}}
 	return func(c *node.Config) {
 		switch c.Department {
 		case demo.Gongan:

@@ -10,9 +10,9 @@ import (
 	"xinqiao/exchange/table"
 )
 
-// unsettled returns the signs of a partial export that the owner has not accepted. A register whose serial numbers
-// have had gaps in an accepted load will always have them.
-func unsettled(size LoadSize, last acceptedRows) table.Completeness {
+// unacceptedSigns returns the signs of a partial export that the owner has not accepted. A register whose serial
+// numbers have had gaps in an accepted load will always have them.
+func unacceptedSigns(size LoadSize, last acceptedRows) table.Completeness {
 	if size.load == nil || last.ByOwner && last.Rows == size.Rows {
 		return table.Completeness{}
 	}
@@ -33,7 +33,7 @@ func (s LoadSize) hasSerialGaps() bool {
 
 // partialExport returns why an export is held as a part of its register, or nil.
 func (m *Mapping) partialExport(size LoadSize, last acceptedRows) *exchange.Message {
-	c := unsettled(size, last)
+	c := unacceptedSigns(size, last)
 	if missing := c.Missing(); missing != nil {
 		return m.withRemedy(missing, size)
 	}
@@ -57,7 +57,7 @@ func (m *Mapping) withDoubts(r quality.Report, size LoadSize) quality.Report {
 	shown := *r.Profile
 	shown.Doubts = slices.Clip(shown.Doubts)
 	last, _ := m.counts.get(m.Item)
-	doubts := unsettled(size, last).Doubts()
+	doubts := unacceptedSigns(size, last).Doubts()
 	if len(doubts) > 0 {
 		doubts = doubts[1:] // the hold reports the first
 	}

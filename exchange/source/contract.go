@@ -75,15 +75,15 @@ func (c ColumnContract) Settled(title string) ColumnContract {
 		return c
 	}
 	c.Unconfirmed = slices.Clone(c.Unconfirmed)
-	settle := func(values []Literal, force reading.Force) (standing []Literal) {
+	settle := func(values []Literal, force reading.Force) (kept []Literal) {
 		for _, value := range values {
 			if reading.Stands(title, normalize.Text(string(value)), force) {
-				standing = append(standing, value)
+				kept = append(kept, value)
 			} else if value != "" || force == reading.Ended { // the column's kind says what a blank means
 				c.Unconfirmed = append(c.Unconfirmed, value)
 			}
 		}
-		return standing
+		return kept
 	}
 	c.InForce = settle(c.InForce, reading.InForce)
 	c.NotInForce = settle(c.NotInForce, reading.Ended)
@@ -229,6 +229,7 @@ func (m *Mapping) fieldIn(column string) (exchange.CatalogueField, bool) {
 
 func sameName(a, b string) bool { return a == b || profile.Fold(a) == profile.Fold(b) }
 
+// Lists reports whether a cell is one of the values, in any letter case.
 func Lists(values []Literal, cell string) bool {
 	return slices.ContainsFunc(values, func(v Literal) bool {
 		return strings.EqualFold(normalize.Text(string(v)), cell)
@@ -262,6 +263,7 @@ func (m *Mapping) resolveStandIn(f exchange.CatalogueField, raw string) (string,
 	return raw, nil
 }
 
+// Comparable returns a cell in a form that is the same for all spellings of a date or a number.
 func (m *Mapping) Comparable(f exchange.CatalogueField, raw string) (value string) {
 	switch f.Type { // a cell that cannot be read is compared as text
 	case "date":
@@ -283,7 +285,7 @@ func (m *Mapping) breach(load *profile.Profile) error {
 				"export it in the catalogue's unit", f.Title, f.Unit, stated))
 		}
 	}
-	if load.Rows > FewRows && load.InForce == 0 && !m.AllowEmpty {
+	if load.Rows > profile.FewRows && load.InForce == 0 && !m.AllowEmpty {
 		return Heldf("no row is in force: correct the data or the contract, or set allow_empty")
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Contract.Columns)) {

@@ -16,6 +16,7 @@ import (
 // A RowStatus says whether a row counts. Of the results of several columns, the greatest applies.
 type RowStatus byte
 
+// The statuses.
 const (
 	InForce    RowStatus = iota
 	undeclared           // the contract does not say
@@ -72,6 +73,7 @@ func statusFor(force reading.Force, title string) RowStatus {
 	return NotInForce
 }
 
+// Names reports whether the contract names a column.
 func (c *BoundContract) Names(column string) bool {
 	_, named := c.byColumn[profile.Fold(column)]
 	return named
@@ -106,6 +108,7 @@ func (m *Mapping) doubtsSubject(column string, party reading.Party) bool {
 	return !chosen && (party == reading.Other || party == reading.UnknownParty && !m.Contract.service)
 }
 
+// ErrNoContractColumn returns ErrMapping for a column that the contract names and the data lacks.
 func ErrNoContractColumn(name string) error {
 	return fmt.Errorf("%w: there is no column %q, which the contract names", ErrMapping, name)
 }
@@ -120,6 +123,7 @@ func (r Row) UndeclaredNames() (names []string) {
 	return names
 }
 
+// Cell returns the cell in the column with this name, and whether there is such a column.
 func (r Row) Cell(name string) (string, bool) {
 	i := slices.IndexFunc(r.Header, func(c Column) bool { return strings.EqualFold(c.Name, name) })
 	if i < 0 {

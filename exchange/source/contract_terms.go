@@ -51,7 +51,8 @@ func (c *Contract) Terms() (terms []quality.Term) {
 func (o *Options) Shares() (terms []quality.Term) {
 	add := func(setting quality.Setting, percent *float64) {
 		if percent != nil {
-			terms = append(terms, quality.Term{Setting: setting, Values: []string{strconv.FormatFloat(*percent, 'f', -1, 64)}})
+			terms = append(terms, quality.Term{Setting: setting,
+				Values: []string{strconv.FormatFloat(*percent, 'f', -1, 64)}})
 		}
 	}
 	add(quality.SetMaxUnidentified, o.MaxUnidentifiedPercent)

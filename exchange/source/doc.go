@@ -1,8 +1,7 @@
-// Package source adapts a department's own systems to the exchange: it gives the
-// certified material of one subject to a caller who holds a policy.Permit, which
-// only a decision that allowed can make.
+// Package source has what all kinds of data source share: the mapping and the contract that say what an item's data
+// means, the index of its rows, and the certification that decides which responses may be signed.
 //
-// There are the built-in Vault, and the department's own systems: a SQL
-// Database, an HTTPS Service, and exported CSV files and workbooks.
-// DESIGN.md shows what another kind takes.
+// Packages export, database and service are the kinds of source that are read in place. Each implements [Kind] and
+// [Finder]. Package vault stores the records that a department issues itself, and package department opens and queries
+// them all. DESIGN.md explains how to add a kind.
 package source

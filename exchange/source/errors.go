@@ -23,7 +23,7 @@ var (
 
 var (
 	// ErrMapping reports a source that does not give an item's fields as the catalogue
-	// lists them. The department that described it has to mend the description.
+	// lists them. The department that described it has to correct the description.
 	ErrMapping error = &unrecognised{errors.New("the source does not give the item's fields")}
 	// ErrAmbiguous reports several records of one subject. Which of them is meant nobody
 	// can say, so none is shown.
@@ -33,18 +33,17 @@ var (
 		Hint: "see xinqiao manual integrate/lists"}
 )
 
-// ErrAnswer reports an answer that a service gave and that is neither a record nor "no
-// record" as the configuration describes them.
-var ErrAnswer error = &unrecognised{errors.New("the service does not answer as the configuration says")}
+// ErrResponse reports a response that is neither a record nor "no record" as the configuration describes them.
+var ErrResponse error = &unrecognised{errors.New("the service does not answer as the configuration says")}
 
 // unrecognised lets the broker, which does not import this package, tell an error from an outage.
 type unrecognised struct{ error }
 
 func (*unrecognised) Is(target error) bool { return target == lookup.ErrUnrecognised }
 
-// ErrResting reports a source that was not asked: it has not answered for a while, or
-// too many questions wait for it already.
-var ErrResting error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
+// ErrCircuitOpen reports a lookup that was not made: the source's circuit breaker is open, its concurrency limit is
+// reached, or its configuration is being replaced.
+var ErrCircuitOpen error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
 	Msg:  "the source does not keep up and is left alone for a moment",
 	Hint: "retry later with the same idempotency key"}
 
@@ -54,10 +53,10 @@ var ErrUnattached error = &exchange.Error{Kind: exchange.Unavailable, Code: exch
 	Msg:  "nothing here has records of this item",
 	Hint: "attach a source to it in node.yaml, or issue the first record (xinqiao manual integrate/sources)"}
 
-// unusableError is an export or a database that cannot be used. It matches ErrAnswer, whose text is about services.
+// unusableError is an export or a database that cannot be used. It matches ErrResponse, whose text is about services.
 type unusableError struct{ error }
 
-func (unusableError) Is(target error) bool { return target == ErrAnswer }
+func (unusableError) Is(target error) bool { return target == ErrResponse }
 
 func (e unusableError) Unwrap() error { return e.error }
 

@@ -97,7 +97,8 @@ func TestLostRunWithholdsOnlyItsSubjects(t *testing.T) {
 		h.WantTotal(Numbered(105), NoHome, lost)
 		h.WantTotal(Numbered(100), NoHome, "false")
 		h.WantTotal(IDNone, NoHome, "true")
-		if r := h.Reports()[0]; r.Held != (lost == Held) || r.Held && !strings.HasPrefix(r.Incomplete, "9 consecutive") {
+		if r := h.Reports()[0]; r.Held != (lost == Held) ||
+			r.Held && !strings.HasPrefix(r.Incomplete, "9 consecutive") {
 			t.Errorf("the report says %q", r.Incomplete)
 		}
 	}

@@ -83,6 +83,7 @@ func (m *Mapping) kindOf(values []string) rowKind {
 	return recordRow
 }
 
+// ValuesOf returns a record's values in the catalogue's order.
 func (m *Mapping) ValuesOf(r Record) []string {
 	values := make([]string, len(m.Fields))
 	for i, f := range m.Fields {

@@ -13,43 +13,43 @@ import (
 // concurrent use, and may implement the optional interfaces below.
 type Finder interface {
 	// FindAll returns the records of an identifier, with the evidence that certify decides on. An answer
-	// that is not as configured is ErrMapping or ErrAnswer; other errors without a kind are those of a system that
+	// that is not as configured is ErrMapping or ErrResponse; other errors without a kind are those of a system that
 	// cannot be asked now.
 	FindAll(ctx context.Context, item exchange.CatalogueItem, id string) (RecordSet, error)
 	Close() error
 }
 
-// A Reporter is a finder that can describe an item.
+// A Reporter is a Finder that can describe an item.
 type Reporter interface {
 	// Report describes what is loaded. It does no I/O and does not wait for a load in progress.
 	Report(item exchange.Item) quality.Report
 }
 
-// An Inspector is a finder that checks whether its server shows all current data.
+// An Inspector is a Finder that checks whether its server shows all current data.
 type Inspector interface {
 	// Checks returns the results for an item, which may be a table. probed is the error of its last probe.
 	Checks(item exchange.Item, probed error) []quality.Check
 }
 
-// A Loader is a finder that loads new data in the background.
+// A Loader is a Finder that loads new data in the background.
 type Loader interface {
 	// Await waits until the item's present data is loaded or has failed to load.
 	Await(ctx context.Context, item exchange.Item)
 }
 
-// A Refresher is a finder that reads all rows again from time to time.
+// A Refresher is a Finder that reads all rows again from time to time.
 type Refresher interface {
 	// Refresh starts to do so if it is due, and waits for the end if wait is set.
 	Refresh(ctx context.Context, item exchange.Item, wait bool) error
 }
 
-// A Matchable is a finder that can show all rows of an item as they were at one time.
+// A Matchable is a Finder that can show all rows of an item as they were at one time.
 type Matchable interface {
 	// CurrentIndex returns an index with the rows' values, and the time of the data. The caller closes the index.
 	CurrentIndex(ctx context.Context, item exchange.Item) (*Index, time.Time, error)
 }
 
-// A TableOpener is a finder whose source can also have items that are delivered as whole tables.
+// A TableOpener is a Finder whose source can also have items that are delivered as whole tables.
 type TableOpener interface {
 	// OpenTable connects to nothing yet.
 	OpenTable(item *Mapping) (RowScanner, error)

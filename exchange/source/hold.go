@@ -17,16 +17,14 @@ import (
 var ErrHeld error = &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeSource,
 	Msg: "absences and totals are withheld", Hint: "retry later with the same idempotency key", Err: lookup.ErrHeld}
 
-const (
-	defaultShrinkPercent = 10
-	FewRows              = profile.FewRows
-)
+const defaultShrinkPercent = 10
 
 // heldError is ErrHeld with its cause.
 type heldError struct{ *exchange.Message }
 
 func (heldError) Unwrap() error { return ErrHeld }
 
+// Heldf returns ErrHeld with a translatable cause.
 func Heldf(format string, args ...any) error { return heldError{exchange.Messagef(format, args...)} }
 
 // HeldBecause returns ErrHeld with a cause.

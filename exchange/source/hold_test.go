@@ -106,7 +106,7 @@ func TestExportFromTheFuture(t *testing.T) {
 	h.Export(HomesHeader + OtherHomes(2, ""))
 	file := filepath.Join(h.Dir, "r.csv")
 	h.Must(os.Chtimes(file, time.Time{}, time.Now().AddDate(1, 0, 0)))
-	if err := h.Probe(t.Context()); !errors.Is(err, source.ErrAnswer) || !strings.Contains(err.Error(), "future") {
+	if err := h.Probe(t.Context()); !errors.Is(err, source.ErrResponse) || !strings.Contains(err.Error(), "future") {
 		t.Errorf("got %v", err)
 	}
 	h.WantTotal(IDNone, NoHome, "error")

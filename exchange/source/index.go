@@ -102,13 +102,17 @@ type Column struct {
 	Declared bool // as a subject's, or as none
 }
 
+// ProgressRows is how many rows are read between two calls of Office.Progress.
+const ProgressRows = 50_000
+
 const (
-	ProgressRows   = 50_000
 	longIDLength   = 18
 	shortIDLength  = 15
 	remedyReexport = "correct the identifier in the register, and export the column as text"
 )
 
+// NewIndex begins an index. subject and columns name the source's columns. Without keepValues, it stores each row's
+// Fingerprint instead of its values.
 func NewIndex(item *Mapping, subject string, columns []string, o Office, keepValues bool) (*Index, error) {
 	pageSize := 2 << 10 // about 40 rows
 	if item.IsMatch() {
@@ -118,8 +122,9 @@ func NewIndex(item *Mapping, subject string, columns []string, o Office, keepVal
 	}
 	builder, err := diskmap.NewBuilder(o.Engine, o.IndexDir, pageSize)
 	return &Index{Mapping: item, Subjects: append([]string{subject}, item.OtherSubjects...), columns: columns,
-		progress: o.Progress, Report: quality.Report{Scanned: true}, survey: newSurvey(item), converter: newConverter(item),
-		builder: builder, keepValues: keepValues, Owners: make([]normalize.ID, 1+len(item.OtherSubjects)),
+		progress: o.Progress, Report: quality.Report{Scanned: true}, survey: newSurvey(item),
+		converter: newConverter(item),
+		builder:   builder, keepValues: keepValues, Owners: make([]normalize.ID, 1+len(item.OtherSubjects)),
 		above: make([]normalize.ID, 1+len(item.OtherSubjects)), periods: newPeriodTallies(item)}, err
 }
 
@@ -141,6 +146,7 @@ func (x *Index) Retain() *Index {
 	return x
 }
 
+// Close closes the index once all that have retained it have closed it too.
 func (x *Index) Close() {
 	if x.retained.Add(-1) < 0 {
 		_ = x.rows.Close() // its file is temporary or read-only
@@ -326,7 +332,8 @@ func (x *Index) checkValid(id normalize.ID, cell, column string, line int) {
 	switch {
 	case short:
 		x.sawShort = true
-		x.Report.Add(quality.NewFinding(quality.Repaired, line, column, "the identifier is in the old short form", "none needed"))
+		x.Report.Add(quality.NewFinding(quality.Repaired, line, column, "the identifier is in the old short form",
+			"none needed"))
 	case id.Key != cell && x.CoOwners == nil:
 		x.Report.Add(quality.NewFinding(quality.Repaired, line, column,
 			"the identifier differs in case, width, spacing or quoting", "none needed"))

@@ -46,16 +46,20 @@ func (k entryKind) finding(line int, column string) quality.Finding {
 		return quality.NewFinding(quality.Doubtful, line, column, undeclaredCause,
 			"list the value under in_force or not_in_force in the contract")
 	case openHousehold:
-		return quality.NewFinding(quality.Doubtful, line, column, "another row of the household may have ended all of it",
+		return quality.NewFinding(quality.Doubtful, line, column,
+			"another row of the household may have ended all of it",
 			"list that row's value under household_in_force or household_not_in_force in the contract")
 	case endedHousehold:
-		return quality.NewFinding(quality.Doubtful, line, column, "the row's household has ended, which a lookup cannot see",
+		return quality.NewFinding(quality.Doubtful, line, column,
+			"the row's household has ended, which a lookup cannot see",
 			"give the row the same status, or leave it out of the queries")
 	case foreignSubject:
-		return quality.NewFinding(quality.Doubtful, line, column, "the column may have the numbers of relatives or agents",
+		return quality.NewFinding(quality.Doubtful, line, column,
+			"the column may have the numbers of relatives or agents",
 			"choose another subject, or set confirmed for the column in the contract")
 	case continued:
-		return quality.NewFinding(quality.Doubtful, line, column, "the row has no identifier and may continue the one above",
+		return quality.NewFinding(quality.Doubtful, line, column,
+			"the row has no identifier and may continue the one above",
 			"fill in the identifier, or set continuation_rows for an export")
 	}
 	return quality.NewFinding(quality.Doubtful, line, column, "the row is labelled as a total", "delete the row")

@@ -49,7 +49,8 @@ func indexOf(t *testing.T, id, value string, rows int) *Index {
 func TestFirstDuplicatesAreReported(t *testing.T) {
 	t.Parallel()
 	r := indexOf(t, "990102198808080037", "", 2*quality.MaxFindings+10).Report
-	if n := len(r.Findings); r.Duplicates != 2*quality.MaxFindings+9 || n != quality.MaxFindings || r.Findings[n-1].Line != n+1 {
+	if n := len(r.Findings); r.Duplicates != 2*quality.MaxFindings+9 || n != quality.MaxFindings ||
+		r.Findings[n-1].Line != n+1 {
 		t.Errorf("%d duplicates, %d findings, the last %+v", r.Duplicates, n, r.Findings[n-1])
 	}
 }

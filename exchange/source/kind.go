@@ -78,8 +78,8 @@ func Bind(item exchange.Item, spec ItemSpec, o Office, within time.Duration) (*M
 	options := cmp.Or(spec.Options, &Options{})
 	m, err := newMapping(o.Items[i], about, options, o)
 	if err == nil {
-		err = errors.Join(m.Identification.check(spec.Access == ReadsFile), m.checkSubjectOptions(spec), m.checkMatch(spec),
-			m.bindContract(options.Contract, spec))
+		err = errors.Join(m.Identification.check(spec.Access == ReadsFile), m.checkSubjectOptions(spec),
+			m.checkMatch(spec), m.bindContract(options.Contract, spec))
 	}
 	if err == nil {
 		m.Limits, err = options.Concurrency.Limits()

@@ -24,6 +24,7 @@ type LoadState struct {
 	Unchecked error // why the checks of a database allow no delivery of its table
 }
 
+// Equal reports whether both state the same time and the same counts.
 func (s LoadState) Equal(other LoadState) bool {
 	return s.AsOf.Equal(other.AsOf) && slices.Equal(s.Rows, other.Rows)
 }

@@ -171,6 +171,7 @@ func (m *Mapping) checkSubjectOptions(spec ItemSpec) error {
 	return nil
 }
 
+// LoadZone returns the time zone with a name, or with an offset such as +08:00.
 func LoadZone(name string) (*time.Location, error) {
 	if t, err := time.Parse("-07:00", name); err == nil {
 		_, offset := t.Zone()
@@ -194,6 +195,7 @@ func (m *Mapping) checkCodes() error {
 	return nil
 }
 
+// ParseID reads a stored identifier.
 func (m *Mapping) ParseID(raw string) normalize.ID {
 	id := normalize.ParseID(m.SubjectKind, raw, m.Population)
 	if id.State == normalize.Damaged && len(m.IssuedCodes) > 0 {
@@ -224,6 +226,7 @@ func (m *Mapping) coOwners(cell string) (ids []normalize.ID) {
 	return ids
 }
 
+// Keys returns the forms in which an identifier may be stored, from the canonical one to the shortest.
 func (m *Mapping) Keys(id string) []string {
 	return normalize.Keys(exchange.Subject{Kind: m.SubjectKind, ID: id})
 }
@@ -340,6 +343,7 @@ func (m *Mapping) IsAmount(field int) bool {
 	return m.Fields[field].Type == "number" && !selects && !m.isKey(m.Fields[field])
 }
 
+// Position returns the position of a field in the catalogue, or -1.
 func (m *Mapping) Position(name exchange.Field) int {
 	return slices.IndexFunc(m.Fields, func(f exchange.CatalogueField) bool { return f.Name == name })
 }

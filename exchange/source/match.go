@@ -25,6 +25,7 @@ func (m *Mapping) checkMatch(spec ItemSpec) error {
 	return nil
 }
 
+// Match returns what the rows say about each person. tooOld is the result of Mapping.CheckAge.
 func (x *Index) Match(
 	ctx context.Context, tooOld error, people iter.Seq2[string, string],
 ) ([]exchange.Presence, error) {

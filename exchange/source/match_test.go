@@ -3,6 +3,7 @@ package source_test
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -15,6 +16,8 @@ import (
 	"xinqiao/exchange/source"
 	. "xinqiao/exchange/source/internal/sourcetest"
 )
+
+var registerRows = flag.Int("register-rows", 20_000, "rows of the register that the benchmarks generate")
 
 func newMatchHolder(t testing.TB, p exchange.Population, options string) *Holder {
 	h := NewHolder(t)
@@ -168,7 +171,7 @@ func TestIDIndexAgreesWithCouldBe(t *testing.T) {
 // BenchmarkMatch matches a roll of half the register's size, of which half is in the register. All are of one county,
 // and one row in 1,000 is damaged.
 func BenchmarkMatch(b *testing.B) {
-	rows := *RegisterRows
+	rows := *registerRows
 	h := newMatchHolder(b, exchange.Real, "")
 	var register strings.Builder
 	register.WriteString("号码,姓名\n")

@@ -25,6 +25,7 @@ type Record struct {
 	Columns map[exchange.Field]string
 }
 
+// BadValue returns the denial for a field whose value cannot be used.
 func (r Record) BadValue(field exchange.Field, cause error) error {
 	where := "field " + string(field)
 	if r.Line > 0 {

@@ -83,7 +83,8 @@ func TestRegisterValues(t *testing.T) {
 		{"date", "", "1988-08-07T15:00:00Z", "1988-08-08"}, {"date", "zone: '+06:00'", "2017-05-19T17:00:00Z", "2017-05-19"},
 		{"date", "codes: {v: {长期: 9999-12-31}}", "长期", "9999-12-31"},
 		{"code", codes, " 1", "男"}, {"code", codes, "02", "女"}, {"code", codes, "010", "007"}, {"code", codes, "1.0", "true"},
-		{"code", codes, "女", "女"}, {"code", codes, "9", ""}, {"code", codes, "2", BadValue}, {"code", codes, "8", BadValue},
+		{"code", codes, "女", "女"}, {"code", codes, "9", ""}, {"code", codes, "2", BadValue},
+		{"code", codes, "8", BadValue},
 	} {
 		h := NewHolder(t)
 		h.Must(h.AttachExport(exchange.Synthetic, c.fieldType, c.options))

@@ -44,6 +44,7 @@ func (o *RowOrder) Restart() (err error) {
 	return err
 }
 
+// Close deletes the temporary file. o may be nil.
 func (o *RowOrder) Close() {
 	if o != nil && o.spool != nil {
 		_ = o.spool.Close() // it is temporary

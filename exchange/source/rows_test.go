@@ -104,7 +104,7 @@ func TestListFromService(t *testing.T) {
 		id, code := filepath.Base(req.URL.Path), "0"
 		var rows []string
 		for _, r := range PaymentRows() {
-			if strings.EqualFold(r[0], id) || id == IdShort && len(r[0]) == 15 || id == Wife().ID {
+			if strings.EqualFold(r[0], id) || id == IDShort && len(r[0]) == 15 || id == Wife().ID {
 				rows = append(rows, fmt.Sprintf(`{"id": %q, "month": %q, "amount": %q}`, r[0], r[1], r[2]))
 			}
 		}

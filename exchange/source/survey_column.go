@@ -43,7 +43,8 @@ func (s *survey) readColumn(p *profile.Profile, at int) columnReport {
 	c.OpenRareRows = c.Unlisted
 	c.Values = c.values()
 	open := c.Unlisted > 0 || slices.ContainsFunc(c.Values, quality.ValueReading.IsOpen)
-	ends := slices.ContainsFunc(c.Values, func(v quality.ValueReading) bool { return v.Effect == quality.SetNotInForce })
+	ends := slices.ContainsFunc(c.Values,
+		func(v quality.ValueReading) bool { return v.Effect == quality.SetNotInForce })
 	c.MayEndRows = open || ends || c.Kind.MayEndRows() && !c.Never()
 	answered := c.terms.Confirmed || c.Never() || len(c.Ends) > 0
 	choice := len(c.Values) > 1 || len(c.Values) == 1 && c.Values[0].Value == reading.Passed
@@ -135,7 +136,8 @@ func (c columnReport) propose() (all []quality.Proposal) {
 	}
 	inserts := slices.ContainsFunc(all, func(p quality.Proposal) bool { return p.Value == "I" })
 	if needsTerms && inserts && reading.IsOperation(c.Tally.Title()) {
-		all = append(all, quality.Proposal{Column: c.name, Value: "U", Proposed: quality.SetInForce}) // updates come sooner or later
+		// updates come sooner or later
+		all = append(all, quality.Proposal{Column: c.name, Value: "U", Proposed: quality.SetInForce})
 	}
 	unnamed := len(c.Answers.Counts)+len(c.Ends)+len(c.Open) == 0
 	if c.Values == nil && unnamed && c.inLookup && c.measured != nil && c.Kind.MayEndRows() {

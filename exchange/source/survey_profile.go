@@ -42,8 +42,9 @@ func (s *survey) propose(p *profile.Profile) (all []quality.Proposal) {
 		for _, value := range slices.Sorted(maps.Keys(c.StandIns)) {
 			same := func(declared string) bool { return s.item.Comparable(f, declared) == s.item.Comparable(f, value) }
 			if !slices.ContainsFunc(c.Declared, same) {
-				all = append(all, quality.Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value], Proposed: quality.SetNoValue,
-					Yes: quality.SetNoValue, No: quality.SetRealValues})
+				all = append(all, quality.Proposal{Column: c.Name, Value: value, Rows: c.StandIns[value],
+					Proposed: quality.SetNoValue,
+					Yes:      quality.SetNoValue, No: quality.SetRealValues})
 			}
 		}
 	}

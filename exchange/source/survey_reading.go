@@ -22,7 +22,8 @@ func (s *survey) read(p *profile.Profile, shown *quality.Profile) {
 	r.Identifiers = s.readIdentifiers(p)
 	shown.Doubts = append(shown.Doubts, s.doubtsAbout(r.Identifiers)...)
 	if s.foreign != "" { // whoever drafts an item has chosen its subject
-		shown.Proposals = append(shown.Proposals, quality.Proposal{Column: s.foreign, Value: "true", Proposed: quality.SetConfirmed})
+		shown.Proposals = append(shown.Proposals,
+			quality.Proposal{Column: s.foreign, Value: "true", Proposed: quality.SetConfirmed})
 	}
 	for at := range s.columns {
 		c := s.readColumn(p, at)
@@ -110,6 +111,7 @@ func (s *survey) doubtsAbout(identifiers []quality.IdentifierReading) (doubts []
 	return doubts
 }
 
+// DoubtAboutSubject asks the owner whether a column identifies those whom the rows are about.
 func DoubtAboutSubject(name, label string) *exchange.Message {
 	return exchange.Messagef("Does column %s identify the one whom a row is about, and not a relative or an agent? "+
 		"No row gets an answer until you say. If it does, add %s to the columns of the item's contract.",

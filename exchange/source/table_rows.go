@@ -111,7 +111,8 @@ func (c *RowConverter) subjectOf(r Row, person string) string {
 // assign reads the row's division code, and reports whether the row can be delivered to anybody.
 func (c *RowConverter) assign(r Row) bool {
 	if r.Malformed {
-		c.Report.Add(quality.NewFinding(quality.Unidentified, r.Line, "", "the row has too few or too many cells, or a misplaced quote",
+		c.Report.Add(quality.NewFinding(quality.Unidentified, r.Line, "",
+			"the row has too few or too many cells, or a misplaced quote",
 			"give it one cell per column, quote cells that contain the delimiter, and keep it below the header"))
 		return false
 	}
@@ -120,7 +121,8 @@ func (c *RowConverter) assign(r Row) bool {
 	}
 	code, ok := c.item.decode(c.item.Fields[c.area], r.Values[c.area])
 	if c.Values[c.area] = normalize.Division(code); !ok || c.Values[c.area] == "" {
-		c.Report.Add(quality.NewFinding(quality.Unidentified, r.Line, c.columns[c.area], "the cell is not a division code",
+		c.Report.Add(quality.NewFinding(quality.Unidentified, r.Line, c.columns[c.area],
+			"the cell is not a division code",
 			"use 6, 9 or 12 digits and export the column as text, or map the value with codes"))
 		return false
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/source/internal/profile"
 )
 
 const (
@@ -46,9 +47,10 @@ func (c ValueCounts) fell(now ValueCounts) bool {
 			fallen++
 		}
 	}
-	return fallen > FewRows && fallen*4 >= compared*3
+	return fallen > profile.FewRows && fallen*4 >= compared*3
 }
 
+// WordCount is the number of rows that have one word.
 type WordCount struct {
 	Checksum uint32 `json:"checksum"`
 	Rows     int    `json:"rows"`
@@ -80,9 +82,9 @@ func (m *Mapping) emptiedField(before, now map[exchange.Field]ValueCounts) excha
 		measured = measured && !m.Contract.byColumn[string(f.Name)].Varies
 		lost := min(was.Filled-is.Filled, is.Empty-was.Empty) // deleted rows are counted elsewhere
 		changed := max(lost, was.switched(is))
-		shrunk := changed > FewRows && float64(changed)*100 > m.MaxShrink*float64(was.Filled)
+		shrunk := changed > profile.FewRows && float64(changed)*100 > m.MaxShrink*float64(was.Filled)
 		allZero := lost > 0 && is.Filled == 0 && is.Zero > was.Zero
-		allEqual := was.Varied > FewRows && is.Varied == 0 && f.Type != "date" // a reload may stamp every row
+		allEqual := was.Varied > profile.FewRows && is.Varied == 0 && f.Type != "date" // a reload may stamp every row
 		if measured && (shrunk || was.fell(is) || (allZero || allEqual) && !m.AllowEmpty) {
 			return f.Name
 		}

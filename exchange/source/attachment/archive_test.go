@@ -43,7 +43,8 @@ func FuzzArchiveComment(f *testing.F) {
 	f.Fuzz(func(t *testing.T, comment string) {
 		file := ofdWithComment(t, comment)
 		plain := len(comment) <= 65535 && !strings.Contains(comment, "\x05\x06")
-		if err := CheckArchive(bytes.NewReader(file), int64(len(file))); err != nil && (plain || !errors.Is(err, ErrInvalid)) {
+		if err := CheckArchive(bytes.NewReader(file), int64(len(file))); err != nil &&
+			(plain || !errors.Is(err, ErrInvalid)) {
 			t.Error(err)
 		}
 	})

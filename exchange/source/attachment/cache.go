@@ -16,18 +16,18 @@ import (
 	"xinqiao/exchange/source"
 )
 
-// Store are the files of one of the department's own systems. A record names one in a field
-// of type file.
+// A Store has the files of one source. A record names one in a field of type file.
 type Store interface {
 	// FileVersion changes with the content of a file. ErrNoRecord: there is no such file.
 	FileVersion(ctx context.Context, name string) (string, error)
-	// OpenFile reads a file from its beginning, and stretch len(b) bytes from anywhere in it.
+	// OpenFile reads a file from its beginning.
 	OpenFile(ctx context.Context, name string) (io.ReadCloser, error)
+	// ReadRange reads len(b) bytes from anywhere in a file.
 	ReadRange(ctx context.Context, name string, b []byte, from int64) error
 }
 
-// Cache gives out original files as the vault does its own, and copies none: it reads each once to
-// say what it is, and then the pieces that somebody asks for.
+// A Cache serves the files of a Store as the vault serves its own, and copies none. It reads each file once for its
+// description and hashes, and then only the chunks that are requested.
 type Cache struct {
 	engine gm.Engine
 	clock  func() time.Time
@@ -36,16 +36,16 @@ type Cache struct {
 	reading sync.Mutex // one at a time: it is the disk or the network that takes the time
 
 	mu sync.Mutex // protects what follows
-	on map[string]*volume
+	on map[string]*cacheEntry
 }
 
-// NewCache returns an empty shelf.
+// NewCache returns an empty cache of the files in a store.
 func NewCache(from Store, e gm.Engine, clock func() time.Time) *Cache {
-	return &Cache{engine: e, clock: clock, from: from, on: map[string]*volume{}}
+	return &Cache{engine: e, clock: clock, from: from, on: map[string]*cacheEntry{}}
 }
 
-// volume is a file that was read, or is being read.
-type volume struct {
+// A cacheEntry describes a file that was read, or is being read.
+type cacheEntry struct {
 	name, version string
 	asked         time.Time
 	done          chan struct{} // what follows is there once it is closed
@@ -54,11 +54,11 @@ type volume struct {
 	err           error
 }
 
-// Bounds of what a shelf remembers: files, and how long for. An answer lets its files out for five
-// minutes.
+// A cache that is full drops the entries that nobody has used for keepEntry. A response lets its files be fetched for
+// five minutes.
 const (
-	maxVolumes = 1024
-	rememberOf = 15 * time.Minute
+	maxCacheEntries = 1024
+	keepEntry       = 15 * time.Minute
 )
 
 // Describe returns the value that names a file. One that takes longer than the caller waits is read
@@ -77,7 +77,7 @@ func (s *Cache) Describe(ctx context.Context, name string) (string, error) {
 	}
 }
 
-func (s *Cache) take(ctx context.Context, name, version string) *volume {
+func (s *Cache) take(ctx context.Context, name, version string) *cacheEntry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.clock()
@@ -85,25 +85,25 @@ func (s *Cache) take(ctx context.Context, name, version string) *volume {
 		v.asked = now
 		return v
 	}
-	if len(s.on) >= maxVolumes {
+	if len(s.on) >= maxCacheEntries {
 		for name, v := range s.on {
-			if now.Sub(v.asked) > rememberOf {
+			if now.Sub(v.asked) > keepEntry {
 				delete(s.on, name)
 			}
 		}
 	}
-	v := &volume{name: name, version: version, asked: now, done: make(chan struct{})}
+	v := &cacheEntry{name: name, version: version, asked: now, done: make(chan struct{})}
 	s.on[name] = v
 	go s.read(ctx, v)
 	return v
 }
 
 // read finds out what a file is. A failure is not remembered.
-func (s *Cache) read(ctx context.Context, v *volume) {
+func (s *Cache) read(ctx context.Context, v *cacheEntry) {
 	s.reading.Lock()
 	defer s.reading.Unlock()
 	defer close(v.done)
-	if v.err = s.look(ctx, v); v.err != nil {
+	if v.err = s.examine(ctx, v); v.err != nil {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if s.on[v.name] == v {
@@ -112,8 +112,8 @@ func (s *Cache) read(ctx context.Context, v *volume) {
 	}
 }
 
-func (s *Cache) look(ctx context.Context, v *volume) error {
-	ctx, cancel := context.WithTimeout(ctx, rememberOf)
+func (s *Cache) examine(ctx context.Context, v *cacheEntry) error {
+	ctx, cancel := context.WithTimeout(ctx, keepEntry)
 	defer cancel()
 	r, err := s.from.OpenFile(ctx, v.name)
 	if err != nil {
@@ -153,7 +153,7 @@ func (s *Cache) Piece(ctx context.Context, p exchange.Part, n int) ([]byte, erro
 	return s.cut(ctx, v, n)
 }
 
-func (s *Cache) find(p exchange.Part) *volume {
+func (s *Cache) find(p exchange.Part) *cacheEntry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, v := range s.on {
@@ -170,7 +170,7 @@ func (s *Cache) find(p exchange.Part) *volume {
 }
 
 // cut reads a piece, and holds it to what the file was when it was described.
-func (s *Cache) cut(ctx context.Context, v *volume, n int) ([]byte, error) {
+func (s *Cache) cut(ctx context.Context, v *cacheEntry, n int) ([]byte, error) {
 	b := make([]byte, v.part.Length(n))
 	if err := s.from.ReadRange(ctx, v.name, b, int64(n)*exchange.PieceSize); err != nil {
 		return nil, err

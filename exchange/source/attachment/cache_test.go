@@ -48,7 +48,8 @@ func (a *archives) exported() department.Config {
 		a.put("scans.csv", []byte(text))
 		a.put("scans.csv.sm3", fmt.Appendf(nil, "%x", gm.Emmansun().Sum([]byte(text))))
 	}
-	return department.Config{Tables: &export.Config{Dir: a.dir, Items: map[exchange.Item]export.Table{Scans: {About: exchange.Person, File: "scans.csv", Subject: "id", Fields: map[exchange.Field]string{"scan": "scan"}}}}}
+	return department.Config{Tables: &export.Config{Dir: a.dir, Items: map[exchange.Item]export.Table{Scans: {
+		About: exchange.Person, File: "scans.csv", Subject: "id", Fields: map[exchange.Field]string{"scan": "scan"}}}}}
 }
 
 // served has them behind an HTTPS service.
@@ -73,8 +74,9 @@ func (a *archives) served() department.Config {
 	srv.StartTLS()
 	a.t.Cleanup(srv.Close)
 	a.write = func(name string) { a.name = "/files/" + name }
-	return department.Config{Service: &service.Config{URL: srv.URL + "/api", CA: cert, None: map[string]string{"/none": "true"}, Items: map[exchange.Item]service.Item{Scans: {About: exchange.Person,
-		Path: "/of/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"scan": "/scan"}}}}}
+	return department.Config{Service: &service.Config{URL: srv.URL + "/api", CA: cert,
+		None: map[string]string{"/none": "true"}, Items: map[exchange.Item]service.Item{Scans: {About: exchange.Person,
+			Path: "/of/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"scan": "/scan"}}}}}
 }
 
 // behindLogin has them behind a service whose tokens work once, and which refuses with status 200.
@@ -145,7 +147,8 @@ func TestFiles(t *testing.T) {
 				sum := gm.Emmansun().Sum(b)
 				whole, hashes = append(whole, b...), append(hashes, sum[:]...)
 			}
-			if list, err := d.Piece(Wife(), Scans, p, p.Count()); err != nil || !bytes.Equal(whole, scan) || !bytes.Equal(list, hashes) {
+			if list, err := d.Piece(Wife(), Scans, p, p.Count()); err != nil || !bytes.Equal(whole, scan) ||
+				!bytes.Equal(list, hashes) {
 				t.Errorf("%d of %d bytes come: %v", len(whole), len(scan), err)
 			}
 			scan[exchange.PieceSize+5] ^= 1
@@ -162,7 +165,7 @@ func TestFiles(t *testing.T) {
 				if name != "exported" && bad == "link.pdf" {
 					continue // the service's own business
 				}
-				if _, err := ask(bad); !errors.Is(err, source.ErrAnswer) || strings.Contains(err.Error(), "secret") {
+				if _, err := ask(bad); !errors.Is(err, source.ErrResponse) || strings.Contains(err.Error(), "secret") {
 					t.Errorf("%s: %v", bad, err)
 				}
 			}
@@ -193,7 +196,8 @@ func TestFilesOfADatabase(t *testing.T) {
 	if err := os.WriteFile(url, []byte("postgres://a:b@127.0.0.1/d"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	c := department.Config{Database: &database.Config{URLFile: url, Queries: map[exchange.Item]database.Query{Scans: {About: exchange.Person, SQL: "SELECT 1"}}}}
+	c := department.Config{Database: &database.Config{URLFile: url,
+		Queries: map[exchange.Item]database.Query{Scans: {About: exchange.Person, SQL: "SELECT 1"}}}}
 	if _, err := Attach(t, NewKeys(t), c, &Clock{Now: Now()}); !errors.Is(err, source.ErrMapping) {
 		t.Errorf("%v", err)
 	}

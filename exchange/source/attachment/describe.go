@@ -14,7 +14,7 @@ import (
 // ErrInvalid reports a file that is not what it is said to be, or could harm whoever opens it.
 var ErrInvalid = errors.New("the file is not taken")
 
-// Invalidf says what is wrong with a file.
+// Invalidf returns ErrInvalid with what is wrong with a file.
 func Invalidf(format string, args ...any) error {
 	return &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeField, Op: "source.Part",
 		Msg:  fmt.Sprintf(format, args...),
@@ -49,6 +49,7 @@ func describe(e gm.Engine, r io.Reader) (p exchange.Part, hashes []byte, err err
 	}
 }
 
+// EndedEarly reports whether a read has failed because the file has ended.
 func EndedEarly(err error) bool { return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) }
 
 // magic is how the files of a type begin.

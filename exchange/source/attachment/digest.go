@@ -19,6 +19,7 @@ type Digest struct {
 	Hashes []byte // of the chunks, in order
 }
 
+// NewDigest returns the digest of an empty file.
 func NewDigest(e gm.Engine) *Digest { return &Digest{engine: e, whole: e.NewHash()} }
 
 // Add takes the next chunk.

@@ -41,7 +41,7 @@ type Table struct {
 	cancel  context.CancelFunc
 	waiting atomic.Int32 // requests that wait for a preparation
 	workers sync.WaitGroup
-	turn    sync.Mutex // held while a file is written: one at a time bounds memory and the load on the source
+	writing sync.Mutex // held while a file is written: one at a time bounds memory and the load on the source
 
 	mu       sync.Mutex // protects prepared, and the times in its elements
 	prepared []*preparation
@@ -63,12 +63,14 @@ type preparation struct {
 	err            error
 }
 
+// NewTable returns the table of an item. It reads nothing yet.
 func NewTable(item *source.Mapping, o source.Office, rows source.RowScanner) *Table {
 	t := &Table{item: item, office: o, rows: rows}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	return t
 }
 
+// Fetch returns the file of a selection. If ctx ends first, it returns ErrPreparing and the work continues.
 func (t *Table) Fetch(ctx context.Context, want Selection) (_ *File, err error) {
 	if want.version, err = t.rows.Version(); err != nil {
 		return nil, err
@@ -113,14 +115,14 @@ func (t *Table) prepare(want Selection) (*preparation, error) {
 		}
 	}
 	if t.ctx.Err() != nil || len(t.prepared) >= maxDeliveries {
-		return nil, source.ErrResting
+		return nil, source.ErrCircuitOpen
 	}
 	p := &preparation{Selection: want, used: now, done: make(chan struct{})}
 	t.prepared = append(t.prepared, p)
 	t.workers.Go(func() {
 		defer close(p.done)
-		t.turn.Lock()
-		defer t.turn.Unlock()
+		t.writing.Lock()
+		defer t.writing.Unlock()
 		ctx, _ := t.office.Yielding(t.ctx,
 			func(paused time.Duration) bool { return paused < source.MaxScanPause && t.waiting.Load() == 0 })
 		file, err := t.write(ctx, want)
@@ -211,6 +213,7 @@ func (t *Table) readAll(ctx context.Context) (quality.Report, error) {
 	return c.Finish(state)
 }
 
+// LastReport returns the report of the last complete check, which may be empty.
 func (t *Table) LastReport() quality.Report {
 	if r := t.report.Load(); r != nil {
 		return *r
@@ -218,6 +221,7 @@ func (t *Table) LastReport() quality.Report {
 	return quality.Report{}
 }
 
+// Close stops the work in progress, and deletes all files.
 func (t *Table) Close() {
 	t.mu.Lock()
 	t.cancel()
@@ -231,6 +235,7 @@ func (t *Table) Close() {
 	t.prepared = nil
 }
 
+// Load describes the present export, and reads it if it is new.
 func (t *Table) Load(ctx context.Context) (source.Load, error) {
 	version, err := t.rows.Version()
 	if err != nil {

@@ -99,7 +99,7 @@ func TestTableIsWholeOrFails(t *testing.T) {
 	h.Export(TableHeader + rows + "\n")
 	h.AttachList(h.TableExport(""), item)
 	h.Must(os.WriteFile(filepath.Join(h.Dir, "r.csv"), []byte(TableHeader), 0o600))
-	if _, _, err := h.ReadTable(t.Context(), item, "990100"); !errors.Is(err, source.ErrAnswer) {
+	if _, _, err := h.ReadTable(t.Context(), item, "990100"); !errors.Is(err, source.ErrResponse) {
 		t.Errorf("while the export is being written: %v", err)
 	}
 	h.Export(TableHeader + rows + "\n")

@@ -3,6 +3,7 @@
 package database_test
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,6 +15,8 @@ import (
 	"xinqiao/exchange"
 	. "xinqiao/exchange/source/internal/sourcetest"
 )
+
+var registerRows = flag.Int("register-rows", 20_000, "rows of the register that the benchmarks generate")
 
 // BenchmarkDatabaseLookup asks about subjects with and without a row. CPU is that of this process.
 func BenchmarkDatabaseLookup(b *testing.B) {
@@ -30,9 +33,9 @@ func benchmarkLookup(b *testing.B, p product) {
 		h.Must(err)
 	}
 	exec("CREATE SCHEMA register; CREATE TABLE register.large (id varchar(18) PRIMARY KEY, v text); " + s.role)
-	for next := 0; next < *RegisterRows; {
+	for next := 0; next < *registerRows; {
 		var rows []string
-		for ; next < *RegisterRows && len(rows) < 50_000; next++ {
+		for ; next < *registerRows && len(rows) < 50_000; next++ {
 			rows = append(rows, "('"+Numbered(next)+"', '已婚')")
 		}
 		exec("INSERT INTO register.large VALUES " + strings.Join(rows, ","))
@@ -41,7 +44,8 @@ func benchmarkLookup(b *testing.B, p product) {
 	h.IndexDir = b.TempDir()
 	h.Must(h.AttachYAML(fmt.Sprintf("database: {url_file: %q, queries: {%s: {about: person, "+
 		"sql: %q, scan: %q, stored_rows: true}}}",
-		url, Marriage, scan+" WHERE id = "+p.identity, scan), exchange.Real, exchange.CatalogueField{Name: "v", Type: "text"}))
+		url, Marriage, scan+" WHERE id = "+p.identity, scan), exchange.Real,
+		exchange.CatalogueField{Name: "v", Type: "text"}))
 	start := time.Now()
 	h.Must(h.Probe(b.Context()))
 	scanned, permit := time.Since(start), PermitField(b, "zhujian", "minzheng", Marriage, "v")
@@ -53,7 +57,7 @@ func benchmarkLookup(b *testing.B, p product) {
 			for b.Loop() {
 				subject := exchange.Subject{Kind: exchange.Person, ID: IDNone}
 				if i == 0 {
-					subject.ID = Numbered(len(took) * 7919 % *RegisterRows)
+					subject.ID = Numbered(len(took) * 7919 % *registerRows)
 				}
 				start := time.Now()
 				_, err := h.Fetch(b.Context(), permit, subject)

@@ -32,17 +32,17 @@ func (b budget) allows(done int) bool {
 	return done == 0 || elapsed < b.spare || done < b.needed && elapsed < b.patience
 }
 
-// A pace has the durations of the lookups that a scan has made for one comparison, in ascending order.
-type pace []time.Duration
+// latencies are the durations of the lookups that a scan has made for one comparison, in ascending order.
+type latencies []time.Duration
 
-func (p *pace) add(took time.Duration) {
+func (p *latencies) add(took time.Duration) {
 	at, _ := slices.BinarySearch(*p, took)
 	*p = slices.Insert(*p, at, took)
 }
 
 // allows reports whether the lookups so far would usually take less than limit. It goes by their median, because a
 // server that stalls once must not weaken the comparison until the next scan.
-func (p pace) allows(limit time.Duration) bool {
+func (p latencies) allows(limit time.Duration) bool {
 	const fewest = 3
 	return len(p) < fewest || p[len(p)/2]*time.Duration(len(p)) < limit
 }
@@ -53,6 +53,7 @@ func (q *query) unfinished(s *scan) error {
 	if s.slow && q.State != "" {
 		return nil
 	}
-	return source.Heldf("the database is too slow to check in time whether other subjects have changed since the last scan: " +
-		"add an index for the lookup, raise the source's within, or give the item a state query")
+	return source.Heldf(
+		"the database is too slow to check in time whether other subjects have changed since the last scan: " +
+			"add an index for the lookup, raise the source's within, or give the item a state query")
 }

@@ -16,7 +16,7 @@ func TestOneStallDoesNotMakeADatabaseSlow(t *testing.T) {
 		"slow":         {time.Millisecond, 100 * time.Millisecond, 10},
 		"very slow":    {time.Minute, time.Minute, 3},
 	} {
-		lookups := pace{c.first}
+		lookups := latencies{c.first}
 		for len(lookups) < sampleSize && lookups.allows(time.Second) {
 			lookups.add(c.others)
 		}

@@ -225,7 +225,7 @@ func (q *query) spellingChecks() []quality.Check {
 			`add "scan: none" beside its sql`)}, q.checker.rules[dialect.Totals].affects)}
 }
 
-// Checks implements inspector.
+// Checks implements source.Inspector.
 func (t *finder) Checks(item exchange.Item, probed error) []quality.Check {
 	return t.checkers[item].report(probed)
 }

@@ -209,7 +209,8 @@ func (r liveRegister) checkConditionWarnings(t *testing.T) {
 	s := r.staged(t)
 	s.Item.Rows = nil
 	s.db.exec("CREATE TABLE register.dated (id char(18) PRIMARY KEY, cert text, area int, valid_to varchar(20)); " +
-		"INSERT INTO register.dated VALUES ('" + IDA + "', 'A1', 1, '2999/05/20'), ('" + IDX + "', 'X1', 2, '2999-01-01')")
+		"INSERT INTO register.dated VALUES ('" + IDA + "', 'A1', 1, '2999/05/20'), ('" + IDX +
+		"', 'X1', 2, '2999-01-01')")
 	s.query(valid+" AND id = ?", valid, "")
 	s.wantCheck("") // MySQL warns of the slashes
 	s.wantAnswers("A1", NoRecord)
@@ -254,7 +255,7 @@ func (r liveRegister) checkConditionWarnings(t *testing.T) {
 
 	database := database.Config{URLFile: s.url}
 	s.db.exec("SET GLOBAL max_error_count = DEFAULT")
-	if _, _, err := database.Sample(t.Context(), valid+" AND cert = 'B1'", 9); !errors.Is(err, source.ErrAnswer) {
+	if _, _, err := database.Sample(t.Context(), valid+" AND cert = 'B1'", 9); !errors.Is(err, source.ErrResponse) {
 		t.Errorf("a sample whose only row was dropped: %v", err)
 	}
 	s.Item = MatchItem()

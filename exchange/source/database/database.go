@@ -77,17 +77,18 @@ type Query struct {
 // CoversReloads reports whether the settings rule out a total over a table that is half loaded.
 func (q Query) CoversReloads() bool { return q.State != "" || q.StoredRows || q.NeverReloaded }
 
-// Files implements kind.
+// Files implements source.Kind.
 func (d *Config) Files() map[string]*string {
 	return map[string]*string{"database.url_file": &d.URLFile}
 }
 
-// Specs implements kind.
+// Specs implements source.Kind.
 func (d *Config) Specs() map[exchange.Item]source.ItemSpec {
 	all := map[exchange.Item]source.ItemSpec{}
 	for item, q := range d.Queries {
-		all[item] = source.ItemSpec{About: q.About, Options: q.Options, Access: source.RunsQuery, Subject: subjectLabel(q),
-			Dated: q.State != "", ScansOnly: q.SQL == "" && q.Scan != "" && q.Scan != noScan}
+		all[item] = source.ItemSpec{About: q.About, Options: q.Options, Access: source.RunsQuery,
+			Subject: subjectLabel(q),
+			Dated:   q.State != "", ScansOnly: q.SQL == "" && q.Scan != "" && q.Scan != noScan}
 	}
 	return all
 }
@@ -109,7 +110,7 @@ func (d *Config) Open(o source.Office, items []*source.Mapping, logins *Logins) 
 	}
 	connections := source.RunningLookups(items) + len(items) // so no item waits for another, or for a scan
 	db.SetMaxOpenConns(connections)
-	db.SetMaxIdleConns(source.IdleConnections(items)) // logins take turns, so they should be rare
+	db.SetMaxIdleConns(source.IdleConnections(items)) // logins are serialised, so they should be rare
 	db.SetConnMaxIdleTime(source.IdleTimeout)
 	t := &finder{db: db, config: d, connections: connections, office: o, queries: map[exchange.Item]*query{},
 		checkers: map[exchange.Item]*checker{}}
@@ -117,7 +118,8 @@ func (d *Config) Open(o source.Office, items []*source.Mapping, logins *Logins) 
 	for _, item := range items {
 		q := d.Queries[item.Item]
 		if q.Scan == noScan && q.State == "" {
-			return nil, errors.Join(fmt.Errorf("%w: %s: scan: none needs state", source.ErrMapping, item.Item), t.Close())
+			return nil, errors.Join(fmt.Errorf("%w: %s: scan: none needs state", source.ErrMapping, item.Item),
+				t.Close())
 		}
 		t.queries[item.Item] = newQuery(q, item, t.isMariaDB())
 		t.queries[item.Item].clock = o.Clock
@@ -205,7 +207,7 @@ func openDialect(u *url.URL) (driver.Connector, error) {
 	return dialect.OpenGauss(u, config)
 }
 
-// finder is a database at work.
+// finder is an open database.
 type finder struct {
 	db       *sql.DB
 	config   *Config
@@ -221,6 +223,16 @@ type finder struct {
 	scans  sync.WaitGroup
 }
 
+// The department finds these optional interfaces by type assertions.
+var (
+	_ source.Reporter    = (*finder)(nil)
+	_ source.Inspector   = (*finder)(nil)
+	_ source.Refresher   = (*finder)(nil)
+	_ source.Matchable   = (*finder)(nil)
+	_ source.TableOpener = (*finder)(nil)
+)
+
+// Close implements source.Finder.
 func (t *finder) Close() error {
 	t.cancel()
 	t.scans.Wait()

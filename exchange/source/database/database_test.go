@@ -39,7 +39,8 @@ func TestNoDatabase(t *testing.T) {
 			t.Fatal(err)
 		}
 		d, err := Attach(t, NewKeys(t), department.Config{Within: Within, Database: &database.Config{URLFile: url,
-			Queries: map[exchange.Item]database.Query{Marriage: {About: exchange.Person, SQL: "SELECT 1"}}}}, &Clock{Now: Now()})
+			Queries: map[exchange.Item]database.Query{Marriage: {About: exchange.Person, SQL: "SELECT 1"}}}},
+			&Clock{Now: Now()})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -57,7 +58,8 @@ func TestDatabaseConfig(t *testing.T) {
 		query database.Query
 		is    error
 	}{
-		"records about nobody":     {"postgres://a:canary@b/c", Marriage, database.Query{SQL: "SELECT 1"}, source.ErrMapping},
+		"records about nobody": {"postgres://a:canary@b/c", Marriage, database.Query{SQL: "SELECT 1"},
+			source.ErrMapping},
 		"an item of no catalogue":  {"postgres://a:canary@b/c", "tax/none", query, source.ErrMapping},
 		"no URL":                   {"canary", Marriage, query, nil},
 		"another database":         {"db2://a:canary@b/c", Marriage, query, nil},
@@ -78,7 +80,8 @@ func TestDatabaseConfig(t *testing.T) {
 		if err := os.WriteFile(url, []byte(c.url), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Attach(t, NewKeys(t), department.Config{Database: &database.Config{URLFile: url, Queries: map[exchange.Item]database.Query{c.item: c.query}}}, &Clock{})
+		_, err := Attach(t, NewKeys(t), department.Config{Database: &database.Config{URLFile: url,
+			Queries: map[exchange.Item]database.Query{c.item: c.query}}}, &Clock{})
 		if err == nil || c.is != nil && !errors.Is(err, c.is) || strings.Contains(err.Error(), "canary") {
 			t.Errorf("%s: %v", name, err)
 		}

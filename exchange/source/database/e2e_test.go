@@ -95,7 +95,8 @@ func (r *register) impostors(ask string) {
 	} {
 		var unknown x509.UnknownAuthorityError
 		var misnamed x509.HostnameError
-		if err := r.attach(url, Marriage, ask).Probe(r.t.Context()); !errors.As(err, &unknown) && !errors.As(err, &misnamed) {
+		if err := r.attach(url, Marriage, ask).Probe(r.t.Context()); !errors.As(err, &unknown) &&
+			!errors.As(err, &misnamed) {
 			r.t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -214,7 +215,8 @@ func (r *register) mappings(ask string) {
 // numbers: a register that keeps identifiers as numbers gives nobody another's record.
 func (r *register) numbers() {
 	r.t.Helper()
-	d := r.open("exchange", Household, "SELECT holder AS subject_id, members FROM register.household WHERE holder = "+r.identity)
+	d := r.open("exchange", Household, "SELECT holder AS subject_id, members FROM register.household WHERE holder = "+
+		r.identity)
 	_ = d.Probe(r.t.Context()) // it starts the scan
 	awaitScan(r.t, d)
 	fetch := func(id string) error {

@@ -22,7 +22,7 @@ type Logins struct{ accounts sync.Map }
 
 func (l *Logins) account(u *url.URL) *account {
 	a, _ := l.accounts.LoadOrStore(u.User.Username()+"@"+strings.ToLower(u.Host),
-		&account{turn: make(chan struct{}, 1), refused: map[string]error{}, saved: map[string]time.Time{}})
+		&account{lock: make(chan struct{}, 1), refused: map[string]error{}, saved: map[string]time.Time{}})
 	return a.(*account)
 }
 
@@ -37,7 +37,7 @@ func (l *Logins) Check(ctx context.Context, d *Config, clock func() time.Time) e
 }
 
 type account struct {
-	turn     chan struct{}        // held during a login; protects what follows
+	lock     chan struct{}        // held during a login; protects what follows
 	refused  map[string]error     // by user and password
 	saved    map[string]time.Time // when each URL file was modified
 	failures int                  // in a row, as the server counts them
@@ -63,7 +63,7 @@ type loginGuard struct {
 // each must be counted.
 func (g loginGuard) Connect(ctx context.Context) (driver.Conn, error) {
 	select {
-	case g.turn <- struct{}{}:
+	case g.lock <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -74,7 +74,7 @@ func (g loginGuard) Connect(ctx context.Context) (driver.Conn, error) {
 		defer cancel()
 		var err error
 		conn, err = g.login(detached)
-		<-g.turn
+		<-g.lock
 		select {
 		case done <- err:
 		case <-ctx.Done():

@@ -101,7 +101,8 @@ func (t *finder) beginLookup(ctx context.Context, q *query) (transaction, error)
 func (q *query) gatherEvidence(
 	ctx context.Context, tx transaction, known subjectScan, state source.LoadState, records []source.Record,
 ) (found source.RecordSet, outdated bool, err error) {
-	found = source.RecordSet{Records: records, AsOf: source.EarlierTime(state.AsOf, tx.replayed), Evidence: known.Evidence}
+	found = source.RecordSet{Records: records, AsOf: source.EarlierTime(state.AsOf, tx.replayed),
+		Evidence: known.Evidence}
 	if known.scan != nil {
 		found.Gaps = known.scan.index.Gaps
 	}
@@ -190,8 +191,8 @@ func (q *query) findRows(
 }
 
 func (q *query) record(from source.Row) source.Record {
-	r := source.Record{Subject: from.Subjects[0], Others: slices.Clone(from.Subjects[1:]), Values: map[exchange.Field]string{},
-		Status: from.Status}
+	r := source.Record{Subject: from.Subjects[0], Others: slices.Clone(from.Subjects[1:]),
+		Values: map[exchange.Field]string{}, Status: from.Status}
 	for i, f := range q.item.Fields {
 		r.Values[f.Name] = from.Values[i]
 	}

@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange/source/database/internal/dialect"
 )
 
-// CurrentIndex waits for a scan that begins after the call. It is an ordinary scan: it is paced, compared with the
-// reference and reported, and concurrent matches share it.
+// CurrentIndex waits for a scan that begins after the call. It is an ordinary scan: it is rate-limited, compared with
+// the reference and reported, and concurrent matches share it.
 func (t *finder) CurrentIndex(ctx context.Context, item exchange.Item) (*source.Index, time.Time, error) {
 	q := t.queries[item]
 	if err := awaitScan(ctx, q.currentStatus().running); err != nil {

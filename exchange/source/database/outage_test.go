@@ -56,11 +56,14 @@ func (r *register) underLoad(d *department.Sources) {
 	if err := d.Vault.Put(Wife(), Issue(r.t, r.k, Wife(), Household, "4")); err != nil {
 		r.t.Fatal(err)
 	}
-	callers := []*caller{{item: Household, subject: Wife(), always: true, right: func(v string, err error) bool { return err == nil && v == "4" }}}
+	callers := []*caller{{item: Household, subject: Wife(), always: true,
+		right: func(v string, err error) bool { return err == nil && v == "4" }}}
 	for range 4 {
 		callers = append(callers,
-			&caller{item: Marriage, subject: Wife(), right: func(v string, err error) bool { return err == nil && v == "已婚" }},
-			&caller{item: Marriage, subject: Person("990102199001010010"), right: func(_ string, err error) bool { return errors.Is(err, source.ErrNoRecord) }})
+			&caller{item: Marriage, subject: Wife(),
+				right: func(v string, err error) bool { return err == nil && v == "已婚" }},
+			&caller{item: Marriage, subject: Person("990102199001010010"),
+				right: func(_ string, err error) bool { return errors.Is(err, source.ErrNoRecord) }})
 	}
 	ctx, stop := context.WithCancel(r.t.Context())
 	var away atomic.Int32 // odd while the server is gone

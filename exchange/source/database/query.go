@@ -116,7 +116,9 @@ func (q *query) eachOf(ctx context.Context, tx transaction, spelling string, vis
 }
 
 // each runs a statement and calls visit with each row. The row's slices are reused.
-func (q *query) each(ctx context.Context, tx transaction, statement string, args []any, visit func(source.Row) error) error {
+func (q *query) each(
+	ctx context.Context, tx transaction, statement string, args []any, visit func(source.Row) error,
+) error {
 	result, err := tx.selectData(ctx, statement, args...)
 	if err != nil {
 		return err

@@ -191,6 +191,7 @@ func (q *query) adopt(next *scan) {
 	}
 }
 
+// Report implements source.Reporter.
 func (t *finder) Report(item exchange.Item) quality.Report {
 	q := t.queries[item]
 	q.checkTotals(q.scanned.Load())

@@ -95,7 +95,9 @@ func (q *query) missing(
 func (q *query) countsCheaply(tx transaction) bool { return tx.describes && !q.echoes }
 
 // countRows returns how many rows the lookup gives for a spelling, apart from those equal to a default.
-func (q *query) countRows(ctx context.Context, tx transaction, spelling string, defaults []source.Record) (n int, err error) {
+func (q *query) countRows(
+	ctx context.Context, tx transaction, spelling string, defaults []source.Record,
+) (n int, err error) {
 	if q.countsCheaply(tx) && len(defaults) == 0 {
 		result, err := tx.ExecContext(ctx, q.SQL, pgx.QueryExecModeExec, spelling)
 		if err != nil {

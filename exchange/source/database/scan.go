@@ -143,7 +143,7 @@ func (s *scan) countSample(ctx context.Context, tx transaction, q *query) (err e
 	if previous := q.scanned.Load(); previous != nil && err == nil {
 		s.gone, err = q.goneSince(ctx, tx, previous)
 	}
-	var lookups pace
+	var lookups latencies
 	for i := 0; i < len(s.sample) && err == nil && lookups.allows(sampleTimeout); i++ {
 		start := realtime.Start()
 		s.sample[i].rows, err = q.countRows(ctx, tx, s.sample[i].spelling, s.defaults)

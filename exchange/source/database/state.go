@@ -15,7 +15,9 @@ import (
 )
 
 // state runs an item's state query, if it has one. It returns ErrHeld unless the load is positively finished.
-func (tx transaction) state(ctx context.Context, query string, item *source.Mapping, now time.Time) (s source.LoadState, err error) {
+func (tx transaction) state(
+	ctx context.Context, query string, item *source.Mapping, now time.Time,
+) (s source.LoadState, err error) {
 	if query == "" {
 		return s, tx.undated()
 	}
@@ -29,7 +31,8 @@ func (tx transaction) state(ctx context.Context, query string, item *source.Mapp
 		cells, err = result.cells()
 	}
 	if err != nil || cells == nil || result.Next() || result.Err() != nil {
-		return s, cmp.Or(err, withoutValues(result.Err()), source.Heldf("the state query does not return exactly one row"))
+		return s, cmp.Or(err, withoutValues(result.Err()),
+			source.Heldf("the state query does not return exactly one row"))
 	}
 	for i, name := range result.names {
 		switch cell := normalize.Text(cells[i]); strings.ToLower(name) {
@@ -58,7 +61,9 @@ func (tx transaction) state(ctx context.Context, query string, item *source.Mapp
 }
 
 // checkStateAfterScan returns ErrHeld if a load has run during a scan. Some tables have no snapshots, such as MyISAM's.
-func (tx transaction) checkStateAfterScan(ctx context.Context, query string, item *source.Mapping, before source.LoadState) error {
+func (tx transaction) checkStateAfterScan(
+	ctx context.Context, query string, item *source.Mapping, before source.LoadState,
+) error {
 	after, err := tx.state(ctx, query, item, tx.began.Add(scanTimeout))
 	live := tx.began.Sub(before.AsOf) < source.ClockSkew // such an as_of moves with the clock or with each write
 	if err == nil && !live && !after.AsOf.Equal(before.AsOf) {

@@ -22,7 +22,7 @@ type tableScanner struct {
 	names   []string
 }
 
-// OpenTable implements TableOpener.
+// OpenTable implements source.TableOpener.
 func (t *finder) OpenTable(item *source.Mapping) (source.RowScanner, error) {
 	q := t.config.Queries[item.Item]
 	if q.Scan == "" || q.SQL != "" {
@@ -35,8 +35,10 @@ func (t *finder) OpenTable(item *source.Mapping) (source.RowScanner, error) {
 	return s, nil
 }
 
+// Columns implements source.RowScanner.
 func (s tableScanner) Columns() []string { return s.names }
 
+// Version implements source.RowScanner.
 func (tableScanner) Version() (string, error) { return "", nil }
 
 // Ping also repeats the checks, so that the report has them before the first delivery.
@@ -55,6 +57,7 @@ func (s tableScanner) Ping(ctx context.Context) error {
 	return nil
 }
 
+// Scan implements source.RowScanner.
 func (s tableScanner) Scan(ctx context.Context, visit func(source.Row) error) (state source.LoadState, err error) {
 	began := s.db.office.Clock()
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/internal/profile"
 	"xinqiao/exchange/source/internal/realtime"
 )
 
@@ -111,7 +112,7 @@ func (t *fieldTally) counts() source.ValueCounts {
 	t.Varied = rows - most
 	for i, g := range t.groups[:2] {
 		isWord := g.value != "" && !strings.ContainsAny(g.value, "0123456789") // not a load's date or number
-		if isWord && g.rows > source.FewRows && t.groups[2].rows == 0 {
+		if isWord && g.rows > profile.FewRows && t.groups[2].rows == 0 {
 			t.Words[i] = source.WordCount{Checksum: crc32.ChecksumIEEE([]byte(g.value)), Rows: g.rows}
 		}
 	}
@@ -139,7 +140,7 @@ func (s *scan) chooseControls(ctx context.Context, tx transaction, q *query) err
 	for _, subject := range s.sample[:min(len(s.sample), randomControls)] {
 		subjects = append(subjects, subject.spelling)
 	}
-	var lookups pace
+	var lookups latencies
 	for _, subject := range subjects {
 		if subject == "" || slices.ContainsFunc(s.controls, func(c control) bool { return c.spelling == subject }) {
 			continue

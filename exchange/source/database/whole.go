@@ -82,7 +82,9 @@ func (q *query) compare(known subjectScan, found []source.Record) (c comparison)
 }
 
 // checkWhole returns ErrHeld unless the table is whole now. s is the scan in force, if there is one.
-func (q *query) checkWhole(ctx context.Context, tx transaction, s *scan, state source.LoadState, rows comparison) error {
+func (q *query) checkWhole(
+	ctx context.Context, tx transaction, s *scan, state source.LoadState, rows comparison,
+) error {
 	if s == nil && !q.unscannable() { // otherwise see CheckTotals
 		return source.Heldf("the scan query has not completed yet")
 	}
@@ -104,7 +106,9 @@ func (q *query) checkWhole(ctx context.Context, tx transaction, s *scan, state s
 }
 
 // checkTable makes the checks that concern every subject.
-func (q *query) checkTable(ctx context.Context, tx transaction, s *scan, state source.LoadState, rows comparison) error {
+func (q *query) checkTable(
+	ctx context.Context, tx transaction, s *scan, state source.LoadState, rows comparison,
+) error {
 	status := q.currentStatus()
 	if errors.Is(status.cause, source.ErrMeaning) {
 		return status.cause // no count of rows can end this hold

@@ -12,10 +12,10 @@ import (
 	"xinqiao/exchange/source/service"
 )
 
-// Config is one of the department's own systems: exactly one kind, and what all kinds
-// have.
+// Config configures one of the department's own systems: exactly one kind, and the settings that all kinds share.
+// A new kind gets a field here, and a case in Config.kind and in Sources.open.
 type Config struct {
-	// Within bounds a question to it, waiting included: 5s when left out, 10s at most.
+	// Within bounds a lookup, waiting included: 5s when left out, 10s at most.
 	Within   time.Duration    `yaml:"within,omitempty"`
 	Database *database.Config `yaml:"database,omitempty"`
 	Service  *service.Config  `yaml:"service,omitempty"`

@@ -18,8 +18,7 @@ import (
 	"xinqiao/policy"
 )
 
-// Sources is all sources of one: what its own systems have, and the vault for the
-// rest.
+// Sources are all sources of one department: its own systems, and the vault for the items that none of them has.
 type Sources struct {
 	Vault *vault.Vault
 	// Logins, if set, keeps refused database logins across reloads.
@@ -40,8 +39,8 @@ func (d *Sources) Attach(name string, c Config, o source.Office) error {
 	}
 	for item := range l.items {
 		if other := d.of(item); other != nil {
-			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", source.ErrMapping, item, other.name,
-				name), l.close())
+			return errors.Join(fmt.Errorf("%w: %s is in source %s and in source %s", source.ErrMapping, item,
+				other.name, name), l.close())
 		}
 	}
 	d.live = append(d.live, l)
@@ -68,7 +67,9 @@ func (d *Sources) of(item exchange.Item) *live {
 }
 
 // Fetch asks the source that has the permit's item.
-func (d *Sources) Fetch(ctx context.Context, permit policy.Permit, subject exchange.Subject) (material.Material, error) {
+func (d *Sources) Fetch(
+	ctx context.Context, permit policy.Permit, subject exchange.Subject,
+) (material.Material, error) {
 	m, _, err := d.FetchDated(ctx, permit, subject)
 	return m, err
 }
@@ -124,7 +125,7 @@ func (d *Sources) Piece(s exchange.Subject, item exchange.Item, p exchange.Part,
 	if l := d.of(item); l != nil && l.items[item].table != nil {
 		return l.items[item].table.Piece(p, n)
 	} else if l != nil {
-		return l.Piece(p, n)
+		return l.piece(p, n)
 	}
 	return d.Vault.Piece(s, item, p, n)
 }
@@ -168,7 +169,7 @@ func (d *Sources) probe(ctx context.Context, wait bool) error {
 }
 
 // Unattached returns the items that nothing here has: no system names them, and the vault never
-// had a record of them. No question about them is answered.
+// had a record of them. Requests for them fail.
 func (d *Sources) Unattached(items []exchange.CatalogueItem) (left []exchange.Item, err error) {
 	for _, c := range items {
 		if d.of(c.Item) != nil {

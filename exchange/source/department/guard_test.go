@@ -24,7 +24,8 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 		{nil, source.Limits{Running: 4, Waiting: 128, PerRequester: 66}},
 		{&source.Concurrency{Running: new(64)}, source.Limits{Running: 64, Waiting: 192, PerRequester: 128}},
 		{&source.Concurrency{Running: new(1), Waiting: new(0)}, source.Limits{Running: 1, Waiting: 0, PerRequester: 1}},
-		{&source.Concurrency{Running: new(256), Waiting: new(4096), PerRequester: new(4352)}, source.Limits{Running: 256, Waiting: 4096, PerRequester: 4352}},
+		{&source.Concurrency{Running: new(256), Waiting: new(4096), PerRequester: new(4352)},
+			source.Limits{Running: 256, Waiting: 4096, PerRequester: 4352}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b, err := tc.config.Limits()
@@ -45,7 +46,7 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 								<-ctx.Done()
 								return nil
 							})
-						if errors.Is(err, source.ErrResting) {
+						if errors.Is(err, source.ErrCircuitOpen) {
 							refused.Add(1)
 						}
 					}()
@@ -56,7 +57,8 @@ func TestConcurrencyBoundsLookups(t *testing.T) {
 			more := tc.want.Running + tc.want.Waiting + 1
 			own := admitted(more, func(int) string { return "one" })
 			all := own + admitted(more, func(i int) string { return fmt.Sprint(i) })
-			if got := (source.Limits{Running: int(running.Load()), Waiting: all - int(running.Load()), PerRequester: own}); got != tc.want {
+			if got := (source.Limits{Running: int(running.Load()), Waiting: all - int(running.Load()),
+				PerRequester: own}); got != tc.want {
 				t.Errorf("got %+v, want %+v", got, tc.want)
 			}
 		})
@@ -91,7 +93,8 @@ func TestFullQueueIsNoFailureOfTheSource(t *testing.T) {
 
 func TestConcurrencyIsValidated(t *testing.T) {
 	t.Parallel()
-	for i, c := range []source.Concurrency{{Running: new(0)}, {Running: new(257)}, {Waiting: new(-1)}, {Waiting: new(4097)},
+	for i, c := range []source.Concurrency{{Running: new(0)}, {Running: new(257)}, {Waiting: new(-1)},
+		{Waiting: new(4097)},
 		{PerRequester: new(0)}, {PerRequester: new(133)}} {
 		items := map[exchange.Item]service.Item{"a/b": {Options: &source.Options{Concurrency: &c}}}
 		if (Config{Service: &service.Config{Items: items}}).Check() == nil {

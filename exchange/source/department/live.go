@@ -36,9 +36,9 @@ type attached struct {
 	*source.Mapping
 	table   *bulk.Table           // set if the item is a table; the finder then does not have it
 	probed  atomic.Pointer[error] // result of the last probe
-	retired atomic.Bool           // see Department.Retire
+	retired atomic.Bool           // see Sources.Retire
 	guard   guard
-	probes  guard // with the same places: what fails about nobody rests no question about somebody
+	probes  guard // shares the places, but a failed probe opens only this circuit breaker
 }
 
 func (d *Sources) openLive(name string, c Config, o source.Office) (*live, error) {
@@ -70,7 +70,8 @@ func (d *Sources) openLive(name string, c Config, o source.Office) (*live, error
 	}
 	for _, item := range items {
 		if l.files == nil && slices.ContainsFunc(item.Fields, func(f exchange.CatalogueField) bool { return f.Type == exchange.PartType }) {
-			return nil, errors.Join(fmt.Errorf("%w: %s has a field of type file: only tables and services have files", source.ErrMapping, item.Item), l.system.Close())
+			return nil, errors.Join(fmt.Errorf("%w: %s has a field of type file: only tables and services have files",
+				source.ErrMapping, item.Item), l.system.Close())
 		}
 	}
 	for _, a := range l.items {
@@ -107,7 +108,7 @@ func (l *live) fetch(
 	case item.Holder != permit.Holder():
 		return m, asOf, source.ErrPermit
 	case item.NeedsLists() || item.IsMatch() || item.table != nil:
-		return m, asOf, source.ErrResting // a new version of the catalogue is being published
+		return m, asOf, source.ErrCircuitOpen // a new version of the catalogue is being published
 	case item.SubjectKind != subject.Kind || subject.ID == "":
 		return m, asOf, cmp.Or(item.CheckKind(subject.Kind), source.ErrNoRecord)
 	case !item.Finds(subject):
@@ -159,8 +160,10 @@ func (l *live) fields(
 			cause = fmt.Errorf("%w: %w", source.ErrMapping, bad)
 		} else if f.Type == exchange.PartType && value != "" {
 			var err error
-			if value, err = l.files.Describe(ctx, value); errors.Is(err, source.ErrNoRecord) || errors.Is(err, attachment.ErrInvalid) {
-				cause = fmt.Errorf("%w: the file: %v", source.ErrAnswer, err) // not %w: the subject does have a record
+			if value, err = l.files.Describe(ctx, value); errors.Is(err, source.ErrNoRecord) ||
+				errors.Is(err, attachment.ErrInvalid) {
+				// not %w: the subject does have a record
+				cause = fmt.Errorf("%w: the file: %v", source.ErrResponse, err)
 			} else if errors.Is(err, source.ErrHeld) && !asked {
 				continue
 			} else if err != nil {
@@ -176,8 +179,8 @@ func (l *live) fields(
 	return fields, nil
 }
 
-// Piece returns a piece of a file that a record of the item names.
-func (l *live) Piece(p exchange.Part, n int) ([]byte, error) {
+// piece returns a piece of a file that a record of the item names.
+func (l *live) piece(p exchange.Part, n int) ([]byte, error) {
 	if l.files == nil {
 		return nil, source.ErrNoRecord
 	}
@@ -206,7 +209,7 @@ func (l *live) probe(ctx context.Context, item exchange.Item, wait bool) error {
 	if system, ok := l.system.(source.Refresher); ok && err == nil {
 		err = system.Refresh(ctx, item, wait)
 	}
-	if last := a.probed.Load(); last == nil || !errors.Is(err, source.ErrResting) { // which would hide the cause
+	if last := a.probed.Load(); last == nil || !errors.Is(err, source.ErrCircuitOpen) { // which would hide the cause
 		a.probed.Store(&err)
 	}
 	return err

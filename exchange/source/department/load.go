@@ -41,13 +41,9 @@ func (d *Sources) CheckAge(item exchange.Item, asOf time.Time) error {
 	return l.items[item].CheckAge(asOf, l.office.Clock())
 }
 
-// Accept ends the hold on an item whose data has really changed. rows must be the number that it has now, so that the
-// owner accepts only the load that they have examined.
-func (d *Sources) Accept(ctx context.Context, item exchange.Item, rows int) error {
-	return d.AcceptAfter(ctx, item, rows, func() error { return nil })
-}
-
-// AcceptAfter is Accept, and calls record once the load is found acceptable. If that fails, the hold stays.
+// AcceptAfter ends the hold on an item whose data has really changed. rows must be the number that it has now, so that
+// the owner accepts only the load that they have examined. It calls record once the load is found acceptable. If that
+// fails, the hold stays.
 func (d *Sources) AcceptAfter(ctx context.Context, item exchange.Item, rows int, record func() error) error {
 	l := d.of(item)
 	if l == nil {
@@ -69,7 +65,7 @@ func (d *Sources) AcceptAfter(ctx context.Context, item exchange.Item, rows int,
 	return l.probe(ctx, item, true)
 }
 
-// GoBack lets the loaded export with this hash replace a later one. Unlike Accept, it ends no other hold.
+// GoBack lets the loaded export with this hash replace a later one. Unlike AcceptAfter, it ends no other hold.
 func (d *Sources) GoBack(ctx context.Context, item exchange.Item, hash gm.Digest) error {
 	l := d.of(item)
 	if l == nil {

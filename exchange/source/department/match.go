@@ -23,7 +23,7 @@ func (d *Sources) Match(ctx context.Context, permit policy.Permit, item exchange
 	case l == nil:
 		return nil, time.Time{}, source.ErrUnattached
 	case !l.items[item.Item].IsMatch():
-		return nil, time.Time{}, source.ErrResting // a new version of the catalogue is being published
+		return nil, time.Time{}, source.ErrCircuitOpen // a new version of the catalogue is being published
 	}
 	x, asOf, err := l.system.(source.Matchable).CurrentIndex(ctx, item.Item) // checkMatch has refused the other kinds
 	if err != nil {

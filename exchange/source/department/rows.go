@@ -38,7 +38,7 @@ func (l *live) fetchRows(ctx context.Context, permit policy.Permit, published ex
 	item := l.items[permit.Item()]
 	if item.table != nil || item.IsMatch() || (item.Rows == nil) != (published.Rows == nil) ||
 		!slices.EqualFunc(item.Params, published.Params, sameSelection) {
-		return nil, asOf, source.ErrResting // a new version of the catalogue is being published
+		return nil, asOf, source.ErrCircuitOpen // a new version of the catalogue is being published
 	}
 	if item.SubjectKind != subject.Kind || subject.ID == "" {
 		return nil, asOf, item.CheckKind(subject.Kind)

@@ -24,7 +24,8 @@ func (d *Sources) FetchTable(
 	}
 	a := l.items[item.Item]
 	if a.table == nil || a.Version != item.Version || *a.Table != *item.Table {
-		return exchange.Part{}, exchange.Manifest{}, source.ErrResting // a new version of the catalogue is being published
+		// a new version of the catalogue is being published
+		return exchange.Part{}, exchange.Manifest{}, source.ErrCircuitOpen
 	}
 	var want bulk.Selection
 	if item.Table.Area != "" {

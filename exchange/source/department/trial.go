@@ -13,7 +13,9 @@ import (
 
 // Try makes one lookup in the service that has the item, and shows its mapping. Nothing is signed or recorded. It
 // fails if the lookup cannot be made; what is wrong with the response is in the result.
-func Try(ctx context.Context, sources map[string]Config, o source.Office, r service.TrialRequest) (service.Trial, error) {
+func Try(
+	ctx context.Context, sources map[string]Config, o source.Office, r service.TrialRequest,
+) (service.Trial, error) {
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		if s := sources[name].Service; s == nil || s.Items[r.Item].About == "" {
 			continue

@@ -3,6 +3,7 @@ package export_test
 import (
 	"bufio"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +16,8 @@ import (
 	"xinqiao/exchange"
 	. "xinqiao/exchange/source/internal/sourcetest"
 )
+
+var registerRows = flag.Int("register-rows", 20_000, "rows of the register that the benchmarks generate")
 
 // generate writes a register with about 130 bytes per row, in scattered order. One row in 1,000 is damaged.
 func generate(h *Holder, rows int, status string) (size int64) {
@@ -56,15 +59,15 @@ func BenchmarkLargeRegister(b *testing.B) {
 		attachGenerated(h)
 		var peak float64
 		for _, status := range []string{"未婚", "已婚"} {
-			b.ReportMetric(float64(generate(h, *RegisterRows, status))/1e6, "file-MB")
+			b.ReportMetric(float64(generate(h, *registerRows, status))/1e6, "file-MB")
 			start := time.Now()
 			peak = max(peak, PeakHeapMB(func() { h.Must(h.Probe(b.Context())) }))
 			b.ReportMetric(time.Since(start).Seconds(), "s/load")
-			if r := h.Reports()[0]; r.Rows != *RegisterRows || r.Duplicates+r.BadCells > 0 {
+			if r := h.Reports()[0]; r.Rows != *registerRows || r.Duplicates+r.BadCells > 0 {
 				b.Fatal(r.Summary())
 			}
-			h.Must(h.Accept(b.Context(), Marriage, *RegisterRows)) // everybody's status has changed
-			for n := 0; n < *RegisterRows; n += 1000 * (1 + *RegisterRows/100_000) {
+			h.Must(h.Accept(b.Context(), Marriage, *registerRows)) // everybody's status has changed
+			for n := 0; n < *registerRows; n += 1000 * (1 + *registerRows/100_000) {
 				h.Want(Numbered(n), "v", status)
 			}
 			h.Want(IDNone, "v", NoRecord)
@@ -89,7 +92,7 @@ func BenchmarkLoadWideRegister(b *testing.B) {
 // BenchmarkExportLookup fetches and signs one record.
 func BenchmarkExportLookup(b *testing.B) {
 	h := NewHolder(b)
-	generate(h, *RegisterRows, "已婚")
+	generate(h, *registerRows, "已婚")
 	attachGenerated(h)
 	h.Must(h.Probe(b.Context()))
 	permit := PermitField(b, "zhujian", "minzheng", Marriage, "v")

@@ -123,7 +123,8 @@ func statusColumnsOf(p *quality.Profile) (columns []profile.Column) {
 		if i := slices.IndexFunc(readings, func(r quality.ColumnReading) bool { return r.Name == c.Name }); i >= 0 {
 			read = readings[i]
 		}
-		dated := slices.ContainsFunc(read.Values, func(v quality.ValueReading) bool { return v.Value == reading.Passed })
+		dated := slices.ContainsFunc(read.Values,
+			func(v quality.ValueReading) bool { return v.Value == reading.Passed })
 		if !dated && read.MayEndRows {
 			spec := profile.Spec{Title: c.Label, Role: profile.Text}
 			columns = append(columns, profile.Column{Name: c.Name, Spec: spec})

@@ -13,6 +13,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/attachment"
 	"xinqiao/exchange/source/quality"
 )
 
@@ -40,15 +41,16 @@ type Table struct {
 	Options *source.Options `yaml:",inline"`
 }
 
-// Files implements kind.
+// Files implements source.Kind.
 func (t *Config) Files() map[string]*string { return map[string]*string{"tables.dir": &t.Dir} }
 
-// Specs implements kind.
+// Specs implements source.Kind.
 func (t *Config) Specs() map[exchange.Item]source.ItemSpec {
 	all := map[exchange.Item]source.ItemSpec{}
 	for item, table := range t.Items {
-		all[item] = source.ItemSpec{About: table.About, Options: table.Options, Access: source.ReadsFile, Columns: table.Fields,
-			Dated: true, NamesSheet: table.Sheet != ""}
+		all[item] = source.ItemSpec{About: table.About, Options: table.Options, Access: source.ReadsFile,
+			Columns: table.Fields,
+			Dated:   true, NamesSheet: table.Sheet != ""}
 	}
 	return all
 }
@@ -84,12 +86,21 @@ func (t Table) check(item *source.Mapping) error {
 	return nil
 }
 
-// Directory is a directory of exports at work. Records name files in it, or in folders of it.
+// A Directory is an open directory of exports. Records may name attachments in it or below it.
 type Directory struct {
 	config  *Config
 	office  source.Office
 	exports map[exchange.Item]*itemFile
 }
+
+// The department finds these optional interfaces by type assertions.
+var (
+	_ source.Reporter    = Directory{}
+	_ source.Loader      = Directory{}
+	_ source.Matchable   = Directory{}
+	_ source.TableOpener = Directory{}
+	_ attachment.Store   = Directory{}
+)
 
 // open opens a file, and nothing outside of the directory, be it by a link.
 func (d Directory) open(name string) (*os.File, fs.FileInfo, error) {
@@ -114,6 +125,7 @@ func unnamed(err error) error {
 	return err
 }
 
+// FileVersion implements attachment.Store.
 func (d Directory) FileVersion(_ context.Context, name string) (string, error) {
 	f, info, err := d.open(name)
 	if err != nil {
@@ -122,11 +134,13 @@ func (d Directory) FileVersion(_ context.Context, name string) (string, error) {
 	return fmt.Sprint(info.Size(), info.ModTime().UnixNano()), f.Close()
 }
 
+// OpenFile implements attachment.Store.
 func (d Directory) OpenFile(_ context.Context, name string) (io.ReadCloser, error) {
 	f, _, err := d.open(name)
 	return f, err
 }
 
+// ReadRange implements attachment.Store.
 func (d Directory) ReadRange(_ context.Context, name string, b []byte, from int64) error {
 	f, _, err := d.open(name)
 	if err != nil {
@@ -136,6 +150,7 @@ func (d Directory) ReadRange(_ context.Context, name string, b []byte, from int6
 	return errors.Join(unnamed(err), f.Close())
 }
 
+// Close implements source.Finder.
 func (d Directory) Close() error {
 	for _, x := range d.exports {
 		x.close()
@@ -143,6 +158,7 @@ func (d Directory) Close() error {
 	return nil
 }
 
+// FindAll implements source.Finder.
 func (d Directory) FindAll(ctx context.Context, item exchange.CatalogueItem, id string) (source.RecordSet, error) {
 	if err := ctx.Err(); err != nil {
 		return source.RecordSet{}, err
@@ -150,6 +166,7 @@ func (d Directory) FindAll(ctx context.Context, item exchange.CatalogueItem, id 
 	return d.exports[item.Item].findAll(ctx, id)
 }
 
+// CurrentIndex implements source.Matchable.
 func (d Directory) CurrentIndex(ctx context.Context, item exchange.Item) (x *source.Index, asOf time.Time, err error) {
 	d.exports[item].await(ctx) // a result from the previous version would be overtaken
 	err = d.exports[item].read(func(s *snapshot) error {
@@ -161,9 +178,10 @@ func (d Directory) CurrentIndex(ctx context.Context, item exchange.Item) (x *sou
 	return x, asOf, err
 }
 
+// Report implements source.Reporter.
 func (d Directory) Report(item exchange.Item) quality.Report { return d.exports[item].report() }
 
-// Await implements loader.
+// Await implements source.Loader.
 func (d Directory) Await(ctx context.Context, item exchange.Item) { d.exports[item].await(ctx) }
 
 // Load describes an item's data, after reading a new export as a request would.

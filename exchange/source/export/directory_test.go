@@ -54,16 +54,21 @@ func TestTablesAreWhole(t *testing.T) {
 		file, hashed string
 		is           error
 	}{
-		"whole":               {Columns + row, Columns + row, nil},
-		"nobody in it":        {Columns, Columns, source.ErrHeld},
-		"half":                {Columns, Columns + row, source.ErrAnswer},
-		"empty":               {"", "", source.ErrAnswer},
-		"a column less":       {strings.Replace(Columns+row, "备注", "其他", 1), strings.Replace(Columns+row, "备注", "其他", 1), source.ErrAnswer},
-		"a column twice":      {strings.Replace(Columns+row, "序号", "备注", 1), strings.Replace(Columns+row, "序号", "备注", 1), source.ErrAnswer},
-		"a cell less":         {Columns + Wife().ID + ",canary\r\n", Columns + Wife().ID + ",canary\r\n", source.ErrQuarantined},
-		"a quote in the open": {Columns + Wife().ID + `,1,"can"ary",,` + "\r\n", Columns + Wife().ID + `,1,"can"ary",,` + "\r\n", source.ErrQuarantined},
-		"GB 18030":            {"\xc9\xed\xb7\xdd", "\xc9\xed\xb7\xdd", source.ErrAnswer},
-		"a date with slashes": {strings.Replace(Columns+row, "2017-05-20", "2017/5/20", 1), strings.Replace(Columns+row, "2017-05-20", "2017/5/20", 1), nil},
+		"whole":        {Columns + row, Columns + row, nil},
+		"nobody in it": {Columns, Columns, source.ErrHeld},
+		"half":         {Columns, Columns + row, source.ErrResponse},
+		"empty":        {"", "", source.ErrResponse},
+		"a column less": {strings.Replace(Columns+row, "备注", "其他", 1),
+			strings.Replace(Columns+row, "备注", "其他", 1), source.ErrResponse},
+		"a column twice": {strings.Replace(Columns+row, "序号", "备注", 1),
+			strings.Replace(Columns+row, "序号", "备注", 1), source.ErrResponse},
+		"a cell less": {Columns + Wife().ID + ",canary\r\n", Columns + Wife().ID + ",canary\r\n",
+			source.ErrQuarantined},
+		"a quote in the open": {Columns + Wife().ID + `,1,"can"ary",,` + "\r\n",
+			Columns + Wife().ID + `,1,"can"ary",,` + "\r\n", source.ErrQuarantined},
+		"GB 18030": {"\xc9\xed\xb7\xdd", "\xc9\xed\xb7\xdd", source.ErrResponse},
+		"a date with slashes": {strings.Replace(Columns+row, "2017-05-20", "2017/5/20", 1),
+			strings.Replace(Columns+row, "2017-05-20", "2017/5/20", 1), nil},
 	} {
 		x := NewExports(t)
 		d, err := Attach(t, NewKeys(t), x.Config(), &Clock{Now: Now()})
@@ -106,8 +111,8 @@ func TestTablesInGB18030(t *testing.T) {
 		"as named":        {"gb18030", gb, nil},
 		"with its mark":   {"gb18030", "\x84\x31\x95\x33" + gb, nil},
 		"not named":       {"", gb, nil},
-		"UTF-8 after all": {"gb18030", text, source.ErrAnswer},
-		"neither":         {"gb18030", gb + "\xff\xff", source.ErrAnswer},
+		"UTF-8 after all": {"gb18030", text, source.ErrResponse},
+		"neither":         {"gb18030", gb + "\xff\xff", source.ErrResponse},
 		"UTF-8":           {"utf-8", text, nil},
 	} {
 		x := NewExports(t)

@@ -80,7 +80,7 @@ func (x *itemFile) read(lookup func(*snapshot) error) error {
 	defer x.reading.RUnlock()
 	switch s := x.loaded.Load(); {
 	case s == nil: // closed meanwhile
-		return source.ErrResting
+		return source.ErrCircuitOpen
 	case s.err != nil:
 		return s.err
 	default:

@@ -97,7 +97,8 @@ func (c *IndexCache) inputs(x *itemFile, content gm.Digest) ([]byte, error) {
 // index returns the cached index of an export if reuse is set and its inputs are unchanged. Otherwise it calls
 // parse and caches the result. c may be nil.
 func (c *IndexCache) index(
-	ctx context.Context, x *itemFile, file *pinnedFile, content gm.Digest, reuse bool, parse func() (*source.Index, error),
+	ctx context.Context, x *itemFile, file *pinnedFile, content gm.Digest, reuse bool,
+	parse func() (*source.Index, error),
 ) (*source.Index, error) {
 	if c == nil {
 		return parse()

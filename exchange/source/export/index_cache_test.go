@@ -42,8 +42,9 @@ type cachedRegister struct {
 func newCachedRegister(t *testing.T) *cachedRegister {
 	r := &cachedRegister{T: t, dir: t.TempDir(),
 		table: Table{About: exchange.Person, File: "r.csv", Subject: "id", Fields: map[exchange.Field]string{"v": "v"}},
-		office: source.Office{Engine: gm.Emmansun(), Clock: time.Now, RowCounts: &source.RowCounts{}, Items: []exchange.CatalogueItem{
-			{Item: cachedItem, Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}}}}}
+		office: source.Office{Engine: gm.Emmansun(), Clock: time.Now, RowCounts: &source.RowCounts{},
+			Items: []exchange.CatalogueItem{
+				{Item: cachedItem, Fields: []exchange.CatalogueField{{Name: "v", Type: "text"}}}}}}
 	r.cache = NewIndexCache(t.TempDir(), r.newKeys(), r.office.Engine, slog.New(slog.DiscardHandler))
 	r.cache.program = func() ([]byte, error) { return []byte("one"), nil }
 	r.export("canary", true)
@@ -167,7 +168,7 @@ func TestCachedIndexIsCheckedLikeANewOne(t *testing.T) {
 	}
 	r.export("CANARY", false)
 	r.restart()
-	if _, err := r.find(cachedID); !errors.Is(err, source.ErrAnswer) {
+	if _, err := r.find(cachedID); !errors.Is(err, source.ErrResponse) {
 		t.Errorf("an export that does not match its hash: %v", err)
 	}
 }

@@ -114,7 +114,7 @@ func TestLargeExportIsSwappedInTheBackground(t *testing.T) {
 	wantVersion(h, "second", first, "")
 
 	h.Export(strings.Replace(next, "值", "其他", 1))
-	if err := h.Probe(t.Context()); !errors.Is(err, source.ErrAnswer) || h.Get(IDNone, "v") == NoRecord {
+	if err := h.Probe(t.Context()); !errors.Is(err, source.ErrResponse) || h.Get(IDNone, "v") == NoRecord {
 		t.Errorf("a bad file: %v", err)
 	}
 	h.Export("号码,值\n" + IDA + ",small\n")

@@ -163,7 +163,9 @@ func (x *itemFile) parse(ctx context.Context, file *pinnedFile, order *source.Ro
 }
 
 // parseOnce judges the rows' end dates at AsOf or, if that is zero, at the time that the start of the file shows.
-func (x *itemFile) parseOnce(ctx context.Context, file *pinnedFile, order *source.RowOrder, asOf time.Time) (*source.Index, error) {
+func (x *itemFile) parseOnce(
+	ctx context.Context, file *pinnedFile, order *source.RowOrder, asOf time.Time,
+) (*source.Index, error) {
 	if err := order.Restart(); err != nil {
 		return nil, err
 	}

@@ -66,13 +66,13 @@ func TestRestartKeepsTheIndexOfAWorkbook(t *testing.T) {
 // BenchmarkRegisterRestart compares the CPU time of a restart with that of the first start.
 func BenchmarkRegisterRestart(b *testing.B) {
 	h := NewHolder(b)
-	generate(h, *RegisterRows, "已婚")
+	generate(h, *registerRows, "已婚")
 	attach := func() { attachGenerated(h) }
 	start := CPUTime()
 	restart(h, attach)
 	built := CPUTime()
 	for b.Loop() {
-		if restart(h, attach) || h.Reports()[0].Rows != *RegisterRows {
+		if restart(h, attach) || h.Reports()[0].Rows != *registerRows {
 			b.Fatal("the index was not reused")
 		}
 		h.Want(Numbered(0), "v", "已婚")

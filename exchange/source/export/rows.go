@@ -46,7 +46,8 @@ func (e *fileReader) openRows(sheet string) (*sheetRows, error) {
 	}
 	rows := &sheetRows{Reader: reader, item: e.item, sheet: sheet, subjects: at[:len(subjects)], fields: at[declared:]}
 	for i, name := range reader.Columns() {
-		rows.header = append(rows.header, source.Column{Name: normalize.Trim(name), Declared: slices.Contains(at[:declared], i)})
+		rows.header = append(rows.header,
+			source.Column{Name: normalize.Trim(name), Declared: slices.Contains(at[:declared], i)})
 	}
 	if len(subjects) > 0 {
 		rows.identifier, err = e.item.Identification.Identifier(reader, at[0])

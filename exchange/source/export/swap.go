@@ -49,7 +49,7 @@ func (x *itemFile) refresh() error {
 	x.loading.Lock()
 	defer x.loading.Unlock()
 	if x.closed {
-		return source.ErrResting
+		return source.ErrCircuitOpen
 	}
 	previous := x.loaded.Load()
 	stale := exchange.Messagef("%s has changed, and is not loaded until %s.sm3 is written again", x.File, x.File)
@@ -127,7 +127,7 @@ func (x *itemFile) run(ctx context.Context, a *attempt, previous *snapshot) {
 	case !wanted:
 		next.closeUnless(previous)
 	case err != nil:
-		if x.failed != nil && errors.Is(x.failed.err, errChanged) && errors.Is(err, source.ErrAnswer) {
+		if x.failed != nil && errors.Is(x.failed.err, errChanged) && errors.Is(err, source.ErrResponse) {
 			err = x.failed.err // the next export is still being written
 		}
 		a.err, a.ended = err, x.office.Clock()

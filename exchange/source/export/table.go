@@ -18,7 +18,7 @@ type tableScanner struct {
 
 var _ source.FileScanner = tableScanner{}
 
-// OpenTable implements TableOpener.
+// OpenTable implements source.TableOpener.
 func (d Directory) OpenTable(item *source.Mapping) (source.RowScanner, error) {
 	config := d.config.Items[item.Item]
 	if config.Subject != "" {
@@ -31,13 +31,16 @@ func (d Directory) OpenTable(item *source.Mapping) (source.RowScanner, error) {
 	return tableScanner{&itemFile{Table: config, item: item, office: d.office, path: path}}, nil
 }
 
+// Columns implements source.RowScanner.
 func (s tableScanner) Columns() []string { return s.export.item.Contract.FieldColumns }
 
+// Version implements source.RowScanner.
 func (s tableScanner) Version() (string, error) {
 	v, _, err := s.export.readHash()
 	return v.String(), err
 }
 
+// Ping implements source.RowScanner.
 func (s tableScanner) Ping(context.Context) error {
 	if _, _, err := s.export.readHash(); err != nil {
 		return err
@@ -46,6 +49,7 @@ func (s tableScanner) Ping(context.Context) error {
 	return err
 }
 
+// Scan implements source.RowScanner.
 func (s tableScanner) Scan(ctx context.Context, visit func(source.Row) error) (source.LoadState, error) {
 	x := s.export
 	v, _, err := x.readHash()
@@ -70,6 +74,7 @@ func (s tableScanner) Scan(ctx context.Context, visit func(source.Row) error) (s
 	return rows.state, nil
 }
 
+// Current implements source.FileScanner.
 func (s tableScanner) Current() (source.Load, error) {
 	v, _, err := s.export.readHash()
 	return v.describe(quality.Report{}, time.Time{}), err

@@ -78,20 +78,25 @@ type Finding struct {
 	CauseKey *exchange.Message `json:"causeKey,omitempty"`
 }
 
+// NewFinding returns a finding whose cause is a fixed text.
 func NewFinding(kind FindingKind, line int, column, cause, remedy string) Finding {
 	return Finding{kind, line, column, cause, remedy, nil}
 }
 
+// KeyedFinding returns a finding whose cause has arguments.
 func KeyedFinding(kind FindingKind, line int, column string, cause *exchange.Message, remedy string) Finding {
 	return Finding{kind, line, column, cause.Error(), remedy, cause}
 }
 
+// SetIncomplete says why the item gives no "no record".
 func (r *Report) SetIncomplete(format string, args ...any) {
 	r.Incomplete, r.IncompleteKey = fmt.Sprintf(format, args...), exchange.Messagef(format, args...)
 }
 
+// MaxFindings is how many findings of one kind a report lists.
 const MaxFindings = 10_000
 
+// Add counts a finding, and lists it unless there are too many of its kind.
 func (r *Report) Add(f Finding) {
 	count := r.counter(f.Kind)
 	if *count++; *count <= MaxFindings {
@@ -99,6 +104,7 @@ func (r *Report) Add(f Finding) {
 	}
 }
 
+// ByLine orders findings by their lines.
 func ByLine(a, b Finding) int { return a.Line - b.Line }
 
 // Earliest collects findings of one kind in any order, and keeps at least the MaxFindings with the lowest lines.
@@ -107,6 +113,7 @@ type Earliest struct {
 	dropped  int
 }
 
+// Add takes a finding.
 func (e *Earliest) Add(f Finding) {
 	if e.findings = append(e.findings, f); len(e.findings) == 2*MaxFindings {
 		slices.SortFunc(e.findings, ByLine)
@@ -114,6 +121,7 @@ func (e *Earliest) Add(f Finding) {
 	}
 }
 
+// AddAll adds the collected findings in the order of their lines.
 func (r *Report) AddAll(e Earliest) {
 	slices.SortFunc(e.findings, ByLine)
 	for _, f := range e.findings {

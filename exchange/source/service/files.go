@@ -21,12 +21,12 @@ import (
 func (w *Client) original(ctx context.Context, method, name, stretch string, want int) (*http.Response, error) {
 	u, err := url.Parse(name)
 	if err != nil || !strings.HasPrefix(name, "/") || u.Host != "" || path.Clean(u.Path) != u.Path || strings.Contains(u.Path, `\`) {
-		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", source.ErrAnswer)
+		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", source.ErrResponse)
 	}
 	req, err := http.NewRequestWithContext(ctx, method, w.url+u.EscapedPath()+strings.TrimSuffix("?"+u.RawQuery, "?"),
 		nil)
 	if err != nil {
-		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", source.ErrAnswer)
+		return nil, fmt.Errorf("%w: a record names a file by something else than a path behind url", source.ErrResponse)
 	}
 	if stretch != "" {
 		req.Header.Set("Range", stretch)
@@ -59,9 +59,11 @@ func (w *Client) original(ctx context.Context, method, name, stretch string, wan
 	case res.StatusCode >= 500 || res.StatusCode == http.StatusTooManyRequests:
 		return nil, fmt.Errorf("the service fails with status %d", res.StatusCode)
 	}
-	return nil, fmt.Errorf("%w: %s of a file gives status %d, and not %d", source.ErrAnswer, method, res.StatusCode, want)
+	return nil, fmt.Errorf("%w: %s of a file gives status %d, and not %d", source.ErrResponse, method, res.StatusCode,
+		want)
 }
 
+// FileVersion implements attachment.Store.
 func (w *Client) FileVersion(ctx context.Context, name string) (string, error) {
 	res, err := w.original(ctx, http.MethodHead, name, "", http.StatusOK)
 	if err != nil {
@@ -69,11 +71,12 @@ func (w *Client) FileVersion(ctx context.Context, name string) (string, error) {
 	}
 	tag := res.Header.Get("ETag") + res.Header.Get("Last-Modified")
 	if tag == "" {
-		err = fmt.Errorf("%w: a file has neither ETag nor Last-Modified", source.ErrAnswer)
+		err = fmt.Errorf("%w: a file has neither ETag nor Last-Modified", source.ErrResponse)
 	}
 	return fmt.Sprint(tag, res.ContentLength), err
 }
 
+// OpenFile implements attachment.Store.
 func (w *Client) OpenFile(ctx context.Context, name string) (io.ReadCloser, error) {
 	res, err := w.original(ctx, http.MethodGet, name, "", http.StatusOK)
 	if err != nil {
@@ -82,6 +85,7 @@ func (w *Client) OpenFile(ctx context.Context, name string) (io.ReadCloser, erro
 	return res.Body, nil
 }
 
+// ReadRange implements attachment.Store.
 func (w *Client) ReadRange(ctx context.Context, name string, b []byte, from int64) error {
 	res, err := w.original(ctx, http.MethodGet, name, fmt.Sprintf("bytes=%d-%d", from, from+int64(len(b))-1), http.StatusPartialContent)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"xinqiao/exchange/source/service/internal/session"
 )
 
-// Login is the request that gets a service's token. Path to Found are as in Question.
+// Login is the request that gets a service's token. Path to Found are as in Item.
 type Login struct {
 	URL       string                      `yaml:"url,omitempty"` // replaces the service's
 	Path      string                      `yaml:"path"`
@@ -72,7 +72,7 @@ func (w *Client) logIn(req *http.Request) (token string, lifetime time.Duration,
 		return "", 0, withoutURL(err)
 	}
 	defer res.Body.Close()
-	raw, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	raw, err := io.ReadAll(io.LimitReader(res.Body, maxResponse+1))
 	if err != nil && res.StatusCode < 300 { // a refusal counts even if its body is cut off
 		return "", 0, withoutURL(err)
 	}
@@ -83,7 +83,7 @@ func (w *Client) logIn(req *http.Request) (token string, lifetime time.Duration,
 		return "", 0, w.loginError(loginFailure{res.StatusCode, raw, r.body, malformed})
 	}
 	if lifetime = l.lifetimeOf(r.body, w.clock()); lifetime <= 0 {
-		return "", 0, badAnswer(r.status,
+		return "", 0, badResponse(r.status,
 			"the token's expiry is missing or past: check its path and the clock, or set lifetime")
 	}
 	return token, lifetime, nil
@@ -110,7 +110,7 @@ func (w *Client) refusal(e *endpoint, r response, first bool, err error) error {
 	if w.session == nil {
 		return err
 	} else if r.status != 0 && matchesAny(w.login.Refused, r.body) {
-		err = badAnswer(r.status, "it matches login.refused")
+		err = badResponse(r.status, "it matches login.refused")
 	} else if err == nil {
 		err = e.classify(r)
 		succeeded := len(e.found) > 0 || w.login.RefusesByStatus
@@ -120,13 +120,13 @@ func (w *Client) refusal(e *endpoint, r response, first bool, err error) error {
 		}
 		if rows, _ := e.rowsOf(r); !succeeded && r.status == http.StatusOK &&
 			(errors.Is(err, source.ErrNoRecord) || err == nil && first && len(rows) == 0) {
-			err = badAnswer(r.status, `with a login, "no record" also needs the service's success code under found, `+
+			err = badResponse(r.status, `with a login, "no record" also needs the service's success code under found, `+
 				"or login.refuses_by_status if it has none")
-		} else if !errors.Is(err, source.ErrAnswer) {
+		} else if !errors.Is(err, source.ErrResponse) {
 			return nil
 		}
 	}
-	if errors.Is(err, source.ErrAnswer) {
+	if errors.Is(err, source.ErrResponse) {
 		return fmt.Errorf("%w: %w", session.ErrRefused, err)
 	}
 	return err

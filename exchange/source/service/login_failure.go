@@ -73,7 +73,7 @@ func (w *Client) loginError(f loginFailure) error {
 	if f.malformed == nil {
 		detail += "; if this response means an outage, list it under login.unavailable"
 	}
-	return fmt.Errorf("%w: %w", cause, badAnswer(f.status, detail))
+	return fmt.Errorf("%w: %w", cause, badResponse(f.status, detail))
 }
 
 func (w *Client) hasSecret(text string) bool {

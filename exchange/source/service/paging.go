@@ -103,7 +103,7 @@ type pager struct {
 func (p *pager) readTime(r response, now time.Time) error {
 	at, err := p.item.DataTime(textAt(r.body, strings.TrimPrefix(p.AsOf, "$")), now)
 	if err != nil {
-		return fmt.Errorf("%w: as_of %s: %w", source.ErrAnswer, p.AsOf, err)
+		return fmt.Errorf("%w: as_of %s: %w", source.ErrResponse, p.AsOf, err)
 	}
 	if p.pages == 1 || at.Before(p.asOf) {
 		p.asOf = at
@@ -131,7 +131,8 @@ func (p *pager) add(r response) (done bool, err error) {
 		if rows, err = p.rowsOf(r); err != nil {
 			return false, err
 		} else if len(rows) == 0 && p.pages == 1 {
-			return false, fmt.Errorf("%w: there is no record at %q, and none does not match", source.ErrAnswer, p.Record)
+			return false, fmt.Errorf("%w: there is no record at %q, and none does not match", source.ErrResponse,
+				p.Record)
 		}
 	}
 	if p.rows = append(p.rows, rows...); p.Paging == nil {
@@ -251,7 +252,7 @@ func (p *pager) checkNone(r response) error {
 }
 
 func (p *pager) unfinished(cause string) error {
-	return fmt.Errorf("%w: page %d: %s", source.ErrAnswer, p.pages, cause)
+	return fmt.Errorf("%w: page %d: %s", source.ErrResponse, p.pages, cause)
 }
 
 // textAt returns the single value at a path, or "" if there is none or the path is empty.

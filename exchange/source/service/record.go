@@ -66,6 +66,7 @@ func (e *endpoint) warning() string {
 	return ""
 }
 
+// Report implements source.Reporter.
 func (w *Client) Report(item exchange.Item) quality.Report {
 	e := w.items[item]
 	r := quality.Report{Warning: e.warning(), Checks: e.checks()}
@@ -99,14 +100,15 @@ func (e *endpoint) rowsOf(r response) (rows []responseRow, err error) {
 		list, err = openRecord(list)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: record %q: %w", source.ErrAnswer, e.Record, err)
+		return nil, fmt.Errorf("%w: record %q: %w", source.ErrResponse, e.Record, err)
 	}
 	if text, single := list.Text(); single && strings.TrimSpace(text) == "" && !list.IsObject() {
 		return nil, nil
 	}
 	for _, value := range list.Elements() {
 		if value, err = openRecord(value); err != nil || !value.IsObject() {
-			return nil, fmt.Errorf("%w: there is no record at %q, and none does not match", source.ErrAnswer, e.Record)
+			return nil, fmt.Errorf("%w: there is no record at %q, and none does not match", source.ErrResponse,
+				e.Record)
 		}
 		rows = append(rows, responseRow{value, r.body})
 	}
@@ -145,11 +147,11 @@ func (e *endpoint) read(row responseRow, id string) (source.Record, error) {
 	if !e.SubjectOmitted {
 		subject, _, err := row.get(e.Subject)
 		if errors.Is(err, document.ErrReference) {
-			return found, fmt.Errorf("%w: %s: %w", source.ErrAnswer, e.Subject, err)
+			return found, fmt.Errorf("%w: %s: %w", source.ErrResponse, e.Subject, err)
 		}
 		found.Subject, _ = subject.Text()
 	} else if blank {
-		return found, fmt.Errorf("%w: the record has no value, and none does not match", source.ErrAnswer)
+		return found, fmt.Errorf("%w: the record has no value, and none does not match", source.ErrResponse)
 	}
 	return found, nil
 }

@@ -15,8 +15,8 @@ import (
 	"xinqiao/exchange/source"
 )
 
-// maxAnswer bounds a response, compressed or not. It is more than a material's values can be together.
-const maxAnswer = 4 << 20
+// maxResponse bounds a response, compressed or not. It is more than a material's values can be together.
+const maxResponse = 4 << 20
 
 // response is a complete, well-formed response.
 type response struct {
@@ -41,12 +41,12 @@ func (w *Client) do(req *http.Request) (response, error) {
 	case status >= 500 || status == http.StatusTooManyRequests:
 		failure = fmt.Errorf("the service fails with status %d", status)
 	case status >= 300 && status < 400:
-		return response{}, badAnswer(status, "it redirects, which is not followed: set url and path to where it is")
+		return response{}, badResponse(status, "it redirects, which is not followed: set url and path to where it is")
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
-		return response{}, badAnswer(status,
+		return response{}, badResponse(status,
 			"it does not accept this node: check the token, secret or certificate, and the clock")
 	}
-	raw, err := io.ReadAll(io.LimitReader(res.Body, maxAnswer+1))
+	raw, err := io.ReadAll(io.LimitReader(res.Body, maxResponse+1))
 	if err != nil {
 		return response{}, cmp.Or(failure, withoutURL(err))
 	}
@@ -63,30 +63,30 @@ func (w *Client) charsetOf(res *http.Response) string {
 }
 
 func parseResponse(status int, raw []byte, charset string) (response, error) {
-	if len(raw) <= maxAnswer && bytes.HasPrefix(raw, []byte{0x1f, 0x8b}) {
+	if len(raw) <= maxResponse && bytes.HasPrefix(raw, []byte{0x1f, 0x8b}) {
 		zipped, err := gzip.NewReader(bytes.NewReader(raw))
 		if err == nil {
-			raw, err = io.ReadAll(io.LimitReader(zipped, maxAnswer+1))
+			raw, err = io.ReadAll(io.LimitReader(zipped, maxResponse+1))
 		}
 		if err != nil {
-			return response{}, badAnswer(status, "the gzip data is damaged or truncated")
+			return response{}, badResponse(status, "the gzip data is damaged or truncated")
 		}
 	}
-	if len(raw) > maxAnswer {
-		return response{}, badAnswer(status, "the response is larger than 4 MiB")
+	if len(raw) > maxResponse {
+		return response{}, badResponse(status, "the response is larger than 4 MiB")
 	}
 	body, err := document.Parse(raw, charset)
 	if err == nil {
 		body, err = body.Open()
 	}
 	if err != nil {
-		return response{}, badAnswer(status, err.Error())
+		return response{}, badResponse(status, err.Error())
 	}
 	return response{status: status, body: body, size: len(raw)}, nil
 }
 
-func badAnswer(status int, cause string) error {
-	return fmt.Errorf("%w: status %d: %s", source.ErrAnswer, status, cause)
+func badResponse(status int, cause string) error {
+	return fmt.Errorf("%w: status %d: %s", source.ErrResponse, status, cause)
 }
 
 // conditions are the owner's statements of what an item's responses mean.
@@ -116,7 +116,7 @@ func (c conditions) classify(r response) error {
 	case c.none.Matches(r.body) && (r.status == http.StatusOK || r.status == http.StatusNotFound):
 		return source.ErrNoRecord
 	case r.status != http.StatusOK || len(c.found) > 0 && !c.found.Matches(r.body):
-		return badAnswer(r.status, "it matches neither none nor found: compare the request with the service's")
+		return badResponse(r.status, "it matches neither none nor found: compare the request with the service's")
 	}
 	return nil
 }

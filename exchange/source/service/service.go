@@ -16,6 +16,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/supply/lookup"
 	"xinqiao/exchange/source"
+	"xinqiao/exchange/source/attachment"
 	"xinqiao/exchange/source/quality"
 	"xinqiao/exchange/source/service/internal/gateway"
 	"xinqiao/exchange/source/service/internal/session"
@@ -106,7 +107,7 @@ type Item struct {
 	Options *source.Options `yaml:",inline"`
 }
 
-// Files implements kind.
+// Files implements source.Kind.
 func (s *Config) Files() map[string]*string {
 	all := map[string]*string{"service.ca": &s.CA, "service.token_file": &s.TokenFile, "service.cert": &s.Cert,
 		"service.key": &s.Key}
@@ -121,7 +122,7 @@ func (s *Config) Files() map[string]*string {
 	return all
 }
 
-// Specs implements kind.
+// Specs implements source.Kind.
 func (s *Config) Specs() map[exchange.Item]source.ItemSpec {
 	all := map[exchange.Item]source.ItemSpec{}
 	for item, q := range s.Items {
@@ -131,7 +132,7 @@ func (s *Config) Specs() map[exchange.Item]source.ItemSpec {
 	return all
 }
 
-// Client is a service at work.
+// A Client is an open service.
 type Client struct {
 	url      string
 	charset  string // of requests; empty for UTF-8
@@ -149,6 +150,12 @@ type Client struct {
 	keySigner  gateway.Signer // signs the login of national-sharing; otherwise zero
 	signatures map[string]Signature
 }
+
+// The department finds these optional interfaces by type assertions.
+var (
+	_ source.Reporter  = (*Client)(nil)
+	_ attachment.Store = (*Client)(nil)
+)
 
 // endpoint is one item of a service.
 type endpoint struct {
@@ -286,12 +293,16 @@ func readSecret(file string) (string, error) {
 	return secret, err
 }
 
+// Close implements source.Finder.
 func (w *Client) Close() error {
 	w.client.CloseIdleConnections()
 	return nil
 }
 
-func (w *Client) FindAll(ctx context.Context, item exchange.CatalogueItem, id string) (found source.RecordSet, err error) {
+// FindAll implements source.Finder.
+func (w *Client) FindAll(
+	ctx context.Context, item exchange.CatalogueItem, id string,
+) (found source.RecordSet, err error) {
 	e := w.items[item.Item]
 	rows, asOf, err := w.lookUp(ctx, e, id)
 	found.AsOf = asOf
@@ -323,7 +334,7 @@ func (w *Client) lookUp(ctx context.Context, e *endpoint, id string) ([]response
 		return nil, asOf, source.ErrNoRecord
 	case probe && err == nil && e.SubjectOmitted:
 		return nil, asOf, fmt.Errorf(
-			"%w: it returns a record for an identifier that nobody has: check the request and none", source.ErrAnswer)
+			"%w: it returns a record for an identifier that nobody has: check the request and none", source.ErrResponse)
 	}
 	return rows, asOf, err
 }

@@ -149,41 +149,44 @@ func TestServiceAnswers(t *testing.T) {
 	}
 	const utf8 = "application/json"
 	one := func(members string) string {
-		return `{"code":0,"data":{"idCard":"` + Wife().ID + `","status":"canary","registration":{"date":"2017-05-20"},"remarks":null` + members + `}}`
+		return `{"code":0,"data":{"idCard":"` + Wife().ID +
+			`","status":"canary","registration":{"date":"2017-05-20"},"remarks":null` + members + `}}`
 	}
 	cases := map[string]answer{
 		"the record":                  {200, utf8, one(""), nil},
 		"no record":                   {404, utf8, `{"code":"NO_RECORD"}`, source.ErrNoRecord},
 		"no record, politely":         {200, utf8, `{"code":"NO_RECORD","data":null}`, source.ErrNoRecord},
-		"a question that is refused":  {400, utf8, `{"code":"NO_RECORD"}`, source.ErrAnswer},
-		"a wrong path":                {404, utf8, `{"status":404,"error":"Not Found"}`, source.ErrAnswer},
-		"a wrong path, as a page":     {404, "text/html", "<h1>canary</h1>", source.ErrAnswer},
-		"an empty 404":                {404, "", "", source.ErrAnswer},
-		"a record that is not found":  {404, utf8, one(""), source.ErrAnswer},
-		"a failure said politely":     {200, utf8, `{"code":500,"data":null}`, source.ErrAnswer},
-		"an empty list":               {200, utf8, `{"code":0,"data":[]}`, source.ErrAnswer},
-		"nothing where the record is": {200, utf8, `{"code":0}`, source.ErrAnswer},
-		"a text for a record":         {200, utf8, `{"code":0,"data":"canary"}`, source.ErrAnswer},
-		"null":                        {200, utf8, `null`, source.ErrAnswer},
-		"a page for maintenance":      {200, "text/html", "<h1>canary</h1>", source.ErrAnswer},
-		"another encoding, unsaid":    {200, utf8, one(`,"more":"` + "\xc0\xeb\xd2\xec" + `"`), source.ErrAnswer},
-		"half an answer":              {200, utf8, one("")[:60], source.ErrAnswer},
-		"two answers":                 {200, utf8, one("") + one(""), source.ErrAnswer},
-		"a member twice":              {200, utf8, one(`,"status":"x"`), source.ErrAnswer},
-		"a bomb of lists":             {200, utf8, strings.Repeat("[", 1<<20), source.ErrAnswer},
-		"more than can be":            {200, utf8, strings.Repeat(" ", 5<<20), source.ErrAnswer},
+		"a question that is refused":  {400, utf8, `{"code":"NO_RECORD"}`, source.ErrResponse},
+		"a wrong path":                {404, utf8, `{"status":404,"error":"Not Found"}`, source.ErrResponse},
+		"a wrong path, as a page":     {404, "text/html", "<h1>canary</h1>", source.ErrResponse},
+		"an empty 404":                {404, "", "", source.ErrResponse},
+		"a record that is not found":  {404, utf8, one(""), source.ErrResponse},
+		"a failure said politely":     {200, utf8, `{"code":500,"data":null}`, source.ErrResponse},
+		"an empty list":               {200, utf8, `{"code":0,"data":[]}`, source.ErrResponse},
+		"nothing where the record is": {200, utf8, `{"code":0}`, source.ErrResponse},
+		"a text for a record":         {200, utf8, `{"code":0,"data":"canary"}`, source.ErrResponse},
+		"null":                        {200, utf8, `null`, source.ErrResponse},
+		"a page for maintenance":      {200, "text/html", "<h1>canary</h1>", source.ErrResponse},
+		"another encoding, unsaid":    {200, utf8, one(`,"more":"` + "\xc0\xeb\xd2\xec" + `"`), source.ErrResponse},
+		"half an answer":              {200, utf8, one("")[:60], source.ErrResponse},
+		"two answers":                 {200, utf8, one("") + one(""), source.ErrResponse},
+		"a member twice":              {200, utf8, one(`,"status":"x"`), source.ErrResponse},
+		"a bomb of lists":             {200, utf8, strings.Repeat("[", 1<<20), source.ErrResponse},
+		"more than can be":            {200, utf8, strings.Repeat(" ", 5<<20), source.ErrResponse},
 		"an unknown member":           {200, utf8, one(`,"added":"canary"`), source.ErrMapping},
 		"an unknown member inside":    {200, utf8, strings.Replace(one(""), `"2017-05-20"`, `"2017-05-20","by":"canary"`, 1), source.ErrMapping},
 		"a missing member":            {200, utf8, strings.Replace(one(""), `,"remarks":null`, "", 1), source.ErrMapping},
 		"a list for a text":           {200, utf8, strings.Replace(one(""), `"canary"`, `["canary"]`, 1), source.ErrMapping},
 		"a date that is none":         {200, utf8, strings.Replace(one(""), "2017-05-20", "canary", 1), source.ErrMapping},
-		"nobody's record":             {200, utf8, strings.Replace(one(""), `"`+Wife().ID+`"`, "null", 1), source.ErrMismatch},
-		"somebody else's record":      {200, utf8, strings.Replace(one(""), Wife().ID, Husband().ID, 1), source.ErrMismatch},
-		"a failure":                   {500, utf8, `{"code":"NO_RECORD"}`, nil},
-		"a busy service":              {429, utf8, `{"code":"NO_RECORD"}`, nil},
-		"a node that is not known":    {401, utf8, `{"code":"NO_RECORD"}`, source.ErrAnswer},
-		"a node that may not":         {403, utf8, `{"code":"NO_RECORD"}`, source.ErrAnswer},
-		"somewhere else":              {302, utf8, `{"code":"NO_RECORD"}`, source.ErrAnswer},
+		"nobody's record": {200, utf8, strings.Replace(one(""), `"`+Wife().ID+`"`, "null", 1),
+			source.ErrMismatch},
+		"somebody else's record": {200, utf8, strings.Replace(one(""), Wife().ID, Husband().ID, 1),
+			source.ErrMismatch},
+		"a failure":                {500, utf8, `{"code":"NO_RECORD"}`, nil},
+		"a busy service":           {429, utf8, `{"code":"NO_RECORD"}`, nil},
+		"a node that is not known": {401, utf8, `{"code":"NO_RECORD"}`, source.ErrResponse},
+		"a node that may not":      {403, utf8, `{"code":"NO_RECORD"}`, source.ErrResponse},
+		"somewhere else":           {302, utf8, `{"code":"NO_RECORD"}`, source.ErrResponse},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -201,7 +204,8 @@ func TestServiceAnswers(t *testing.T) {
 					t.Errorf("%v", err)
 				}
 			case name == "a date that is none": // spoils that field only
-				_, dateErr := d.Fetch(t.Context(), PermitField(t, "zhujian", "minzheng", Marriage, "registered_on"), Wife())
+				_, dateErr := d.Fetch(t.Context(), PermitField(t, "zhujian", "minzheng", Marriage, "registered_on"),
+					Wife())
 				if err != nil || len(m.Disclosures) != 2 || !errors.Is(dateErr, c.is) {
 					t.Fatalf("other fields: %v; the date: %v", err, dateErr)
 				}
@@ -220,7 +224,8 @@ func TestServiceAnswers(t *testing.T) {
 // TestServiceSaysNone in several members, all of which count.
 func TestServiceSaysNone(t *testing.T) {
 	t.Parallel()
-	for body, want := range map[string]error{`{"code":0,"data":[]}`: source.ErrNoRecord, `{"code":500,"data":[]}`: source.ErrAnswer, `{"code":0}`: source.ErrAnswer} {
+	for body, want := range map[string]error{`{"code":0,"data":[]}`: source.ErrNoRecord,
+		`{"code":500,"data":[]}`: source.ErrResponse, `{"code":0}`: source.ErrResponse} {
 		d := Answering(t, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
 			_, _ = io.WriteString(w, body)
@@ -265,7 +270,8 @@ func TestServiceParameters(t *testing.T) {
 				q.Path, q.Body = c.path, c.body
 				s.Items[Marriage] = q
 			})
-			if _, err := d.Fetch(t.Context(), Permit(t, "minzheng", Marriage), Person(odd)); !errors.Is(err, source.ErrNoRecord) {
+			if _, err := d.Fetch(t.Context(), Permit(t, "minzheng", Marriage), Person(odd)); !errors.Is(err,
+				source.ErrNoRecord) {
 				t.Error(err)
 			}
 			if got.Load() != odd {
@@ -298,8 +304,12 @@ func TestServiceIdentity(t *testing.T) {
 		"with its certificate":    {func(*service.Config) {}, true},
 		"without its certificate": {func(s *service.Config) { s.Cert, s.Key = "", "" }, false},
 		"another CA":              {func(s *service.Config) { s.CA = other }, false},
-		"another name":            {func(s *service.Config) { s.URL = strings.Replace(s.URL, "127.0.0.1", "localhost", 1) }, false},
-		"no TLS":                  {func(s *service.Config) { s.URL = "https://" + plain.Listener.Addr().String() }, false},
+		"another name": {func(s *service.Config) {
+			s.URL = strings.Replace(s.URL, "127.0.0.1", "localhost",
+				1)
+		}, false},
+		"no TLS": {func(s *service.Config) { s.URL = "https://" + plain.Listener.Addr().String() },
+			false},
 	} {
 		s := Service(t, srv.Listener.Addr().String())
 		s.Cert, s.Key = Certificate(t)
@@ -336,7 +346,8 @@ func TestSlowItem(t *testing.T) {
 	}))
 	t.Cleanup(srv.Close)
 	s := Service(t, srv.Listener.Addr().String())
-	s.Items[Household] = service.Item{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"members": "/members"}}
+	s.Items[Household] = service.Item{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id",
+		Fields: map[exchange.Field]string{"members": "/members"}}
 	slow := s.Items[Marriage]
 	options := *cmp.Or(slow.Options, &source.Options{})
 	options.Concurrency = &source.Concurrency{Waiting: new(12)}
@@ -357,7 +368,7 @@ func TestSlowItem(t *testing.T) {
 		by := []exchange.Dept{"zhujian", "shuiwu"}[i%2]
 		allowed := PermitTo(t, by, "minzheng", Marriage)
 		wg.Go(func() {
-			if _, err := d.Fetch(t.Context(), allowed, Wife()); errors.Is(err, source.ErrResting) {
+			if _, err := d.Fetch(t.Context(), allowed, Wife()); errors.Is(err, source.ErrCircuitOpen) {
 				resting[by].Add(1)
 			} else if err == nil || exchange.Is(err, exchange.NotFound) {
 				t.Errorf("a slow item: %v", err)
@@ -380,7 +391,8 @@ func TestSlowItem(t *testing.T) {
 	}
 	works.Store(true)
 	before := asked.Load()
-	if err := fetch(Marriage); !errors.Is(err, source.ErrResting) || !exchange.Is(err, exchange.Unavailable) || asked.Load() != before {
+	if err := fetch(Marriage); !errors.Is(err, source.ErrCircuitOpen) || !exchange.Is(err, exchange.Unavailable) ||
+		asked.Load() != before {
 		t.Errorf("while it rests: %v", err)
 	}
 	at.Move(time.Minute)
@@ -396,8 +408,9 @@ func TestSlowItem(t *testing.T) {
 	}
 }
 
-// TestProbesRestNobody: a register that fails on the number of nobody alone goes on answering about people.
-func TestProbesRestNobody(t *testing.T) {
+// TestProbesOpenOnlyTheirOwnBreaker: a register that fails on the number of nobody alone goes on answering about
+// people.
+func TestProbesOpenOnlyTheirOwnBreaker(t *testing.T) {
 	t.Parallel()
 	srv := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !strings.Contains(r.URL.Path, Wife().ID) {
@@ -408,7 +421,8 @@ func TestProbesRestNobody(t *testing.T) {
 	}))
 	t.Cleanup(srv.Close)
 	s := Service(t, srv.Listener.Addr().String())
-	s.Items[Household] = service.Item{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id", Fields: map[exchange.Field]string{"members": "/members"}}
+	s.Items[Household] = service.Item{About: exchange.Person, Path: "/v1/households/{subject}", Subject: "/id",
+		Fields: map[exchange.Field]string{"members": "/members"}}
 	d, err := Attach(t, NewKeys(t), department.Config{Service: s}, &Clock{Now: Now()})
 	if err != nil {
 		t.Fatal(err)
@@ -449,11 +463,14 @@ func TestServiceConfig(t *testing.T) {
 		"a path that is none":           question(func(q *service.Item) { q.Path = "v1/{subject}" }),
 		"nobody is asked about":         question(func(q *service.Item) { q.Path = "/v1" }),
 		"an unknown placeholder":        question(func(q *service.Item) { q.Path += "?name={name}" }),
-		"an identifier pasted":          question(func(q *service.Item) { q.Path, q.Body = "/v1", `{"sql": "id = '{subject}'"}` }),
-		"a body that is not JSON":       question(func(q *service.Item) { q.Path, q.Body = "/v1", `id="{subject}"` }),
-		"no subject":                    question(func(q *service.Item) { q.Subject = "" }),
-		"a field too few":               question(func(q *service.Item) { delete(q.Fields, "remarks") }),
-		"a field too many":              question(func(q *service.Item) { q.Fields["spouse"] = "/spouse" }),
+		"an identifier pasted": question(func(q *service.Item) {
+			q.Path, q.Body = "/v1",
+				`{"sql": "id = '{subject}'"}`
+		}),
+		"a body that is not JSON": question(func(q *service.Item) { q.Path, q.Body = "/v1", `id="{subject}"` }),
+		"no subject":              question(func(q *service.Item) { q.Subject = "" }),
+		"a field too few":         question(func(q *service.Item) { delete(q.Fields, "remarks") }),
+		"a field too many":        question(func(q *service.Item) { q.Fields["spouse"] = "/spouse" }),
 	} {
 		s := Service(t, "127.0.0.1:1")
 		change(s)

@@ -51,7 +51,7 @@ func (w *Client) fetchKey(req *http.Request) (key string, lifetime time.Duration
 		return "", 0, err
 	}
 	if key, err = w.keySigner.DecryptKey(encrypted); err != nil {
-		return "", 0, fmt.Errorf("%w: %w: %w", session.ErrUnexplained, source.ErrAnswer, err)
+		return "", 0, fmt.Errorf("%w: %w: %w", session.ErrUnexplained, source.ErrResponse, err)
 	}
 	return key, lifetime, nil
 }

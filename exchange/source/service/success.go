@@ -35,7 +35,7 @@ func (e *endpoint) checkSuccess(r response) error {
 			continue
 		}
 		if r.status == http.StatusOK && !(document.Condition{at: success}).Matches(r.body, e.Record) {
-			return badAnswer(r.status, "it is empty, but "+at+" is not as under found: "+
+			return badResponse(r.status, "it is empty, but "+at+" is not as under found: "+
 				`if that value means "no record", add it to none`)
 		}
 		if e.rankField(at) != noStatus {
@@ -60,7 +60,7 @@ func (e *endpoint) checkUnpinned(r response, pinned statusLikelihood) error {
 	if unpinned == "" {
 		return nil
 	}
-	return badAnswer(r.status, `it is empty, but gives no "no record" because /`+unpinned+" may report a failure: "+
+	return badResponse(r.status, `it is empty, but gives no "no record" because /`+unpinned+" may report a failure: "+
 		"put the service's success code under found or, if that field is no status, its path under ignore, after a $")
 }
 

@@ -123,7 +123,7 @@ func (w *Client) Try(ctx context.Context, r TrialRequest) (Trial, error) {
 		default:
 			err = errors.New("the saved response is not the last page")
 		}
-		if res.status != 0 && !in.pastEnd && (err == nil || errors.Is(err, source.ErrAnswer)) {
+		if res.status != 0 && !in.pastEnd && (err == nil || errors.Is(err, source.ErrResponse)) {
 			last, t.Pages = res, t.Pages+1
 		}
 		return res, err
@@ -174,7 +174,8 @@ func (e *endpoint) profileOf(rows []responseRow) *quality.Profile {
 	}
 	var header []source.Column
 	for _, path := range slices.Sorted(maps.Keys(present)) {
-		if normalize.FindIDs(e.item.SubjectKind, path, e.item.Population) == nil { // objects can be keyed by identifiers
+		// objects can be keyed by identifiers
+		if normalize.FindIDs(e.item.SubjectKind, path, e.item.Population) == nil {
 			header = append(header, source.Column{Name: path, Declared: path == e.Subject})
 		}
 	}

@@ -33,7 +33,8 @@ func (e *endpoint) lacksPaging(rows int) bool {
 }
 
 func (e *endpoint) unstatedPaging() quality.Check {
-	c := quality.Check{Name: pagingCheck, Result: quality.CheckUnknown} // it withholds only the responses from several rows
+	// it withholds only the responses from several rows
+	c := quality.Check{Name: pagingCheck, Result: quality.CheckUnknown}
 	if e.item.NeedsLists() {
 		c.Withholds = quality.WithholdsAll
 	}

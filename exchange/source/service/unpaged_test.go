@@ -56,7 +56,8 @@ func TestServiceFirstPage(t *testing.T) {
 			c.keys = "record: /data, " + c.keys
 		}
 		h.Open(`service: {url: %q, plain_http: true, none: {/data: "[]"}, items: {%s: {about: person, `+
-			`path: "/{subject}", subject: /id, fields: {cert: /cert, area: /area}, %s}}}`, service.URL, Marriage, c.keys)
+			`path: "/{subject}", subject: /id, fields: {cert: /cert, area: /area}, %s}}}`, service.URL, Marriage,
+			c.keys)
 		h.WantTotal(IDA, "count(cert)<=2", c.want)
 		checks := h.Reports()[0].OpenChecks()
 		if (len(checks) == 0) != (c.check == "") || !strings.Contains(fmt.Sprint(checks), c.check) {

@@ -57,7 +57,8 @@ func newMapped(t *testing.T, h http.HandlerFunc, serviceKeys, itemKeys string) *
 
 func (m *mapped) try(r service.TrialRequest) (service.Trial, error) {
 	r.Item, r.ID, r.ShowValues = Marriage, Wife().ID, true
-	return department.Try(m.t.Context(), m.sources, source.Office{Items: []exchange.CatalogueItem{m.item}, Clock: Now}, r)
+	return department.Try(m.t.Context(), m.sources, source.Office{Items: []exchange.CatalogueItem{m.item}, Clock: Now},
+		r)
 }
 
 // result returns the converted rows, "no_record", or the error.
@@ -298,7 +299,7 @@ func TestServiceIgnoringTheSubject(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := d.Probe(t.Context()); !errors.Is(err, source.ErrAnswer) {
+	if err := d.Probe(t.Context()); !errors.Is(err, source.ErrResponse) {
 		t.Error(err)
 	}
 }

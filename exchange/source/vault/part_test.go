@@ -164,7 +164,8 @@ func TestPartRefused(t *testing.T) {
 		"something behind it":       {partOf(ofd, append(fine[:len(fine):len(fine)], 0)), append(fine[:len(fine):len(fine)], 0)},
 		"entries that there aren't": {partOf(ofd, lies), lies},
 	} {
-		if err := v.PlacePart(exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, "civil/x-record", c.p, bytes.NewReader(c.content)); !errors.Is(err, attachment.ErrInvalid) {
+		if err := v.PlacePart(exchange.Subject{Kind: exchange.Person, ID: "990102199403120029"}, "civil/x-record", c.p,
+			bytes.NewReader(c.content)); !errors.Is(err, attachment.ErrInvalid) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -26,7 +26,8 @@ func TestStage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := v.Stage([16]byte{1}, 0, []byte("MZ\x90\x00")); !errors.Is(err, attachment.ErrInvalid) || !exchange.Is(err, exchange.Invalid) {
+	if err := v.Stage([16]byte{1}, 0, []byte("MZ\x90\x00")); !errors.Is(err, attachment.ErrInvalid) ||
+		!exchange.Is(err, exchange.Invalid) {
 		t.Errorf("a program: %v", err)
 	}
 	scan := append([]byte("%PDF-1.7\n"), bytes.Repeat([]byte("scan "), exchange.PieceSize/4)...)

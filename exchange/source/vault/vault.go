@@ -128,8 +128,8 @@ func (v *Vault) fetchSingle(ctx context.Context, permit policy.Permit, subject e
 		return material.Material{}, fmt.Errorf("fetch %s: %w", permit.Item(), err)
 	}
 	if head.Issuer != permit.Holder() {
-		return material.Material{}, fmt.Errorf("fetch %s: %w: it is of %s and the record of %s", permit.Item(), source.ErrPermit,
-			permit.Holder(), head.Issuer)
+		return material.Material{}, fmt.Errorf("fetch %s: %w: it is of %s and the record of %s", permit.Item(),
+			source.ErrPermit, permit.Holder(), head.Issuer)
 	}
 	return m, nil
 }

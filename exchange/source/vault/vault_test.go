@@ -89,7 +89,8 @@ func TestVaultReopens(t *testing.T) {
 		t.Errorf("after reopening: %v", err)
 	}
 	// Another keyring finds no name, and does not say that there is no record.
-	if _, err := NewVault(t, dir, NewKeys(t)).Fetch(t.Context(), Permit(t, "minzheng", Marriage), Wife()); !errors.Is(err, source.ErrUnattached) {
+	if _, err := NewVault(t, dir, NewKeys(t)).Fetch(t.Context(), Permit(t, "minzheng", Marriage),
+		Wife()); !errors.Is(err, source.ErrUnattached) {
 		t.Errorf("with another keyring: %v", err)
 	}
 }
@@ -105,7 +106,8 @@ func TestPutRefuses(t *testing.T) {
 	if err := v.Put(Wife(), material.Material{}); !errors.Is(err, material.ErrForm) {
 		t.Errorf("nothing: %v", err)
 	}
-	if err := v.PutAll([]vault.Record{{Subject: Wife(), Material: m}, {Subject: Husband(), Material: m}}, 2); !errors.Is(err, source.ErrMismatch) {
+	if err := v.PutAll([]vault.Record{{Subject: Wife(), Material: m}, {Subject: Husband(), Material: m}},
+		2); !errors.Is(err, source.ErrMismatch) {
 		t.Errorf("in bulk under another's name: %v", err)
 	}
 	if err := v.PutAll([]vault.Record{{Subject: Wife(), Material: m}}, 0); err == nil {
@@ -160,7 +162,8 @@ func TestDiskTellsNothing(t *testing.T) {
 	}
 	unkeyed := gm.Emmansun().Sum([]byte(Wife().ID))
 	for name, content := range all {
-		for _, canary := range []string{"canary", Wife().ID, "19940312", "marriage", "marital_status", "minzheng", hex.EncodeToString(unkeyed[:])} {
+		for _, canary := range []string{"canary", Wife().ID, "19940312", "marriage", "marital_status", "minzheng",
+			hex.EncodeToString(unkeyed[:])} {
 			if strings.Contains(name, canary) || bytes.Contains(content, []byte(canary)) {
 				t.Errorf("%s is on disk", canary)
 			}
@@ -268,7 +271,8 @@ func TestSealIsNotTheOnlyCheck(t *testing.T) {
 	if err := NewVault(t, dir, k).Put(Wife(), Issue(t, k, Wife(), Marriage, "x")); err != nil {
 		t.Fatal(err)
 	}
-	for name, m := range map[string]material.Material{"another's": Issue(t, k, Husband(), Marriage, "x"), "of another item": Issue(t, k, Wife(), Household, "x")} {
+	for name, m := range map[string]material.Material{"another's": Issue(t, k, Husband(), Marriage, "x"),
+		"of another item": Issue(t, k, Wife(), Household, "x")} {
 		b, err := m.Encode()
 		if err != nil {
 			t.Fatal(err)
@@ -277,7 +281,8 @@ func TestSealIsNotTheOnlyCheck(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := v.Fetch(t.Context(), Permit(t, "minzheng", Marriage), Wife()); !errors.Is(err, source.ErrMismatch) {
+		if _, err := v.Fetch(t.Context(), Permit(t, "minzheng", Marriage), Wife()); !errors.Is(err,
+			source.ErrMismatch) {
 			t.Errorf("a record %s: %v", name, err)
 		}
 	}
@@ -290,7 +295,8 @@ func TestReadersSeeWholeRecords(t *testing.T) {
 	dir := t.TempDir()
 	v := NewVault(t, dir, k)
 	open := Permit(t, "minzheng", Marriage)
-	versions := []material.Material{Issue(t, k, Wife(), Marriage, "one"), Issue(t, k, Wife(), Marriage, strings.Repeat("two", 5000))}
+	versions := []material.Material{Issue(t, k, Wife(), Marriage, "one"),
+		Issue(t, k, Wife(), Marriage, strings.Repeat("two", 5000))}
 	if err := v.Put(Wife(), versions[0]); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange/material"
 )
 
-// repairableVault is a Vault that can be compared with the register; see source.Vault.
+// repairableVault is a Vault that can be compared with the register; see vault.Vault.
 type repairableVault interface {
 	HasLicence(s exchange.Subject, item exchange.Item, slot []byte, id [16]byte, parts []exchange.Part) (bool, error)
 	RepairRows(s exchange.Subject, item exchange.Item, slot []byte, m *material.Material, others [][16]byte) error

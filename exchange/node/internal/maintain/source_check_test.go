@@ -114,7 +114,8 @@ func TestUpgradeSeparatesPresentAndComingChecks(t *testing.T) {
 	limit := quality.Check{Name: "row_limit", Result: quality.CheckNotFine, Withholds: quality.WithholdsAbsences,
 		Detail: "limit"}
 	loaded := []quality.Report{{Item: "a/b", Scanned: true, Checks: []quality.Check{noted, limit}}}
-	found := upgradeFindings(loaded, []quality.Report{{Item: "a/b", Scanned: true, Checks: []quality.Check{lag, limit}}})
+	found := upgradeFindings(loaded,
+		[]quality.Report{{Item: "a/b", Scanned: true, Checks: []quality.Check{lag, limit}}})
 	var got string
 	for _, f := range append(found, sourceFindings(loaded[0])...) {
 		got += fmt.Sprintln(f.State, f.Reason, f.Value)

@@ -58,7 +58,8 @@ func (s Scrape) Sources(reports []quality.Report, silent bool) {
 	s.Gauge("source_items_held", "Items whose data is empty, has shrunk sharply or is being reloaded.",
 		sum(func(r quality.Report) float64 { return Bool(r.Held) }))
 	for _, kind := range []quality.FindingKind{
-		quality.Repaired, quality.Quarantined, quality.Unidentified, quality.Duplicate, quality.BadCell, quality.Doubtful,
+		quality.Repaired, quality.Quarantined, quality.Unidentified, quality.Duplicate, quality.BadCell,
+		quality.Doubtful,
 	} {
 		s.Gauge("source_findings", "Irregular rows and cells in the loaded exports and database scans.",
 			sum(func(r quality.Report) float64 { return float64(r.Count(kind)) }), "kind", string(kind))

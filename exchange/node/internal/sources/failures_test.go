@@ -21,7 +21,7 @@ func TestOnlyOutagesAreCountedByItem(t *testing.T) {
 	}{
 		"timeout":               {inSystem, context.DeadlineExceeded, 1},
 		"server error":          {inSystem, errors.New("the service fails with status 500"), 1},
-		"open circuit breaker":  {inSystem, source.ErrResting, 1},
+		"open circuit breaker":  {inSystem, source.ErrCircuitOpen, 1},
 		"held export":           {inExport, source.ErrHeld, 1},
 		"export lacks a column": {inExport, source.ErrMapping, 1},
 		"no source":             {inVault, source.ErrUnattached, 1},
@@ -30,7 +30,7 @@ func TestOnlyOutagesAreCountedByItem(t *testing.T) {
 		"duplicate records":     {inExport, source.ErrAmbiguous, 0},
 		"quarantined row":       {inExport, source.ErrQuarantined, 0},
 		"withheld absence":      {inSystem, source.ErrHeld, 0},
-		"unrecognised response": {inSystem, source.ErrAnswer, 0},
+		"unrecognised response": {inSystem, source.ErrResponse, 0},
 		"another's record":      {inSystem, source.ErrMismatch, 0},
 		"unreadable attachment": {inSystem, fmt.Errorf("%w: %w", lookup.ErrFoundRecord, context.DeadlineExceeded), 0},
 		"unreadable vault file": {inVault, errors.New("permission denied"), 0},

@@ -84,7 +84,7 @@ func (s *Set) read(ctx context.Context, item exchange.Item, asOf *time.Time, fet
 			return err
 		}
 	}
-	return source.ErrResting
+	return source.ErrCircuitOpen
 }
 
 func (s *Set) readOnce(ctx context.Context, item exchange.Item, asOf *time.Time, fetch fetcher) (err error) {

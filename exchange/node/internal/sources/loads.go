@@ -135,10 +135,10 @@ func (s *Set) Reread(ctx context.Context, item exchange.Item) (quality.Report, e
 			return r, nil
 		}
 	}
-	return quality.Report{}, source.ErrResting
+	return quality.Report{}, source.ErrCircuitOpen
 }
 
-// CompareExport is source.Department.CompareExport. It fails if the export at hand may not be the one in force.
+// CompareExport is department.Sources.CompareExport. It fails if the export at hand may not be the one in force.
 func (s *Set) CompareExport(ctx context.Context, item exchange.Item, path string, hash gm.Digest) (
 	export.Difference, error) {
 	if doubt := s.Loads.Doubt(item); doubt != nil {

@@ -173,7 +173,7 @@ func (s *Set) take() (*asked, func(), error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.now == nil { // the node stops
-		return nil, nil, source.ErrResting
+		return nil, nil, source.ErrCircuitOpen
 	}
 	s.now.questions.Add(1)
 	return s.now, s.now.questions.Done, nil
@@ -199,7 +199,7 @@ func (s *Set) DropRow(subject exchange.Subject, item exchange.Item, slot []byte)
 	return now.Vault.DropRow(subject, item, slot)
 }
 
-// HasLicence is source.Vault.HasLicence.
+// HasLicence is vault.Vault.HasLicence.
 func (s *Set) HasLicence(subject exchange.Subject, item exchange.Item, slot []byte, id [16]byte,
 	parts []exchange.Part) (bool, error) {
 	now, done, err := s.take()
@@ -210,7 +210,7 @@ func (s *Set) HasLicence(subject exchange.Subject, item exchange.Item, slot []by
 	return now.Vault.HasLicence(subject, item, slot, id, parts)
 }
 
-// RepairRows is source.Vault.RepairRows.
+// RepairRows is vault.Vault.RepairRows.
 func (s *Set) RepairRows(subject exchange.Subject, item exchange.Item, slot []byte, m *material.Material,
 	others [][16]byte) error {
 	now, done, err := s.take()

@@ -24,12 +24,13 @@ type fetcher interface {
 // Side is what happens on a source's own side, each in the source's own way. What is nil
 // cannot happen there.
 type Side struct {
-	Put   func(s exchange.Subject, m material.Material) // stores a record, in place of an earlier one
-	Lie   func(asked, other exchange.Subject)           // asked for one, it gives the other's record from now on; rows of a file are found by whom they are about
-	Twice func(s exchange.Subject)                      // a second record of the subject; a vault has one name for both
-	Flood func(s exchange.Subject)                      // a record far larger than one can be
-	Slow  func(on bool)                                 // it takes questions and does not answer; a directory answers
-	Stop  func()                                        // as when its machine fails
+	Put func(s exchange.Subject, m material.Material) // stores a record, in place of an earlier one
+	// asked for one, it gives the other's record from now on; rows of a file are found by whom they are about
+	Lie   func(asked, other exchange.Subject)
+	Twice func(s exchange.Subject) // a second record of the subject; a vault has one name for both
+	Flood func(s exchange.Subject) // a record far larger than one can be
+	Slow  func(on bool)            // it takes questions and does not answer; a directory answers
+	Stop  func()                   // as when its machine fails
 	Start func()
 }
 
@@ -44,7 +45,8 @@ func CheckContract(t *testing.T, k *keyring.Keyring, f fetcher, on Side) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := m.Verify(gm.Emmansun(), k.SignPublic(), material.Want{Item: Marriage, Subject: s, Issuer: "minzheng", Cert: gm.Digest{7}}); err != nil {
+		if err := m.Verify(gm.Emmansun(), k.SignPublic(),
+			material.Want{Item: Marriage, Subject: s, Issuer: "minzheng", Cert: gm.Digest{7}}); err != nil {
 			t.Fatal(err)
 		}
 		if got := m.Disclosures[0].Value; got != value {
@@ -53,7 +55,8 @@ func CheckContract(t *testing.T, k *keyring.Keyring, f fetcher, on Side) {
 	}
 	on.Put(Wife(), Issue(t, k, Wife(), Household, "other"))
 	on.Put(Husband(), Issue(t, k, Husband(), Marriage, "his"))
-	if _, err := f.Fetch(ctx, open, Wife()); !errors.Is(err, source.ErrNoRecord) || exchange.KindOf(err) != exchange.NotFound {
+	if _, err := f.Fetch(ctx, open, Wife()); !errors.Is(err, source.ErrNoRecord) ||
+		exchange.KindOf(err) != exchange.NotFound {
 		t.Errorf("without a record of the item: %v", err)
 	}
 	on.Put(Wife(), Issue(t, k, Wife(), Marriage, "已婚"))
@@ -71,11 +74,12 @@ func CheckContract(t *testing.T, k *keyring.Keyring, f fetcher, on Side) {
 		"another's permit":        {Permit(t, "gongan", Marriage), Wife(), source.ErrPermit},
 		"another item":            {Permit(t, "minzheng", "civil/divorce-record"), Wife(), source.ErrUnattached},
 		"another person":          {open, Person("990102199001010010"), source.ErrNoRecord},
-		"an organisation":         {open, exchange.Subject{Kind: exchange.Organisation, ID: Wife().ID}, source.ErrNoRecord},
-		"nobody":                  {open, exchange.Subject{}, source.ErrNoRecord},
-		"no identifier":           {open, Person(""), source.ErrNoRecord},
-		"a path":                  {open, Person("../../etc/passwd"), source.ErrNoRecord},
-		"a query":                 {open, Person("' OR '1'='1"), source.ErrNoRecord},
+		"an organisation": {open, exchange.Subject{Kind: exchange.Organisation, ID: Wife().ID},
+			source.ErrNoRecord},
+		"nobody":        {open, exchange.Subject{}, source.ErrNoRecord},
+		"no identifier": {open, Person(""), source.ErrNoRecord},
+		"a path":        {open, Person("../../etc/passwd"), source.ErrNoRecord},
+		"a query":       {open, Person("' OR '1'='1"), source.ErrNoRecord},
 	} {
 		m, err := f.Fetch(ctx, c.permit, c.subject)
 		if !errors.Is(err, c.want) || m.Body != nil || m.Disclosures != nil {
@@ -147,12 +151,14 @@ type Clock struct {
 	Now time.Time
 }
 
+// Read returns the time.
 func (c *Clock) Read() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.Now
 }
 
+// Move advances the time.
 func (c *Clock) Move(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -164,10 +170,13 @@ func Attach(t *testing.T, k *keyring.Keyring, c department.Config, at *Clock) (*
 	t.Helper()
 	d := &department.Sources{Vault: NewVault(t, t.TempDir(), k)}
 	items := []exchange.CatalogueItem{
-		{Item: Marriage, Holder: "minzheng", Version: 3, Fields: []exchange.CatalogueField{{Name: "marital_status", Type: "code"},
-			{Name: "registered_on", Type: "date"}, {Name: "remarks", Title: "登记机关", Type: "text"}}},
-		{Item: Scans, Holder: "minzheng", Version: 1, Fields: []exchange.CatalogueField{{Name: "scan", Type: exchange.PartType}}},
-		{Item: Household, Holder: "minzheng", Version: 1, Fields: []exchange.CatalogueField{{Name: "members", Type: "number"}}},
+		{Item: Marriage, Holder: "minzheng", Version: 3,
+			Fields: []exchange.CatalogueField{{Name: "marital_status", Type: "code"},
+				{Name: "registered_on", Type: "date"}, {Name: "remarks", Title: "登记机关", Type: "text"}}},
+		{Item: Scans, Holder: "minzheng", Version: 1,
+			Fields: []exchange.CatalogueField{{Name: "scan", Type: exchange.PartType}}},
+		{Item: Household, Holder: "minzheng", Version: 1,
+			Fields: []exchange.CatalogueField{{Name: "members", Type: "number"}}},
 	}
 	t.Cleanup(func() { _ = d.Close() })
 	return d, d.Attach("register", c, source.Office{Items: items, Engine: gm.Emmansun(), Clock: at.Read,

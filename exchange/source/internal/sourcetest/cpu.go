@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// CPUTime returns the processor time that the process has used.
 func CPUTime() time.Duration {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)

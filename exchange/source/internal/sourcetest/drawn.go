@@ -104,4 +104,5 @@ func CheckTruthOrError(h *Homes, seeds uint64, open func(*DrawnRegister) (cut fu
 	}
 }
 
+// Pick returns a random element.
 func Pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }

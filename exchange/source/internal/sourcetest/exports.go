@@ -24,6 +24,7 @@ type Exports struct {
 	rows map[string][][]string
 }
 
+// NewExports returns a directory for the export of Marriage.
 func NewExports(t *testing.T) *Exports {
 	x := &Exports{t: t, Dir: filepath.Join(t.TempDir(), "exports"), rows: map[string][][]string{}}
 	if err := os.Mkdir(x.Dir, 0o700); err != nil {
@@ -33,6 +34,7 @@ func NewExports(t *testing.T) *Exports {
 	return x
 }
 
+// Write writes the export, and beside it the hash of hashed.
 func (x *Exports) Write(file string, hashed []byte) {
 	x.t.Helper()
 	// As `openssl dgst -sm3 -r marriage.csv` writes it.
@@ -43,8 +45,10 @@ func (x *Exports) Write(file string, hashed []byte) {
 	}
 }
 
+// Columns is the header of the export.
 const Columns = "身份证号,序号,婚姻状况,登记日期,备注\r\n"
 
+// Set replaces a subject's rows, and writes the export again.
 func (x *Exports) Set(id string, rows ...[]string) {
 	x.t.Helper()
 	x.rows[id] = rows
@@ -58,7 +62,9 @@ func (x *Exports) Set(id string, rows ...[]string) {
 	x.Write(file.String(), file.Bytes())
 }
 
+// Config returns the configuration that reads the directory.
 func (x *Exports) Config() department.Config {
-	return department.Config{Tables: &export.Config{Dir: x.Dir, Items: map[exchange.Item]export.Table{Marriage: {About: exchange.Person, File: "marriage.csv", Subject: "身份证号",
-		Fields: map[exchange.Field]string{"marital_status": "婚姻状况", "registered_on": "登记日期", "remarks": "备注"}}}}}
+	return department.Config{Tables: &export.Config{Dir: x.Dir,
+		Items: map[exchange.Item]export.Table{Marriage: {About: exchange.Person, File: "marriage.csv", Subject: "身份证号",
+			Fields: map[exchange.Field]string{"marital_status": "婚姻状况", "registered_on": "登记日期", "remarks": "备注"}}}}}
 }

@@ -1,13 +1,10 @@
 package sourcetest
 
 import (
-	"flag"
 	"runtime/metrics"
 	"sync"
 	"time"
 )
-
-var RegisterRows = flag.Int("register-rows", 20_000, "rows of the file that BenchmarkLargeRegister generates")
 
 // HeapMB returns the bytes in heap objects, including garbage that has not been collected yet.
 func HeapMB() float64 {

@@ -54,10 +54,12 @@ type Holder struct {
 	Progress func(exchange.Item, int)
 }
 
+// NewHolder returns a holder without a source.
 func NewHolder(t testing.TB) *Holder {
 	return &Holder{T: t, Keys: NewKeys(t), Clock: &Clock{Now: Now()}, Dir: t.TempDir(), About: exchange.Person}
 }
 
+// Must fails the test if err is not nil.
 func (h *Holder) Must(err error) {
 	h.T.Helper()
 	if err != nil {
@@ -65,6 +67,7 @@ func (h *Holder) Must(err error) {
 	}
 }
 
+// AttachYAML replaces the sources by one whose item Marriage has these fields.
 func (h *Holder) AttachYAML(config string, p exchange.Population, fields ...exchange.CatalogueField) error {
 	var c department.Config
 	if err := yaml.UnmarshalWithOptions([]byte(config), &c, yaml.Strict()); err != nil {
@@ -88,6 +91,7 @@ func (h *Holder) AttachExport(p exchange.Population, fieldType, options string) 
 		h.Dir, Marriage, h.About, options), p, exchange.CatalogueField{Name: "v", Title: "名称", Type: fieldType})
 }
 
+// Export writes r.csv and its hash.
 func (h *Holder) Export(content string) {
 	h.Must(os.WriteFile(filepath.Join(h.Dir, "r.csv"), []byte(content), 0o600))
 	hash := fmt.Appendf(nil, "%x\n", gm.Emmansun().Sum([]byte(content)))
@@ -114,6 +118,7 @@ func (h *Holder) Get(id string, field exchange.Field) string {
 	return fmt.Sprint(err)
 }
 
+// Want checks the result of Get.
 func (h *Holder) Want(id string, field exchange.Field, want string) {
 	h.T.Helper()
 	if got := h.Get(id, field); got != want {
@@ -128,7 +133,13 @@ func Numbered(n int) string {
 	return digits + string(exchange.CitizenCheck(digits))
 }
 
+// ExportAt is Export with a modification time.
 func (h *Holder) ExportAt(content string, at time.Time) {
 	h.Export(content)
 	h.Must(os.Chtimes(filepath.Join(h.Dir, "r.csv"), at, at))
+}
+
+// Accept ends a hold without recording that.
+func (h *Holder) Accept(ctx context.Context, item exchange.Item, rows int) error {
+	return h.AcceptAfter(ctx, item, rows, func() error { return nil })
 }

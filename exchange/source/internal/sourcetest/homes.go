@@ -20,6 +20,7 @@ import (
 	"xinqiao/policy"
 )
 
+// The header of a register of homes, and the predicate that a person has none.
 const (
 	HomesHeader = "号码,证号,面积\n"
 	NoHome      = "count(cert)<=0"
@@ -36,6 +37,7 @@ type Homes struct {
 	Err  error
 }
 
+// NewHomes returns a holder of a list of homes, without a source.
 func NewHomes(t testing.TB) *Homes {
 	return &Homes{Holder: NewHolder(t), Item: exchange.CatalogueItem{Item: Marriage, Holder: "minzheng", Version: 1,
 		Rows:   &exchange.RowSpec{Key: "cert", Max: 20},
@@ -61,6 +63,7 @@ func (h *Homes) Open(format string, args ...any) {
 	h.Must(h.Probe(h.T.Context()))
 }
 
+// OpenExport writes an export and opens it with these options.
 func (h *Homes) OpenExport(content, options string) {
 	h.T.Helper()
 	h.Export(content)
@@ -97,6 +100,7 @@ func (h *Homes) Ask(id, predicate string) string {
 	return fmt.Sprint(list.Totals[0].Holds)
 }
 
+// WantTotal checks the result of Ask, and that an error does not quote the identifier.
 func (h *Homes) WantTotal(id, predicate, want string) {
 	h.T.Helper()
 	if got := h.Ask(id, predicate); got != want || h.Err != nil && strings.Contains(h.Err.Error(), id) {
@@ -125,6 +129,7 @@ func (h *Holder) Workbook(lines string, edit func(f *excelize.File, sheet string
 	return content.String()
 }
 
+// CurrentRows is a contract under which cancelled rows do not count.
 const CurrentRows = "contract: {columns: {状态: {in_force: [现势], not_in_force: [已注销]}}}"
 
 // WithColumn returns a register in which IDA has one value in a further column, and ten other people another.

@@ -17,12 +17,14 @@ import (
 	"xinqiao/exchange/source/export"
 )
 
+// MatchItem returns the catalogue entry of an item about rolls.
 func MatchItem() exchange.CatalogueItem {
 	return exchange.CatalogueItem{Item: Marriage, Holder: "minzheng", Version: 1,
 		About:  []exchange.SubjectKind{exchange.Roll},
 		Fields: []exchange.CatalogueField{{Name: exchange.MatchField, Type: "text"}}}
 }
 
+// OpenMatch opens a source of MatchItem.
 func (h *Holder) OpenMatch(c department.Config, p exchange.Population) (*department.Sources, error) {
 	d := &department.Sources{}
 	h.T.Cleanup(func() { _ = d.Close() })
@@ -30,12 +32,16 @@ func (h *Holder) OpenMatch(c department.Config, p exchange.Population) (*departm
 		Engine: gm.Emmansun(), Clock: h.Clock.Read, Population: p})
 }
 
-func (h *Holder) MatchRoll(d *department.Sources, roll iter.Seq2[string, string]) ([]exchange.Presence, time.Time, error) {
+// MatchRoll matches people against a source of MatchItem.
+func (h *Holder) MatchRoll(
+	d *department.Sources, roll iter.Seq2[string, string],
+) ([]exchange.Presence, time.Time, error) {
 	return d.Match(h.T.Context(), PermitField(h.T, "zhujian", "minzheng", Marriage, "name"), MatchItem(), roll)
 }
 
 func rollOf(id, name string) iter.Seq2[string, string] { return maps.All(map[string]string{id: name}) }
 
+// WantPresence checks the results of a match.
 func (h *Holder) WantPresence(id, name string, want exchange.Presence) time.Time {
 	h.T.Helper()
 	got, asOf, err := h.MatchRoll(h.Sources, rollOf(id, name))
@@ -45,6 +51,7 @@ func (h *Holder) WantPresence(id, name string, want exchange.Presence) time.Time
 	return asOf
 }
 
+// WantMatchError checks that a match fails as a whole.
 func (h *Holder) WantMatchError(want error) {
 	h.T.Helper()
 	if got, _, err := h.MatchRoll(h.Sources, rollOf(IDA, "甲")); got != nil || !errors.Is(err, want) {

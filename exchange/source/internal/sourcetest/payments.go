@@ -15,11 +15,12 @@ import (
 	"xinqiao/policy"
 )
 
+// Values in the tests of lists.
 const (
 	FirstQuarter = "2025-01/2025-03"
 	TooManyRows  = string(exchange.DenyRows)
-	// IdShort is stored under both its long and its short number.
-	IdShort = "990102196503030040"
+	// IDShort is stored under both its long and its short number.
+	IDShort = "990102196503030040"
 )
 
 // Payments is a list of at most three months.
@@ -36,11 +37,12 @@ func PaymentRows() [][]string {
 		{IDA, "202502", "20.5"}, {IDA, "2025-01", "10"}, {IDA, "2025年3月", "30"}, {IDA, "2025/4", "40"}, {IDA,
 			"2024-12", "x"},
 		{"99010219900101001x", "2025-01", "1"},
-		{IdShort, "2025-01", "1"}, {"990102650303004", "2025-02", "2"},
+		{IDShort, "2025-01", "1"}, {"990102650303004", "2025-02", "2"},
 		{IDOther, "2025.1", "1"},
 	}
 }
 
+// AttachList replaces the sources by one that has this item.
 func (h *Holder) AttachList(c department.Config, item exchange.CatalogueItem) {
 	h.T.Helper()
 	d := &department.Sources{}
@@ -51,6 +53,7 @@ func (h *Holder) AttachList(c department.Config, item exchange.CatalogueItem) {
 	h.Must(d.Probe(h.T.Context()))
 }
 
+// Config formats and decodes a source's YAML.
 func (h *Holder) Config(format string, args ...any) (c department.Config) {
 	h.Must(yaml.UnmarshalWithOptions(fmt.Appendf(nil, format, args...), &c, yaml.Strict()))
 	return c
@@ -93,7 +96,7 @@ func (h *Holder) CheckPayments() {
 		{IDA, "2024-12/2025-01", BadValue},
 		{IDA, "2023-01/2023-12", ""},
 		{IDX, FirstQuarter, "2025-01=1"},
-		{IdShort, FirstQuarter, "2025-01=1 2025-02=2"},
+		{IDShort, FirstQuarter, "2025-01=1 2025-02=2"},
 		{IDOther, "2025-10/2025-10", BadValue}, // 2025.1 is January or October
 		{IDNone, FirstQuarter, ""},
 	} {

@@ -14,21 +14,27 @@ import (
 	"xinqiao/policy"
 )
 
+// The items of the tests.
 const (
 	Marriage  exchange.Item = "civil/marriage-record"
 	Household exchange.Item = "population/household-record"
 )
 
+// Now returns the time at which the tests' clocks start.
 func Now() time.Time { return time.Date(2026, 11, 23, 9, 30, 0, 0, time.UTC) }
 
+// Person returns the subject with a citizen number.
 func Person(id string) exchange.Subject {
 	return exchange.Subject{Kind: exchange.Person, ID: id}
 }
 
+// Wife returns a synthetic person.
 func Wife() exchange.Subject { return Person("990102199403120029") }
 
+// Husband returns another synthetic person.
 func Husband() exchange.Subject { return Person("990102199208250018") }
 
+// NewKeys returns a new keyring.
 func NewKeys(t testing.TB) *keyring.Keyring {
 	t.Helper()
 	k, err := keyring.Generate(gm.Emmansun())
@@ -38,6 +44,7 @@ func NewKeys(t testing.TB) *keyring.Keyring {
 	return k
 }
 
+// Issue returns a signed material with one value.
 func Issue(t testing.TB, k *keyring.Keyring, s exchange.Subject, item exchange.Item, value string) material.Material {
 	t.Helper()
 	m, err := material.Issue(gm.Emmansun(), k, rand.Reader, material.Draft{Item: item, Schema: 1, Subject: s, Issuer: "minzheng",
@@ -54,6 +61,7 @@ func Permit(t testing.TB, holder exchange.Dept, item exchange.Item) policy.Permi
 	return PermitTo(t, "zhujian", holder, item)
 }
 
+// PermitTo is Permit for any requester.
 func PermitTo(t testing.TB, requester, holder exchange.Dept, item exchange.Item) policy.Permit {
 	t.Helper()
 	if item == Scans {
@@ -62,6 +70,7 @@ func PermitTo(t testing.TB, requester, holder exchange.Dept, item exchange.Item)
 	return PermitField(t, requester, holder, item, "marital_status")
 }
 
+// PermitField returns a permit for one field, after the changes have adjusted the facts.
 func PermitField(t testing.TB, requester, holder exchange.Dept, item exchange.Item, field exchange.Field,
 	changes ...func(*policy.Facts)) policy.Permit {
 	t.Helper()
@@ -93,6 +102,7 @@ func PermitField(t testing.TB, requester, holder exchange.Dept, item exchange.It
 	return p
 }
 
+// NewVault opens the vault in dir.
 func NewVault(t testing.TB, dir string, k *keyring.Keyring) *vault.Vault {
 	t.Helper()
 	v, err := vault.Open(dir, k, gm.Emmansun())
@@ -112,4 +122,5 @@ func QuotesNobody(t *testing.T, err error) {
 	}
 }
 
+// Scans is an item with an attachment.
 const Scans exchange.Item = "civil/scan"

@@ -52,7 +52,8 @@ func Stranger(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	self := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: Now().AddDate(90, 0, 0), IsCA: true, BasicConstraintsValid: true}
+	self := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: Now().AddDate(90, 0, 0), IsCA: true,
+		BasicConstraintsValid: true}
 	der, err := x509.CreateCertificate(rand.Reader, self, self, key.Public(), key)
 	if err != nil {
 		t.Fatal(err)
@@ -64,6 +65,7 @@ func Stranger(t *testing.T) string {
 	return name
 }
 
+// Token is the bearer token that Service sends.
 const Token = "a token"
 
 // Service is the configuration that fits a registry.
@@ -76,11 +78,13 @@ func Service(t *testing.T, addr string) *service.Config {
 	ca, _ := Certificate(t)
 	return &service.Config{URL: "https://" + addr + "/api/", CA: ca, TokenFile: file,
 		None: map[string]string{"/code": "NO_RECORD"}, Found: map[string]string{"/code": "0"},
-		Items: map[exchange.Item]service.Item{Marriage: {About: exchange.Person, Path: "/v1/marriages/{subject}", Record: "/data", Subject: "/idCard",
+		Items: map[exchange.Item]service.Item{Marriage: {About: exchange.Person, Path: "/v1/marriages/{subject}",
+			Record: "/data", Subject: "/idCard",
 			Fields: map[exchange.Field]string{"marital_status": "/status", "registered_on": "/registration/date", "remarks": "/remarks"},
 			Ignore: []string{"/registration/office"}}}}
 }
 
+// AttachService opens a department whose own system is s.
 func AttachService(t *testing.T, s *service.Config) (*department.Sources, error) {
 	t.Helper()
 	return Attach(t, NewKeys(t), department.Config{Within: Within, Service: s}, &Clock{Now: Now()})

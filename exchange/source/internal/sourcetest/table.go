@@ -10,11 +10,13 @@ import (
 	"xinqiao/policy"
 )
 
+// The headers of a table's export and of its delivered file.
 const (
 	TableHeader = "区划,号码,姓名,金额\n"
 	FileHeader  = "division,id,name,amount,_invalid\n"
 )
 
+// AreaTable returns the catalogue entry of a table that is delivered by area.
 func AreaTable() exchange.CatalogueItem {
 	return exchange.CatalogueItem{Item: Marriage, Holder: "minzheng", Version: 3,
 		Table: &exchange.TableSpec{Area: "division", Person: "id"},
@@ -22,6 +24,7 @@ func AreaTable() exchange.CatalogueItem {
 			{Name: "name", Type: "text"}, {Name: "amount", Type: "number"}}}
 }
 
+// TableExport returns the configuration that reads AreaTable from r.csv.
 func (h *Holder) TableExport(options string) department.Config {
 	return h.Config("tables: {dir: %q, items: {%s: {about: area, file: r.csv, "+
 		"fields: {division: 区划, id: 号码, name: 姓名, amount: 金额}, %s}}}", h.Dir, Marriage, options)
@@ -46,6 +49,7 @@ func (h *Holder) ReadTable(ctx context.Context, item exchange.CatalogueItem, are
 	return h.FetchTable(ctx, permit, item, area)
 }
 
+// ReadPiece returns one chunk of a delivered table.
 func (h *Holder) ReadPiece(p exchange.Part, n int) ([]byte, error) {
 	return h.Piece(exchange.Subject{Kind: exchange.Area}, Marriage, p, n)
 }

@@ -104,7 +104,8 @@ func (s itemSettings) declare(profile *quality.Profile, p quality.Proposal, sett
 		quality.SetNoEnd: &column.NoEnd, quality.SetRealValues: &column.RealValues,
 		quality.SetUnconfirmed: &column.Unconfirmed}
 	if p.Yes == quality.SetHouseholdInForce {
-		lists = map[quality.Setting]*[]source.Literal{p.Yes: &column.HouseholdInForce, p.No: &column.HouseholdNotInForce}
+		lists = map[quality.Setting]*[]source.Literal{p.Yes: &column.HouseholdInForce,
+			p.No: &column.HouseholdNotInForce}
 	}
 	if p.Yes != quality.SetNoValue {
 		column = column.Settled(profile.Label(p.Column)) // the answer confirms no earlier guess

@@ -279,7 +279,8 @@ func (d *draft) takeProposal(profile *quality.Profile, p quality.Proposal, ask o
 	switch {
 	case p.Yes == quality.SetNoValue:
 		keys := ask(yesNoQuestion(QuestionNumber(p.Column, p.Value), profile.Question(p)))
-		setting = cmp.Or(map[string]quality.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")], quality.SetUnconfirmed)
+		setting = cmp.Or(map[string]quality.Setting{yes: p.Yes, no: p.No}[strings.Join(keys, "")],
+			quality.SetUnconfirmed)
 	case p.No == quality.SetNotInForce && p.Line == 0 && !reading.IsPseudoColumn(p.Column):
 		setting = quality.SetUnconfirmed // so that a lookup selects the column, and a later export must have it
 	}

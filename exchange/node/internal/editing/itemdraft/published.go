@@ -34,7 +34,8 @@ type published struct {
 }
 
 // NewRevisionForm reads the data of a published item. c is its source, without other items.
-func NewRevisionForm(ctx context.Context, r Request, entry exchange.CatalogueItem, c department.Config, scratch string) (
+func NewRevisionForm(ctx context.Context, r Request, entry exchange.CatalogueItem, c department.Config,
+	scratch string) (
 	*Form, error) {
 	p := &published{entry: entry, config: c}
 	r.Item = entry.Item
@@ -223,7 +224,8 @@ func sumPrefix(f exchange.Field) string   { return "sum(" + string(f) + ")>=" }
 // changed in the step that confirms the reading.
 func (p *published) typedTerms(d *draft) (terms contract) {
 	for _, t := range p.options.Contract.Terms() {
-		aboutColumn := t.Setting == quality.SetNoValue || t.Setting == quality.SetNoEnd || t.Setting == quality.SetGroups
+		aboutColumn := t.Setting == quality.SetNoValue || t.Setting == quality.SetNoEnd ||
+			t.Setting == quality.SetGroups
 		hasField := aboutColumn && p.columnOf(t.Column) != nil || t.Setting == quality.SetMaxAge && d.File != ""
 		taken := slices.ContainsFunc(terms, func(other quality.Term) bool { return other.Setting == t.Setting })
 		typable := !slices.Contains(t.Values, "") && !strings.ContainsAny(strings.Join(t.Values, ""), ",，、")
