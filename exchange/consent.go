@@ -87,7 +87,7 @@ type Notice struct {
 type AuthorityInfo struct {
 	ID        string
 	State     string // active | pending_confirmation | withdrawn | invalid | expired | exhausted
-	Basis     string // as policy.BasisKind; empty at a provider, who learns it with a question, but for an emergency
+	Basis     string // a BasisKind; empty at a provider, who learns it with a question, but for an emergency
 	Provider  Dept
 	Grantee   Dept
 	NotBefore time.Time

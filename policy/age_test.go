@@ -91,7 +91,7 @@ func TestWhoConsents(t *testing.T) {
 			if got := codes(policy.Decide(f)); got != want {
 				t.Errorf("%+v, guardian %t: got %q", c, guardian, got)
 			}
-			f.Authority.Basis, f.Rules[0].Basis = policy.StatutoryDuty, []policy.BasisKind{policy.StatutoryDuty}
+			f.Authority.Basis, f.Rules[0].Basis = exchange.BasisStatutoryDuty, []exchange.BasisKind{exchange.BasisStatutoryDuty}
 			f.Authority.Statutes, f.Rules[0].Statute = []string{"act Art. 7"}, []string{"act Art. 7"}
 			if d := policy.Decide(f); !d.Allow {
 				t.Errorf("%+v, guardian %t, by duty: %s", c, guardian, codes(d))

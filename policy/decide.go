@@ -84,7 +84,7 @@ func covers(permitted []exchange.View, v exchange.View) bool {
 
 // ending is the detail of a reason: of an emergency without an end it is the incident that is over.
 func (a *Authority) ending() string {
-	if a.Basis == Emergency && a.NotAfter.IsZero() {
+	if a.Basis == exchange.BasisEmergency && a.NotAfter.IsZero() {
 		return "incident"
 	}
 	return ""

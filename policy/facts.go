@@ -7,25 +7,6 @@ import (
 	"xinqiao/exchange"
 )
 
-// BasisKind is the legal ground of an access (合法性基础, PIPL Art. 13). The zero
-// value is none and is accepted nowhere.
-type BasisKind string
-
-// The kinds of basis.
-const (
-	Consent        BasisKind = "consent"         // PIPL Art. 13(1)(1)
-	StatutoryDuty  BasisKind = "statutory_duty"  // PIPL Arts. 13(1)(3) and 34
-	Emergency      BasisKind = "emergency"       // PIPL Art. 13(1)(4)
-	LegalClaim     BasisKind = "legal_claim"     // a court or an arbitration asks
-	SubjectRequest BasisKind = "subject_request" // the person asks for their own material
-	Deceased       BasisKind = "deceased"        // a near relative asks about somebody who has died, PIPL Art. 49
-)
-
-// Bases lists the kinds of basis in a fixed order.
-func Bases() []BasisKind {
-	return []BasisKind{Consent, StatutoryDuty, Emergency, LegalClaim, SubjectRequest, Deceased}
-}
-
 // AuthorityState is where an authority record stands in its life. Only StateActive authorises, and
 // nothing leads back to it. A record is not suspended, as domain models have it: whoever disputes
 // one ends it, and another is given as quickly as this one would be resumed.
@@ -149,7 +130,7 @@ type GrantItem struct {
 type Authority struct {
 	Present        bool
 	State          AuthorityState
-	Basis          BasisKind
+	Basis          exchange.BasisKind
 	Provider       exchange.Dept
 	Grantee        exchange.Dept
 	Guardian       bool // a guardian gave it in the subject's place

@@ -99,8 +99,8 @@ func (f *Facts) checkRule(rule *Rule, to Recipient, r *findings) {
 	r.unless(!f.Watch || rule.Watch, exchange.DenyField, "watch")
 	r.unless(!a.Present || slices.Contains(rule.Basis, a.Basis), exchange.DenyBasis, string(a.Basis))
 	cited := slices.ContainsFunc(a.Statutes, func(s string) bool { return slices.Contains(rule.Statute, s) })
-	r.unless(!a.Present || a.Basis != StatutoryDuty || cited, exchange.DenyBasis, "statute")
-	if a.Present && a.Basis == Consent {
+	r.unless(!a.Present || a.Basis != exchange.BasisStatutoryDuty || cited, exchange.DenyBasis, "statute")
+	if a.Present && a.Basis == exchange.BasisConsent {
 		// What a child has signed does not become a consent by a birthday, and a
 		// guardian's ends with it.
 		guarded := rule.GuardianConsents(a.Given)
@@ -206,13 +206,13 @@ func (f *Facts) checkAuthority(r *findings) {
 	r.unless(!a.Barred, exchange.DenyRelationship, "")
 	r.unless(!a.NoCourt, exchange.DenyBaseline, "courts")
 	r.unless(!a.Unsigned, exchange.DenyOperator, "order")
-	if a.Basis == Emergency {
+	if a.Basis == exchange.BasisEmergency {
 		r.unless(a.Witnessed, exchange.DenyOperator, "emergency")
 		r.unless(f.EmergencyRight, exchange.DenyEmergency, "")
 	}
 	// Whoever is called dead can tell nobody that they are not.
-	r.unless(a.Basis != Deceased || a.Confirmed, exchange.DenyUnconfirmed, "deceased")
-	if a.Basis == Consent {
+	r.unless(a.Basis != exchange.BasisDeceased || a.Confirmed, exchange.DenyUnconfirmed, "deceased")
+	if a.Basis == exchange.BasisConsent {
 		r.unless(a.Assurance != C1 || a.OwnKey, exchange.DenySubjectKey, "")
 		r.unless(!a.AtWindow || f.Windowed, exchange.DenyAssurance, "window")
 	}

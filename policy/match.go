@@ -16,7 +16,7 @@ func (f *Facts) checkRoll(r *findings) {
 	}
 	r.unless(f.Supervisor == Supervisor, exchange.DenySupervisor, string(f.Supervisor))
 	r.unless(f.Signing == Signed, exchange.DenyUnsigned, "")
-	r.unless(!f.Authority.Present || f.Authority.Basis == StatutoryDuty, exchange.DenyBasis, string(f.Authority.Basis))
+	r.unless(!f.Authority.Present || f.Authority.Basis == exchange.BasisStatutoryDuty, exchange.DenyBasis, string(f.Authority.Basis))
 	// The roll is the requester's own data, so its administrators have to let it out.
 	r.unless(f.Restrictions != nil && slices.Contains(f.Restrictions.Rolls, f.Item), exchange.DenyRollUnlisted, "")
 }

@@ -95,14 +95,14 @@ func ordinary() policy.Facts {
 	f.Views = slices.Clone(f.Views)
 	r := &f.Rules[0]
 	r.Fields = map[exchange.Field][]exchange.View{"marital_status": {value("marital_status")}, "spouse_name": {value("spouse_name")}}
-	r.Basis, r.Statute = []policy.BasisKind{policy.Consent, policy.StatutoryDuty, policy.Emergency, policy.Deceased}, []string{"act Art. 7"}
+	r.Basis, r.Statute = []exchange.BasisKind{exchange.BasisConsent, exchange.BasisStatutoryDuty, exchange.BasisEmergency, exchange.BasisDeceased}, []string{"act Art. 7"}
 	r.Limits = policy.Limits{PerCase: 3, PerOfficerDay: 2, Probes: 3}
 	f.OfficerReads, f.UnitReads, f.EmergencyRight, f.Windowed = policy.Count{Known: true, N: 1}, policy.Count{Known: true, N: 1}, true, true
 	f.CaseReads.N = 2
 	r.Params = map[string]policy.ParamLimit{"months": {MaxMonths: 24, MaxYearsBack: 3}}
 	f.Authority.Params = map[exchange.Item]exchange.Params{f.Item: {"months": "2000-01/2025-12"}}
 	f.Authority.Witnessed, f.Authority.Statutes, f.Authority.Assurance = true, []string{"act Art. 7"}, policy.C2
-	f.Baseline.Bases = []policy.BasisKind{policy.Consent, policy.StatutoryDuty, policy.Emergency, policy.LegalClaim, policy.Deceased}
+	f.Baseline.Bases = []exchange.BasisKind{exchange.BasisConsent, exchange.BasisStatutoryDuty, exchange.BasisEmergency, exchange.BasisLegalClaim, exchange.BasisDeceased}
 	return f
 }
 
@@ -173,7 +173,7 @@ func askingAspects() [][]deviation {
 func recordAspects() [][]deviation {
 	type facts = *policy.Facts
 	state := func(s policy.AuthorityState) func(facts) { return func(f facts) { f.Authority.State = s } }
-	basis := func(b policy.BasisKind, statute string) func(facts) {
+	basis := func(b exchange.BasisKind, statute string) func(facts) {
 		return func(f facts) { f.Authority.Basis, f.Authority.Statutes = b, []string{statute} }
 	}
 	// A record is by default given at the subject's age, by whom the law wants.
@@ -194,9 +194,9 @@ func recordAspects() [][]deviation {
 		{{"nobody approves", func(f facts) { f.Supervised, f.Supervisor = false, "" }}, {"a supervisor approves", func(f facts) { f.Supervised, f.Supervisor = true, policy.Supervisor }},
 			{"a colleague approves", func(f facts) { f.Supervised, f.Supervisor = true, "reviewer" }}, {"somebody off the roster approves", func(f facts) { f.Supervised, f.Supervisor = true, "" }}},
 		{{"the wrong one of child and guardian consents", func(f facts) { f.Authority.Guardian = !f.Authority.Guardian }}},
-		{{"on a duty", basis(policy.StatutoryDuty, "act Art. 7")}, {"on a duty by another law", basis(policy.StatutoryDuty, "act Art. 8")},
-			{"in an emergency", basis(policy.Emergency, "")}, {"on a legal claim", basis(policy.LegalClaim, "")}, {"on the person's own request", basis(policy.SubjectRequest, "")},
-			{"for a relative of who has died", basis(policy.Deceased, "")}},
+		{{"on a duty", basis(exchange.BasisStatutoryDuty, "act Art. 7")}, {"on a duty by another law", basis(exchange.BasisStatutoryDuty, "act Art. 8")},
+			{"in an emergency", basis(exchange.BasisEmergency, "")}, {"on a legal claim", basis(exchange.BasisLegalClaim, "")}, {"on the person's own request", basis(exchange.BasisSubjectRequest, "")},
+			{"for a relative of who has died", basis(exchange.BasisDeceased, "")}},
 		{{"emergencies are suspended", func(f facts) { f.EmergencyRight = false }}},
 		{{"no two officers declare it", func(f facts) { f.Authority.Witnessed = false }}},
 		{{"consented at a window", func(f facts) { f.Authority.Assurance, f.Authority.AtWindow = policy.C3, true }},
@@ -244,7 +244,7 @@ func ruleAspects() [][]deviation {
 	// beside puts a rule that permits everything there is, but to somebody else.
 	beside := func(change func(*policy.Rule)) func(facts) {
 		return func(f facts) {
-			r := policy.Rule{ID: "r0", Item: f.Item, Provider: f.Holder, Purposes: []exchange.Purpose{f.Purpose}, Basis: policy.Bases(), Statute: f.Authority.Statutes,
+			r := policy.Rule{ID: "r0", Item: f.Item, Provider: f.Holder, Purposes: []exchange.Purpose{f.Purpose}, Basis: exchange.Bases(), Statute: f.Authority.Statutes,
 				To:     []policy.Recipient{{Dept: f.Requester, Matters: []exchange.Matter{f.Matter}, Roles: []exchange.Role{f.Role}}},
 				Fields: map[exchange.Field][]exchange.View{"marital_status": {value("marital_status")}, "spouse_name": {value("spouse_name")}}, NotAfter: at.AddDate(1, 0, 0)}
 			change(&r)

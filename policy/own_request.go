@@ -39,7 +39,9 @@ func (o *OwnRequest) Classify(item exchange.CatalogueItem, views []exchange.View
 }
 
 // OnlyOwnRequests reports whether the rule permits nothing to the requester's staff, and so needs no roles.
-func (r *Rule) OnlyOwnRequests() bool { return slices.Equal(r.Basis, []BasisKind{SubjectRequest}) }
+func (r *Rule) OnlyOwnRequests() bool {
+	return slices.Equal(r.Basis, []exchange.BasisKind{exchange.BasisSubjectRequest})
+}
 
 // ConcernsStaff reports whether the rule takes part in deciding an officer's request. One that names no role would only
 // give misleading reasons.

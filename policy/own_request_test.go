@@ -21,11 +21,11 @@ func personChanges() map[string]func(*policy.Facts) {
 		"own": func(f *policy.Facts) {
 			f.Role = ""
 			f.Own = policy.OwnRequest{Present: true, Proven: true, Login: policy.LoginOIDC}
-			f.Authority.Basis = policy.SubjectRequest
-			f.Baseline.Bases = policy.Bases()
-			f.Rules[0].Basis = policy.Bases()
+			f.Authority.Basis = exchange.BasisSubjectRequest
+			f.Baseline.Bases = exchange.Bases()
+			f.Rules[0].Basis = exchange.Bases()
 		},
-		"own rule":    func(f *policy.Facts) { f.Rules[0].Basis = []policy.BasisKind{policy.SubjectRequest} },
+		"own rule":    func(f *policy.Facts) { f.Rules[0].Basis = []exchange.BasisKind{exchange.BasisSubjectRequest} },
 		"no roles":    func(f *policy.Facts) { f.Rules[0].To[0].Roles = nil },
 		"oidc listed": func(f *policy.Facts) { f.Rules[0].Logins = []policy.Login{policy.LoginOIDC} },
 		"fields listed": func(f *policy.Facts) {

@@ -31,16 +31,16 @@ func fine() policy.Facts {
 		Role: "case_handler", Signing: policy.Asserted, Probes: policy.Count{Known: true, N: 1}, CaseReads: policy.Count{Known: true}, Age: policy.Adult, CaseOpen: true, Rostered: true, ItemKnown: true, MaterialsCurrent: true,
 		Baseline: &policy.Baseline{Law: law, Purposes: []policy.Term{{Code: "housing-eligibility"}, {Code: "other"}},
 			Matters: []policy.Term{{Code: "000725001000"}, {Code: "000000001"}},
-			Roles:   []policy.Term{{Code: "case_handler"}, {Code: "reviewer"}, {Code: "supervisor"}}, Bases: policy.Bases()},
+			Roles:   []policy.Term{{Code: "case_handler"}, {Code: "reviewer"}, {Code: "supervisor"}}, Bases: exchange.Bases()},
 		Rules: []policy.Rule{{ID: "r1", Item: "civil/marriage-record", Provider: "minzheng",
 			To:       []policy.Recipient{{Dept: "zhujian", Matters: []exchange.Matter{"000725001000"}, Roles: []exchange.Role{"case_handler"}}},
-			Purposes: []exchange.Purpose{"housing-eligibility"}, Basis: []policy.BasisKind{policy.Consent},
+			Purposes: []exchange.Purpose{"housing-eligibility"}, Basis: []exchange.BasisKind{exchange.BasisConsent},
 			Fields: map[exchange.Field][]exchange.View{"marital_status": views[:1], "spouse_name": views[1:]},
 			Limits: policy.Limits{PerCase: 3, Batch: 1}, Retain: "P30D", Onward: "deny", NotAfter: at.AddDate(1, 0, 0)}},
 		Restrictions: &policy.Restrictions{ID: "own", Dept: "zhujian"},
 		Grant: policy.Grant{Present: true, Active: true, NotAfter: at.AddDate(1, 0, 0), Items: []policy.GrantItem{
 			{Item: "civil/marriage-record", Views: slices.Clone(views), Purposes: []exchange.Purpose{"housing-eligibility"}}}},
-		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: policy.Consent, Given: policy.Adult, Provider: "minzheng",
+		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: exchange.BasisConsent, Given: policy.Adult, Provider: "minzheng",
 			Grantee: "zhujian", SubjectMatches: true, CaseMatches: true, Matter: "000725001000",
 			Purposes: []exchange.Purpose{"housing-eligibility"}, NotAfter: at.AddDate(0, 0, 30), MaxReads: 3, ReadsLeft: 1},
 	}
@@ -52,8 +52,8 @@ func fine() policy.Facts {
 
 // emergency puts the fine facts on that basis.
 func emergency(f *policy.Facts) {
-	f.EmergencyRight, f.Rules[0].Basis = true, []policy.BasisKind{policy.Emergency}
-	f.Authority.Basis, f.Authority.Witnessed = policy.Emergency, true
+	f.EmergencyRight, f.Rules[0].Basis = true, []exchange.BasisKind{exchange.BasisEmergency}
+	f.Authority.Basis, f.Authority.Witnessed = exchange.BasisEmergency, true
 }
 
 func codes(d policy.Decision) string {
@@ -136,7 +136,7 @@ func TestEachGuard(t *testing.T) {
 		{"rule not yet", "RULE-EXPIRED", func(f *policy.Facts) { f.Rules[0].NotBefore = at.Add(time.Millisecond) }},
 		{"rule over", "RULE-EXPIRED", func(f *policy.Facts) { f.Rules[0].NotAfter = at }},
 		{"rule without end", "RULE-EXPIRED", func(f *policy.Facts) { f.Rules[0].NotAfter = time.Time{} }},
-		{"basis not in rule", "BASIS", func(f *policy.Facts) { f.Authority.Basis = policy.LegalClaim }},
+		{"basis not in rule", "BASIS", func(f *policy.Facts) { f.Authority.Basis = exchange.BasisLegalClaim }},
 		{"more reads than the rule allows", "AUTH-SCOPE", func(f *policy.Facts) { f.Authority.MaxReads = 4 }},
 		{"reads unbounded", "AUTH-SCOPE", func(f *policy.Facts) { f.Authority.MaxReads = 0 }},
 		{"reads of the case used up under other records", "EXHAUSTED", func(f *policy.Facts) { f.CaseReads.N = 3 }},
@@ -152,8 +152,8 @@ func TestEachGuard(t *testing.T) {
 		{"grant of fewer fields", "GRANT-SCOPE", func(f *policy.Facts) { f.Grant.Items[0].Views = f.Grant.Items[0].Views[:1] }},
 		{"grant for another purpose", "GRANT-SCOPE", func(f *policy.Facts) { f.Grant.Items[0].Purposes = []exchange.Purpose{"other"} }},
 		{"duty by a law that the rule does not name", "BASIS", func(f *policy.Facts) {
-			f.Rules[0].Basis, f.Rules[0].Statute = policy.Bases(), []string{"act Art. 7"}
-			f.Authority.Basis, f.Authority.Statutes = policy.StatutoryDuty, []string{"act Art. 8"}
+			f.Rules[0].Basis, f.Rules[0].Statute = exchange.Bases(), []string{"act Art. 7"}
+			f.Authority.Basis, f.Authority.Statutes = exchange.BasisStatutoryDuty, []string{"act Art. 8"}
 		}},
 		{"no authority", "NO-AUTHORITY", func(f *policy.Facts) { f.Authority = policy.Authority{} }},
 		{"pending", "NO-AUTHORITY", func(f *policy.Facts) { f.Authority.State = policy.StatePending }},
@@ -169,7 +169,7 @@ func TestEachGuard(t *testing.T) {
 		{"fewer than no reads left", "EXHAUSTED", func(f *policy.Facts) { f.Authority.ReadsLeft = -1 }},
 		{"an emergency after one that was not reviewed", "EMERGENCY", func(f *policy.Facts) { emergency(f); f.EmergencyRight = false }},
 		{"an emergency that nobody of the roster declares", "OPERATOR", func(f *policy.Facts) { emergency(f); f.Authority.Witnessed = false }},
-		{"an emergency where the rule wants a consent", "BASIS", func(f *policy.Facts) { emergency(f); f.Rules[0].Basis = []policy.BasisKind{policy.Consent} }},
+		{"an emergency where the rule wants a consent", "BASIS", func(f *policy.Facts) { emergency(f); f.Rules[0].Basis = []exchange.BasisKind{exchange.BasisConsent} }},
 		{"another person", "AUTH-SCOPE", func(f *policy.Facts) { f.Authority.SubjectMatches = false }},
 		{"another case", "AUTH-SCOPE", func(f *policy.Facts) { f.Authority.CaseMatches = false }},
 		{"given to another", "AUTH-SCOPE", func(f *policy.Facts) { f.Authority.Grantee = "shuiwu" }},
@@ -246,7 +246,7 @@ func TestSeveralRules(t *testing.T) {
 	t.Parallel()
 	f := fine()
 	far := f.Rules[0]
-	far.ID, far.Purposes, far.Basis = "r0", []exchange.Purpose{"other"}, []policy.BasisKind{policy.LegalClaim}
+	far.ID, far.Purposes, far.Basis = "r0", []exchange.Purpose{"other"}, []exchange.BasisKind{exchange.BasisLegalClaim}
 	f.Rules = []policy.Rule{far, f.Rules[0]}
 	if d := policy.Decide(f); !d.Allow || d.Rule != "r1" {
 		t.Fatalf("%+v", d)

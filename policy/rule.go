@@ -17,7 +17,7 @@ type Rule struct {
 	Provider exchange.Dept
 	To       []Recipient // of a department named twice only the first counts
 	Purposes []exchange.Purpose
-	Basis    []BasisKind
+	Basis    []exchange.BasisKind
 	Statute  []string                           // the law it is made under, as cited by its owner
 	Fields   map[exchange.Field][]exchange.View // what is permitted; a field with no view, or absent, is never shown
 	Limits   Limits
@@ -70,10 +70,10 @@ func Probes(v exchange.View) bool { return v.Mode == exchange.Compare || v.Mode 
 // closed code lists and prohibitions. It can forbid and never permit.
 type Baseline struct {
 	ID       string
-	Purposes []Term      // the purpose list
-	Matters  []Term      // the matters that may be handled through the exchange
-	Roles    []Term      // the roles a roster may hold
-	Bases    []BasisKind // the kinds of basis accepted at all
+	Purposes []Term               // the purpose list
+	Matters  []Term               // the matters that may be handled through the exchange
+	Roles    []Term               // the roles a roster may hold
+	Bases    []exchange.BasisKind // the kinds of basis accepted at all
 	Forbid   []Prohibition
 	Law      profile.Profile // the jurisdiction's, which nothing relaxes
 	// Certifiers are the CAs whose word says which key is whose, of people and organisations.

@@ -9,6 +9,7 @@ import (
 	"xinqiao/ledger/archive"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -88,8 +89,8 @@ func PublishMatters() Operation[None, []Published] {
 }
 
 // ReviewMatters compares matter definitions, given as texts by file name, with the ledger.
-func ReviewMatters() Operation[map[string][]byte, []matter.Finding] {
-	return declare[[]matter.Finding]("/matters/review", SocketUser, jsonBody[map[string][]byte](2*rule.MaxWhole))
+func ReviewMatters() Operation[map[string][]byte, []matterfile.Finding] {
+	return declare[[]matterfile.Finding]("/matters/review", SocketUser, jsonBody[map[string][]byte](2*rule.MaxWhole))
 }
 
 // ListMatters lists all departments' matter definitions in force.

@@ -9,7 +9,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/endpoint"
-	"xinqiao/policy"
 )
 
 const (
@@ -186,7 +185,7 @@ func (s *server) checkConsent(ctx context.Context, call *endpoint.Call, id strin
 	switch {
 	case exchange.Is(err, exchange.NotFound):
 		return nil
-	case err == nil && named.Basis != "" && named.Basis != string(policy.Consent):
+	case err == nil && named.Basis != "" && named.Basis != string(exchange.BasisConsent):
 		return call.NotConsent()
 	}
 	return err

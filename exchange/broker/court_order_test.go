@@ -113,7 +113,7 @@ func TestCourtOrderNoticeIsNeverOmitted(t *testing.T) {
 			t.Errorf("due while deferred: %+v", due)
 		}
 		w.advance(time.Minute)
-		if due := w.due(); len(due) != 1 || due[0].Basis != string(policy.LegalClaim) {
+		if due := w.due(); len(due) != 1 || due[0].Basis != string(exchange.BasisLegalClaim) {
 			t.Fatalf("after a restore, a deferral and an erasure: %+v", due)
 		}
 		_, err = b.DeliverNotice(t.Context(), "counter", a.ID, exchange.Delivery{Channel: "post", At: w.now()})

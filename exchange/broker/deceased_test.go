@@ -30,7 +30,7 @@ func TestDeceased(t *testing.T) {
 		w.baseline("bases: [consent,", "bases: [deceased, consent,")
 		register := func(key string) string {
 			info := must[exchange.AuthorityInfo](t)(a.RegisterDeceased(t.Context(), "counter", key, w.bereaved()))
-			if info.State != string(policy.StatePending) || info.Basis != string(policy.Deceased) {
+			if info.State != string(policy.StatePending) || info.Basis != string(exchange.BasisDeceased) {
 				t.Errorf("registered: %+v", info)
 			}
 			return info.ID

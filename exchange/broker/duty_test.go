@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/policy"
 )
 
 // TestDuty: what the law gives a department to do needs nobody's consent, but an article
@@ -19,7 +18,7 @@ func TestDuty(t *testing.T) {
 			f := exchange.DutyForm{Covered: consent.Covered, Statutes: []exchange.Statute{{Act: "housing act", Article: article, Duty: "to verify the marriage"}}}
 			info := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", article, f))
 			again := must[exchange.AuthorityInfo](t)(w.sites[asker].broker.RegisterDuty(t.Context(), "counter", article, f))
-			if info.Basis != string(policy.StatutoryDuty) || again.ID != info.ID {
+			if info.Basis != string(exchange.BasisStatutoryDuty) || again.ID != info.ID {
 				t.Errorf("%+v, and again %+v", info, again)
 			}
 			return info.ID

@@ -69,7 +69,7 @@ func TestEmergency(t *testing.T) {
 	t.Parallel()
 	newCast(t).play(t, func(t *testing.T, w *world) {
 		info := must[exchange.AuthorityInfo](t)(w.declare(w.urgent("120-1")))
-		if info.Basis != string(policy.Emergency) || info.State != string(policy.StateActive) {
+		if info.Basis != string(exchange.BasisEmergency) || info.State != string(policy.StateActive) {
 			t.Errorf("%+v", info)
 		}
 		if denied := w.urgently(info.ID, wife()); denied != nil {

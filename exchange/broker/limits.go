@@ -93,7 +93,7 @@ func (b *Broker) accountsOf(q request, f policy.Facts) (a accounts, err error) {
 		}
 		a.signatures = append(a.signatures, one)
 	}
-	if f.Authority.Basis == policy.Emergency && f.Baseline != nil {
+	if f.Authority.Basis == exchange.BasisEmergency && f.Baseline != nil {
 		if a.incident, err = b.incident(q, f.Baseline.Law.GuessesCount.From(f.At)); err != nil {
 			return a, err
 		}

@@ -312,7 +312,7 @@ func TestNoticeStatute(t *testing.T) {
 		entry := ledger.Entry{Author: holder, ID: entryOf(t, must[exchange.Answer](t)(w.askWith("k", question(consent))))}
 		q := w.request(question(consent))
 		record := must[authority.Record](t)(authority.Decode(q.Authority.Record))
-		record.Basis, record.Collection = policy.StatutoryDuty, authority.Collection{Channel: "none", Assurance: policy.Statutory}
+		record.Basis, record.Collection = exchange.BasisStatutoryDuty, authority.Collection{Channel: "none", Assurance: policy.Statutory}
 		record.Statute = []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对家庭状况"}}
 		q.Authority.Record = must[[]byte](t)(record.Encode())
 		w.ok(b.cfg.Store.Update(must[[]Change](t)(b.notices.Prepare(t.Context(), q, entry, exchange.Allowed, "P30D"))))

@@ -7,7 +7,6 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -19,7 +18,7 @@ func (r revalidator) checkNotSuspended(ctx context.Context, index uint64, q requ
 	if q.Authority == nil {
 		return nil
 	}
-	if _, ok := authority.DecodeWithBasis(q.Authority.Record, policy.Emergency); !ok {
+	if _, ok := authority.DecodeWithBasis(q.Authority.Record, exchange.BasisEmergency); !ok {
 		return nil
 	}
 	suspended := false

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/node"
-	"xinqiao/policy"
 	"xinqiao/policy/calendar"
 )
 
@@ -181,7 +180,7 @@ type routineUse struct {
 func routineUses() (uses []routineUse, err error) {
 	rules, err := Rules()
 	for _, r := range rules {
-		if !slices.Contains(r.Basis, policy.StatutoryDuty) || len(r.Params) > 0 {
+		if !slices.Contains(r.Basis, exchange.BasisStatutoryDuty) || len(r.Params) > 0 {
 			continue
 		}
 		for _, field := range slices.Sorted(maps.Keys(r.Fields)) {

@@ -15,13 +15,12 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/node"
-	"xinqiao/policy"
 )
 
 // plainEndpoint has a statutory duty as its basis, so that a caller needs no other call before it.
 func plainEndpoint() exchange.Endpoint {
 	e := exchange.Endpoint{Name: "marriage", Holder: Minzheng, Item: MarriageRecord, Purpose: StoryPurpose,
-		Matter: StoryMatter, Basis: string(policy.StatutoryDuty),
+		Matter: StoryMatter, Basis: string(exchange.BasisStatutoryDuty),
 		Statutes: []exchange.Statute{{Act: "公共租赁住房管理办法", Article: "第七条", Duty: "审核申请人的婚姻状况"}}}
 	for _, f := range []exchange.Field{"marital_status", "spouse_name", "registered_on"} {
 		e.Fields = append(e.Fields, exchange.EndpointField{Field: f, Mode: exchange.Value})

@@ -16,6 +16,7 @@ import (
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -55,7 +56,7 @@ type provision struct {
 }
 
 // exists is the value of a provision which says that its subject exists.
-const exists = matter.Exists
+const exists = matterfile.Exists
 
 func (p provision) digest(e gm.Engine) string {
 	sum := e.Sum([]byte(p.subject + "\x00" + p.value))
@@ -85,7 +86,7 @@ func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) 
 				list = append(list, provision{"rolls " + string(item), exists})
 			}
 		case rule.KindMatters:
-			if f, err := matter.Parse(name, text); err == nil {
+			if f, err := matterfile.Parse(name, text); err == nil {
 				list = append(list, matterProvisions(f.Definition)...)
 			}
 		}
@@ -94,7 +95,7 @@ func fileProvisions(kind rule.Kind, files map[string][]byte) (list []provision) 
 }
 
 func matterProvisions(d matter.Definition) (list []provision) {
-	for setting, values := range matter.Provisions(d) {
+	for setting, values := range matterfile.Provisions(d) {
 		for _, value := range values {
 			list = append(list, provision{strings.TrimSpace(string(d.Matter) + " " + setting), value})
 		}

@@ -12,6 +12,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -52,7 +53,7 @@ func MatterSigning(
 	if err != nil {
 		return nil, err
 	}
-	if _, err := matter.ParseBundle(dept, 0, texts); err != nil {
+	if _, err := matterfile.ParseBundle(dept, 0, texts); err != nil {
 		return nil, err
 	}
 	return MatterSigningOf(e, dept, rules, texts, s, now, until)
@@ -78,7 +79,7 @@ func DraftShareRequest(d matter.Definition, n matter.Need, holder exchange.Dept,
 	}
 	views := make([]string, len(n.Views))
 	for i, v := range n.Views {
-		views[i] = strconv.Quote(matter.ViewText(v))
+		views[i] = strconv.Quote(matterfile.ViewText(v))
 	}
 	year, month, day := now.In(exchange.Zone()).Date()
 	from := time.Date(year, month, day, 0, 0, 0, 0, exchange.Zone())

@@ -9,6 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // Tasks is what successions leave for one department to do.
@@ -141,7 +142,7 @@ func (s Standing) replacements(share ShareInfo) (list []CharterGrant) {
 		g := CharterGrant{Provider: s.Successions.Holder(share.Provider, i.Item), Item: i.Item, Purposes: i.Purposes,
 			Scenario: share.Scenario, Basis: share.Basis, From: share.NotBefore, To: share.NotAfter}
 		for _, v := range i.Views {
-			g.Views = append(g.Views, matter.ViewText(v))
+			g.Views = append(g.Views, matterfile.ViewText(v))
 		}
 		for _, g.Requester = range s.requesters(share.Requester, i.Item) {
 			changed := g.Provider != share.Provider || g.Requester != share.Requester

@@ -59,7 +59,7 @@ func Emergencies(v *ledger.View, base *policy.Baseline, which func(ledger.FactTy
 // fact by which everybody sees that it is one, there is no authority.
 func (rd *Reader) readEmergency(v *ledger.View, q Request, r *Reading) error {
 	a := &r.Facts.Authority
-	if a.Basis != policy.Emergency {
+	if a.Basis != exchange.BasisEmergency {
 		return nil
 	}
 	record, err := authority.Decode(q.Authority.Record)

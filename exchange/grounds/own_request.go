@@ -1,6 +1,7 @@
 package grounds
 
 import (
+	"xinqiao/exchange"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
@@ -10,7 +11,7 @@ func (q *Request) OwnRequest() *authority.OwnRequest {
 	if q.Authority == nil {
 		return nil
 	}
-	record, _ := authority.DecodeWithBasis(q.Authority.Record, policy.SubjectRequest)
+	record, _ := authority.DecodeWithBasis(q.Authority.Record, exchange.BasisSubjectRequest)
 	return record.Request
 }
 

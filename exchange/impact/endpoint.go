@@ -63,7 +63,7 @@ func OfEndpoint(owner exchange.Dept, id string, unit exchange.Unit, e exchange.E
 	}
 	return Use{Kind: Endpoint, Owner: owner, ID: id, Holder: e.Holder, Requester: owner, Item: e.Item,
 		Views: e.Views(), Purposes: []exchange.Purpose{e.Purpose}, Matters: []exchange.Matter{e.Matter},
-		Bases: []policy.BasisKind{policy.BasisKind(e.Basis)}, Call: call}
+		Bases: []exchange.BasisKind{exchange.BasisKind(e.Basis)}, Call: call}
 }
 
 // itemFaults checks what an endpoint assumes of its item, beyond its views and purpose.
@@ -147,7 +147,7 @@ func (u Use) ruleFaults(r policy.Rule, at time.Time) []Fault {
 	to := r.To[slices.IndexFunc(r.To, func(to policy.Recipient) bool { return to.Dept == u.Requester })]
 	faults := slices.Concat(missing(NoRuleMatter, u.Matters, setOf(to.Matters)),
 		missing(NoRuleBasis, u.Bases, setOf(r.Basis)))
-	duty := slices.Contains(u.Bases, policy.StatutoryDuty) && slices.Contains(r.Basis, policy.StatutoryDuty)
+	duty := slices.Contains(u.Bases, exchange.BasisStatutoryDuty) && slices.Contains(r.Basis, exchange.BasisStatutoryDuty)
 	if duty && !containsAny(r.Statute, u.Call.Statutes) {
 		faults = append(faults, missing(NoRuleStatute, r.Statute, nil)...)
 	}

@@ -20,7 +20,7 @@ type endpointCity struct {
 
 func newEndpointCity(now time.Time) endpointCity {
 	c := endpointCity{city: newCity(now), atUnit: []exchange.Role{"clerk"}}
-	c.baseline.Bases = []policy.BasisKind{policy.StatutoryDuty}
+	c.baseline.Bases = []exchange.BasisKind{exchange.BasisStatutoryDuty}
 	c.item.About = []exchange.SubjectKind{exchange.Person}
 	c.rule.Basis = c.baseline.Bases
 	c.rule.Statute = []string{"Act 7"}

@@ -35,7 +35,7 @@ func newCity(now time.Time) city {
 	purposes := []exchange.Purpose{"housing"}
 	return city{
 		baseline: policy.Baseline{Matters: terms("m1"), Purposes: terms("housing"), Roles: terms("clerk"),
-			Materials: terms("certificate"), Bases: []policy.BasisKind{policy.Consent}},
+			Materials: terms("certificate"), Bases: []exchange.BasisKind{exchange.BasisConsent}},
 		item: exchange.CatalogueItem{Holder: holder, Item: marriage, Sharing: exchange.Conditional,
 			Methods:    []string{"interface"},
 			Conditions: &exchange.Conditions{Purposes: purposes},
@@ -43,7 +43,7 @@ func newCity(now time.Time) city {
 		rule: policy.Rule{ID: "r1", Provider: holder, Item: marriage, Purposes: purposes,
 			To: []policy.Recipient{{Dept: requester, Matters: []exchange.Matter{"m1"},
 				Roles: []exchange.Role{"clerk"}}},
-			Basis:  []policy.BasisKind{policy.Consent},
+			Basis:  []exchange.BasisKind{exchange.BasisConsent},
 			Fields: map[exchange.Field][]exchange.View{"status": {status()}}, NotAfter: now.Add(time.Hour)},
 		own:     policy.Restrictions{Dept: requester},
 		staffed: []exchange.Role{"clerk"},
@@ -57,7 +57,7 @@ func (c city) uses(now time.Time) []Use {
 		OfMatter(matter.Definition{Matter: "m1", Lead: requester, Purpose: "housing",
 			Title: matter.Text{ZH: "住房", EN: "Housing"},
 			Needs: []matter.Need{{Type: "certificate", Holders: []exchange.Dept{holder}, Item: marriage, Views: views,
-				Basis: policy.Consent}}}))
+				Basis: exchange.BasisConsent}}}))
 	for i, u := range uses {
 		uses[i].Accepted = u.AcceptedRoles([]policy.Rule{c.rule}, now)
 	}

@@ -32,16 +32,16 @@ type Use struct {
 	ID    string        `json:"id"`
 	Title lang.Text     `json:"title,omitzero"`
 
-	Holder    exchange.Dept      `json:"holder,omitempty"`
-	Requester exchange.Dept      `json:"requester,omitempty"`
-	Item      exchange.Item      `json:"item,omitempty"`
-	Views     []exchange.View    `json:"views,omitempty"`
-	Purposes  []exchange.Purpose `json:"purposes,omitempty"`
-	Matters   []exchange.Matter  `json:"matters,omitempty"`
-	Roles     []exchange.Role    `json:"roles,omitempty"`
-	Bases     []policy.BasisKind `json:"bases,omitempty"`
-	Materials []string           `json:"materials,omitempty"`
-	Withheld  []exchange.Field   `json:"withheld,omitempty"` // by a restriction
+	Holder    exchange.Dept        `json:"holder,omitempty"`
+	Requester exchange.Dept        `json:"requester,omitempty"`
+	Item      exchange.Item        `json:"item,omitempty"`
+	Views     []exchange.View      `json:"views,omitempty"`
+	Purposes  []exchange.Purpose   `json:"purposes,omitempty"`
+	Matters   []exchange.Matter    `json:"matters,omitempty"`
+	Roles     []exchange.Role      `json:"roles,omitempty"`
+	Bases     []exchange.BasisKind `json:"bases,omitempty"`
+	Materials []string             `json:"materials,omitempty"`
+	Withheld  []exchange.Field     `json:"withheld,omitempty"` // by a restriction
 
 	// Call is what else the calls of an endpoint have in common. It is zero for the other kinds.
 	Call Call `json:"call,omitzero"`
@@ -144,7 +144,7 @@ func OfMatter(d matter.Definition) []Use {
 			u.Item = n.Item
 			u.Views = n.Views
 			u.Purposes = []exchange.Purpose{purpose}
-			u.Bases = []policy.BasisKind{n.Basis}
+			u.Bases = []exchange.BasisKind{n.Basis}
 			needs = append(needs, u)
 		}
 	}

@@ -116,7 +116,7 @@ func (s selfService) fetches(t *testing.T) {
 	}
 	list, report := s.list(t, demo.Husband())
 	if a := list.Accesses; !report.Proven || a[0].ID != paid.Access || a[0].Requester != demo.Shuiwu ||
-		a[1].ID != record.Access || a[1].Basis != string(policy.SubjectRequest) {
+		a[1].ID != record.Access || a[1].Basis != string(exchange.BasisSubjectRequest) {
 		t.Errorf("the list: %+v", a)
 	}
 	s.verifyEvidence(t, list.Accesses[1])

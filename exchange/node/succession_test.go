@@ -25,7 +25,7 @@ import (
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -323,7 +323,7 @@ func (r reorganisation) listsSurvive(t *testing.T) {
 		t.Errorf("the withdrawn members' items are not drafted: %v", paths)
 	}
 	texts := got(governance.ReadMatters(r.Config(t, demo.Gongan).Rules))(t)
-	if files := got(matter.ParseBundle(demo.Gongan, 0, texts))(t); len(files) != 2 {
+	if files := got(matterfile.ParseBundle(demo.Gongan, 0, texts))(t); len(files) != 2 {
 		t.Errorf("the withdrawn lead's joint matter is not drafted: %v", paths)
 	}
 }

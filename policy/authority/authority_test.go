@@ -28,7 +28,7 @@ const nobody = "110101199003070000"
 
 func consent() authority.Record {
 	return authority.Record{
-		Suite: gm.Suite, Schema: authority.Schema, ID: [16]byte{1}, Basis: policy.Consent,
+		Suite: gm.Suite, Schema: authority.Schema, ID: [16]byte{1}, Basis: exchange.BasisConsent,
 		Subject:  exchange.Subject{Kind: exchange.Person, ID: nobody},
 		Provider: "minzheng", Grantee: "zhujian", Matter: "000725001000", Case: "ZJ-2026-1",
 		Purposes: []exchange.Purpose{"housing-eligibility"},
@@ -51,7 +51,7 @@ func covered(r authority.Record) exchange.Covered {
 
 func duty() authority.Record {
 	r := consent()
-	r.Basis, r.Statute = policy.StatutoryDuty, []exchange.Statute{{Act: "act", Article: "7", Duty: "verify"}}
+	r.Basis, r.Statute = exchange.BasisStatutoryDuty, []exchange.Statute{{Act: "act", Article: "7", Duty: "verify"}}
 	r.Notice, r.Collection, r.Withdraw = exchange.Notice{}, authority.Collection{Channel: "none", Assurance: policy.Statutory}, nil
 	return r
 }
@@ -85,13 +85,13 @@ func TestRecordRoundTrip(t *testing.T) {
 func TestDecodeWithBasis(t *testing.T) {
 	t.Parallel()
 	lookalike := consent()
-	lookalike.Case = exchange.Case(policy.Emergency)
+	lookalike.Case = exchange.Case(exchange.BasisEmergency)
 	for _, r := range []authority.Record{consent(), lookalike, duty(), emergency()} {
 		b, err := r.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, basis := range policy.Bases() {
+		for _, basis := range exchange.Bases() {
 			if got, ok := authority.DecodeWithBasis(b, basis); ok != (basis == r.Basis) || ok != cmp.Equal(got, r) {
 				t.Errorf("a record of %s as one of %s: %v, %+v", r.Basis, basis, ok, got)
 			}
@@ -129,11 +129,11 @@ func TestRefusedRecords(t *testing.T) {
 		"a key of the subject's own, unsigned": func(r *authority.Record) { r.Collection.Assurance, r.Collection.Channel = policy.C1, "subject_key" },
 		"such a key passed off as C2":          func(r *authority.Record) { r.Collection.Assurance, r.Collection.Channel = policy.C2, "subject_key" },
 		"no assurance":                         func(r *authority.Record) { r.Collection.Assurance = "" },
-		"consent as duty":                      func(r *authority.Record) { r.Basis = policy.StatutoryDuty },
+		"consent as duty":                      func(r *authority.Record) { r.Basis = exchange.BasisStatutoryDuty },
 		"consent under assurance S": func(r *authority.Record) {
 			r.Collection = authority.Collection{Channel: "none", Assurance: policy.Statutory, Evidence: []gm.Digest{{1}}}
 		},
-		"consent as an emergency":  func(r *authority.Record) { r.Basis = policy.Emergency },
+		"consent as an emergency":  func(r *authority.Record) { r.Basis = exchange.BasisEmergency },
 		"consent with an incident": func(r *authority.Record) { r.Incident = emergency().Incident },
 		"no basis":                 func(r *authority.Record) { r.Basis = "" },
 		"duty without a statute":   func(r *authority.Record) { *r = duty(); r.Statute = nil },

@@ -37,7 +37,7 @@ func FromCourtOrder(id ID, court exchange.Dept, f exchange.CourtOrderForm, offic
 	if err != nil || !exchange.ValidHash(f.Document) {
 		return Record{}, fmt.Errorf("%w: the document's hash is not 64 hexadecimal digits in lower case", ErrRecord)
 	}
-	r := covering(id, court, policy.LegalClaim, f.Covered, now)
+	r := covering(id, court, exchange.BasisLegalClaim, f.Covered, now)
 	r.Collection = Collection{Channel: "none", Assurance: policy.Ordered}
 	r.Order = &CourtOrder{Number: f.Number, Document: document[0], Officers: officers}
 	return r, r.Check(law, now)

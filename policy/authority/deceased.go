@@ -21,7 +21,7 @@ func FromDeceased(id ID, grantee exchange.Dept, f exchange.DeceasedForm, law pro
 	if len(f.Officers) != 2 {
 		return Record{}, fmt.Errorf("%w: two officers must check the proof of death and kinship", ErrRecord)
 	}
-	r := covering(id, grantee, policy.Deceased, f.Covered, now)
+	r := covering(id, grantee, exchange.BasisDeceased, f.Covered, now)
 	r.Kin = &Kin{Kinship: f.Kinship, Interest: f.Interest}
 	evidence, err := digests(f.Evidence)
 	if err != nil {

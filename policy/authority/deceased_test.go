@@ -15,7 +15,7 @@ import (
 // bereaved is what somebody's grown-up child asks after their death.
 func bereaved() authority.Record {
 	r := consent()
-	r.Basis, r.Kin = policy.Deceased, &authority.Kin{Kinship: "child", Interest: "inheritance"}
+	r.Basis, r.Kin = exchange.BasisDeceased, &authority.Kin{Kinship: "child", Interest: "inheritance"}
 	r.Collection.Assurance = policy.Relative
 	r.Collection.Deputy = &authority.Deputy{Subject: bornOn("19950101"), Evidence: []gm.Digest{{7}}}
 	return r
@@ -42,7 +42,7 @@ func TestDeceased(t *testing.T) {
 		"31 days":                    func(r *authority.Record) { r.NotAfter = r.NotBefore + 30*24*3600 + 1 },
 		"again and again":            func(r *authority.Record) { r.Use.Fetch = "periodic" },
 		"with an agent's mandate":    func(r *authority.Record) { r.Collection.Deputy.Mandate = mandate() },
-		"as a consent":               func(r *authority.Record) { r.Basis = policy.Consent },
+		"as a consent":               func(r *authority.Record) { r.Basis = exchange.BasisConsent },
 		"at another level":           func(r *authority.Record) { r.Collection.Assurance = policy.C5 },
 		"citing a law":               func(r *authority.Record) { r.Statute = duty().Statute },
 		"a consent with a kinsman's": func(r *authority.Record) { *r = consent(); r.Kin = bereaved().Kin },
@@ -58,7 +58,7 @@ func TestDeceased(t *testing.T) {
 	form := exchange.DeceasedForm{Covered: covered(r), Relative: exchange.Deputy{Subject: r.Collection.Deputy.Subject, Evidence: []string{hash}},
 		Kinship: "child", Interest: "inheritance", Evidence: []string{hash}, Officers: []exchange.Operator{"op-1", "op-2"}}
 	made, err := authority.FromDeceased(authority.ID{1}, "zhujian", form, law, now)
-	if err != nil || made.Basis != policy.Deceased || made.Collection.Deputy.Subject != r.Collection.Deputy.Subject || made.Collection.Second != "op-2" {
+	if err != nil || made.Basis != exchange.BasisDeceased || made.Collection.Deputy.Subject != r.Collection.Deputy.Subject || made.Collection.Second != "op-2" {
 		t.Errorf("%+v, %v", made, err)
 	}
 	form.Officers = form.Officers[:1]

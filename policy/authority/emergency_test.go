@@ -15,7 +15,7 @@ import (
 
 func emergency() authority.Record {
 	r := consent()
-	r.Basis, r.Notice, r.Withdraw = policy.Emergency, exchange.Notice{}, nil
+	r.Basis, r.Notice, r.Withdraw = exchange.BasisEmergency, exchange.Notice{}, nil
 	r.NotAfter = now.Add(4 * time.Hour).Unix()
 	r.Collection = authority.Collection{Channel: "none", Assurance: policy.Declared}
 	r.Incident = &authority.Incident{Number: "120-1", Reason: "next-of-kin", Salt: gm.Digest{7},

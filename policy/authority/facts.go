@@ -82,7 +82,7 @@ func citations(list []exchange.Statute) (out []string) {
 }
 
 // covering makes what every record has in common with the form that it is made from.
-func covering(id ID, grantee exchange.Dept, basis policy.BasisKind, c exchange.Covered, from time.Time) Record {
+func covering(id ID, grantee exchange.Dept, basis exchange.BasisKind, c exchange.Covered, from time.Time) Record {
 	return Record{Suite: gm.Suite, Schema: Schema, ID: id, Basis: basis, Subject: c.Subject,
 		Provider: c.Provider, Grantee: grantee, Matter: c.Matter, Case: c.Case, Purposes: c.Purposes, Views: c.Views,
 		Use: UseOf(c), NotBefore: from.Unix(), NotAfter: c.NotAfter.Unix(),
@@ -99,7 +99,7 @@ func (r *Record) covered() exchange.Covered {
 // FromDuty makes the record of a statutory duty that a department system registers, from
 // now on.
 func FromDuty(id ID, grantee exchange.Dept, f exchange.DutyForm, law profile.Profile, now time.Time) (Record, error) {
-	r := covering(id, grantee, policy.StatutoryDuty, f.Covered, now)
+	r := covering(id, grantee, exchange.BasisStatutoryDuty, f.Covered, now)
 	r.Statute, r.Collection = f.Statutes, Collection{Channel: "none", Assurance: policy.Statutory}
 	return r, r.Check(law, now)
 }
@@ -113,7 +113,7 @@ func FromConsent(id ID, grantee exchange.Dept, f exchange.ConsentForm, law profi
 	if from.IsZero() {
 		from = now
 	}
-	r := covering(id, grantee, policy.Consent, f.Covered, from)
+	r := covering(id, grantee, exchange.BasisConsent, f.Covered, from)
 	r.Notice, r.Withdraw, r.Collection.Channel = f.Notice, f.Withdraw, f.Channel
 	var level policy.Assurance
 	switch f.Channel {

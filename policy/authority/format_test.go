@@ -17,7 +17,7 @@ import (
 // neither, and nothing else has a statute.
 func fullRecord() authority.Record {
 	r := consent()
-	r.Basis, r.Statute = policy.StatutoryDuty, []exchange.Statute{{Act: "an act", Article: "7", Duty: "to verify"}}
+	r.Basis, r.Statute = exchange.BasisStatutoryDuty, []exchange.Statute{{Act: "an act", Article: "7", Duty: "to verify"}}
 	r.Collection.Assurance = policy.Statutory
 	r.Views = []exchange.ItemView{{Item: "civil/marriage-record",
 		View: exchange.View{Field: "birth_date", Mode: exchange.Predicate, Predicate: "age>=18"}}}

@@ -111,7 +111,7 @@ func TestFromGuardiansConsent(t *testing.T) {
 		t.Fatalf("%+v, %v", r.Collection, err)
 	}
 	salt := bytes.Repeat([]byte{7}, 32)
-	if a := r.Facts(gm.Emmansun(), law, salt, standing(t, r, salt), r.Subject, r.Case); !a.Present || !a.Guardian || a.Basis != policy.Consent {
+	if a := r.Facts(gm.Emmansun(), law, salt, standing(t, r, salt), r.Subject, r.Case); !a.Present || !a.Guardian || a.Basis != exchange.BasisConsent {
 		t.Errorf("facts are %+v", a)
 	}
 	for name, spoil := range map[string]func(*exchange.ConsentForm){

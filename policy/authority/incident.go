@@ -65,7 +65,7 @@ func FromEmergency(id ID, grantee exchange.Dept, f exchange.EmergencyForm, offic
 	if officer.SamePerson(second) {
 		return Record{}, fmt.Errorf("%w: both who declare the emergency have one key", ErrRecord)
 	}
-	r := covering(id, grantee, policy.Emergency, f.Covered, now)
+	r := covering(id, grantee, exchange.BasisEmergency, f.Covered, now)
 	r.Collection = Collection{Channel: "none", Assurance: policy.Declared}
 	r.Incident = &Incident{Number: f.Incident, Reason: f.Reason, Salt: salt, Officer: officer, Second: second}
 	return r, r.Check(law, now)

@@ -29,7 +29,7 @@ func (o *OwnRequest) AsksRelationship() bool { return o != nil && o.Secret != [3
 // FromOwnRequest makes the record of a person's own request, valid from a time on.
 func FromOwnRequest(id ID, grantee exchange.Dept, c exchange.Covered, o OwnRequest, law profile.Profile,
 	from time.Time) (Record, error) {
-	r := covering(id, grantee, policy.SubjectRequest, c, from)
+	r := covering(id, grantee, exchange.BasisSubjectRequest, c, from)
 	r.Collection = Collection{Channel: "none", Assurance: policy.Requested}
 	r.Request = &o
 	return r, r.Check(law, from)

@@ -39,7 +39,7 @@ type Record struct {
 	Suite      string              `cbor:"1,keyasint"`
 	Schema     string              `cbor:"2,keyasint"`
 	ID         [16]byte            `cbor:"3,keyasint"`
-	Basis      policy.BasisKind    `cbor:"4,keyasint"`
+	Basis      exchange.BasisKind  `cbor:"4,keyasint"`
 	Statute    []exchange.Statute  `cbor:"5,keyasint,omitempty"` // of a statutory duty
 	Subject    exchange.Subject    `cbor:"6,keyasint"`
 	Provider   exchange.Dept       `cbor:"7,keyasint"`
@@ -117,7 +117,7 @@ func Decode(b []byte) (Record, error) {
 
 // DecodeWithBasis returns the record if it is well formed and has the given basis. It rejects most others without
 // decoding them, because the encoding contains the basis's name.
-func DecodeWithBasis(b []byte, basis policy.BasisKind) (Record, bool) {
+func DecodeWithBasis(b []byte, basis exchange.BasisKind) (Record, bool) {
 	if !bytes.Contains(b, []byte(basis)) {
 		return Record{}, false
 	}
@@ -167,9 +167,9 @@ func (r *Record) lawful(law profile.Profile) error {
 	}
 	longest := law.ConsentLasts
 	switch {
-	case r.Basis == policy.StatutoryDuty, r.Basis == policy.LegalClaim:
+	case r.Basis == exchange.BasisStatutoryDuty, r.Basis == exchange.BasisLegalClaim:
 		longest = law.DutyLasts
-	case r.Basis == policy.Emergency:
+	case r.Basis == exchange.BasisEmergency:
 		longest = law.EmergencyLasts
 	case r.Collection.Channel == "window":
 		longest = law.WindowConsentLasts
@@ -191,7 +191,7 @@ func (r *Record) form() error {
 		return bad("unknown schema")
 	case r.ID == [16]byte{}:
 		return bad("it has no id")
-	case group && r.Basis != policy.StatutoryDuty:
+	case group && r.Basis != exchange.BasisStatutoryDuty:
 		return bad("only a statutory duty covers an area or a roll")
 	case group && r.Subject.CheckAskable(exchange.Real) != nil, !group && !named(r.Subject):
 		return bad("the subject is malformed")
@@ -207,13 +207,13 @@ func (r *Record) form() error {
 		return bad(`use.onward must be "deny"`)
 	case r.NotBefore <= 0 || r.NotAfter <= r.NotBefore:
 		return bad("it expires before it starts, or has no start time")
-	case (r.Incident != nil) != (r.Basis == policy.Emergency):
+	case (r.Incident != nil) != (r.Basis == exchange.BasisEmergency):
 		return bad("incident is required for an emergency, and not allowed otherwise")
-	case (r.Kin != nil) != (r.Basis == policy.Deceased):
+	case (r.Kin != nil) != (r.Basis == exchange.BasisDeceased):
 		return bad("kinship is required for a near relative, and not allowed otherwise")
-	case (r.Order != nil) != (r.Basis == policy.LegalClaim):
+	case (r.Order != nil) != (r.Basis == exchange.BasisLegalClaim):
 		return bad("a court order is required for legal_claim, and not allowed otherwise")
-	case (r.Request != nil) != (r.Basis == policy.SubjectRequest):
+	case (r.Request != nil) != (r.Basis == exchange.BasisSubjectRequest):
 		return bad("a person's own request is required for subject_request, and not allowed otherwise")
 	}
 	if err := r.scope(); err != nil {
@@ -270,7 +270,7 @@ func (r *Record) assurance() error {
 	bad := func(what string) error { return fmt.Errorf("%w: %s", ErrRecord, what) }
 	c := &r.Collection
 	switch r.Basis {
-	case policy.StatutoryDuty:
+	case exchange.BasisStatutoryDuty:
 		switch {
 		case c.Assurance != policy.Statutory:
 			return bad("a statutory duty has assurance S")
@@ -283,15 +283,15 @@ func (r *Record) assurance() error {
 			}
 		}
 		return nil
-	case policy.Emergency:
+	case exchange.BasisEmergency:
 		return r.emergency()
-	case policy.Deceased:
+	case exchange.BasisDeceased:
 		return r.deceased()
-	case policy.LegalClaim:
+	case exchange.BasisLegalClaim:
 		return r.checkCourtOrder()
-	case policy.SubjectRequest:
+	case exchange.BasisSubjectRequest:
 		return r.checkOwnRequest()
-	case policy.Consent:
+	case exchange.BasisConsent:
 	default:
 		return bad("this kind of basis is not supported")
 	}

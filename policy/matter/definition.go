@@ -3,8 +3,9 @@
 package matter
 
 import (
+	"time"
+
 	"xinqiao/exchange"
-	"xinqiao/policy"
 )
 
 // A Definition is one version of a matter. It grants nothing: the holders' rules decide every request.
@@ -67,8 +68,8 @@ type Need struct {
 	Views   []exchange.View `cbor:"10,keyasint,omitempty" json:"views,omitempty"`
 	// Params may be relative to the day: see ParamsAt.
 	Params exchange.Params `cbor:"11,keyasint,omitempty" json:"params,omitempty"`
-	// Basis is policy.Consent, policy.Deceased or policy.StatutoryDuty, which Statute cites.
-	Basis   policy.BasisKind   `cbor:"12,keyasint,omitempty" json:"basis,omitempty"`
+	// Basis is exchange.BasisConsent, exchange.BasisDeceased or exchange.BasisStatutoryDuty, which Statute cites.
+	Basis   exchange.BasisKind `cbor:"12,keyasint,omitempty" json:"basis,omitempty"`
 	Statute []exchange.Statute `cbor:"13,keyasint,omitempty" json:"statute,omitempty"`
 	// MaxAgeDays bounds the age of the holder's data, or of the deposit. Zero accepts any.
 	MaxAgeDays int `cbor:"14,keyasint,omitempty" json:"maxAgeDays,omitempty"`
@@ -113,4 +114,19 @@ type Step struct {
 	WorkingDays int      `cbor:"6,keyasint" json:"workingDays"`
 	// Optional lets the applicant leave the step out.
 	Optional bool `cbor:"7,keyasint,omitempty" json:"optional,omitempty"`
+}
+
+// Obtainer returns the department that obtains a need's material, and the purpose of its request.
+func (d Definition) Obtainer(n Need) (exchange.Dept, exchange.Purpose) {
+	for _, s := range d.Steps {
+		if s.ID == n.Step {
+			return s.Department, s.Purpose
+		}
+	}
+	return d.Lead, d.Purpose
+}
+
+// Ended reports whether the exception's last day has passed at t.
+func (e Exception) Ended(t time.Time) bool {
+	return t.In(exchange.Zone()).Format(time.DateOnly) > e.Until
 }

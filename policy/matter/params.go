@@ -8,8 +8,8 @@ import (
 	"xinqiao/exchange"
 )
 
-// maxMonths bounds N in last-N-months.
-const maxMonths = 600
+// MaxMonths bounds N in last-N-months.
+const MaxMonths = 600
 
 // ParamsAt returns the parameters of the request for an application made at t. It resolves this-year, last-year,
 // last-month and last-N-months by the calendar in Beijing. The months are complete ones: they end before t's month.
@@ -19,13 +19,13 @@ func (n Need) ParamsAt(t time.Time) exchange.Params {
 	}
 	params := make(exchange.Params, len(n.Params))
 	for name, value := range n.Params {
-		params[name], _ = resolve(value, t)
+		params[name], _ = ResolveParam(value, t)
 	}
 	return params
 }
 
-// resolve returns the value at t. It reports false for a value that is neither relative nor a period.
-func resolve(value string, t time.Time) (string, bool) {
+// ResolveParam returns the value at t. It reports false for a value that is neither relative nor a period.
+func ResolveParam(value string, t time.Time) (string, bool) {
 	year, month := t.In(exchange.Zone()).Year(), exchange.MonthOf(t)
 	switch value {
 	case "this-year":
@@ -42,7 +42,7 @@ func resolve(value string, t time.Time) (string, bool) {
 	}
 	count, months := strings.CutSuffix(rest, "-months")
 	n, err := strconv.Atoi(count)
-	if !months || err != nil || n < 1 || n > maxMonths {
+	if !months || err != nil || n < 1 || n > MaxMonths {
 		return value, false
 	}
 	return exchange.Period{First: month - exchange.Month(n), Last: month - 1}.String(), true

@@ -19,14 +19,14 @@ var ErrJudges = errors.New("the two policy evaluators disagree")
 // Access is one thing that rules permit: who may see what of an item, in which role,
 // while handling what, for what, on what basis.
 type Access struct {
-	Item      exchange.Item    `json:"item"`
-	View      exchange.View    `json:"-"`
-	Shown     string           `json:"shown"` // the view as reasons name it: "marital_status value"
-	Requester exchange.Dept    `json:"requester"`
-	Role      exchange.Role    `json:"role"`
-	Matter    exchange.Matter  `json:"matter"`
-	Purpose   exchange.Purpose `json:"purpose"`
-	Basis     policy.BasisKind `json:"basis"`
+	Item      exchange.Item      `json:"item"`
+	View      exchange.View      `json:"-"`
+	Shown     string             `json:"shown"` // the view as reasons name it: "marital_status value"
+	Requester exchange.Dept      `json:"requester"`
+	Role      exchange.Role      `json:"role"`
+	Matter    exchange.Matter    `json:"matter"`
+	Purpose   exchange.Purpose   `json:"purpose"`
+	Basis     exchange.BasisKind `json:"basis"`
 	// GuardianUnder is the age under which the consent has to be a guardian's, 0 where
 	// consent is not the basis.
 	GuardianUnder int `json:"guardian_under,omitempty"`
@@ -63,7 +63,7 @@ func Accesses(rules []policy.Rule, b policy.Baseline, at time.Time) ([]Access, e
 					x.age = policy.Child // as policy.AgeOf has it
 					a.Shown = "who on a roll is on record"
 				}
-				if a.Basis == policy.SubjectRequest {
+				if a.Basis == exchange.BasisSubjectRequest {
 					x.role = ""
 					x.own = ownExample(a.Role)
 				}
@@ -117,14 +117,14 @@ func termsAmong[T ~string](terms []policy.Term, codes []T) (among []policy.Term)
 func candidates(r policy.Rule, to policy.Recipient, law profile.Profile) (out []Access) {
 	for _, basis := range r.Basis {
 		roles := to.Roles
-		if basis == policy.SubjectRequest {
+		if basis == exchange.BasisSubjectRequest {
 			roles = []exchange.Role{bySubject, byRepresentative}
 		}
 		for _, matter := range to.Matters {
 			for _, purpose := range r.Purposes {
 				for _, role := range roles {
 					of := Access{Item: r.Item, Requester: to.Dept, Role: role, Matter: matter, Purpose: purpose, Basis: basis}
-					if basis == policy.Consent {
+					if basis == exchange.BasisConsent {
 						of.GuardianUnder, of.Confirm = guardianUnder(r, law), r.Confirm
 						of.Assurance = strings.Trim(fmt.Sprint(slices.Sorted(slices.Values(r.Assurance))), "[]")
 					}

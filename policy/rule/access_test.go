@@ -23,12 +23,12 @@ func TestAccessesAreWhatIsPermitted(t *testing.T) {
 		t.Fatal(err)
 	}
 	story := rule.Access{Item: "civil/marriage-record", View: exchange.View{Field: "marital_status", Mode: exchange.Value}, Shown: "marital_status value",
-		Requester: "zhujian", Role: "case_handler", Matter: "000725001000", Purpose: "housing-eligibility", Basis: policy.Consent, GuardianUnder: 14}
+		Requester: "zhujian", Role: "case_handler", Matter: "000725001000", Purpose: "housing-eligibility", Basis: exchange.BasisConsent, GuardianUnder: 14}
 	if !slices.Contains(can, story) {
 		t.Errorf("the demo's own access is not among %d", len(can))
 	}
 	for _, a := range can {
-		if a.Requester != "zhujian" || a.Basis != policy.Consent && a.Basis != policy.StatutoryDuty || a.View.Field == "photo" {
+		if a.Requester != "zhujian" || a.Basis != exchange.BasisConsent && a.Basis != exchange.BasisStatutoryDuty || a.View.Field == "photo" {
 			t.Errorf("permitted: %+v", a)
 		}
 	}

@@ -118,7 +118,7 @@ func commonGuards() []guard {
 func age(a policy.Age) ast.Node { return ast.Long(int64(a)) }
 
 // basis is what the authority record rests on. One that is not there rests on nothing.
-func basis(b policy.BasisKind) ast.Node { return authority("basis").Equal(ast.String(string(b))) }
+func basis(b exchange.BasisKind) ast.Node { return authority("basis").Equal(ast.String(string(b))) }
 
 func signing(s policy.Signing) ast.Node { return request("signing").Equal(ast.Long(int64(s))) }
 
@@ -138,7 +138,7 @@ func authorityGuards() []guard {
 	present, state := authority("present"), authority("state")
 	is := func(s policy.AuthorityState) ast.Node { return state.Equal(ast.String(string(s))) }
 	scope := func(holds ast.Node) guard { return when(exchange.DenyAuthScope, present.And(ast.Not(holds))) }
-	emergency := basis(policy.Emergency)
+	emergency := basis(exchange.BasisEmergency)
 	known := []policy.AuthorityState{policy.StateActive, policy.StateWithdrawn, policy.StateExpired, policy.StateExhausted}
 	return []guard{
 		unless(exchange.DenyNoAuthority, oneOf(state, known)),
@@ -152,9 +152,9 @@ func authorityGuards() []guard {
 		when(exchange.DenyExhausted, present.And(ast.Not(authority("reads_left").GreaterThan(ast.Long(0))))),
 		when(exchange.DenyOperator, emergency.And(ast.Not(authority("witnessed")))),
 		when(exchange.DenyEmergency, emergency.And(ast.Not(request("emergency_right")))),
-		when(exchange.DenyUnconfirmed, basis(policy.Deceased).And(ast.Not(authority("confirmed")))),
-		when(exchange.DenyAssurance, basis(policy.Consent).And(authority("at_window")).And(ast.Not(request("windowed")))),
-		when(exchange.DenySubjectKey, basis(policy.Consent).
+		when(exchange.DenyUnconfirmed, basis(exchange.BasisDeceased).And(ast.Not(authority("confirmed")))),
+		when(exchange.DenyAssurance, basis(exchange.BasisConsent).And(authority("at_window")).And(ast.Not(request("windowed")))),
+		when(exchange.DenySubjectKey, basis(exchange.BasisConsent).
 			And(authority("assurance").Equal(ast.String(string(policy.C1)))).And(ast.Not(authority("own_key")))),
 		scope(authority("provider").Equal(request("holder"))),
 		scope(authority("grantee").Equal(request("requester"))),
@@ -259,7 +259,7 @@ func ruleGuards(r *policy.Rule, b *policy.Baseline) []guard {
 		signed = ast.IfThenElse(ast.Principal().Equal(dept(to.Dept)), ast.Boolean(types.Boolean(to.Signed)), signed)
 	}
 	present := authority("present")
-	consent := basis(policy.Consent)
+	consent := basis(exchange.BasisConsent)
 	guardian, given := authority("guardian"), authority("given")
 	guarded := given.Equal(age(policy.Child))
 	if r.GuardianOfYouth {
@@ -279,7 +279,7 @@ func ruleGuards(r *policy.Rule, b *policy.Baseline) []guard {
 		when(exchange.DenyAuthExpired, consent.And(guardian).And(ast.Not(authority("ward"))).
 			And(ast.Not(guarded.And(request("age").Equal(given))))),
 		when(exchange.DenyBasis, present.And(ast.Not(oneOf(authority("basis"), r.Basis)))),
-		when(exchange.DenyBasis, basis(policy.StatutoryDuty).And(ast.Not(authority("statutes").ContainsAny(constants(texts(r.Statute)))))),
+		when(exchange.DenyBasis, basis(exchange.BasisStatutoryDuty).And(ast.Not(authority("statutes").ContainsAny(constants(texts(r.Statute)))))),
 	}
 	if len(r.Assurance) > 0 {
 		g = append(g, when(exchange.DenyAssurance, consent.And(ast.Not(oneOf(authority("assurance"), r.Assurance)))))

@@ -17,7 +17,7 @@ func withPersons(t *rapid.T, w world) world {
 		l.Rules[i].Logins = pick(t, [][]policy.Login{nil, {policy.LoginOIDC}, {policy.LoginKey, policy.LoginOIDC}})
 		l.Rules[i].Representatives = pick(t, [][]exchange.Field{someFields, someFields, someFields[:1], nil})
 		if r := &l.Rules[i]; !often(t) && len(r.To) > 0 {
-			r.Basis = []policy.BasisKind{policy.SubjectRequest}
+			r.Basis = []exchange.BasisKind{exchange.BasisSubjectRequest}
 			r.To = []policy.Recipient{{Dept: r.To[0].Dept, Matters: r.To[0].Matters}}
 		}
 	}
@@ -26,13 +26,13 @@ func withPersons(t *rapid.T, w world) world {
 		f := &facts[i]
 		f.Rules = l.Rules
 		f.Authority.Barred = !often(t)
-		f.Authority.Basis = pick(t, []policy.BasisKind{policy.SubjectRequest, policy.SubjectRequest, policy.Consent,
-			policy.LegalClaim})
+		f.Authority.Basis = pick(t, []exchange.BasisKind{exchange.BasisSubjectRequest, exchange.BasisSubjectRequest, exchange.BasisConsent,
+			exchange.BasisLegalClaim})
 		switch f.Authority.Basis {
-		case policy.Consent:
+		case exchange.BasisConsent:
 			f.Authority.Guardian = true
 			f.Authority.Ward = often(t)
-		case policy.LegalClaim:
+		case exchange.BasisLegalClaim:
 			f.Authority.NoCourt = !often(t)
 			f.Authority.Unsigned = !often(t)
 		default:

@@ -6,6 +6,7 @@ import (
 	"github.com/cedar-policy/cedar-go"
 	"github.com/cedar-policy/cedar-go/types"
 
+	"xinqiao/exchange"
 	"xinqiao/policy"
 )
 
@@ -24,7 +25,7 @@ func newRecords(l Layers) *records {
 		r.numbers[n] = recordOf(types.Long(n))
 	}
 	r.keep("", string(policy.Supervisor), string(policy.StateActive))
-	for _, b := range policy.Bases() {
+	for _, b := range exchange.Bases() {
 		r.keep(string(b))
 	}
 	for _, a := range policy.Consents() {

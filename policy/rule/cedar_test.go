@@ -31,7 +31,7 @@ var (
 	someMatters  = []exchange.Matter{"000001", "000002", "x"}
 	someUnits    = []exchange.Unit{"", "", "town", "town", "城关镇"}
 	someRoles    = []exchange.Role{"r1", "r2", ""}
-	someBases    = append(policy.Bases(), "")
+	someBases    = append(exchange.Bases(), "")
 	someStates   = []policy.AuthorityState{policy.StateActive, policy.StateActive, policy.StateActive, policy.StateWithdrawn,
 		policy.StateExpired, policy.StateExhausted, policy.StateInvalid, "", "ACTIVE"}
 	someAges     = []policy.Age{policy.Adult, policy.Adult, policy.Adult, policy.Youth, policy.Child, 3}
@@ -109,7 +109,7 @@ func drawRule(t *rapid.T, id string) policy.Rule {
 		r.To = append(r.To, policy.Recipient{Dept: pick(t, someDepts), Matters: some(t, someMatters), Roles: some(t, someRoles)})
 	}
 	if often(t) {
-		r.Purposes, r.Basis = somePurposes[:2], policy.Bases()
+		r.Purposes, r.Basis = somePurposes[:2], exchange.Bases()
 		r.Fields["f1"] = []exchange.View{{Field: "f1", Mode: exchange.Value}}
 	}
 	for _, v := range drawViews(t, 8) {
@@ -253,11 +253,11 @@ func fineFacts(t *rapid.T, l rule.Layers) policy.Facts {
 	f.Views = asked(t, f.Views)
 	f.Grant = policy.Grant{Present: true, Active: true, NotAfter: start.AddDate(1, 0, 0), Items: []policy.GrantItem{
 		{Item: f.Item, Views: f.Views, Purposes: []exchange.Purpose{f.Purpose}}}}
-	f.Authority = policy.Authority{Present: true, State: policy.StateActive, Basis: policy.Consent, Provider: "aa", Grantee: "bb",
+	f.Authority = policy.Authority{Present: true, State: policy.StateActive, Basis: exchange.BasisConsent, Provider: "aa", Grantee: "bb",
 		SubjectMatches: true, CaseMatches: true, Matter: f.Matter, Purposes: []exchange.Purpose{f.Purpose}, Guardian: r.GuardianConsents(f.Age), Given: f.Age, Witnessed: true,
 		Assurance: pick(t, []policy.Assurance{policy.C1, policy.C2}), OwnKey: true, Confirmed: true, NotAfter: start.AddDate(1, 0, 0), MaxReads: 1, ReadsLeft: 1}
 	if len(r.Basis) > 0 {
-		f.Authority.Basis = pick(t, append([]policy.BasisKind{r.Basis[0], r.Basis[0], r.Basis[0]}, r.Basis...)) // mostly consent
+		f.Authority.Basis = pick(t, append([]exchange.BasisKind{r.Basis[0], r.Basis[0], r.Basis[0]}, r.Basis...)) // mostly consent
 	}
 	f.Authority.Statutes = r.Statute
 	for _, v := range f.Views {
@@ -278,7 +278,7 @@ func fineFacts(t *rapid.T, l rule.Layers) policy.Facts {
 		func() { f.Age = other.Age }, func() { f.Authority.Given = other.Age }, func() { f.Supervisor = other.Supervisor }, func() { f.Supervised = other.Supervised },
 		func() { f.Authority.Guardian = !f.Authority.Guardian }, func() { f.Authority.CaseMatches = false }, func() { f.Authority.Views = other.Authority.Views },
 		func() { f.Authority.Statutes = other.Authority.Statutes }, func() { f.Authority.NotAfter = other.Authority.NotAfter }, func() { f.Authority.Basis = other.Authority.Basis },
-		func() { f.Authority.Basis, f.EmergencyRight = policy.Emergency, false }, func() { f.Authority.Basis, f.Authority.Witnessed = policy.Emergency, false },
+		func() { f.Authority.Basis, f.EmergencyRight = exchange.BasisEmergency, false }, func() { f.Authority.Basis, f.Authority.Witnessed = exchange.BasisEmergency, false },
 		func() { f.Authority.Assurance = policy.C3 }, func() { f.Authority.Confirmed, f.Authority.OwnKey = false, false },
 		func() { f.Authority.Assurance, f.Authority.OwnKey = policy.C1, false },
 		func() { f.Authority.AtWindow, f.Windowed = true, false }, func() { f.Authority.AtWindow = true },

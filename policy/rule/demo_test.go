@@ -46,7 +46,7 @@ func story(t testing.TB) policy.Facts {
 		Baseline: &base, Rules: rules.Rules, Restrictions: own.Restrictions,
 		Grant: policy.Grant{Present: true, Active: true, NotAfter: at.AddDate(1, 0, 0), Items: []policy.GrantItem{
 			{Item: "civil/marriage-record", Views: views, Purposes: []exchange.Purpose{"housing-eligibility"}}}},
-		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: policy.Consent, Given: policy.Adult, Provider: "minzheng",
+		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: exchange.BasisConsent, Given: policy.Adult, Provider: "minzheng",
 			Grantee: "zhujian", SubjectMatches: true, CaseMatches: true, Matter: "000725001000",
 			Purposes: []exchange.Purpose{"housing-eligibility"}, NotAfter: at.AddDate(0, 0, 30), MaxReads: 3, ReadsLeft: 3},
 	}

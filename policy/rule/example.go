@@ -25,7 +25,7 @@ type example struct {
 	purpose           exchange.Purpose
 	role              exchange.Role
 	unit              exchange.Unit
-	basis             policy.BasisKind
+	basis             exchange.BasisKind
 	views             []exchange.View
 	params            exchange.Params
 	at                time.Time
@@ -90,10 +90,10 @@ func (x *example) read(n node, v Vocabulary) {
 	}
 	if o["basis"].at != nil {
 		var known []string
-		for _, b := range policy.Bases() {
+		for _, b := range exchange.Bases() {
 			known = append(known, string(b))
 		}
-		x.basis = word[policy.BasisKind](o["basis"], "basis", known)
+		x.basis = word[exchange.BasisKind](o["basis"], "basis", known)
 	}
 	v.setItem(&x.item, o["item"])
 	item, ok := v.item(x.item)
@@ -245,7 +245,7 @@ func (x *example) facts() policy.Facts {
 		Signing: policy.Signed, OfficerReads: policy.Count{Known: true, N: x.reads}, UnitReads: policy.Count{Known: true, N: x.reads}, Probes: policy.Count{Known: true, N: x.probes},
 		CaseReads: policy.Count{Known: true, N: x.caseReads}, EmergencyRight: true, CaseOpen: !x.closed, Rostered: true, ItemKnown: true, MaterialsCurrent: true, Windowed: true,
 		Restrictions: &policy.Restrictions{Dept: x.requester},
-		Baseline: &policy.Baseline{Law: x.law, Bases: policy.Bases(), Purposes: []policy.Term{{Code: string(x.purpose)}},
+		Baseline: &policy.Baseline{Law: x.law, Bases: exchange.Bases(), Purposes: []policy.Term{{Code: string(x.purpose)}},
 			Matters: []policy.Term{{Code: string(x.matter)}}, Roles: []policy.Term{{Code: string(x.role)}, {Code: string(policy.Supervisor)}}},
 	}
 	if x.unsigned {
@@ -256,7 +256,7 @@ func (x *example) facts() policy.Facts {
 	}
 	permit := policy.Rule{ID: "example", Item: x.item, Provider: x.holder, Purposes: []exchange.Purpose{x.purpose},
 		To:    []policy.Recipient{{Dept: x.requester, Matters: []exchange.Matter{x.matter}, Roles: []exchange.Role{x.role}}},
-		Basis: []policy.BasisKind{x.basis}, Fields: map[exchange.Field][]exchange.View{}, NotAfter: x.at.AddDate(1, 0, 0),
+		Basis: []exchange.BasisKind{x.basis}, Fields: map[exchange.Field][]exchange.View{}, NotAfter: x.at.AddDate(1, 0, 0),
 		GuardianOfYouth: x.guardianOfYouth, Statute: []string{"example"}}
 	a := policy.Authority{Present: !x.noAuthority, State: x.authority, Basis: x.basis, Witnessed: true, Provider: x.holder,
 		Grantee: x.requester, SubjectMatches: true, CaseMatches: true, Matter: x.matter,

@@ -47,7 +47,7 @@ func (r *reached) add(f policy.Facts, d policy.Decision) {
 func ways(f policy.Facts, d policy.Decision) map[string]bool {
 	r := f.Rules[slices.IndexFunc(f.Rules, func(r policy.Rule) bool { return r.ID == d.Rule })]
 	to := r.To[slices.IndexFunc(r.To, func(to policy.Recipient) bool { return to.Dept == f.Requester })]
-	a, consent := f.Authority, f.Authority.Basis == policy.Consent
+	a, consent := f.Authority, f.Authority.Basis == exchange.BasisConsent
 	out := map[string]bool{
 		"child": f.Age == policy.Child, "youth": f.Age == policy.Youth, "adult": f.Age == policy.Adult,
 		"adult, supervised":             f.Age == policy.Adult && f.Supervised,
@@ -79,7 +79,7 @@ func ways(f policy.Facts, d policy.Decision) map[string]bool {
 		"several views":                 len(f.Views) > 1,
 		"several rules":                 len(f.Rules) > 1,
 	}
-	for _, b := range policy.Bases() {
+	for _, b := range exchange.Bases() {
 		out["on "+string(b)] = a.Basis == b
 	}
 	return out

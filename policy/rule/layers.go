@@ -201,7 +201,7 @@ func ParseRestrictions(name string, src []byte, v Vocabulary) (policy.Restrictio
 		return policy.Restrictions{}, root.doc.err()
 	}
 	base := example{requester: r.Dept, matter: exchange.Matter(v.Matters[0].Code), purpose: exchange.Purpose(v.Purposes[0].Code),
-		role: exchange.Role(v.Roles[0].Code), basis: policy.Consent, at: sampleTime()}
+		role: exchange.Role(v.Roles[0].Code), basis: exchange.BasisConsent, at: sampleTime()}
 	cases := examples(o["examples"], base, v)
 	root.doc.enough(o["examples"], cases, min(1, len(r.Limit)), min(1, len(r.Limit)))
 	check(cases, func(f *policy.Facts) { f.Restrictions = &r })

@@ -25,7 +25,7 @@ func checkMatch(o map[string]node, r policy.Rule, item exchange.CatalogueItem, p
 	if r.Limits.Batch == 0 || r.Limits != (policy.Limits{Batch: r.Limits.Batch, Matches: r.Limits.Matches}) {
 		o["limits"].fail("a match has exactly the limits batch and matches")
 	}
-	if !slices.Equal(r.Basis, []policy.BasisKind{policy.StatutoryDuty}) {
+	if !slices.Equal(r.Basis, []exchange.BasisKind{exchange.BasisStatutoryDuty}) {
 		o["basis"].fail("a match rests on statutory_duty alone")
 	}
 	if r.Watch {
@@ -56,7 +56,7 @@ func (x *example) readRoll(o map[string]node, item exchange.CatalogueItem) {
 	x.roll = cmp.Or(x.roll, 1)
 	x.age = policy.Child // as policy.AgeOf has it
 	if o["basis"].at == nil {
-		x.basis = policy.StatutoryDuty
+		x.basis = exchange.BasisStatutoryDuty
 	}
 }
 
@@ -86,7 +86,7 @@ func rollGuards(own *policy.Restrictions) []guard {
 	return []guard{
 		whenRoll(exchange.DenySupervisor, request("supervisor").Equal(ast.String(string(policy.Supervisor)))),
 		whenRoll(exchange.DenyUnsigned, signing(policy.Signed)),
-		whenRoll(exchange.DenyBasis, ast.Not(authority("present")).Or(basis(policy.StatutoryDuty))),
+		whenRoll(exchange.DenyBasis, ast.Not(authority("present")).Or(basis(exchange.BasisStatutoryDuty))),
 		whenRoll(exchange.DenyRollUnlisted, listed),
 	}
 }

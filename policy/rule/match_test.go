@@ -22,7 +22,7 @@ func withRolls(t *rapid.T, w world) world {
 	l.Rules = slices.Clone(l.Rules)
 	for i := range l.Rules {
 		l.Rules[i].Limits = policy.Limits{Batch: 5, Matches: pick(t, []uint32{2, 2, 2, 0})}
-		l.Rules[i].Basis = []policy.BasisKind{policy.StatutoryDuty, policy.Consent}
+		l.Rules[i].Basis = []exchange.BasisKind{exchange.BasisStatutoryDuty, exchange.BasisConsent}
 		l.Rules[i].Statute = []string{"act"}
 	}
 	if l.Restrictions != nil {
@@ -38,7 +38,7 @@ func withRolls(t *rapid.T, w world) world {
 		if often(t) {
 			f.Signing = policy.Signed
 			f.Supervisor = policy.Supervisor
-			f.Authority.Basis = policy.StatutoryDuty
+			f.Authority.Basis = exchange.BasisStatutoryDuty
 			f.Authority.Statutes = []string{"act"}
 		}
 	}

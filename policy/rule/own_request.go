@@ -27,7 +27,7 @@ func logins() []string { return []string{string(policy.LoginKey), string(policy.
 // readOwnRequests reads what a rule says about people's own requests.
 func readOwnRequests(o map[string]node, r *policy.Rule, item exchange.CatalogueItem) {
 	for _, n := range []node{o["logins"], o["representatives"]} {
-		if n.at != nil && !slices.Contains(r.Basis, policy.SubjectRequest) {
+		if n.at != nil && !slices.Contains(r.Basis, exchange.BasisSubjectRequest) {
 			n.fail("it is about people's own requests: add subject_request to basis")
 		}
 	}
@@ -77,7 +77,7 @@ func relationships(n node, v Vocabulary) (list []policy.Relationship) {
 
 // readOwnRequest makes an example a person's own request if it names a login or who asks, or has no role.
 func (x *example) readOwnRequest(o map[string]node, item exchange.CatalogueItem) {
-	if x.basis != policy.SubjectRequest || x.role != "" && o["login"].at == nil && o["asked_by"].at == nil {
+	if x.basis != exchange.BasisSubjectRequest || x.role != "" && o["login"].at == nil && o["asked_by"].at == nil {
 		return
 	}
 	by := exchange.Role(bySubject)

@@ -29,7 +29,7 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	fmt.Fprintf(&b, w.title, w.dept(v, r.Provider), w.pick(c.Title, c.TitleEN, string(r.Item)), r.ID)
 	byStaff := !r.OnlyOwnRequests()
 	for _, to := range r.To {
-		if slices.Contains(r.Basis, policy.SubjectRequest) {
+		if slices.Contains(r.Basis, exchange.BasisSubjectRequest) {
 			fmt.Fprintf(&b, w.ownWho, w.dept(v, to.Dept), names(&w, v.Matters, to.Matters))
 		}
 		if !byStaff {
@@ -63,7 +63,7 @@ func Paraphrase(r policy.Rule, v Vocabulary, language string) string {
 	if c.Table == nil && byStaff { // a table is about an area, which has no age
 		b.WriteString(w.minors)
 	}
-	if slices.Contains(r.Basis, policy.Consent) {
+	if slices.Contains(r.Basis, exchange.BasisConsent) {
 		fmt.Fprintf(&b, w.guardian, guardianUnder(r, v.Law))
 	}
 	if len(r.Assurance) > 0 {
@@ -118,7 +118,7 @@ type wording struct {
 	retain, onward, valid       string
 	modes                       map[exchange.Mode]string
 	never                       string
-	basis                       map[policy.BasisKind]string
+	basis                       map[exchange.BasisKind]string
 	openQuote, closeQuote, line string
 }
 
@@ -142,8 +142,8 @@ func wordsZH() wording {
 		modes: map[exchange.Mode]string{exchange.Value: "可以看到", exchange.Mask: "只能看到部分", exchange.Predicate: "只能得知是否成立",
 			exchange.Compare: "只能核对", exchange.Exists: "只能得知有无"},
 		never: "不能看到",
-		basis: map[policy.BasisKind]string{policy.Consent: "当事人同意", policy.StatutoryDuty: "法定职责", policy.Emergency: "紧急情况",
-			policy.LegalClaim: "司法程序", policy.SubjectRequest: "本人请求", policy.Deceased: "死者近亲属查阅（经本部门核实）"},
+		basis: map[exchange.BasisKind]string{exchange.BasisConsent: "当事人同意", exchange.BasisStatutoryDuty: "法定职责", exchange.BasisEmergency: "紧急情况",
+			exchange.BasisLegalClaim: "司法程序", exchange.BasisSubjectRequest: "本人请求", exchange.BasisDeceased: "死者近亲属查阅（经本部门核实）"},
 		openQuote: "“", closeQuote: "”", line: "：",
 	}
 }
@@ -173,9 +173,9 @@ func wordsEN() wording {
 		modes: map[exchange.Mode]string{exchange.Value: "May see", exchange.Mask: "May see part of", exchange.Predicate: "May learn whether",
 			exchange.Compare: "May only compare", exchange.Exists: "May learn whether there is"},
 		never: "May not see",
-		basis: map[policy.BasisKind]string{policy.Consent: "consent", policy.StatutoryDuty: "statutory duty", policy.Emergency: "emergency",
-			policy.LegalClaim: "legal proceedings", policy.SubjectRequest: "the person's own request",
-			policy.Deceased: "a near relative of somebody who has died, as the holder has confirmed"},
+		basis: map[exchange.BasisKind]string{exchange.BasisConsent: "consent", exchange.BasisStatutoryDuty: "statutory duty", exchange.BasisEmergency: "emergency",
+			exchange.BasisLegalClaim: "legal proceedings", exchange.BasisSubjectRequest: "the person's own request",
+			exchange.BasisDeceased: "a near relative of somebody who has died, as the holder has confirmed"},
 		openQuote: `"`, closeQuote: `"`, line: ": ",
 	}
 }
@@ -230,7 +230,7 @@ func names[T ~string](w *wording, terms []policy.Term, list []T) string {
 	return strings.Join(out, w.comma)
 }
 
-func (w *wording) bases(list []policy.BasisKind) string {
+func (w *wording) bases(list []exchange.BasisKind) string {
 	out := make([]string, len(list))
 	for i, b := range list {
 		out[i] = w.basis[b]
@@ -284,7 +284,7 @@ func (w *wording) fields(b *strings.Builder, r policy.Rule, c exchange.Catalogue
 
 // ownRequests says how people prove their own requests, and what their representatives get.
 func (w *wording) ownRequests(b *strings.Builder, r policy.Rule, c exchange.CatalogueItem) {
-	if !slices.Contains(r.Basis, policy.SubjectRequest) {
+	if !slices.Contains(r.Basis, exchange.BasisSubjectRequest) {
 		return
 	}
 	var logins, fields []string

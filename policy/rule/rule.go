@@ -77,7 +77,7 @@ func readRule(root node, v Vocabulary) (policy.Rule, map[string]node) {
 		Retain:   o["retain"].duration(),
 		Onward:   word[string](o["onward"], "onward rule", []string{"deny"}),
 	}
-	if slices.Contains(r.Basis, policy.StatutoryDuty) && len(r.Statute) == 0 && o["statute"].at == nil {
+	if slices.Contains(r.Basis, exchange.BasisStatutoryDuty) && len(r.Statute) == 0 && o["statute"].at == nil {
 		o["basis"].fail("a rule that accepts statutory_duty cites the statute")
 	}
 	item, known := v.item(exchange.Item(o["item"].text()))
@@ -128,12 +128,12 @@ func (n node) duration() string {
 	return s
 }
 
-func bases(n node) []policy.BasisKind {
+func bases(n node) []exchange.BasisKind {
 	var known []string
-	for _, b := range policy.Bases() {
+	for _, b := range exchange.Bases() {
 		known = append(known, string(b))
 	}
-	return words[policy.BasisKind](n, "basis", known)
+	return words[exchange.BasisKind](n, "basis", known)
 }
 
 func recipients(n node, provider exchange.Dept, needRoles bool, v Vocabulary) []policy.Recipient {
@@ -284,7 +284,7 @@ func (n node) demanded() bool {
 // guardian reads what a rule demands for minors, and reports whether that is a
 // guardian's consent up to full age. A supervisor's approval is the law's demand on
 // every rule, so that stating it changes nothing; neither can be waived.
-func guardian(n node, basis []policy.BasisKind) bool {
+func guardian(n node, basis []exchange.BasisKind) bool {
 	o := n.object("guardian", "supervisor_approval")
 	if n.at != nil && o["guardian"].at == nil && o["supervisor_approval"].at == nil && len(n.doc.problems) == 0 {
 		n.fail("it demands nothing: want guardian or supervisor_approval")
@@ -294,7 +294,7 @@ func guardian(n node, basis []policy.BasisKind) bool {
 			word[string](o[key], "demand", []string{"required"})
 		}
 	}
-	if o["guardian"].at != nil && !slices.Contains(basis, policy.Consent) {
+	if o["guardian"].at != nil && !slices.Contains(basis, exchange.BasisConsent) {
 		o["guardian"].fail("a guardian consents, and the rule does not accept consent as a basis")
 	}
 	return o["guardian"].at != nil
@@ -302,9 +302,9 @@ func guardian(n node, basis []policy.BasisKind) bool {
 
 // ofConsents reads in which ways a consent may have been given, and whether the holder has
 // to hear from the person that it is theirs.
-func ofConsents(ways, confirm node, basis []policy.BasisKind) ([]policy.Assurance, bool) {
+func ofConsents(ways, confirm node, basis []exchange.BasisKind) ([]policy.Assurance, bool) {
 	for _, n := range []node{ways, confirm} {
-		if n.at != nil && !slices.Contains(basis, policy.Consent) {
+		if n.at != nil && !slices.Contains(basis, exchange.BasisConsent) {
 			n.fail("it is about consents, and the rule does not accept consent as a basis")
 		}
 	}

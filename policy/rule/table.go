@@ -13,7 +13,7 @@ func checkTable(o map[string]node, r policy.Rule, item exchange.CatalogueItem) {
 	if item.Table == nil {
 		return
 	}
-	if !slices.Equal(r.Basis, []policy.BasisKind{policy.StatutoryDuty}) {
+	if !slices.Equal(r.Basis, []exchange.BasisKind{exchange.BasisStatutoryDuty}) {
 		o["basis"].fail("a table is delivered on statutory_duty alone")
 	}
 	if r.Watch {

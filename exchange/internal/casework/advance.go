@@ -54,7 +54,7 @@ func concurrently[T any](list []T, fn func(T) error) error {
 // ownBases returns the legal bases that this department registers.
 func (r *record) ownBases() (list []*basis) {
 	for i := range r.Bases {
-		if b := &r.Bases[i]; b.Grantee == r.Self && (b.Consent != nil || b.Kind == policy.StatutoryDuty) {
+		if b := &r.Bases[i]; b.Grantee == r.Self && (b.Consent != nil || b.Kind == exchange.BasisStatutoryDuty) {
 			list = append(list, b)
 		}
 	}
@@ -292,7 +292,7 @@ func (s *Service) awaited(ctx context.Context, b *basis) cause {
 	switch info, err := s.cfg.Consents.Status(ctx, b.Authority); {
 	case err != nil || info.State != string(policy.StatePending):
 		return holderUnavailable
-	case b.Kind == policy.Deceased:
+	case b.Kind == exchange.BasisDeceased:
 		return heirUnconfirmed
 	}
 	return unconfirmed

@@ -30,7 +30,7 @@ func (d Desk) DutyRules(ctx context.Context, items []exchange.CatalogueItem) (li
 				to := find(r.To, func(to *policy.Recipient) bool { return to.Dept == d.party.Self })
 				inForce := !v.Now().Before(r.NotBefore) && v.Now().Before(r.NotAfter)
 				if inForce && to != nil && slices.Contains(to.Roles, d.Clerk.Role) &&
-					slices.Contains(r.Basis, policy.StatutoryDuty) {
+					slices.Contains(r.Basis, exchange.BasisStatutoryDuty) {
 					list = append(list, DutyRule{item, r, *to})
 				}
 			}

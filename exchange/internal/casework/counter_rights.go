@@ -6,7 +6,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/policy"
 )
 
 // withheld is the status, in a View, of a need whose response the clerk may not read.
@@ -20,7 +19,7 @@ func viewing(action, system string, by exchange.Operator) exchange.Viewing {
 
 // onDuty reports whether this department is still to request a need on a statutory duty.
 func (r *record) onDuty(n *need) bool {
-	return n.requested() && r.spec(n.ID).Basis == policy.StatutoryDuty && r.obtainer(n.ID) == r.Self
+	return n.requested() && r.spec(n.ID).Basis == exchange.BasisStatutoryDuty && r.obtainer(n.ID) == r.Self
 }
 
 // dropCounterDuties has people bring what a counter may not request.

@@ -16,7 +16,6 @@ import (
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
-	"xinqiao/policy"
 )
 
 // newLocalService returns a service with a store and keys, and without a ledger.
@@ -37,7 +36,7 @@ func TestCounterDutiesNeedWitnessAndPermission(t *testing.T) {
 	s := newLocalService(t)
 	r, _ := sample()
 	r.Self = "gongan"
-	r.Matter.Needs[0].Basis = policy.StatutoryDuty
+	r.Matter.Needs[0].Basis = exchange.BasisStatutoryDuty
 	on := cases.Caller{System: counterSystem, Duties: true}
 	off := cases.Caller{System: counterSystem}
 	all := func(*need) bool { return true }

@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )
 
@@ -210,7 +209,7 @@ func (j *Joint) receiveExtension(ctx context.Context, r *record, f *referral) er
 	}
 	next.Needs = slices.DeleteFunc(next.Needs, func(n need) bool { // its officers have accepted the step without it
 		spec := r.spec(n.ID)
-		return spec.Basis == policy.StatutoryDuty && r.need(n.ref()).Basis == "" && r.step(spec.Step).accepted()
+		return spec.Basis == exchange.BasisStatutoryDuty && r.need(n.ref()).Basis == "" && r.step(spec.Step).accepted()
 	})
 	return j.service.renew(ctx, r, next)
 }

@@ -9,7 +9,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
 )
@@ -25,7 +24,7 @@ func sample() (record, message) {
 		Matter: matter.Definition{Matter: "000723004000", Version: 1, Lead: "weijian",
 			Needs: []matter.Need{{ID: "marriage", Parties: []string{"mother"}, Origin: matter.Exchange,
 				Step:    "registration",
-				Holders: []exchange.Dept{"minzheng"}, Basis: policy.Consent}},
+				Holders: []exchange.Dept{"minzheng"}, Basis: exchange.BasisConsent}},
 			Form:  []matter.Field{{ID: "phone", Party: "mother", Steps: []string{"registration"}}},
 			Steps: []matter.Step{{ID: "registration", Department: "gongan"}}},
 		People: []person{{Party: "mother", Role: "mother", Name: "a name", Subject: subject, Sheet: &sheet{
@@ -37,7 +36,7 @@ func sample() (record, message) {
 		Needs: []need{{Party: "mother", ID: "marriage", Holder: "minzheng", Basis: ledger.ID{11}.String(),
 			Status: cases.Waiting, Cause: notAccepted, Reason: "why", Values: map[exchange.Field]string{"f": "v"},
 			Attempt: 1, Task: "0c", Exchange: "0d"}},
-		Bases: []basis{{ID: ledger.ID{11}.String(), Kind: policy.Consent, Party: "mother", Provider: "minzheng",
+		Bases: []basis{{ID: ledger.ID{11}.String(), Kind: exchange.BasisConsent, Party: "mother", Provider: "minzheng",
 			Grantee: "gongan", MaxReads: 3, Consent: &authority.Record{Case: "WJ-1"}, Authority: "0e", Registered: true,
 			Ended: true}},
 		Form: []formValue{{"mother", "phone", "1"}},
@@ -90,7 +89,7 @@ func TestReferralMustFitDefinition(t *testing.T) {
 	for name, change := range map[string]func(*referral){
 		"an unknown need":       func(f *referral) { f.Needs[0].ID = "income" },
 		"another holder":        func(f *referral) { f.Needs[0].Holder, f.Bases[0].Provider = "shuiwu", "shuiwu" },
-		"a duty for a consent":  func(f *referral) { f.Bases[0].Kind = policy.StatutoryDuty },
+		"a duty for a consent":  func(f *referral) { f.Bases[0].Kind = exchange.BasisStatutoryDuty },
 		"a need that is met":    func(f *referral) { f.Needs[0].Status = cases.Fetched },
 		"a need twice":          func(f *referral) { f.Needs = append(f.Needs, f.Needs[0]) },
 		"no basis":              func(f *referral) { f.Bases = nil },

@@ -8,11 +8,12 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 )
 
 // forHeir reports whether a need is still to be requested on a near relative's application.
-func (r *record) forHeir(n *need) bool { return n.requested() && r.spec(n.ID).Basis == policy.Deceased }
+func (r *record) forHeir(n *need) bool {
+	return n.requested() && r.spec(n.ID).Basis == exchange.BasisDeceased
+}
 
 // readHeirs turns the relatives' applications into records, which are then registered and ended like consents.
 func (s *Service) readHeirs(ctx context.Context, r *record, heirs []cases.Heir) error {

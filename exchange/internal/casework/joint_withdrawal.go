@@ -44,7 +44,7 @@ func (r *record) withdrawals(dept exchange.Dept) (list []withdrawal) {
 			return r.hasWithdrawn(func(l line) bool { return l.Basis == b.ID && l.Kind == kind })
 		}
 		switch {
-		case b.Grantee != dept || b.Ended || b.Consent == nil && b.Kind != policy.StatutoryDuty:
+		case b.Grantee != dept || b.Ended || b.Consent == nil && b.Kind != exchange.BasisStatutoryDuty:
 		case everything, withdrawn(cases.MainLine):
 			list = append(list, withdrawal{basis: b})
 		case !b.Narrowed && withdrawn(cases.SensitiveLine):

@@ -307,7 +307,7 @@ func (s *Service) dropUnobtainable(ctx context.Context, r *record) error {
 			n.set(cases.MustBring, noRule)
 		} else if !item.FindsBy(scope.Subject) {
 			n.set(cases.MustBring, otherDocument)
-		} else if spec.Basis != policy.StatutoryDuty && alone.Grantee == r.Self {
+		} else if spec.Basis != exchange.BasisStatutoryDuty && alone.Grantee == r.Self {
 			refusal := exchange.Refusal{Provider: n.Holder, Subject: scope.Subject, Purposes: scope.Purposes}
 			if until, err := s.cfg.Consents.Refused(ctx, r.System, refusal); err != nil {
 				return err
@@ -332,7 +332,7 @@ func (r *record) groupBases() {
 		want := basis{Kind: spec.Basis, Party: n.Party, Provider: n.Holder, Grantee: r.obtainer(n.ID)}
 		shared := find(r.Bases, func(b *basis) bool {
 			if b.Kind != want.Kind || b.Party != want.Party || b.Provider != want.Provider ||
-				b.Grantee != want.Grantee || b.Kind == policy.Consent && (spec.Optional || r.optional(b)) {
+				b.Grantee != want.Grantee || b.Kind == exchange.BasisConsent && (spec.Optional || r.optional(b)) {
 				return false
 			}
 			params, taken := r.scope(b).Params[spec.Item]

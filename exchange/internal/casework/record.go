@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
 )
@@ -124,12 +123,12 @@ type line struct {
 
 // A basis is one consent, statutory duty or near relative's application: one person, provider and grantee.
 type basis struct {
-	ID       string           `cbor:"1,keyasint"`
-	Kind     policy.BasisKind `cbor:"2,keyasint"`
-	Party    string           `cbor:"3,keyasint"`
-	Provider exchange.Dept    `cbor:"4,keyasint"`
-	Grantee  exchange.Dept    `cbor:"5,keyasint"`
-	MaxReads uint32           `cbor:"6,keyasint"`
+	ID       string             `cbor:"1,keyasint"`
+	Kind     exchange.BasisKind `cbor:"2,keyasint"`
+	Party    string             `cbor:"3,keyasint"`
+	Provider exchange.Dept      `cbor:"4,keyasint"`
+	Grantee  exchange.Dept      `cbor:"5,keyasint"`
+	MaxReads uint32             `cbor:"6,keyasint"`
 	// Consent is the record to register. It is nil for a duty, and unless the line was ticked or a relative applied.
 	Consent    *authority.Record `cbor:"7,keyasint,omitempty"`
 	Authority  string            `cbor:"8,keyasint,omitempty"` // its id on the ledger

@@ -13,7 +13,6 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
 )
@@ -287,7 +286,7 @@ func (j *Joint) checkReferredConsent(ctx context.Context, r *record, b *basis, w
 	if c == nil {
 		return nil
 	}
-	if b.Kind != policy.Consent || c.Basis != policy.Consent || c.Sheet == nil || c.Grantee != r.Self ||
+	if b.Kind != exchange.BasisConsent || c.Basis != exchange.BasisConsent || c.Sheet == nil || c.Grantee != r.Self ||
 		c.Provider != b.Provider || c.Subject != r.person(b.Party).Subject || c.Matter != r.Matter.Matter ||
 		c.Case != r.Number || time.Unix(c.NotBefore, 0).After(j.party.Clock().Add(exchange.SignedAhead)) {
 		return badReferral("a consent belongs to another case")

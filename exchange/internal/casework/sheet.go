@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/privacy/notice"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -68,9 +67,9 @@ func (s *Service) writeSheets(ctx context.Context, r *record) error {
 					return err
 				}
 				b.MaxReads = min(uint32(readsPerNeed*len(r.needsOn(b))), offer.MaxReads)
-				if b.Kind == policy.Consent {
+				if b.Kind == exchange.BasisConsent {
 					sh.addConsent(w, r, b, offer.Retain, catalogue)
-				} else if b.Kind == policy.StatutoryDuty {
+				} else if b.Kind == exchange.BasisStatutoryDuty {
 					duties = append(duties, w.Duty(r.scope(b)))
 				}
 			}

@@ -316,7 +316,7 @@ func (r *record) declineUncovered() {
 		uncovered := func(v exchange.View) bool {
 			return b.Consent == nil || !slices.Contains(b.Consent.Views, exchange.ItemView{Item: spec.Item, View: v})
 		}
-		if b.Kind == policy.Consent && slices.ContainsFunc(spec.Views, uncovered) {
+		if b.Kind == exchange.BasisConsent && slices.ContainsFunc(spec.Views, uncovered) {
 			n.set(cases.Declined, notAgreed)
 		}
 	}

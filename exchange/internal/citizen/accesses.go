@@ -61,7 +61,7 @@ type Access struct {
 	Matter      exchange.Matter  `json:"matter,omitempty"`
 	MatterName  lang.Text        `json:"-"`
 	Case        exchange.Case    `json:"case,omitempty"`
-	Basis       string           `json:"basis,omitempty"` // a policy.BasisKind
+	Basis       string           `json:"basis,omitempty"` // a exchange.BasisKind
 	Laws        []string         `json:"laws,omitempty"`  // that a statutory duty cites
 	Area        string           `json:"area,omitempty"`  // set if the row was delivered in this area's table
 	Roll        int              `json:"roll,omitempty"`  // of a match: the number of people on its roll

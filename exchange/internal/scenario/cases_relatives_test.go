@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/scenario/heirtest"
-	"xinqiao/policy"
 )
 
 func proof() []string { return []string{strings.Repeat("c7", 32)} }
@@ -159,7 +158,7 @@ func (c counter) heir(t *testing.T) {
 	heirtest.Publish(t, c.Cluster, "../../demo/rules/baseline.yaml")
 	_, listed := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/matters/000725001000", "", nil)
 	if strings.Count(string(listed), `"basis"`) != 1 ||
-		must(c.Matter(ctx, demo.StoryMatter))(t).Needs[1].Basis != policy.Deceased {
+		must(c.Matter(ctx, demo.StoryMatter))(t).Needs[1].Basis != exchange.BasisDeceased {
 		t.Errorf("the definition is %s", listed)
 	}
 	plan := func(number exchange.Case) cases.Case {

@@ -14,6 +14,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // mattersSubsidy is a definition of minzheng with one need, whose remaining keys are the argument.
@@ -27,7 +28,7 @@ needs:
   - {id: proof, title: {zh: 其他材料, en: Other paper}, parties: [applicant], ` + need + "}\n"
 }
 
-func mattersReview(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) []matter.Finding {
+func mattersReview(t *testing.T, c *nodetest.Cluster, dept exchange.Dept) []matterfile.Finding {
 	t.Helper()
 	texts, err := governance.ReadMatters(c.Config(t, dept).Rules)
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
-	"xinqiao/policy"
 )
 
 // System is the requester's calling system, whose token the trial has.
@@ -23,9 +22,9 @@ func (q Query) Endpoint(base exchange.Endpoint) exchange.Endpoint {
 	e.Fields = EndpointFields(q.Views)
 	e.Purpose = Purpose
 	e.Matter = matter
-	e.Basis = string(policy.Consent)
+	e.Basis = string(exchange.BasisConsent)
 	if q.Statute != "" {
-		e.Basis = string(policy.StatutoryDuty)
+		e.Basis = string(exchange.BasisStatutoryDuty)
 		e.Statutes = statutes(q.Statute)
 	}
 	if q.Subject.Kind != exchange.Person {

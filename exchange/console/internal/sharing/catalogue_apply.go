@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // applicationView is the form of a new share request, or of one that the holder asked to be supplemented.
@@ -68,7 +68,7 @@ func (c *pages) application(r *web.Request) (v applicationView, err error) {
 		ticked = v.startFromEarlier(q["without"])
 	}
 	for _, view := range ticked.Views {
-		v.defaults.Add("view", matter.ViewText(view))
+		v.defaults.Add("view", matterfile.ViewText(view))
 	}
 	for _, p := range ticked.Purposes {
 		v.defaults.Add("purpose", string(p))
@@ -111,7 +111,7 @@ func viewChoices(field exchange.CatalogueField, needed, ticked []exchange.View) 
 	}
 	slices.SortStableFunc(views, func(a, b exchange.View) int { return cmp.Compare(a.Mode, b.Mode) })
 	for i, view := range views {
-		choice := viewChoice{View: view, Value: matter.ViewText(view)}
+		choice := viewChoice{View: view, Value: matterfile.ViewText(view)}
 		if slices.Contains(needed, view) {
 			choice.Suggested = "needed"
 		} else if i == 0 && !slices.ContainsFunc(needed, field.Permits) {

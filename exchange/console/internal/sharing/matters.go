@@ -11,6 +11,7 @@ import (
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -32,7 +33,7 @@ type mattersView struct {
 }
 
 type matterRow struct {
-	matter.File
+	matterfile.File
 	State    string
 	Findings []finding
 }
@@ -57,12 +58,12 @@ func (c matterPages) list(r *web.Request) error {
 		v.Rows = append(v.Rows, matterRow{File: f, State: "removed"})
 	}
 	v.Rows, v.Pager = web.Paginate(r, v.Rows)
-	var shown []matter.File
+	var shown []matterfile.File
 	for _, row := range v.Rows {
 		shown = append(shown, row.File)
 	}
-	findings := map[string][]matter.Finding{}
-	for _, f := range matter.Review(shown, d.Facts) {
+	findings := map[string][]matterfile.Finding{}
+	for _, f := range matterfile.Review(shown, d.Facts) {
 		findings[f.File] = append(findings[f.File], f)
 	}
 	for i, row := range v.Rows {
@@ -88,12 +89,12 @@ func matterState(d matter.Definition, published []matter.Definition) string {
 // A finding says what would keep a matter from being published, or a material from being fetched.
 type finding struct {
 	Matter, Text string
-	Severity     matter.Severity
+	Severity     matterfile.Severity
 }
 
-func wordFindings(r *web.Request, files []matter.File, list []matter.Finding) (worded []finding) {
+func wordFindings(r *web.Request, files []matterfile.File, list []matterfile.Finding) (worded []finding) {
 	for _, f := range list {
-		d := files[slices.IndexFunc(files, func(file matter.File) bool { return file.Matter == f.Matter })]
+		d := files[slices.IndexFunc(files, func(file matterfile.File) bool { return file.Matter == f.Matter })]
 		var reasons []string
 		for _, reason := range f.Reasons {
 			reasons = append(reasons, r.Denial(reason.Code))
@@ -107,7 +108,7 @@ func wordFindings(r *web.Request, files []matter.File, list []matter.Finding) (w
 	return slices.Compact(worded)
 }
 
-func findingKey(f matter.Finding) string {
+func findingKey(f matterfile.Finding) string {
 	if f.LacksGrant() {
 		return "matters.finding.grant"
 	}

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -28,7 +29,7 @@ type matterForm struct {
 	Sources                []web.Option // of a further need
 
 	r       *web.Request
-	facts   matter.Facts
+	facts   matterfile.Facts
 	items   itemIndex
 	saved   []matter.Need
 	granted map[heldItem][]exchange.View
@@ -103,19 +104,19 @@ func (v *matterForm) addRows(kinds []string) (last string) {
 	d := &v.Definition
 	for i, kind := range kinds {
 		switch {
-		case kind == "party" && len(d.Parties) < matter.MaxParties:
+		case kind == "party" && len(d.Parties) < matterfile.MaxParties:
 			role := freshID("party", d.Parties, func(p matter.Party) string { return p.Role })
 			d.Parties = append(d.Parties, matter.Party{Role: role, Max: 1})
 			last = fmt.Sprint("party-", len(d.Parties))
-		case kind == "field" && len(d.Form) < matter.MaxFields:
+		case kind == "field" && len(d.Form) < matterfile.MaxFields:
 			id := freshID("field", d.Form, func(f matter.Field) string { return f.ID })
 			d.Form = append(d.Form, matter.Field{ID: id, Party: d.Parties[0].Role})
 			last = fmt.Sprint("field-", len(d.Form))
-		case kind != "party" && kind != "field" && len(d.Needs) < matter.MaxNeeds:
+		case kind != "party" && kind != "field" && len(d.Needs) < matterfile.MaxNeeds:
 			d.Needs = append(d.Needs, v.newNeed(kind))
 			last = fmt.Sprint("need-", len(d.Needs))
 		default:
-			v.r.Form.Refuse(web.Invalid("", "matters.error.full", matter.MaxParties, matter.MaxNeeds, matter.MaxFields))
+			v.r.Form.Refuse(web.Invalid("", "matters.error.full", matterfile.MaxParties, matterfile.MaxNeeds, matterfile.MaxFields))
 			v.r.Form.Values["added"] = kinds[:i]
 			return last
 		}
@@ -188,7 +189,7 @@ func (v *matterForm) bindTerm(prefix, name string, terms []web.Option, initial s
 	return code
 }
 
-func (v *matterForm) bindBasics(files []matter.File) {
+func (v *matterForm) bindBasics(files []matterfile.File) {
 	d := &v.Definition
 	if v.IsNew {
 		taken := map[exchange.Matter]bool{}
@@ -211,9 +212,9 @@ func (v *matterForm) bindParties() {
 	d := &v.Definition
 	v.Parties = bindRows(v, "party", &d.Parties, func(prefix string, p *matter.Party) {
 		p.Title = v.bindTitle(prefix, p.Title)
-		p.Min = int(v.field(prefix, "min", "number*").BindNumber(uint32(p.Min), 0, matter.MaxPeople))
-		least := min(max(1, p.Min), matter.MaxPeople)
-		p.Max = int(v.field(prefix, "max", "number*").BindNumber(uint32(p.Max), least, matter.MaxPeople))
+		p.Min = int(v.field(prefix, "min", "number*").BindNumber(uint32(p.Min), 0, matterfile.MaxPeople))
+		least := min(max(1, p.Min), matterfile.MaxPeople)
+		p.Max = int(v.field(prefix, "max", "number*").BindNumber(uint32(p.Max), least, matterfile.MaxPeople))
 	})
 	v.r.Form.Check(slices.ContainsFunc(d.Parties, func(p matter.Party) bool { return p.Min > 0 }), "party-1-min",
 		"matters.error.applicant")
@@ -258,7 +259,7 @@ func (v *matterForm) review() {
 		return
 	}
 	rows := slices.DeleteFunc(slices.Clone(v.Needs), func(row web.Row) bool { return row.Removed })
-	for _, f := range matter.Review([]matter.File{{Definition: v.Definition}}, v.facts) {
+	for _, f := range matterfile.Review([]matterfile.File{{Definition: v.Definition}}, v.facts) {
 		var field string
 		if i := slices.IndexFunc(v.Definition.Needs, func(n matter.Need) bool { return n.ID == f.Need }); i >= 0 {
 			field = rows[i].ID + "-material-type"
@@ -266,6 +267,6 @@ func (v *matterForm) review() {
 				field = rows[i].ID + "-basis"
 			}
 		}
-		v.r.Form.Check(f.Severity != matter.Refused, field, findingKey(f))
+		v.r.Form.Check(f.Severity != matterfile.Refused, field, findingKey(f))
 	}
 }

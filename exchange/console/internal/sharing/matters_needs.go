@@ -14,6 +14,7 @@ import (
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // useGrants offers the items that the department has been granted, and adds those of the grant in the address.
@@ -76,7 +77,7 @@ func (v *matterForm) newNeed(source string) matter.Need {
 	n.Type = item.MaterialType
 	n.Holders = []exchange.Dept{item.Holder}
 	n.Item = item.Item
-	n.Basis = policy.Consent
+	n.Basis = exchange.BasisConsent
 	for _, field := range wantedFields(v.r, item, v.granted[itemOf(n)]) {
 		n.Views = append(n.Views, slices.Compact(field.Views)...)
 	}
@@ -128,7 +129,7 @@ func (v *matterForm) bindViews(prefix string, n *matter.Need) {
 	views := map[string]exchange.View{}
 	var ticked []string
 	for i, choice := range choices {
-		value := matter.ViewText(choice)
+		value := matterfile.ViewText(choice)
 		if views[value] == choice || choice.Mode == exchange.Compare { // a matter has nothing to compare with
 			continue
 		}
@@ -187,22 +188,22 @@ func (v *matterForm) bindTerms(prefix string, n *matter.Need) {
 
 // bindBasis edits the first statute of a duty, and keeps any others.
 func (v *matterForm) bindBasis(prefix string, n *matter.Need) {
-	bases := v.r.Options("basis", string(policy.Consent), string(policy.StatutoryDuty))
-	if n.Basis == policy.Deceased || slices.Contains(v.facts.Baseline.Bases, policy.Deceased) {
-		bases = append(bases, v.r.Options("basis", string(policy.Deceased))...)
+	bases := v.r.Options("basis", string(exchange.BasisConsent), string(exchange.BasisStatutoryDuty))
+	if n.Basis == exchange.BasisDeceased || slices.Contains(v.facts.Baseline.Bases, exchange.BasisDeceased) {
+		bases = append(bases, v.r.Options("basis", string(exchange.BasisDeceased))...)
 	}
-	n.Basis = policy.BasisKind(v.field(prefix, "basis", "select*", bases).BindText(string(n.Basis)))
+	n.Basis = exchange.BasisKind(v.field(prefix, "basis", "select*", bases).BindText(string(n.Basis)))
 	if n.Statute == nil {
 		n.Statute = []exchange.Statute{{}}
 	}
 	bind := func(name string, text *string) {
 		*text = v.bindLine(v.field(prefix, name, "text"), *text)
-		v.r.Form.CheckLast(*text != "" || n.Basis != policy.StatutoryDuty, "matters.error.statute")
+		v.r.Form.CheckLast(*text != "" || n.Basis != exchange.BasisStatutoryDuty, "matters.error.statute")
 	}
 	bind("act", &n.Statute[0].Act)
 	bind("article", &n.Statute[0].Article)
 	bind("duty", &n.Statute[0].Duty)
-	if n.Basis != policy.StatutoryDuty {
+	if n.Basis != exchange.BasisStatutoryDuty {
 		n.Statute = nil
 	}
 }

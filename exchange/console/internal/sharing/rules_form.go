@@ -105,9 +105,9 @@ func (v *ruleForm) bindWhy(r *web.Request, out *policy.Rule) {
 		return v.Item.Conditions == nil || slices.Contains(v.Item.Conditions.Purposes, exchange.Purpose(code))
 	})), out.Purposes...)
 	if v.Item.Table != nil || v.Item.IsMatch() {
-		v.Bases, out.Basis = []policy.BasisKind{policy.StatutoryDuty}, []policy.BasisKind{policy.StatutoryDuty}
+		v.Bases, out.Basis = []exchange.BasisKind{exchange.BasisStatutoryDuty}, []exchange.BasisKind{exchange.BasisStatutoryDuty}
 	} else if out.Basis == nil {
-		out.Basis = []policy.BasisKind{policy.Consent}
+		out.Basis = []exchange.BasisKind{exchange.BasisConsent}
 	}
 	out.Basis = web.Bind(r.Field("rules.basis", "checkbox*", r.Options("basis", web.AsTexts[string](v.Bases)...)),
 		out.Basis...)
@@ -118,7 +118,7 @@ func (v *ruleForm) bindWhy(r *web.Request, out *policy.Rule) {
 			out.Statute = append(out.Statute, text)
 		}
 	}
-	r.Form.CheckLast(out.Statute != nil || !slices.Contains(out.Basis, policy.StatutoryDuty), "rules.error.statute")
+	r.Form.CheckLast(out.Statute != nil || !slices.Contains(out.Basis, exchange.BasisStatutoryDuty), "rules.error.statute")
 	v.Why = r.Form.Take()
 }
 
@@ -170,7 +170,7 @@ func (v *ruleForm) bindOwnRequests(r *web.Request, out *policy.Rule) {
 	for _, name := range v.withoutRoles {
 		r.Form.Check(out.OnlyOwnRequests(), name, "form.required")
 	}
-	if slices.Contains(v.Bases, policy.SubjectRequest) {
+	if slices.Contains(v.Bases, exchange.BasisSubjectRequest) {
 		var options []web.Option
 		for _, f := range v.Item.Fields {
 			if !f.Locates() {
@@ -184,7 +184,7 @@ func (v *ruleForm) bindOwnRequests(r *web.Request, out *policy.Rule) {
 		r.Form.CheckLast(!slices.ContainsFunc(out.Representatives, closed), "rules.error.representatives")
 		v.Fields = append(v.Fields, r.Form.Take()...)
 	}
-	if !slices.Contains(out.Basis, policy.SubjectRequest) {
+	if !slices.Contains(out.Basis, exchange.BasisSubjectRequest) {
 		out.Logins = nil
 		out.Representatives = nil
 	}

@@ -12,14 +12,14 @@ import (
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // A survey is what every member has published. It takes too long to read for each page, so the last one is kept. It is
 // read in steps, to let the ledger apply entries in between.
 type survey struct {
 	stamp  stamp
-	facts  matter.Facts
+	facts  matterfile.Facts
 	grants []authority.Grant // not withdrawn
 	// unitRoles has the roles in which anybody serves at each unit of this department.
 	unitRoles map[exchange.Unit][]exchange.Role
@@ -39,7 +39,7 @@ type lastSurvey struct {
 }
 
 // Facts returns what the ledger has that this department's definitions depend on. Its maps and lists are shared.
-func (r *Registry) Facts(ctx context.Context) (matter.Facts, error) {
+func (r *Registry) Facts(ctx context.Context) (matterfile.Facts, error) {
 	s, err := r.survey(ctx)
 	return s.facts, err
 }
@@ -107,7 +107,7 @@ func (r *Registry) readSurvey(ctx context.Context, s *survey, tickets []authorit
 	return r.party.Ledger.Read(ctx, func(v *ledger.View) error { return r.readRules(v, &s.facts) })
 }
 
-func (r *Registry) readRules(v *ledger.View, facts *matter.Facts) error {
+func (r *Registry) readRules(v *ledger.View, facts *matterfile.Facts) error {
 	words, err := r.party.Reader.Words(v)
 	if err != nil || words.Baseline == nil {
 		return errors.Join(errors.New("cannot read the baseline: run xinqiao doctor"), err)
@@ -138,13 +138,13 @@ func (r *Registry) readGrants(ctx context.Context, s *survey) error {
 		all = v.AllGrants()
 		return nil
 	})
-	s.facts.Grants = map[matter.Pair][]policy.Grant{}
+	s.facts.Grants = map[matterfile.Pair][]policy.Grant{}
 	for _, f := range all {
 		g, ok := grounds.GrantOf(f)
 		if !ok {
 			continue
 		}
-		pair := matter.Pair{Holder: f.Provider, Requester: f.Grantee}
+		pair := matterfile.Pair{Holder: f.Provider, Requester: f.Grantee}
 		s.facts.Grants[pair] = append(s.facts.Grants[pair], g.Facts(f.Active, f.Provider, f.Grantee))
 		if f.Active {
 			s.grants = append(s.grants, g)

@@ -20,6 +20,7 @@ import (
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // maxCached bounds the cache of parsed bundles.
@@ -31,7 +32,7 @@ type Registry struct {
 	Endpoints func(ctx context.Context, all bool) ([]impact.Use, error)
 
 	party *party.Party
-	files memo.Table[gm.Digest, matter.File] // by the digest of their text
+	files memo.Table[gm.Digest, matterfile.File] // by the digest of their text
 	last  lastSurvey
 
 	mu     sync.Mutex
@@ -216,7 +217,7 @@ func (r *Registry) open(src parts.Source, f, member *ledger.Fact) []matter.Defin
 }
 
 // verify checks a bundle's signatures as of its publication, and parses it. The caller checks its validity now.
-func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matter.File, error) {
+func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matterfile.File, error) {
 	terms, err := grounds.BundleTerms(r.party.Ledger.Origin(), f, member, time.Unix(f.NotBefore, 0))
 	if err != nil {
 		return nil, err
@@ -232,10 +233,10 @@ func (r *Registry) verify(src parts.Source, f, member *ledger.Fact) ([]matter.Fi
 }
 
 // Parse is matter.ParseBundle, but does not parse a text again that it has seen lately.
-func (r *Registry) Parse(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matter.File, error) {
-	return matter.ParseBundleWith(lead, version, texts, func(name string, text []byte) (matter.File, error) {
-		f, err := memo.Get(&r.files, r.party.Engine.Sum(text), func() (matter.File, int, error) {
-			f, err := matter.Parse(name, text)
+func (r *Registry) Parse(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matterfile.File, error) {
+	return matterfile.ParseBundleWith(lead, version, texts, func(name string, text []byte) (matterfile.File, error) {
+		f, err := memo.Get(&r.files, r.party.Engine.Sum(text), func() (matterfile.File, int, error) {
+			f, err := matterfile.Parse(name, text)
 			return f, len(text), err
 		})
 		f.Name = name

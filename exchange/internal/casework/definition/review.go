@@ -3,11 +3,11 @@ package definition
 import (
 	"context"
 
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // Review parses this department's definitions and compares them with the ledger.
-func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matter.Finding, error) {
+func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matterfile.Finding, error) {
 	files, err := r.Parse(r.party.Self, 0, texts)
 	if err != nil {
 		return nil, err
@@ -16,5 +16,5 @@ func (r *Registry) Review(ctx context.Context, texts map[string][]byte) ([]matte
 	if err != nil {
 		return nil, err
 	}
-	return matter.Review(files, facts), nil
+	return matterfile.Review(files, facts), nil
 }

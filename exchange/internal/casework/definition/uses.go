@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange/impact"
 	"xinqiao/ledger"
 	"xinqiao/policy"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // Uses lists what is in force and depends on other facts, each with its present faults: what concerns this department,
@@ -47,7 +47,7 @@ func (r *Registry) endpointUses(ctx context.Context, s survey, all bool) ([]impa
 	addFaults(uses, s.facts, impact.Roster(r.party.Self, s.facts.StaffedRoles()))
 	for i := range uses {
 		u := &uses[i]
-		grants := s.facts.Grants[matter.Pair{Holder: u.Holder, Requester: u.Requester}]
+		grants := s.facts.Grants[matterfile.Pair{Holder: u.Holder, Requester: u.Requester}]
 		u.Faults = append(u.Faults, u.GrantFaults(grants, s.facts.At)...)
 		if u.Requester == r.party.Self {
 			u.Faults = append(u.Faults, u.UnitFaults(s.unitRoles[u.Call.Unit])...)
@@ -111,12 +111,12 @@ func (s survey) uses(wanted func(...exchange.Dept) bool) (uses []impact.Use) {
 func (s survey) grantedTo(dept exchange.Dept) func(*exchange.CatalogueItem) bool {
 	return func(item *exchange.CatalogueItem) bool {
 		same := func(i policy.GrantItem) bool { return i.Item == item.Item }
-		return slices.ContainsFunc(s.facts.Grants[matter.Pair{Holder: item.Holder, Requester: dept}],
+		return slices.ContainsFunc(s.facts.Grants[matterfile.Pair{Holder: item.Holder, Requester: dept}],
 			func(g policy.Grant) bool { return slices.ContainsFunc(g.Items, same) })
 	}
 }
 
-func addFaults(uses []impact.Use, facts matter.Facts, roster impact.Check) {
+func addFaults(uses []impact.Use, facts matterfile.Facts, roster impact.Check) {
 	baseline := impact.Baseline(facts.Baseline)
 	type offer struct {
 		holder exchange.Dept

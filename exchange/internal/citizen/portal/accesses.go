@@ -9,7 +9,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/policy"
 )
 
 // An accessesView has one page of cases in HTML, and all accesses in JSON.
@@ -59,7 +58,7 @@ func groupByCase(accesses []citizen.Access) (cases []*caseAccesses) {
 	byKey := map[[3]string]*caseAccesses{}
 	for _, a := range accesses {
 		key := [3]string{string(a.Requester), string(a.Matter), string(a.Case)}
-		if a.Basis == string(policy.SubjectRequest) { // its case number means nothing to the person
+		if a.Basis == string(exchange.BasisSubjectRequest) { // its case number means nothing to the person
 			a.Case = ""
 			key[2] = fmt.Sprintln(a.Holder, a.Actor, a.Check)
 		}

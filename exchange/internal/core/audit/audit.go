@@ -21,13 +21,13 @@ func Mask(id string) string {
 
 // Summary is what a list shows of an access beyond its ledger row. It is zero without the detail.
 type Summary struct {
-	Subject string           // masked
-	Alias   string           // a short code that tells subjects with the same mask apart
-	Basis   policy.BasisKind // empty if the request named none
-	Table   bool             // the subject is an area
-	Roll    int              // the number of people, if the subject is a roll
-	Match   string           // then "admission" or "result"
-	NoCase  bool             // this department requested it under a number that none of its cases had
+	Subject string             // masked
+	Alias   string             // a short code that tells subjects with the same mask apart
+	Basis   exchange.BasisKind // empty if the request named none
+	Table   bool               // the subject is an area
+	Roll    int                // the number of people, if the subject is a roll
+	Match   string             // then "admission" or "result"
+	NoCase  bool               // this department requested it under a number that none of its cases had
 }
 
 // Names lists the terms that officers can search by.
@@ -55,7 +55,7 @@ type Grounds struct {
 
 // Basis is a consent or another legal basis, without its subject.
 type Basis struct {
-	Kind        policy.BasisKind
+	Kind        exchange.BasisKind
 	Assurance   policy.Assurance
 	From, Until time.Time
 	MaxReads    uint32

@@ -12,7 +12,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/template"
-	"xinqiao/policy"
 )
 
 // The duty that a call registers. A rule's limit for one case can be 1, and denies any duty that permits more reads.
@@ -102,12 +101,12 @@ func (e *Endpoint) checkRequest() error {
 }
 
 // IsDuty reports whether the node registers a statutory duty for each call. Otherwise the call names a consent.
-func (e *Endpoint) IsDuty() bool { return e.Basis == string(policy.StatutoryDuty) }
+func (e *Endpoint) IsDuty() bool { return e.Basis == string(exchange.BasisStatutoryDuty) }
 
 func (e *Endpoint) checkBasis() error {
 	incomplete := func(s exchange.Statute) bool { return s.Act == "" || s.Article == "" || s.Duty == "" }
 	switch {
-	case !e.IsDuty() && e.Basis != string(policy.Consent):
+	case !e.IsDuty() && e.Basis != string(exchange.BasisConsent):
 		return errors.New("basis must be consent or statutory_duty")
 	case !e.IsDuty() && len(e.Statutes) > 0:
 		return errors.New("statutes belong to the basis statutory_duty: remove them, or change basis")

@@ -31,9 +31,9 @@ func (p *Party) AcceptedBases(ctx context.Context, holder exchange.Dept, item ex
 			continue
 		}
 		for _, basis := range r.Basis {
-			if basis == policy.StatutoryDuty {
+			if basis == exchange.BasisStatutoryDuty {
 				names = append(names, string(basis)+" ("+strings.Join(r.Statute, "; ")+")")
-			} else if basis != policy.SubjectRequest {
+			} else if basis != exchange.BasisSubjectRequest {
 				names = append(names, string(basis))
 			}
 		}

@@ -18,7 +18,6 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )
 
@@ -227,7 +226,7 @@ func (r *Recorder) Sweep(ctx context.Context) error {
 // a department that nobody's roster names takes the officer's name as its system says it.
 func (r *Recorder) RecordStatement(ctx context.Context, system string, from exchange.Heard, done string, info exchange.AuthorityInfo) error {
 	const op = "broker.heard"
-	theirs := info.Basis != string(policy.StatutoryDuty) && info.Basis != string(policy.LegalClaim) && info.Basis != string(policy.Emergency)
+	theirs := info.Basis != string(exchange.BasisStatutoryDuty) && info.Basis != string(exchange.BasisLegalClaim) && info.Basis != string(exchange.BasisEmergency)
 	if from.By == "" {
 		if from.LoggedIn || !theirs {
 			return nil

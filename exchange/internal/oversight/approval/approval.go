@@ -18,6 +18,7 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -78,8 +79,8 @@ type Config struct {
 	RulesDir  string
 	Replicate func() error // returns once the standby has the files in RulesDir
 
-	ReviewMatters func(context.Context, map[string][]byte) ([]matter.Finding, error)
-	ParseMatters  func(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matter.File, error)
+	ReviewMatters func(context.Context, map[string][]byte) ([]matterfile.Finding, error)
+	ParseMatters  func(lead exchange.Dept, version uint32, texts map[string][]byte) ([]matterfile.File, error)
 	Uses          func(ctx context.Context, all bool) ([]impact.Use, error)
 	CountOpen     func(context.Context, []impact.Use) error
 	Catalogue     func(context.Context) ([]exchange.CatalogueItem, error)

@@ -15,7 +15,7 @@ import (
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -54,8 +54,8 @@ type Change struct {
 	Files   map[string][]byte
 	Words   rule.Vocabulary
 
-	Matters  []matter.File
-	Findings []matter.Finding // about Matters; Changes leaves them out
+	Matters  []matterfile.File
+	Findings []matterfile.Finding // about Matters; Changes leaves them out
 
 	// Save is set, and nothing else but Kind, for a proposed edit that needs no new version: a name, or a return to
 	// what is signed. It writes the files on one administrator's statement.

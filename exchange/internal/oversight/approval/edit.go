@@ -24,7 +24,7 @@ type RuleDraft struct {
 	Rule     policy.Rule // a new one has no ID
 	Item     exchange.CatalogueItem
 	Words    rule.Vocabulary
-	Bases    []policy.BasisKind
+	Bases    []exchange.BasisKind
 	Revision string                             // changes with the rule files
 	Propose  func(*policy.Rule) (Change, error) // nil removes the rule
 }

@@ -7,14 +7,15 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/governance"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
 // A MatterDraft is the department's matters as its files have them. It lasts for one request.
 type MatterDraft struct {
-	Files    []matter.File
-	Removed  []matter.File // those in force that have no file; proposing one restores it
-	Facts    matter.Facts
+	Files    []matterfile.File
+	Removed  []matterfile.File // those in force that have no file; proposing one restores it
+	Facts    matterfile.Facts
 	Revision string // changes with the files
 
 	// Propose adds or replaces a definition, except for its steps.
@@ -48,4 +49,4 @@ func (s *Service) review(ctx context.Context, c *Change) (err error) {
 }
 
 // Refused reports whether a finding prevents publication, so that nobody should sign.
-func (c Change) Refused() bool { return matter.Refusal(c.Findings) != nil }
+func (c Change) Refused() bool { return matterfile.Refusal(c.Findings) != nil }

@@ -478,7 +478,7 @@ func TestSample(t *testing.T) {
 
 func TestWhatTheRulesAreTold(t *testing.T) {
 	s := newSite(t).start()
-	record := authority.Record{Suite: gm.Suite, Schema: authority.Schema, ID: [16]byte{1}, Basis: policy.Consent,
+	record := authority.Record{Suite: gm.Suite, Schema: authority.Schema, ID: [16]byte{1}, Basis: exchange.BasisConsent,
 		Subject: citizen(1), Provider: "minzheng", Grantee: "zhujian", Matter: "000725001000", Case: "ZJ-1",
 		Purposes: []exchange.Purpose{"housing"}, NotBefore: 1, NotAfter: 2, Withdraw: []string{"window"},
 		Views:  []exchange.ItemView{{Item: "civil/marriage", View: exchange.View{Field: "name", Mode: exchange.Value}}},

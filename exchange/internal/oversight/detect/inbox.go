@@ -196,7 +196,7 @@ func basisOf(detail *ledger.Body) misuse.Basis {
 		return basis
 	}
 	record, err := authority.Decode(request.Authority.Record)
-	if err != nil || record.Basis != policy.Consent {
+	if err != nil || record.Basis != exchange.BasisConsent {
 		return basis
 	}
 	basis.Kind = misuse.OnlineConsent

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange/lang"
 	"xinqiao/policy/authority"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
@@ -59,7 +59,7 @@ func narrate[T any](n narrator, write func(wording, T) []string, subject T) (p p
 func (n narrator) file(kind rule.Kind, name string, text []byte) (passage, error) {
 	switch kind {
 	case rule.KindMatters:
-		f, err := matter.Parse(name, text)
+		f, err := matterfile.Parse(name, text)
 		return narrate(n, wording.matter, f.Definition), err
 	case rule.KindRestrictions:
 		r, err := rule.ReadRestrictions(name, text)

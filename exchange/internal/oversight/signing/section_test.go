@@ -127,7 +127,7 @@ func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 	t.Parallel()
 	// A request has one subject whatever Batch says, and the parser copies a view's field from its key.
 	withOwnRequests := func(r policy.Rule) policy.Rule {
-		r.Basis = append(r.Basis, policy.SubjectRequest)
+		r.Basis = append(r.Basis, exchange.BasisSubjectRequest)
 		r.Logins = []policy.Login{policy.LoginKey}
 		r.Representatives = []exchange.Field{"birth_date"}
 		return r
@@ -149,7 +149,7 @@ func TestEverySignedFieldIsInTheSentences(t *testing.T) {
 		Parties: []matter.Party{{}},
 		Needs: []matter.Need{{Parties: []string{"p"}, Origin: matter.Deposit, Holders: []exchange.Dept{"d"}, Item: "a/bc",
 			Views:  []exchange.View{{Field: "f", Mode: exchange.Predicate, Predicate: "f>=1"}},
-			Params: exchange.Params{"year": "last-year"}, Basis: policy.Consent, Statute: []exchange.Statute{{}},
+			Params: exchange.Params{"year": "last-year"}, Basis: exchange.BasisConsent, Statute: []exchange.Statute{{}},
 			Provenance: []exchange.Provenance{exchange.Submitted}, Exception: &matter.Exception{}}},
 		Form:  []matter.Field{{Need: "n", Steps: []string{"s"}}},
 		Steps: []matter.Step{{After: []string{"s"}}},

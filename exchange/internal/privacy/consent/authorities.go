@@ -422,7 +422,7 @@ func (m *Manager) prepareRecord(id ledger.ID, record authority.Record) (register
 		return registered{}, err
 	}
 	save := func(with []records.Change) error {
-		if record.Basis == policy.Consent {
+		if record.Basis == exchange.BasisConsent {
 			return m.keepGiven(id, record, append(with, stored)...)
 		}
 		return m.party.DB.Commit(append(with, stored)...)
@@ -491,7 +491,7 @@ func (m *Manager) ledgerStatus(ctx context.Context, id string) (exchange.Authori
 			return nil
 		}
 		if e := v.Fact(ledger.FactEmergency, id); e != nil && e.Provider == f.Provider && e.Grantee == f.Grantee {
-			info.Basis = string(policy.Emergency)
+			info.Basis = string(exchange.BasisEmergency)
 		}
 		state := grounds.Standing(v, f).At(v.Now())
 		info.Confirmation = grounds.Heard(v, id)

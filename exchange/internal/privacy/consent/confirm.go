@@ -245,11 +245,11 @@ func saidOtherwise() error {
 // awaits reports whether a rule under which the record is to be used wants the person's word
 // first. It is for people to read, and decides nothing.
 func (m *Manager) awaits(v *ledger.View, r authority.Record) bool {
-	if r.Basis == policy.Deceased {
+	if r.Basis == exchange.BasisDeceased {
 		return true
 	}
 	words, err := m.party.Reader.Words(v)
-	if err != nil || r.Basis != policy.Consent || r.Collection.Own != nil { // that is their word
+	if err != nil || r.Basis != exchange.BasisConsent || r.Collection.Own != nil { // that is their word
 		return false
 	}
 	return slices.ContainsFunc(m.rulesUnder(v, words, r), func(rule policy.Rule) bool { return rule.Confirm })

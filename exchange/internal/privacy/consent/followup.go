@@ -27,7 +27,7 @@ const askWithin = 7 * 24 * time.Hour
 func (m *Manager) PrepareFollowUp(q grounds.Request, facts *policy.Facts, answer ledger.ID) (
 	changes []records.Change, done func(), err error) {
 	done = func() {}
-	if a := facts.Authority; a.Basis != policy.Consent || a.Confirmed || a.OwnKey { // the latter two are their own word
+	if a := facts.Authority; a.Basis != exchange.BasisConsent || a.Confirmed || a.OwnKey { // the latter two are their own word
 		return nil, done, nil
 	}
 	if drawn, err := m.drawn(q.Authority.Key); err != nil || !drawn {
@@ -66,7 +66,7 @@ func (m *Manager) inquiryOf(q grounds.Request) (id ledger.ID, asks inquiry, err 
 		return id, asks, err
 	}
 	asks.AskBy = m.party.Clock().Add(askWithin).UnixMilli()
-	if r.Basis != policy.Deceased { // there a no says that somebody lives, who has refused nothing
+	if r.Basis != exchange.BasisDeceased { // there a no says that somebody lives, who has refused nothing
 		asks.No, err = m.refusalKeys(q.Requester, exchange.Refusal{Provider: r.Provider, Subject: r.Subject, Purposes: r.Purposes})
 	}
 	return id, asks, err

@@ -8,7 +8,6 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 )
 
 // checkNotMoved refuses a legal basis that names an item's old holder, or a matter that this department has given up.
@@ -46,7 +45,7 @@ func opensNewWork(form any) bool {
 func (m *Manager) MovedMatter(ctx context.Context, r grounds.Reading) (exchange.Dept, error) {
 	const op = "consent.MovedMatter"
 	f := r.Facts
-	if f.Own.Present || f.Authority.Basis == policy.Emergency {
+	if f.Own.Present || f.Authority.Basis == exchange.BasisEmergency {
 		return "", nil
 	}
 	succession, err := m.party.Fact(ctx, ledger.FactSuccession, string(f.Requester))

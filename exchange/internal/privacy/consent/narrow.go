@@ -9,7 +9,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -64,7 +63,7 @@ func (m *Manager) Narrow(ctx context.Context, system, id string, from exchange.H
 	switch {
 	case err != nil:
 		return info, err
-	case !known || record.Basis != policy.Consent:
+	case !known || record.Basis != exchange.BasisConsent:
 		return info, &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: op,
 			Msg: "this department has registered no such consent",
 			Hint: "only the registering department can narrow a consent; " +

@@ -7,7 +7,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -60,6 +59,6 @@ func (m *Manager) ReliedOn(ctx context.Context, who exchange.Subject, index uint
 		return r, false, nil
 	}
 	r, err = authority.Decode(shown.Record)
-	return r, err == nil && ledger.ID(r.ID).String() == f.Key && r.Basis == policy.Consent &&
+	return r, err == nil && ledger.ID(r.ID).String() == f.Key && r.Basis == exchange.BasisConsent &&
 		r.Subject.Key() == who.Key(), nil
 }

@@ -206,7 +206,7 @@ func (m *Manager) index(id string, raw []byte, unit exchange.Unit) error {
 	if err != nil {
 		return err
 	}
-	if err := m.assign(id, unit); err != nil || record.Basis != policy.Consent {
+	if err := m.assign(id, unit); err != nil || record.Basis != exchange.BasisConsent {
 		return err
 	}
 	return m.keepGiven(ledger.ID(record.ID), record)

@@ -155,11 +155,11 @@ func (m *Manager) AdmitGuardianFor(ctx context.Context, clerk exchange.Operator,
 	if _, err := m.confirmPaper(ctx, clerk, subject, guardian, m.party.Clock().Add(time.Hour)); err != nil {
 		return err
 	}
-	return m.recordAct(ctx, "node", policy.Consent, subject, guardian)
+	return m.recordAct(ctx, "node", exchange.BasisConsent, subject, guardian)
 }
 
 // recordAct puts on both people's lists that one has given a legal basis for the other.
-func (m *Manager) recordAct(ctx context.Context, system string, basis policy.BasisKind,
+func (m *Manager) recordAct(ctx context.Context, system string, basis exchange.BasisKind,
 	subject, actor exchange.Subject) error {
 	act := viewlog.Act{Kind: string(basis), At: m.party.Self}
 	return viewlog.RecordAct(ctx, m.cfg.Views.RecordBounded, system, act, subject, actor)

@@ -12,7 +12,6 @@ import (
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -57,7 +56,7 @@ func (m *Manager) scanTags(who exchange.Subject, hashes []string) (tags []scanTa
 // Scans returns the hashes of a consent's scans, and none for another legal basis. What proves that a deputy may act
 // is not among them.
 func Scans(r authority.Record) (hashes []string) {
-	if r.Basis != policy.Consent {
+	if r.Basis != exchange.BasisConsent {
 		return nil
 	}
 	for _, hash := range r.Collection.Evidence {

@@ -10,7 +10,6 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )
 
@@ -106,7 +105,7 @@ func (m *Manager) PrintedReceipt(ctx context.Context, id string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	if !known || r.Basis != policy.Consent {
+	if !known || r.Basis != exchange.BasisConsent {
 		return "", &exchange.Error{Kind: exchange.NotFound, Code: exchange.CodeNotFound, Op: "broker.PrintedReceipt",
 			Msg:  "this department has registered no such consent",
 			Hint: "only the registering department prints a receipt, and only for a consent"}

@@ -72,7 +72,7 @@ type notice struct {
 	Purpose  exchange.Purpose   `cbor:"9,keyasint"`
 	Matter   exchange.Matter    `cbor:"10,keyasint"`
 	Case     exchange.Case      `cbor:"11,keyasint"`
-	Basis    policy.BasisKind   `cbor:"12,keyasint"`
+	Basis    exchange.BasisKind `cbor:"12,keyasint"`
 	Statutes []exchange.Statute `cbor:"13,keyasint,omitempty"`
 	Retain   string             `cbor:"14,keyasint"`
 	Template gm.Digest          `cbor:"15,keyasint"`
@@ -152,7 +152,7 @@ func (tr *Tracker) prepareAt(ctx context.Context, at time.Time, q grounds.Reques
 		n.Deferral = later
 		n.Deferred++
 	}
-	if basis.Basis == policy.Emergency {
+	if basis.Basis == exchange.BasisEmergency {
 		n.Over = basis.NotAfter * 1000
 	}
 	switch d := basis.Collection.Deputy; basis.Collection.Assurance {

@@ -38,7 +38,7 @@ type wording struct {
 	Text     string                         `json:"text"`
 	Outcomes map[exchange.Outcome]string    `json:"outcomes"`
 	Modes    map[exchange.Mode]string       `json:"modes"`
-	Bases    map[policy.BasisKind]string    `json:"bases"`
+	Bases    map[exchange.BasisKind]string  `json:"bases"`
 	Comma    string                         `json:"comma"`
 	Time     string                         `json:"time"`  // layout, in the time of China
 	Units    map[string][2]string           `json:"units"` // of how long it is kept: one, and more

@@ -30,7 +30,7 @@ func TestNoticeTemplates(t *testing.T) {
 	left := regexp.MustCompile(`[{}]`)
 	s := Renderer{self: asker, items: []exchange.CatalogueItem{{Item: marriage, Holder: other, Title: "登录 example.com"}}}
 	for _, tpl := range list {
-		for _, basis := range policy.Bases() {
+		for _, basis := range exchange.Bases() {
 			for _, outcome := range []exchange.Outcome{exchange.Allowed, exchange.NoRecord} {
 				n := notice{Author: holder, Item: marriage, Outcome: outcome, Basis: basis, Retain: "P1Y6M", Purpose: purpose, Case: testCase,
 					Statutes: []exchange.Statute{{Act: "社会救助暂行办法", Article: "第五十八条", Duty: "核对"}}}
@@ -40,7 +40,7 @@ func TestNoticeTemplates(t *testing.T) {
 				n.MinorsView = exchange.MinorsViews()[len(n.Views)%3]
 				zh, en := tpl.texts(n, s)
 				for _, text := range []string{zh, en} {
-					if left.MatchString(text) || strings.Contains(text, "example.com") || (basis == policy.StatutoryDuty) != strings.Contains(text, "第五十八条") {
+					if left.MatchString(text) || strings.Contains(text, "example.com") || (basis == exchange.BasisStatutoryDuty) != strings.Contains(text, "第五十八条") {
 						t.Errorf("%s, %v:\n%s", basis, outcome, text)
 					}
 					for _, v := range n.Views {

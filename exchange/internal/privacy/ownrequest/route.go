@@ -63,7 +63,7 @@ type finder struct {
 
 func (f *finder) search(holder exchange.Dept, item exchange.Item) error {
 	words, err := f.party.Reader.Words(f.view)
-	if err != nil || words.Baseline == nil || !slices.Contains(words.Baseline.Bases, policy.SubjectRequest) {
+	if err != nil || words.Baseline == nil || !slices.Contains(words.Baseline.Bases, exchange.BasisSubjectRequest) {
 		f.missing = "the baseline's bases lack subject_request"
 		return err
 	}
@@ -71,7 +71,7 @@ func (f *finder) search(holder exchange.Dept, item exchange.Item) error {
 	now := f.view.Now()
 	for i := range rules {
 		rule := &rules[i]
-		if !slices.Contains(rule.Basis, policy.SubjectRequest) || now.Before(rule.NotBefore) ||
+		if !slices.Contains(rule.Basis, exchange.BasisSubjectRequest) || now.Before(rule.NotBefore) ||
 			!now.Before(rule.NotAfter) {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/policy/calendar"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -112,7 +112,7 @@ func (d dates) addBundle(f *ledger.Fact, s snapshot) {
 			}
 		}
 	case ledger.FactMatters:
-		files, _ := matter.ParseBundle(exchange.Dept(f.Key), uint32(f.Serial), signed.Files)
+		files, _ := matterfile.ParseBundle(exchange.Dept(f.Key), uint32(f.Serial), signed.Files)
 		for _, file := range files {
 			for _, need := range file.Needs {
 				if need.Exception != nil {

@@ -11,7 +11,6 @@ import (
 	"xinqiao/exchange/admin"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 )
 
 // Reasons of findings about an upgrade.
@@ -110,12 +109,12 @@ func (d *doctor) pathWithoutFeatures(missing int) {
 
 // dormantRules names the rules that permit nothing now, and will once the missing features are enabled.
 func (d *doctor) dormantRules(ctx context.Context, missing []ledger.Feature) {
-	var dormant []policy.BasisKind
+	var dormant []exchange.BasisKind
 	if slices.Contains(missing, ledger.FeatureOwnRecords) {
-		dormant = append(dormant, policy.SubjectRequest)
+		dormant = append(dormant, exchange.BasisSubjectRequest)
 	}
 	if slices.Contains(missing, ledger.FeatureCourtOrders) {
-		dormant = append(dormant, policy.LegalClaim)
+		dormant = append(dormant, exchange.BasisLegalClaim)
 	}
 	if len(dormant) == 0 {
 		return

@@ -14,7 +14,6 @@ import (
 	"xinqiao/exchange/internal/core/endpoint"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/ledger"
-	"xinqiao/policy"
 )
 
 // Identify returns the ID and the Call.Version that an endpoint has as an impact.Use.
@@ -58,7 +57,7 @@ func ownUse(self exchange.Dept, s api.System, config exchange.Endpoint) (impact.
 	u.Call.Numbers = needs.Numbers
 	u.Call.OneRow = needs.OneRow
 	scopes := []api.Scope{api.ScopeExchange}
-	if slices.Contains(u.Bases, policy.StatutoryDuty) {
+	if slices.Contains(u.Bases, exchange.BasisStatutoryDuty) {
 		scopes = append(scopes, api.ScopeDuty)
 	}
 	for _, scope := range scopes {

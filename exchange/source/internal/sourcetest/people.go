@@ -81,14 +81,14 @@ func PermitField(t testing.TB, requester, holder exchange.Dept, item exchange.It
 		Item:  item,
 		Views: views, Purpose: purpose, Matter: matter, Role: role, Signing: policy.Asserted, Age: policy.Adult, CaseOpen: true, Rostered: true, ItemKnown: true, MaterialsCurrent: true,
 		Baseline: &policy.Baseline{Purposes: []policy.Term{{Code: string(purpose)}}, Matters: []policy.Term{{Code: string(matter)}},
-			Roles: []policy.Term{{Code: string(role)}}, Bases: []policy.BasisKind{policy.Consent}},
-		Rules: []policy.Rule{{ID: "r", Item: item, Provider: holder, Purposes: []exchange.Purpose{purpose}, Basis: []policy.BasisKind{policy.Consent},
+			Roles: []policy.Term{{Code: string(role)}}, Bases: []policy.BasisKind{exchange.BasisConsent}},
+		Rules: []policy.Rule{{ID: "r", Item: item, Provider: holder, Purposes: []exchange.Purpose{purpose}, Basis: []policy.BasisKind{exchange.BasisConsent},
 			To:     []policy.Recipient{{Dept: requester, Matters: []exchange.Matter{matter}, Roles: []exchange.Role{role}}},
 			Fields: map[exchange.Field][]exchange.View{field: views}, NotAfter: later}},
 		Restrictions: &policy.Restrictions{Dept: requester},
 		Grant: policy.Grant{Present: true, Active: true, NotAfter: later, Items: []policy.GrantItem{{Item: item, Views: views,
 			Purposes: []exchange.Purpose{purpose}}}},
-		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: policy.Consent, Given: policy.Adult, Provider: holder, Grantee: requester,
+		Authority: policy.Authority{Present: true, State: policy.StateActive, Basis: exchange.BasisConsent, Given: policy.Adult, Provider: holder, Grantee: requester,
 			SubjectMatches: true, CaseMatches: true, Matter: matter, Purposes: []exchange.Purpose{purpose},
 			Views: []exchange.ItemView{{Item: item, View: views[0]}}, NotAfter: later, MaxReads: 1, ReadsLeft: 1}}
 	for _, change := range changes {

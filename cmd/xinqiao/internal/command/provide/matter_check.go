@@ -22,6 +22,7 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	law "xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
@@ -73,14 +74,14 @@ func readMatterFiles(cmd *cobra.Command, paths []string) (texts map[string][]byt
 func checkMatterForms(cmd *cobra.Command, texts map[string][]byte) error {
 	var problems []error
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
-		_, err := matter.Parse(name, texts[name])
+		_, err := matterfile.Parse(name, texts[name])
 		problems = append(problems, err)
 	}
 	if err := errors.Join(problems...); err != nil {
 		return err
 	}
 	cli.Notef(cmd, "The form is valid. Add --config to compare the needs with the catalogue, grants and rules.\n")
-	return cli.ShowJSON(cmd, []matter.Finding{})
+	return cli.ShowJSON(cmd, []matterfile.Finding{})
 }
 
 func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) error {
@@ -95,7 +96,7 @@ func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) e
 		return cli.Hint(cli.Errorf("%s has no definitions", governance.MattersDir(cfg.Rules)),
 			"write one: see xinqiao manual govern/matters")
 	}
-	files, err := matter.ParseBundle(cfg.Department, 0, texts)
+	files, err := matterfile.ParseBundle(cfg.Department, 0, texts)
 	if err != nil {
 		return err
 	}
@@ -108,16 +109,16 @@ func reviewMatters(cmd *cobra.Command, texts map[string][]byte, drafts string) e
 			findings[i].Key = nil
 		}
 	}
-	err = cli.Show(cmd, append([]matter.Finding{}, findings...), func(w io.Writer) { printFindings(cmd, w, findings) })
+	err = cli.Show(cmd, append([]matterfile.Finding{}, findings...), func(w io.Writer) { printFindings(cmd, w, findings) })
 	if err == nil {
 		err = draftShareRequests(cmd, drafts, files, findings)
 	}
 	switch {
 	case err != nil:
 		return err
-	case matter.Refusal(findings) != nil:
+	case matterfile.Refusal(findings) != nil:
 		return errors.New("the definitions cannot be published")
-	case slices.ContainsFunc(findings, func(f matter.Finding) bool { return f.Severity == matter.Gap }):
+	case slices.ContainsFunc(findings, func(f matterfile.Finding) bool { return f.Severity == matterfile.Gap }):
 		return cli.Exit(cli.ExitDenied, errors.New("the definitions can be published, but some needs would be denied"))
 	}
 	cli.Notef(cmd, "The definitions can be published, and the holders would permit every need.\n")
@@ -140,7 +141,7 @@ func readSignableMatters(cmd *cobra.Command, cfg node.Config) (map[string][]byte
 	return texts, adviseSigning(err)
 }
 
-func printFindings(cmd *cobra.Command, w io.Writer, findings []matter.Finding) {
+func printFindings(cmd *cobra.Command, w io.Writer, findings []matterfile.Finding) {
 	l := cli.LocaleOf(cmd)
 	for _, f := range findings {
 		if f.Key != nil && f.Need != "" && l.Text(f.Key.Key) != f.Key.Key {
@@ -161,7 +162,7 @@ func printFindings(cmd *cobra.Command, w io.Writer, findings []matter.Finding) {
 }
 
 // draftShareRequests writes a request for each need that lacks a grant. It keeps drafts that are there already.
-func draftShareRequests(cmd *cobra.Command, dir string, files []matter.File, findings []matter.Finding) error {
+func draftShareRequests(cmd *cobra.Command, dir string, files []matterfile.File, findings []matterfile.Finding) error {
 	for _, f := range findings {
 		if !f.LacksGrant() {
 			continue
@@ -170,7 +171,7 @@ func draftShareRequests(cmd *cobra.Command, dir string, files []matter.File, fin
 			cli.Notef(cmd, "Add --drafts DIR to write the missing share requests.\n")
 			return nil
 		}
-		d := files[slices.IndexFunc(files, func(file matter.File) bool { return file.Matter == f.Matter })]
+		d := files[slices.IndexFunc(files, func(file matterfile.File) bool { return file.Matter == f.Matter })]
 		need := d.Needs[slices.IndexFunc(d.Needs, func(n matter.Need) bool { return n.ID == f.Need })]
 		path := filepath.Join(dir, fmt.Sprintf("%s-%s-%s.yaml", d.Matter, need.ID, f.Holder))
 		_, err := os.Stat(path)

@@ -11,7 +11,6 @@ import (
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/exchange"
-	"xinqiao/policy"
 )
 
 // standInName is sent for a subject of whom the holder has no record, because the request template needs a name.
@@ -67,7 +66,7 @@ func endpointQuery(cmd *cobra.Command, t *trial.Trial, item trialItem, id string
 		return q, err
 	}
 	// Under a duty, one call is all that a caller needs, so it is preferred unless the message names a consent.
-	if slices.Contains(item.bases, policy.StatutoryDuty) && strings.Contains(item.statute, " ") &&
+	if slices.Contains(item.bases, exchange.BasisStatutoryDuty) && strings.Contains(item.statute, " ") &&
 		!trial.HasPlaceholder(templates.Request, "authority") {
 		q.Statute = item.statute
 	}

@@ -15,22 +15,21 @@ import (
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/exchange"
 	"xinqiao/exchange/node"
-	"xinqiao/policy"
 )
 
 // trialItem is an item of the trial's holder, with the most revealing view of each field that the requester may see.
 type trialItem struct {
 	exchange.CatalogueItem
 	views   []exchange.View
-	host    exchange.Dept      // the holder's active one
-	statute string             // one that its rules cite, if any
-	bases   []policy.BasisKind // that its rules accept from the requester
-	perCase uint32             // the lowest limit of reads in one case; 0 if its rules have none
+	host    exchange.Dept        // the holder's active one
+	statute string               // one that its rules cite, if any
+	bases   []exchange.BasisKind // that its rules accept from the requester
+	perCase uint32               // the lowest limit of reads in one case; 0 if its rules have none
 }
 
 // needsDuty reports whether the item's rules accept a statutory duty but no consent.
 func (item trialItem) needsDuty() bool {
-	return slices.Contains(item.bases, policy.StatutoryDuty) && !slices.Contains(item.bases, policy.Consent)
+	return slices.Contains(item.bases, exchange.BasisStatutoryDuty) && !slices.Contains(item.bases, exchange.BasisConsent)
 }
 
 // runningHolder returns the holder's active host and its configuration.

@@ -17,6 +17,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -59,7 +60,7 @@ func readTrialMatter(cmd *cobra.Command, t *trial.Trial, path string) (m node.Tr
 	if m.Text, err = fileio.ReadInput(cmd, path, rule.MaxBundle); err != nil {
 		return m, "", err
 	}
-	file, err := matter.Parse(path, m.Text)
+	file, err := matterfile.Parse(path, m.Text)
 	if err != nil {
 		return m, "", err
 	}
@@ -105,12 +106,12 @@ func publishTrialRequester(ctx context.Context, t *trial.Trial, more ...string) 
 // grantTrialMatter provides the grants that xinqiao matter check misses, and prints what it still finds then.
 func grantTrialMatter(cmd *cobra.Command, t *trial.Trial, holder exchange.Dept, m node.TrialMatter) error {
 	ctx, check := cmd.Context(), []string{"matter", "check", "-", "--config", t.Config(trial.Requester)}
-	var findings []matter.Finding
+	var findings []matterfile.Finding
 	if out, err := t.Run(ctx, string(m.Text), append(check, "-o", "json")...); json.Unmarshal(out, &findings) != nil {
 		return err
 	}
 	for _, n := range m.Definition.Needs {
-		if slices.ContainsFunc(findings, func(f matter.Finding) bool { return f.Need == n.ID && f.LacksGrant() }) {
+		if slices.ContainsFunc(findings, func(f matterfile.Finding) bool { return f.Need == n.ID && f.LacksGrant() }) {
 			requester, _ := m.Definition.Obtainer(n)
 			wanted := governance.DraftShareRequest(m.Definition, n, trial.Holder, cli.Now(cmd))
 			if err := t.Provide(ctx, holder, requester, wanted); err != nil {

@@ -13,6 +13,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 // matters adds the predecessors' definitions of the matters that have no file yet.
@@ -21,16 +22,16 @@ func (d *drafter) matters(tasks []governance.Inherited[exchange.Matter]) error {
 	if err != nil {
 		return err
 	}
-	files, err := matter.ParseBundle(d.cfg.Department, 0, own)
+	files, err := matterfile.ParseBundle(d.cfg.Department, 0, own)
 	if err != nil {
 		return err
 	}
 	for _, from := range slices.Sorted(maps.Keys(d.standing.Estates)) {
 		texts := d.standing.Estates[from].MatterFiles
 		for _, name := range slices.Sorted(maps.Keys(texts)) {
-			was, err := matter.Parse(name, texts[name])
+			was, err := matterfile.Parse(name, texts[name])
 			task := governance.Inherited[exchange.Matter]{Name: was.Matter, From: from}
-			drafted := func(f matter.File) bool { return f.Matter == was.Matter }
+			drafted := func(f matterfile.File) bool { return f.Matter == was.Matter }
 			if err != nil || !slices.Contains(tasks, task) || slices.ContainsFunc(files, drafted) {
 				continue
 			}

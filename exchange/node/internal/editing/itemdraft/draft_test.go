@@ -72,7 +72,7 @@ func newRequest(t *testing.T, register string) Request {
 	r.Book.Baseline, err = rule.ParseBaseline(rule.BaselineFile, text, words)
 	check(t, err)
 	words.Published = false
-	r.Book.Words, r.Book.Baseline.Bases = words.WithBaseline(r.Book.Baseline), policy.Bases()
+	r.Book.Words, r.Book.Baseline.Bases = words.WithBaseline(r.Book.Baseline), exchange.Bases()
 	r.Answers = map[string][]string{"privacy-report": {r.File}}
 	for answer := range strings.FieldsSeq(testAnswers) {
 		flag, value, _ := strings.Cut(answer, "=")
@@ -107,7 +107,7 @@ func TestAdd(t *testing.T) {
 	exported := time.Now().AddDate(0, 0, -3).Truncate(time.Hour)
 	check(t, os.Chtimes(r.File, exported, exported))
 	r.Answers["statute"] = []string{"某法 第一条: #1"}
-	for i, basis := range policy.Bases() { // later items join the first one's source and file
+	for i, basis := range exchange.Bases() { // later items join the first one's source and file
 		r.Item, r.Answers["basis"] = exchange.Item(fmt.Sprint("civil/item-", i)), []string{string(basis)}
 		result, err := r.Add(t.Context())
 		check(t, err)
@@ -121,7 +121,7 @@ func TestAdd(t *testing.T) {
 		reload(t, &r)
 	}
 	reports, err := maintain.CheckSources(t.Context(), r.Config, nil)
-	if err != nil || len(reports) != len(policy.Bases()) || !reports[0].Reliable() || reports[0].Rows != 2 ||
+	if err != nil || len(reports) != len(exchange.Bases()) || !reports[0].Reliable() || reports[0].Rows != 2 ||
 		!reports[0].AsOf.Equal(exported) {
 		t.Errorf("%+v, %v", reports, err)
 	}

@@ -49,7 +49,7 @@ func (d *draft) askMatch() {
 	}
 	d.askNames()
 	d.assume("allow", string(exchange.MatchField)+":exists")
-	d.assume("basis", string(policy.StatutoryDuty))
+	d.assume("basis", string(exchange.BasisStatutoryDuty))
 	if d.inTrial() {
 		d.assume("statute", "试用 第一条")
 	}

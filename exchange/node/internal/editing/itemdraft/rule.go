@@ -32,7 +32,7 @@ func (d *draft) askRule() {
 	t.departments = d.someOf("to", d.otherDepartments())
 	t.purposes = d.someOf("purpose", words.Purposes)
 	t.matters = d.someOf("matter", words.Matters)
-	if !slices.Equal(d.answers["basis"], []string{string(policy.SubjectRequest)}) {
+	if !slices.Equal(d.answers["basis"], []string{string(exchange.BasisSubjectRequest)}) {
 		t.roles = d.someOf("role", words.Roles)
 	}
 	var bases []policy.Term
@@ -40,10 +40,10 @@ func (d *draft) askRule() {
 		bases = append(bases, policy.Term{Code: string(basis)})
 	}
 	if d.Match {
-		bases = []policy.Term{{Code: string(policy.StatutoryDuty)}}
+		bases = []policy.Term{{Code: string(exchange.BasisStatutoryDuty)}}
 	}
 	t.bases, t.statutes = d.someOf("basis", bases), d.answers["statute"]
-	if slices.Contains(t.bases, string(policy.StatutoryDuty)) && len(t.statutes) == 0 {
+	if slices.Contains(t.bases, string(exchange.BasisStatutoryDuty)) && len(t.statutes) == 0 {
 		t.statutes = []string{d.text("statute")}
 	}
 }
@@ -96,7 +96,7 @@ func (d *draft) ruleText(id string) ([]byte, error) {
 	r := rulefile.Default(d.entry, today, today.AddDate(1, 0, 0))
 	r.ID = id
 	r.Purposes = typed[exchange.Purpose](d.terms.purposes)
-	r.Basis = typed[policy.BasisKind](d.terms.bases)
+	r.Basis = typed[exchange.BasisKind](d.terms.bases)
 	r.Statute = d.terms.statutes
 	r.Limits.Batch = 1
 	if d.Match {

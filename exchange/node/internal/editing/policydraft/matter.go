@@ -12,6 +12,7 @@ import (
 	"xinqiao/exchange/internal/oversight/approval"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -34,7 +35,7 @@ func (e *Editor) Matters(ctx context.Context) (d approval.MatterDraft, err error
 			continue
 		}
 		texts[name] = published[rule.KindMatters][name]
-		if f, err := matter.Parse(name, texts[name]); err == nil && matterFile(d.Files, f.Matter).Name == "" {
+		if f, err := matterfile.Parse(name, texts[name]); err == nil && matterFile(d.Files, f.Matter).Name == "" {
 			d.Removed = append(d.Removed, f)
 		}
 	}
@@ -61,11 +62,11 @@ func (e *Editor) Matters(ctx context.Context) (d approval.MatterDraft, err error
 }
 
 // matterFile returns the file of a matter, or the zero file.
-func matterFile(files []matter.File, code exchange.Matter) matter.File {
-	if i := slices.IndexFunc(files, func(f matter.File) bool { return f.Matter == code }); i >= 0 {
+func matterFile(files []matterfile.File, code exchange.Matter) matterfile.File {
+	if i := slices.IndexFunc(files, func(f matterfile.File) bool { return f.Matter == code }); i >= 0 {
 		return files[i]
 	}
-	return matter.File{}
+	return matterfile.File{}
 }
 
 // proposeMatter proposes a new text for one of the saved files. Nil removes the file.

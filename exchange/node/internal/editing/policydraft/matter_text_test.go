@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
-	"xinqiao/policy"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 )
 
 const oddMatter = `matter: 000714003000 # 事项
@@ -39,7 +39,7 @@ needs:
 
 func parseMatter(t *testing.T, text []byte) matter.Definition {
 	t.Helper()
-	f, err := matter.Parse("a.yaml", text)
+	f, err := matterfile.Parse("a.yaml", text)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -71,7 +71,7 @@ func matterEdits() map[string]func(*matter.Definition) {
 				Origin: matter.Exchange, Holders: []exchange.Dept{"shuiwu"}, Item: "tax/income", MustExist: true,
 				Views: []exchange.View{{Field: "z", Mode: exchange.Value},
 					{Field: "a", Mode: exchange.Predicate, Predicate: "a<=5"}}, Params: exchange.Params{"year": "2025"},
-				Basis: policy.StatutoryDuty, Statute: []exchange.Statute{{Act: "法", Article: "7", Duty: "审核"}}},
+				Basis: exchange.BasisStatutoryDuty, Statute: []exchange.Statute{{Act: "法", Article: "7", Duty: "审核"}}},
 				matter.Need{ID: "paper", Title: title, Parties: []string{"agent"}, Type: "t", Origin: matter.Upload,
 					Exception: &matter.Exception{Reason: "未补录", Until: "2030-01-01"}})
 			d.Form = append(d.Form, matter.Field{ID: "z", Title: title, Party: "agent", Need: "new", From: "z"})

@@ -77,7 +77,7 @@ func TestRewriteChangesOnlyWhatDiffers(t *testing.T) {
 			r.Params["months"] = policy.ParamLimit{MaxMonths: 3, MaxYearsBack: 2}
 		},
 		"basis": func(r *policy.Rule) {
-			r.Basis, r.Statute, r.Confirm = []policy.BasisKind{policy.StatutoryDuty}, []string{`办法: "七" #1`}, false
+			r.Basis, r.Statute, r.Confirm = []exchange.BasisKind{exchange.BasisStatutoryDuty}, []string{`办法: "七" #1`}, false
 		},
 	} {
 		for _, text := range []string{handWritten, "\ufeff" + strings.ReplaceAll(handWritten, "\n", "\r\n")} {
@@ -99,7 +99,7 @@ func TestPermitFollowsTheMatters(t *testing.T) {
 	for requester, file := range map[exchange.Dept]string{"zhujian": "a.yaml", "renshe": "tax-income-01.yaml"} {
 		b := testBook(t, handWritten)
 		d := matter.Definition{Matter: "000714003000", Lead: requester, Purpose: "housing", Needs: []matter.Need{{
-			Item: "tax/income", Holders: []exchange.Dept{"shuiwu"}, Basis: policy.StatutoryDuty,
+			Item: "tax/income", Holders: []exchange.Dept{"shuiwu"}, Basis: exchange.BasisStatutoryDuty,
 			Params:  exchange.Params{"months": "last-60-months"},
 			Statute: []exchange.Statute{{Act: "办法", Article: "第七条"}}}}}
 		wanted := policy.GrantItem{Views: []exchange.View{view}, Purposes: []exchange.Purpose{"housing"}}

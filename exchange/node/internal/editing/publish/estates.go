@@ -10,6 +10,7 @@ import (
 	"xinqiao/exchange/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -82,7 +83,7 @@ func (p *Publisher) estate(ctx context.Context, m governance.StandingMember) (
 			e.Ruled = append(e.Ruled, r.Item)
 		}
 	}
-	files, _ := matter.ParseBundle(m.Department, 0, e.MatterFiles)
+	files, _ := matterfile.ParseBundle(m.Department, 0, e.MatterFiles)
 	for _, f := range files {
 		e.Matters = append(e.Matters, f.Definition)
 	}

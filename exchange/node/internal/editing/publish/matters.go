@@ -11,7 +11,7 @@ import (
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/casework/definition"
 	"xinqiao/policy"
-	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/profile"
 	"xinqiao/policy/rule"
 )
@@ -49,7 +49,7 @@ func (p *Publisher) publishMattersAtStart(ctx context.Context) error {
 func (p *Publisher) publishMatters(ctx context.Context, change *publication) error {
 	findings, err := p.matters.Review(ctx, change.signed.Files)
 	if err == nil {
-		err = matter.Refusal(findings)
+		err = matterfile.Refusal(findings)
 	}
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ func settings(r policy.Rule) map[string]any {
 		"limits per_case": r.Limits.PerCase, "limits per_officer_day": r.Limits.PerOfficerDay, "retain": r.Retain,
 		"valid from": day(r.NotBefore), "valid to": day(r.NotAfter), "logins": fileedit.Sorted(r.Logins),
 		"representatives": fileedit.Sorted(r.Representatives)}
-	if slices.Contains(r.Basis, policy.Consent) { // never edited, but removed together with that basis
+	if slices.Contains(r.Basis, exchange.BasisConsent) { // never edited, but removed together with that basis
 		s["assurance"], s["confirm"], s["minor"] = r.Assurance, r.Confirm, r.GuardianOfYouth
 	}
 	for field, views := range r.Fields {

@@ -1,4 +1,6 @@
-package matter
+// Package matterfile reads the YAML files in which a department defines its service matters, and reviews them against
+// the catalogue, the grants and the rules. It has no clock and does no I/O.
+package matterfile
 
 import (
 	"errors"
@@ -9,6 +11,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -25,7 +28,7 @@ const (
 
 // A File is a definition with its place in the text.
 type File struct {
-	Definition
+	matter.Definition
 	Name string
 	// Lines has the line of each need by its id.
 	Lines map[string]int
@@ -79,7 +82,7 @@ func Parse(name string, src []byte) (File, error) {
 	for _, n := range list(o["parties"], MaxParties) {
 		p.party(n)
 	}
-	if len(p.Parties) > 0 && !slices.ContainsFunc(p.Parties, func(party Party) bool { return party.Min > 0 }) {
+	if len(p.Parties) > 0 && !slices.ContainsFunc(p.Parties, func(party matter.Party) bool { return party.Min > 0 }) {
 		o["parties"].Fail("every party is optional: give the applicant min: 1")
 	}
 	p.steps(list(o["steps"], MaxSteps))
@@ -100,7 +103,7 @@ type parser struct{ File }
 
 func (p *parser) party(n rule.Node) {
 	o := n.Object("role!", "title!", "min", "max")
-	party := Party{Role: newID(o["role"], p.roles()), Title: title(o["title"]), Min: number(o["min"], 0, MaxPeople, 1)}
+	party := matter.Party{Role: newID(o["role"], p.roles()), Title: title(o["title"]), Min: number(o["min"], 0, MaxPeople, 1)}
 	party.Max = number(o["max"], 1, MaxPeople, max(1, party.Min))
 	if party.Max < party.Min {
 		o["max"].Fail("max is below min: raise it to at least %d", party.Min)
@@ -110,7 +113,7 @@ func (p *parser) party(n rule.Node) {
 
 func (p *parser) field(n rule.Node) {
 	o := n.Object("id!", "title!", "party!", "required", "from", "steps")
-	f := Field{ID: newID(o["id"], ids(p.Form, func(f Field) string { return f.ID })), Title: title(o["title"]),
+	f := matter.Field{ID: newID(o["id"], ids(p.Form, func(f matter.Field) string { return f.ID })), Title: title(o["title"]),
 		Party: o["party"].Word("party", p.roles()...), Required: o["required"].Bool(),
 		Steps: references(o["steps"], "step", p.stepIDs())}
 	if from := o["from"].Text(); from != "" {
@@ -124,7 +127,7 @@ func (p *parser) field(n rule.Node) {
 }
 
 // prefillProblem says why f cannot be filled from its need, or is empty.
-func (p *parser) prefillProblem(f Field) string {
+func (p *parser) prefillProblem(f matter.Field) string {
 	if !f.From.Valid() {
 		return "want a need and one of its fields, as in household.name"
 	}
@@ -135,9 +138,9 @@ func (p *parser) prefillProblem(f Field) string {
 	switch need := p.Needs[i]; {
 	case !slices.Contains(need.Parties, f.Party):
 		return fmt.Sprintf("need %s is not obtained for %s: add the role to its parties", need.ID, f.Party)
-	case need.Origin == Own:
+	case need.Origin == matter.Own:
 		return ""
-	case need.Origin != Exchange && need.Origin != Deposit:
+	case need.Origin != matter.Exchange && need.Origin != matter.Deposit:
 		return fmt.Sprintf("a need of origin %s has no values to fill in: remove from", need.Origin)
 	case !slices.Contains(need.Views, exchange.View{Field: f.From, Mode: exchange.Value}):
 		return fmt.Sprintf("need %s does not obtain the value of %s, and a predicate, mask or comparison never "+
@@ -146,9 +149,11 @@ func (p *parser) prefillProblem(f Field) string {
 	return ""
 }
 
-func (p *parser) roles() []string   { return ids(p.Parties, func(x Party) string { return x.Role }) }
-func (p *parser) stepIDs() []string { return ids(p.Steps, func(x Step) string { return x.ID }) }
-func (p *parser) needIDs() []string { return ids(p.Needs, func(x Need) string { return x.ID }) }
+func (p *parser) roles() []string {
+	return ids(p.Parties, func(x matter.Party) string { return x.Role })
+}
+func (p *parser) stepIDs() []string { return ids(p.Steps, func(x matter.Step) string { return x.ID }) }
+func (p *parser) needIDs() []string { return ids(p.Needs, func(x matter.Need) string { return x.ID }) }
 
 func ids[T any](parts []T, id func(T) string) []string {
 	out := make([]string, len(parts))
@@ -211,9 +216,9 @@ func references(n rule.Node, what string, known []string) (out []string) {
 	return out
 }
 
-func title(n rule.Node) Text {
+func title(n rule.Node) matter.Text {
 	o := n.Object("zh!", "en!")
-	return Text{ZH: o["zh"].Text(), EN: o["en"].Text()}
+	return matter.Text{ZH: o["zh"].Text(), EN: o["en"].Text()}
 }
 
 func number(n rule.Node, least, most, absent int) int {

@@ -1,51 +1,36 @@
-package matter
+package matterfile
 
 import (
 	"slices"
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/policy"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
-// Obtainer returns the department that obtains a need's material, and the purpose of its request.
-func (d Definition) Obtainer(n Need) (exchange.Dept, exchange.Purpose) {
-	for _, s := range d.Steps {
-		if s.ID == n.Step {
-			return s.Department, s.Purpose
-		}
-	}
-	return d.Lead, d.Purpose
-}
-
-// Ended reports whether the exception's last day has passed at t.
-func (e Exception) Ended(t time.Time) bool {
-	return t.In(exchange.Zone()).Format(time.DateOnly) > e.Until
-}
-
 // originKeys lists the keys of a need that only some origins have. One that ends in "!" is required.
-func originKeys(o Origin) []string {
+func originKeys(o matter.Origin) []string {
 	request := []string{"item!", "views!", "params", "basis!", "statute", "max_age_days"}
 	switch o {
-	case Exchange:
+	case matter.Exchange:
 		return append(request, "holder!", "must_exist")
-	case Deposit:
+	case matter.Deposit:
 		return append(request, "holders!", "provenance!")
-	case Upload:
+	case matter.Upload:
 		return []string{"exception"}
 	}
 	return nil
 }
 
 func (p *parser) need(n rule.Node) {
-	var origin Origin
+	var origin matter.Origin
 	n.Pairs(func(key string, value rule.Node) {
 		if key == "origin" {
-			origin = Origin(value.Word("origin", "exchange", "own", "deposit", "declared", "upload"))
+			origin = matter.Origin(value.Word("origin", "exchange", "own", "deposit", "declared", "upload"))
 		}
 	})
-	if !slices.Contains([]Origin{Exchange, Own, Deposit, Declared, Upload}, origin) {
+	if !slices.Contains([]matter.Origin{matter.Exchange, matter.Own, matter.Deposit, matter.Declared, matter.Upload}, origin) {
 		if origin == "" {
 			n.Fail("the need has no origin: add origin: exchange, own, deposit, declared or upload")
 		}
@@ -53,15 +38,15 @@ func (p *parser) need(n rule.Node) {
 	}
 	o := n.Object(append([]string{"id!", "title!", "parties!", "type!", "origin!", "optional", "step"},
 		originKeys(origin)...)...)
-	need := Need{ID: newID(o["id"], p.needIDs()), Title: title(o["title"]), Origin: origin, Type: identifier(o["type"]),
+	need := matter.Need{ID: newID(o["id"], p.needIDs()), Title: title(o["title"]), Origin: origin, Type: identifier(o["type"]),
 		Parties: references(o["parties"], "party", p.roles()), Optional: o["optional"].Bool(),
 		Step: o["step"].Word("step", p.stepIDs()...)}
 	switch origin {
-	case Exchange:
+	case matter.Exchange:
 		need.Holders = []exchange.Dept{p.holder(o["holder"], need)}
 		need.MustExist = o["must_exist"].Bool()
 		readRequest(&need, o)
-	case Deposit:
+	case matter.Deposit:
 		for _, e := range o["holders"].List() {
 			need.Holders = append(need.Holders, p.holder(e, need))
 		}
@@ -71,10 +56,10 @@ func (p *parser) need(n rule.Node) {
 		}
 		readRequest(&need, o)
 		need.Views = withDepositViews(need.Views)
-	case Upload:
+	case matter.Upload:
 		if o["exception"].Present() {
 			e := o["exception"].Object("reason!", "until!")
-			need.Exception = &Exception{Reason: e["reason"].Text(), Until: e["until"].Date().Format(time.DateOnly)}
+			need.Exception = &matter.Exception{Reason: e["reason"].Text(), Until: e["until"].Date().Format(time.DateOnly)}
 		}
 	}
 	if need.MustExist && !slices.ContainsFunc(need.Views, func(v exchange.View) bool { return !v.IsTotal() }) {
@@ -87,7 +72,7 @@ func (p *parser) need(n rule.Node) {
 	p.Needs = append(p.Needs, need)
 }
 
-func (p *parser) holder(n rule.Node, need Need) exchange.Dept {
+func (p *parser) holder(n rule.Node, need matter.Need) exchange.Dept {
 	holder := department(n)
 	switch obtainer, _ := p.Obtainer(need); {
 	case holder == "":
@@ -100,9 +85,9 @@ func (p *parser) holder(n rule.Node, need Need) exchange.Dept {
 }
 
 // readRequest reads what a need asks of its holder.
-func readRequest(need *Need, o map[string]rule.Node) {
+func readRequest(need *matter.Need, o map[string]rule.Node) {
 	need.Item = code[exchange.Item](o["item"], `an item of the form "class/name": see xinqiao catalogue list`)
-	if need.Item.Valid() && (need.Item.Class() == exchange.DepositClass) != (need.Origin == Deposit) {
+	if need.Item.Valid() && (need.Item.Class() == exchange.DepositClass) != (need.Origin == matter.Deposit) {
 		o["item"].Fail("the items deposit/NAME, and only these, have origin: deposit; change the origin or the item")
 	}
 	o["views"].Pairs(func(name string, modes rule.Node) {
@@ -125,19 +110,19 @@ func readRequest(need *Need, o map[string]rule.Node) {
 			need.Params = exchange.Params{}
 		}
 		need.Params[name] = value.Text()
-		if _, ok := resolve(need.Params[name], time.Time{}); !ok {
+		if _, ok := matter.ResolveParam(need.Params[name], time.Time{}); !ok {
 			value.Fail("%q is no period: want 2025, 2024-01/2025-12, this-year, last-year, last-month or "+
-				"last-N-months, N up to %d", need.Params[name], maxMonths)
+				"last-N-months, N up to %d", need.Params[name], matter.MaxMonths)
 		}
 	})
-	need.Basis = policy.BasisKind(o["basis"].Word("basis", string(policy.Consent), string(policy.StatutoryDuty),
-		string(policy.Deceased)))
+	need.Basis = exchange.BasisKind(o["basis"].Word("basis", string(exchange.BasisConsent), string(exchange.BasisStatutoryDuty),
+		string(exchange.BasisDeceased)))
 	for _, e := range o["statute"].List() {
 		s := e.Object("act!", "article!", "duty!")
 		need.Statute = append(need.Statute,
 			exchange.Statute{Act: s["act"].Text(), Article: s["article"].Text(), Duty: s["duty"].Text()})
 	}
-	if (need.Basis == policy.StatutoryDuty) != o["statute"].Present() && o["basis"].Present() {
+	if (need.Basis == exchange.BasisStatutoryDuty) != o["statute"].Present() && o["basis"].Present() {
 		o["basis"].Fail("statutory_duty, and no other basis, cites a statute: add or remove statute")
 	}
 	need.MaxAgeDays = number(o["max_age_days"], 1, maxAgeDays, 0)

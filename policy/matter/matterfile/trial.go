@@ -1,15 +1,16 @@
-package matter
+package matterfile
 
 import (
 	"slices"
 
 	"xinqiao/exchange"
 	"xinqiao/policy"
+	"xinqiao/policy/matter"
 )
 
 // denial returns the reasons with which the item's holder would deny the need, or none. It runs the real evaluator
 // for each of the roles and every grant, and keeps the outcome with the fewest reasons.
-func (r *review) denial(n Need, item exchange.CatalogueItem, roles []policy.Term) []exchange.Reason {
+func (r *review) denial(n matter.Need, item exchange.CatalogueItem, roles []policy.Term) []exchange.Reason {
 	f := r.idealRequest(n, item)
 	grants := grantsFor(n.Item, r.facts.Grants[Pair{Holder: f.Holder, Requester: f.Requester}])
 	var fewest []exchange.Reason
@@ -45,7 +46,7 @@ func grantsFor(item exchange.Item, all []policy.Grant) (naming []policy.Grant) {
 }
 
 // idealRequest is the need's request about an adult, with everything in order that a case or a person supplies.
-func (r *review) idealRequest(n Need, item exchange.CatalogueItem) policy.Facts {
+func (r *review) idealRequest(n matter.Need, item exchange.CatalogueItem) policy.Facts {
 	requester, purpose := r.file.Obtainer(n)
 	params := n.ParamsAt(r.facts.At)
 	unused := policy.Count{Known: true}

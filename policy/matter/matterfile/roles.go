@@ -1,4 +1,4 @@
-package matter
+package matterfile
 
 import (
 	"maps"
@@ -7,6 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/policy"
+	"xinqiao/policy/matter"
 )
 
 // childlike matches the role or title of a party who is usually a minor. A definition states no ages.
@@ -14,7 +15,7 @@ var childlike = regexp.MustCompile(`(?i)child|minor|newborn|infant|pupil|子女|
 
 // roles checks that the baseline and the lead's roster have the people whom a case needs.
 func (r *review) roles() {
-	if !slices.ContainsFunc(r.file.Needs, func(n Need) bool { return len(n.Holders) > 0 }) {
+	if !slices.ContainsFunc(r.file.Needs, func(n matter.Need) bool { return len(n.Holders) > 0 }) {
 		return
 	}
 	listed := func(role exchange.Role) bool {
@@ -22,7 +23,7 @@ func (r *review) roles() {
 	}
 	minors := Noted
 	if slices.ContainsFunc(r.file.Parties,
-		func(p Party) bool { return childlike.MatchString(p.Role + p.Title.ZH + p.Title.EN) }) {
+		func(p matter.Party) bool { return childlike.MatchString(p.Role + p.Title.ZH + p.Title.EN) }) {
 		minors = Gap
 	}
 	staffed := r.staffed

@@ -1,9 +1,10 @@
-package matter
+package matterfile
 
 import (
 	"slices"
 	"strings"
 
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -12,7 +13,7 @@ func (p *parser) steps(entries []rule.Node) {
 	var after []rule.Node
 	for _, n := range entries {
 		o := n.Object("id!", "title!", "department!", "purpose", "after", "working_days!", "optional")
-		s := Step{ID: newID(o["id"], p.stepIDs()), Title: title(o["title"]), Department: department(o["department"]),
+		s := matter.Step{ID: newID(o["id"], p.stepIDs()), Title: title(o["title"]), Department: department(o["department"]),
 			Purpose: p.Purpose, WorkingDays: number(o["working_days"], 1, MaxWorkingDays, 0),
 			Optional: o["optional"].Bool()}
 		if o["purpose"].Present() {
@@ -34,7 +35,7 @@ func (p *parser) steps(entries []rule.Node) {
 	if len(entries) == 0 || entries[0].Err() != nil {
 		return
 	}
-	if !slices.ContainsFunc(p.Steps, func(s Step) bool { return !s.Optional }) {
+	if !slices.ContainsFunc(p.Steps, func(s matter.Step) bool { return !s.Optional }) {
 		entries[0].Fail("every step is optional: make at least one required")
 	}
 	ordered, cycle := order(p.Steps)
@@ -47,7 +48,7 @@ func (p *parser) steps(entries []rule.Node) {
 }
 
 // order sorts steps with valid references topologically, or returns a cycle whose first id is repeated at its end.
-func order(steps []Step) (ordered []Step, cycle []string) {
+func order(steps []matter.Step) (ordered []matter.Step, cycle []string) {
 	done := map[string]bool{}
 	var visit func(path []string, id string) []string
 	visit = func(path []string, id string) []string {
@@ -57,7 +58,7 @@ func order(steps []Step) (ordered []Step, cycle []string) {
 		if done[id] {
 			return nil
 		}
-		s := steps[slices.IndexFunc(steps, func(s Step) bool { return s.ID == id })]
+		s := steps[slices.IndexFunc(steps, func(s matter.Step) bool { return s.ID == id })]
 		for _, earlier := range s.After {
 			if cycle := visit(append(path, id), earlier); cycle != nil {
 				return cycle

@@ -1,10 +1,12 @@
-package matter
+package matterfile
 
 import (
 	"encoding/json"
 	"reflect"
 	"slices"
 	"strings"
+
+	"xinqiao/policy/matter"
 )
 
 // Exists is the value that Provisions gives the matter and each of its parts. No setting has it.
@@ -15,12 +17,12 @@ const Exists = "\x00"
 //
 // The key "" stands for the matter itself. A party, need, form field or step has a key such as "needs.income", and its
 // settings have keys such as "needs.income views". The key "needs" has one value, which names all needs.
-func Provisions(d Definition) map[string][]string {
+func Provisions(d matter.Definition) map[string][]string {
 	all := map[string][]string{"": {Exists}, "lead": {string(d.Lead)}, "purpose": {string(d.Purpose)}}
-	addParts(all, "parties", d.Parties, func(p Party) string { return p.Role })
-	addParts(all, "needs", d.Needs, func(n Need) string { return n.ID })
-	addParts(all, "form", d.Form, func(f Field) string { return f.ID })
-	addParts(all, "steps", d.Steps, func(s Step) string { return s.ID })
+	addParts(all, "parties", d.Parties, func(p matter.Party) string { return p.Role })
+	addParts(all, "needs", d.Needs, func(n matter.Need) string { return n.ID })
+	addParts(all, "form", d.Form, func(f matter.Field) string { return f.ID })
+	addParts(all, "steps", d.Steps, func(s matter.Step) string { return s.ID })
 	return all
 }
 

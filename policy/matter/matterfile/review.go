@@ -1,4 +1,4 @@
-package matter
+package matterfile
 
 import (
 	"errors"
@@ -8,6 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/policy"
+	"xinqiao/policy/matter"
 	"xinqiao/policy/rule"
 )
 
@@ -20,7 +21,7 @@ type Facts struct {
 	Rules        map[exchange.Dept][]policy.Rule
 	Restrictions map[exchange.Dept]*policy.Restrictions
 	Grants       map[Pair][]policy.Grant
-	Published    []Definition // by all departments
+	Published    []matter.Definition // by all departments
 	// Holder returns who holds a department's item now. If it is nil, no item has moved.
 	Holder func(exchange.Dept, exchange.Item) exchange.Dept
 	// Staff has the roles of the lead's operators. If it is nil, the roster is not checked.
@@ -151,12 +152,12 @@ func (r *review) codes() {
 	}
 }
 
-func (r *review) need(n Need) {
+func (r *review) need(n matter.Need) {
 	r.listed(n.ID, "material type", n.Type, r.facts.Baseline.Materials)
-	if n.Basis == policy.Deceased {
+	if n.Basis == exchange.BasisDeceased {
 		r.deceased(n)
 	}
-	if n.Origin == Upload {
+	if n.Origin == matter.Upload {
 		r.guard(n)
 	}
 	for _, holder := range n.Holders {
@@ -171,18 +172,18 @@ func (r *review) need(n Need) {
 
 // guard refuses to ask people for a material that a department shares or keeps for reuse. It compares material
 // types, never titles.
-func (r *review) guard(n Need) {
+func (r *review) guard(n matter.Need) {
 	i := slices.IndexFunc(r.facts.Catalogue, func(c exchange.CatalogueItem) bool {
 		return c.MaterialType == n.Type && c.Sharing != exchange.NotShared
 	})
 	if i < 0 {
 		return
 	}
-	item, origin := r.facts.Catalogue[i], Exchange
+	item, origin := r.facts.Catalogue[i], matter.Exchange
 	if obtainer, _ := r.file.Obtainer(n); item.Holder == obtainer {
-		origin = Own
+		origin = matter.Own
 	} else if item.Item.Class() == exchange.DepositClass {
-		origin = Deposit
+		origin = matter.Deposit
 	}
 	const cause = "people are asked to bring %s, which %s has as %s"
 	switch e := n.Exception; {
@@ -199,7 +200,7 @@ func (r *review) guard(n Need) {
 }
 
 // request checks that the holder offers what the need asks for, and would permit it.
-func (r *review) request(n Need, holder exchange.Dept) {
+func (r *review) request(n matter.Need, holder exchange.Dept) {
 	i := slices.IndexFunc(r.facts.Catalogue, func(c exchange.CatalogueItem) bool {
 		return c.Holder == holder && c.Item == n.Item
 	})

@@ -1,4 +1,4 @@
-package matter_test
+package matterfile_test
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/policy/matter"
+	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"
 )
 
@@ -43,9 +44,9 @@ form:
   - {id: name, title: {zh: 姓名, en: Name}, party: applicant, from: household.name}
 `
 
-func parse(t *testing.T, text string) matter.File {
+func parse(t *testing.T, text string) matterfile.File {
 	t.Helper()
-	f, err := matter.Parse("m.yaml", []byte(text))
+	f, err := matterfile.Parse("m.yaml", []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,11 +106,11 @@ func TestParseErrorsNameLineAndFix(t *testing.T) {
 		{"household.name", "photo.name", 27, "no values to fill in"},
 		{"party: applicant", "party: spouse", 27, "not obtained for spouse"},
 		{"公租房", "\xb9\xab\xd7\xe2\xb7\xbf", 3, "save the file as UTF-8"},
-		{"form:\n", "form:\n" + manyFields(matter.MaxFields), 27 + matter.MaxFields, "the limit is 128"},
+		{"form:\n", "form:\n" + manyFields(matterfile.MaxFields), 27 + matterfile.MaxFields, "the limit is 128"},
 	} {
 		for _, newline := range []string{"\n", "\r\n"} {
 			text := strings.ReplaceAll(strings.Replace(sample, c.old, c.new, 1), "\n", newline)
-			_, err := matter.Parse("m.yaml", []byte(text))
+			_, err := matterfile.Parse("m.yaml", []byte(text))
 			if e, ok := errors.AsType[*rule.Error](err); !ok || e.Line != c.line || !strings.Contains(e.Msg, c.want) {
 				t.Errorf("want %q in line %d, got: %v", c.want, c.line, err)
 			}
@@ -125,12 +126,12 @@ func manyFields(n int) (text string) {
 }
 
 func TestParseBundle(t *testing.T) {
-	if _, err := matter.ParseBundle("renshe", 1, map[string][]byte{"a.yaml": []byte(sample)}); err == nil ||
+	if _, err := matterfile.ParseBundle("renshe", 1, map[string][]byte{"a.yaml": []byte(sample)}); err == nil ||
 		!strings.Contains(err.Error(), "only the lead publishes") {
 		t.Errorf("another department's matter: %v", err)
 	}
 	twice := map[string][]byte{"a.yaml": []byte(sample), "b.yaml": []byte(sample)}
-	if _, err := matter.ParseBundle("zhujian", 1, twice); err == nil ||
+	if _, err := matterfile.ParseBundle("zhujian", 1, twice); err == nil ||
 		!strings.Contains(err.Error(), "also defined in a") {
 		t.Errorf("one matter in two files: %v", err)
 	}
@@ -151,7 +152,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte(sample))
 	f.Add([]byte(strings.Replace(sample, "basis: consent", "basis: consent\n    params: {months: last-3-months}", 1)))
 	f.Fuzz(func(t *testing.T, src []byte) {
-		d, err := matter.Parse("m.yaml", src)
+		d, err := matterfile.Parse("m.yaml", src)
 		if err != nil {
 			return
 		}
@@ -175,7 +176,7 @@ func FuzzParse(f *testing.F) {
 
 func BenchmarkParse(b *testing.B) {
 	for b.Loop() {
-		if _, err := matter.Parse("m.yaml", []byte(sample)); err != nil {
+		if _, err := matterfile.Parse("m.yaml", []byte(sample)); err != nil {
 			b.Fatal(err)
 		}
 	}
