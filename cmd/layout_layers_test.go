@@ -44,7 +44,7 @@ func layers() []layer {
 		{proofs, "exchange crypto/canon crypto/cert crypto/gm crypto/rfc3161"},
 		{"ledger/...", "exchange crypto/..."},
 		{formats, logic + " exchange/internal/core/memo exchange/internal/core/strictyaml"},
-		{"exchange/peer exchange/api exchange/client exchange/internal/demodata",
+		{"exchange/peer exchange/server exchange/api exchange/client exchange/internal/demodata",
 			logic + " exchange/internal/core/fieldname exchange/internal/core/everyday exchange/internal/core/fair" +
 				" exchange/internal/core/endpoint exchange/internal/core/tracing exchange/internal/core/chunks"},
 		{"exchange/source/...", logic + folders("supply") + " ledger/durable exchange/internal/core/chunks" +
@@ -60,7 +60,7 @@ func layers() []layer {
 		{"exchange/console/internal/matching", area + folders("casework supply")},
 		{"exchange/console/internal/citizen", area + folders("citizen")},
 		{"exchange/console/...", area},
-		{"exchange/admin", shared + folders("core") + " exchange/api exchange/broker exchange/source/quality" +
+		{"exchange/admin", shared + folders("core") + " exchange/api exchange/server exchange/broker exchange/source/quality" +
 			" ledger/archive exchange/internal/privacy/recovery"},
 		{"exchange/node/... exchange/nodetest/... exchange/demo exchange/bench/..." + folders("scenario"), all},
 		{"cmd/...", all},

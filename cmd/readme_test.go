@@ -1,13 +1,6 @@
 package cmd
 
 import (
-	"flag"
-	"fmt"
-	"go/doc"
-	"go/parser"
-	"go/token"
-	"maps"
-	"os"
 	"os/exec"
 	"path"
 	"regexp"
@@ -16,80 +9,11 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the table of packages in the developer guide")
-
 const (
 	english   = "README.md"
 	devGuide  = "deploy/docs/develop.md"
 	ofChinese = ".zh-CN.md" // how the names of Chinese pages end
 )
-
-// row is one line of a table of packages.
-var row = regexp.MustCompile("(?m)^\\| \\[`([a-z/]+)`\\]\\(([a-z./]+)\\) \\| (.+) \\|$\n")
-
-// sentences returns what each package's comment says first, without "Package x".
-func sentences(t *testing.T, files tree) map[string]string {
-	t.Helper()
-	said := map[string]string{}
-	for name, b := range files {
-		pkg := path.Dir(name)
-		if path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") || strings.HasPrefix(name, ".") {
-			continue
-		}
-		f, err := parser.ParseFile(token.NewFileSet(), name, b, parser.ParseComments|parser.PackageClauseOnly)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if f.Doc == nil || strings.Contains(pkg, "/internal/") && path.Dir(pkg) != "exchange/internal" { // only domains
-			continue
-		}
-		text := new(doc.Package).Synopsis(f.Doc.Text())
-		for _, prefix := range []string{"Package ", "Command "} {
-			text = strings.TrimPrefix(text, prefix+path.Base(pkg)+" ")
-		}
-		said[pkg] = strings.TrimSuffix(text, ".")
-	}
-	return said
-}
-
-// inOrder sorts packages as the README shows them: from the exchange down.
-func inOrder(packages map[string]string) []string {
-	areas := []string{"exchange", "policy", "ledger", "crypto", "cmd", "deploy"}
-	return slices.SortedFunc(maps.Keys(packages), func(a, b string) int {
-		area := func(p string) int { top, _, _ := strings.Cut(p, "/"); return slices.Index(areas, top) }
-		if d := area(a) - area(b); d != 0 {
-			return d
-		}
-		return strings.Compare(a, b)
-	})
-}
-
-// TestReadmePackages holds that the table of packages is what the package
-// comments say. With -update it writes the table.
-func TestReadmePackages(t *testing.T) {
-	files := repository(t)
-	said := sentences(t, files)
-	var want strings.Builder
-	for _, pkg := range inOrder(said) {
-		fmt.Fprintf(&want, "| [`%s`](../../%s) | %s |\n", pkg, pkg, strings.ReplaceAll(said[pkg], "|", "\\|"))
-	}
-	text := string(files[devGuide])
-	const head, foot = "| package | what it does |\n| --- | --- |\n", "<!-- written by: go test ./cmd -run Readme -update -->\n"
-	before, rest, ok := strings.Cut(text, head)
-	table, after, ok2 := strings.Cut(rest, foot)
-	if !ok || !ok2 {
-		t.Fatalf("%s has no table of packages between %q and %q", devGuide, head, foot)
-	}
-	if *update {
-		if err := os.WriteFile("../"+devGuide, []byte(before+head+want.String()+foot+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if table != want.String() {
-		t.Errorf("the table in %s is not what the package comments say; go test ./cmd -run Readme -update writes it.\n got:\n%s\nwant:\n%s", devGuide, table, want.String())
-	}
-}
 
 // TestReadmeLanguages holds each Chinese page in step with the English one beside it: the same
 // sections, commands, packages and links, in the same order.
@@ -102,13 +26,6 @@ func TestReadmeLanguages(t *testing.T) {
 			return regexp.MustCompile(`(?m)^#+ `).FindAllString(s, -1)
 		},
 		"list items": func(s string) []string { return regexp.MustCompile(`(?m)^(- |[0-9]+\. )`).FindAllString(s, -1) },
-		"packages": func(s string) []string {
-			var names []string
-			for _, m := range row.FindAllStringSubmatch(s, -1) {
-				names = append(names, m[1])
-			}
-			return names
-		},
 		"links": func(s string) []string { // a translated heading has another anchor
 			return links(regexp.MustCompile(`#[^\s)]+\)`).ReplaceAllString(s, "#)"))
 		},

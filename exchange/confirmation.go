@@ -37,7 +37,7 @@ const (
 // Refusal is a person's no to this department: they do not agree to it getting their data
 // from the provider for these purposes.
 type Refusal struct {
-	Provider Dept
-	Subject  Subject
-	Purposes []Purpose // at least one
+	Provider Dept      `json:"provider"`
+	Subject  Subject   `json:"subject"`
+	Purposes []Purpose `json:"purposes"` // at least one
 }

@@ -62,10 +62,10 @@ func MinorsViews() []MinorsView { return []MinorsView{"agrees", "objects", "unab
 // Mandate is a written authority (授权委托书, Civil Code Art. 165): what its bearer may agree
 // to, and when.
 type Mandate struct {
-	Matter    Matter
-	Items     []Item // whose disclosure the bearer may agree to
-	NotBefore time.Time
-	NotAfter  time.Time
+	Matter    Matter    `json:"matter" cbor:"Matter"`
+	Items     []Item    `json:"items" cbor:"Items"` // whose disclosure the bearer may agree to
+	NotBefore time.Time `json:"notBefore" cbor:"NotBefore"`
+	NotAfter  time.Time `json:"notAfter" cbor:"NotAfter"`
 }
 
 // ItemView is one view of one item.

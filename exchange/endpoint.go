@@ -1,5 +1,7 @@
 package exchange
 
+import "time"
+
 // MaxEndpoints bounds the endpoints of one calling system.
 const MaxEndpoints = 64
 
@@ -52,4 +54,33 @@ func (e Endpoint) Views() []View {
 		views[i] = f.View()
 	}
 	return views
+}
+
+// An EndpointCall has the values that one call adds to an endpoint without a request template.
+type EndpointCall struct {
+	Subject     string   `json:"subject,omitempty"`     // a citizen number or a credit code
+	SubjectName string   `json:"subjectName,omitempty"` // optional; the holder then checks it
+	Operator    Operator `json:"operator,omitempty"`
+	Case        Case     `json:"case,omitempty"`
+	Authority   string   `json:"authority,omitempty"`  // the consent's ID, if the endpoint's basis is consent
+	Supervisor  Operator `json:"supervisor,omitempty"` // needed for a minor
+	// Params has the item's parameters that the endpoint does not fix.
+	Params map[string]string `json:"params,omitempty"`
+	// Expect has the value for each field in the mode Compare.
+	Expect map[string]string `json:"expect,omitempty"`
+}
+
+// An EndpointResult is how a call to an endpoint ended.
+type EndpointResult struct {
+	ID      string  // of the exchange
+	Outcome Outcome // Allowed, NoRecord or Refused
+	AsOf    time.Time
+	// Record has each field under its name in the endpoint: a string, a bool in the modes that disclose a truth, or
+	// nil for a missing value. A list has its totals here, and its rows in Rows.
+	Record    map[string]any
+	Rows      []map[string]any
+	Retain    string   // how long the values may be kept, as an ISO 8601 duration
+	Authority string   // the ID of the consent, or of the duty that the node registered
+	Reasons   []Reason // of a denial
+	Receipt   Receipt
 }

@@ -51,9 +51,9 @@ const (
 
 // Template names one version of the text of notices. A version is never changed.
 type Template struct {
-	Name    string
-	Version uint32
-	Hash    string // SM3 of its file, hexadecimal
+	Name    string `json:"name"`
+	Version uint32 `json:"version"`
+	Hash    string `json:"hash"` // SM3 of its file, hexadecimal
 }
 
 // Withholding is why a person is not told yet.
@@ -67,9 +67,9 @@ const (
 
 // Deferral withholds a notice until a date on which the reason is looked at again.
 type Deferral struct {
-	Reason     Withholding
-	Until      time.Time
-	Supervisor Operator // who approved it
+	Reason     Withholding `json:"reason"`
+	Until      time.Time   `json:"until"`
+	Supervisor Operator    `json:"supervisor"` // who approved it
 }
 
 // A RequestDeferral is a Deferral that is part of the request, so that the holder knows of it too.
@@ -80,6 +80,6 @@ type RequestDeferral struct {
 
 // Delivery is how a person was told.
 type Delivery struct {
-	Channel string // a code of the department's own list, "sms"
-	At      time.Time
+	Channel string    `json:"channel"` // a code of the department's own list, "sms"
+	At      time.Time `json:"at"`
 }

@@ -62,10 +62,10 @@ func Withdrawal(ledger, nonce string) []byte {
 
 // ToSign is what a subject signs with their own key: the bytes themselves, domain included.
 type ToSign struct {
-	Nonce      string
-	NotBefore  time.Time // of the consent, which has to be registered with it
-	Consent    []byte
-	Withdrawal []byte // to take it back, at any time
+	Nonce      string    `json:"nonce"`
+	NotBefore  time.Time `json:"notBefore"` // of the consent, which has to be registered with it
+	Consent    []byte    `json:"consent"`
+	Withdrawal []byte    `json:"withdrawal"` // to take it back, at any time
 }
 
 // SignedWithin is how long after its beginning a consent that its subject has signed can be

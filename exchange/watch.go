@@ -66,7 +66,7 @@ func (q Question) CheckWatch() *Error {
 
 // A ChangeReport is a holder's own system saying that fields of a subject's record have changed.
 type ChangeReport struct {
-	Item    Item
-	Subject Subject
-	Fields  []Field
+	Item    Item    `json:"item" cbor:"Item"`
+	Subject Subject `json:"subject" cbor:"Subject"`
+	Fields  []Field `json:"fields" cbor:"Fields"`
 }

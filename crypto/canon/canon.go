@@ -30,20 +30,21 @@ const MaxSize = 4 << 20
 // modes are the one way to write objects and the one way to read them. To make these anew each
 // time cost more than most objects do.
 var modes = struct {
-	encoding cbor.EncMode
-	decoding cbor.DecMode
-}{
-	must(cbor.CoreDetEncOptions().EncMode()),
-	must(cbor.DecOptions{
+	encoding        cbor.EncMode
+	decoding, known cbor.DecMode
+}{must(cbor.CoreDetEncOptions().EncMode()), decoding(cbor.ExtraDecErrorUnknownField), decoding(cbor.ExtraDecErrorNone)}
+
+func decoding(extra cbor.ExtraDecErrorCond) cbor.DecMode {
+	return must(cbor.DecOptions{
 		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
 		IndefLength:       cbor.IndefLengthForbidden,
 		TagsMd:            cbor.TagsForbidden,
-		ExtraReturnErrors: cbor.ExtraDecErrorUnknownField,
+		ExtraReturnErrors: extra,
 		MaxNestedLevels:   16,
 		MaxArrayElements:  1 << 17,
 		MaxMapPairs:       1 << 12,
 		UTF8:              cbor.UTF8RejectInvalid,
-	}.DecMode()),
+	}.DecMode())
 }
 
 // must is for the options above, which are right or wrong for good.
@@ -101,6 +102,15 @@ func UnmarshalFirst(b []byte, v any) (rest []byte, err error) {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	return rest, checkCanonical(b[:len(b)-len(rest)], v)
+}
+
+// UnmarshalKnown decodes the fields that v has, and skips the others. It does not check that b is canonical, so the
+// caller must authenticate b itself, for example by its hash.
+func UnmarshalKnown(b []byte, v any) error {
+	if err := modes.known.Unmarshal(b, v); err != nil {
+		return fmt.Errorf("%w: %w", ErrMalformed, err)
+	}
+	return nil
 }
 
 // comparison is a writer that compares what it is given with what is expected,

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/source/quality"
 	"xinqiao/ledger/archive"
@@ -159,8 +160,8 @@ func CheckReadable() Operation[ReadableAct, string] {
 }
 
 // ListOverdue returns the page of overdue disposals at a cursor.
-func ListOverdue() Operation[string, OverduePage] {
-	return declare[OverduePage]("/disposals", SocketUser, param[string]("cursor"))
+func ListOverdue() Operation[string, api.OverduePage] {
+	return declare[api.OverduePage]("/disposals", SocketUser, param[string]("cursor"))
 }
 
 // Dispose certifies a disposal.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/server"
 )
 
 // SystemHistory lists the recorded changes of this department's calling systems, oldest first.
@@ -20,17 +20,17 @@ type SystemChanges struct {
 
 // A SystemChange is one system as it was added, as it is after a change, or as it was before its removal.
 type SystemChange struct {
-	Index       uint64        `json:"index"` // of the ledger entry
-	Time        time.Time     `json:"time"`  // when the change took effect, by the node's clock
-	System      string        `json:"system"`
-	Change      string        `json:"change"`           // added | changed | removed
-	Fields      []string      `json:"fields,omitempty"` // changed: credentials, scopes, expires, rate, unit, endpoints
-	Credentials []string      `json:"credentials"`      // the kinds that it has: token, key, certificate
-	Scopes      []api.Scope   `json:"scopes"`
-	Expires     time.Time     `json:"expires"`
-	Rate        int           `json:"rate"`
-	Unit        exchange.Unit `json:"unit,omitempty"`
-	Endpoints   []string      `json:"endpoints,omitempty"` // the names of those in force
+	Index       uint64         `json:"index"` // of the ledger entry
+	Time        time.Time      `json:"time"`  // when the change took effect, by the node's clock
+	System      string         `json:"system"`
+	Change      string         `json:"change"`           // added | changed | removed
+	Fields      []string       `json:"fields,omitempty"` // changed: credentials, scopes, expires, rate, unit, endpoints
+	Credentials []string       `json:"credentials"`      // the kinds that it has: token, key, certificate
+	Scopes      []server.Scope `json:"scopes"`
+	Expires     time.Time      `json:"expires"`
+	Rate        int            `json:"rate"`
+	Unit        exchange.Unit  `json:"unit,omitempty"`
+	Endpoints   []string       `json:"endpoints,omitempty"` // the names of those in force
 }
 
 // A WithheldEndpoint is configured, but the node does not serve it.

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/feature"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 	"xinqiao/ledger/store"
 	"xinqiao/ledger/verify"
@@ -134,13 +134,13 @@ func (r *Replayed) Add(next Replayed) {
 
 // Caller is a system that may call, as its administrator sees it.
 type Caller struct {
-	Name         string        `json:"name"`
-	Unit         exchange.Unit `json:"unit,omitempty"`
-	Token        bool          `json:"token"`        // its token is accepted
-	Signature    bool          `json:"signature"`    // its signature is
-	Certificates int           `json:"certificates"` // of which it has to show one, if there are any
-	Scopes       []api.Scope   `json:"scopes"`
-	Ends         time.Time     `json:"ends"` // by its expiry or its last certificate
+	Name         string         `json:"name"`
+	Unit         exchange.Unit  `json:"unit,omitempty"`
+	Token        bool           `json:"token"`        // its token is accepted
+	Signature    bool           `json:"signature"`    // its signature is
+	Certificates int            `json:"certificates"` // of which it has to show one, if there are any
+	Scopes       []server.Scope `json:"scopes"`
+	Ends         time.Time      `json:"ends"` // by its expiry or its last certificate
 	// Endpoints are served. WithheldEndpoints are only configured.
 	Endpoints         []string `json:"endpoints,omitempty"`
 	WithheldEndpoints []string `json:"withheldEndpoints,omitempty"`
@@ -207,12 +207,6 @@ type CorrectionAct struct {
 	File   *exchange.CorrectionForm   `json:"file,omitempty"`
 	ID     string                     `json:"id,omitempty"` // of the one to be answered or shown
 	Answer *exchange.CorrectionRuling `json:"answer,omitempty"`
-}
-
-// OverduePage lists answers whose time is over.
-type OverduePage struct {
-	Overdue []exchange.Overdue `json:"overdue"`
-	Next    string             `json:"next,omitempty"`
 }
 
 // CopyAct asks what an annotated copy says of itself.

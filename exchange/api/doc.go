@@ -1,6 +1,5 @@
-// Package api is the HTTP face of a node for its department's own systems.
+// Package api has the contract of a node's HTTP API: openapi.yaml, the error codes, and the JSON bodies that differ
+// from the values of package exchange. The node and package client share them.
 //
-// It judges nothing: it authenticates the calling system, decodes strictly,
-// calls the broker and encodes the outcome. openapi.yaml is the contract and
-// ERRORS.md lists every code; tests hold both against this code.
+// The page types that the methods of package client return are stable. The other names may change in any release.
 package api

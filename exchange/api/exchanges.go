@@ -1,154 +1,115 @@
 package api
 
 import (
-	"cmp"
-	"errors"
-	"net/http"
-	"strconv"
-	"strings"
+	"time"
 
+	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/cases"
 )
 
-// idempotencyKey returns the request's key: 8 to 128 characters of A-Z, a-z,
-// 0-9 and ._:-
-func idempotencyKey(r *http.Request) (string, error) {
-	keys := r.Header.Values("Idempotency-Key")
-	if len(keys) == 1 && len(keys[0]) >= 8 && len(keys[0]) <= 128 && only(keys[0], "._:-") {
-		return keys[0], nil
-	}
-	return "", &exchange.Error{Kind: exchange.Invalid, Code: exchange.CodeIdempotency,
-		Msg: "there is no single Idempotency-Key header of 8 to 128 letters, digits and ._:-"}
+// Wanted is one view that is asked for. Expect is there exactly when Mode is
+// "compare".
+type Wanted struct {
+	exchange.View
+	Expect string `json:"expect,omitempty"`
 }
 
-// only reports whether s consists of ASCII letters, digits and the bytes of extra.
-func only(s, extra string) bool {
-	for i := range len(s) {
-		c := s[i]
-		ok := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
-		for j := range len(extra) {
-			ok = ok || extra[j] == c
-		}
-		if !ok {
-			return false
-		}
-	}
-	return true
+// Released is one field as it was released. Value is there exactly when Mode is
+// "value" or "mask", Holds exactly when it discloses a truth.
+type Released struct {
+	exchange.View
+	Value *string `json:"value,omitempty"`
+	Holds *bool   `json:"holds,omitempty"`
 }
 
-func pathID(r *http.Request) (string, error) {
-	id := r.PathValue("id")
-	if !exchange.ValidID(id) {
-		return "", invalid(exchange.CodeField, "", "the id in the URL is not 32 lower-case hexadecimal digits")
-	}
-	return id, nil
+// Question is the body of POST /api/v1/exchanges.
+type Question struct {
+	Holder      exchange.Dept     `json:"holder"`
+	Item        exchange.Item     `json:"item"`
+	Subject     exchange.Subject  `json:"subject"`
+	SubjectName string            `json:"subjectName,omitempty"`
+	Fields      []Wanted          `json:"fields"`
+	Params      exchange.Params   `json:"params,omitempty"`
+	Purpose     exchange.Purpose  `json:"purpose"`
+	Matter      exchange.Matter   `json:"matter"`
+	Case        exchange.Case     `json:"case"`
+	Operator    exchange.Operator `json:"operator"`
+	Supervisor  exchange.Operator `json:"supervisor,omitempty"`
+	Authority   string            `json:"authority,omitempty"`
+	Signatures  []cases.Signature `json:"signatures,omitempty"`
+
+	Deferral *exchange.RequestDeferral `json:"deferral,omitempty"`
 }
 
-func (s *server) ask(w http.ResponseWriter, r *http.Request, sys System) error {
-	key, err := idempotencyKey(r)
-	if err != nil {
-		return err
-	}
-	var q Question
-	if err := s.body(w, r, &q); err != nil {
-		return err
-	}
-	q.SubjectName = cmp.Or(normalize.Trim(q.SubjectName), q.SubjectName) // a blank name must not turn the check off
-	if err := normalize.CheckName("/subjectName", q.SubjectName); err != nil {
-		return err
-	}
-	noun := q.noun()
-	if err := noun.Check(s.cfg.PopulationOf(noun.Subject)); err != nil {
-		return err
-	}
-	if err := s.checkRequest(noun); err != nil {
-		return err
-	}
-	ask := s.cfg.Exchanges.Ask
-	if later(r) {
-		ask = s.cfg.Exchanges.AskLater
-	}
-	a, err := ask(r.Context(), sys.Name, key, noun)
-	return s.ended(w, r, a, err)
-}
-
-// later reports whether the system does not wait for what cannot be answered yet (RFC 7240).
-func later(r *http.Request) bool {
-	for _, line := range r.Header.Values("Prefer") {
-		for p := range strings.SplitSeq(line, ",") {
-			if strings.EqualFold(strings.TrimSpace(p), "respond-async") {
-				return true
+// Domain returns the exchange.Question that the JSON stands for.
+func (q Question) Domain() exchange.Question {
+	views := make([]exchange.View, len(q.Fields))
+	var expect map[exchange.Field]string
+	for i, f := range q.Fields {
+		views[i] = f.View
+		if f.Expect != "" {
+			if expect == nil {
+				expect = map[exchange.Field]string{}
 			}
+			expect[f.View.Field] = f.Expect
 		}
 	}
-	return false
+	var signatures []exchange.Signature
+	for _, s := range q.Signatures {
+		s.Value = SignatureDER(s.Value)
+		signatures = append(signatures, exchange.Signature(s))
+	}
+	return exchange.Question{Holder: q.Holder, Item: q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Views: views, Expect: expect, Purpose: q.Purpose,
+		Matter: q.Matter, Case: q.Case, Operator: q.Operator, Supervisor: q.Supervisor, Authority: q.Authority,
+		Signatures: signatures,
+		Params:     q.Params, Deferral: q.Deferral}
 }
 
-func (s *server) cancel(r call) (any, error) {
-	return Cancelled{ID: r.id}, s.cfg.Exchanges.Cancel(r.Context(), r.sys.Name, r.id)
+// Answer is how an exchange ended, when it was not denied; a denial is a
+// Problem.
+type Answer struct {
+	ID       string                    `json:"id"`
+	Outcome  string                    `json:"outcome"` // allowed, no_record or undecided
+	Holder   exchange.Dept             `json:"holder,omitempty"`
+	Item     exchange.Item             `json:"item,omitempty"`
+	AsOf     time.Time                 `json:"asOf,omitzero"`
+	IssuedAt time.Time                 `json:"issuedAt,omitzero"`
+	Fields   []Released                `json:"fields,omitempty"`
+	Retain   string                    `json:"retain,omitempty"`
+	Licence  *exchange.LicenceStanding `json:"licence,omitempty"`
+	Receipt  *Receipt                  `json:"receipt,omitempty"`
+	// Rows is present, though perhaps empty, if the rows of a list were requested.
+	Rows []ReleasedRow `json:"rows,omitzero"`
+	// Manifest is present if the item is a table.
+	Manifest *exchange.Manifest `json:"manifest,omitempty"`
 }
 
-func (s *server) answered(w http.ResponseWriter, r *http.Request, sys System) error {
-	id, err := pathID(r)
-	if err != nil {
-		return err
-	}
-	if err := s.checkResponse(r.Context(), id); err != nil {
-		return err
-	}
-	a, err := s.cfg.Exchanges.Answered(r.Context(), sys.Name, id)
-	return s.ended(w, r, a, err)
+// ReleasedRow is exchange.Row in JSON.
+type ReleasedRow struct {
+	Fields  []Released                `json:"fields"`
+	Licence *exchange.LicenceStanding `json:"licence,omitempty"`
 }
 
-// ended writes how an exchange ended, or that it has not.
-func (s *server) ended(w http.ResponseWriter, r *http.Request, a exchange.Answer, err error) error {
-	noteExchange(r, a.ID)
-	open := err == nil && a.Outcome == exchange.Undecided || err != nil && exchange.KindOf(err) == exchange.Undetermined
-	switch {
-	case open && exchange.ValidID(a.ID):
-		infoOf(r).code = exchange.CodeUnknownResult
-		h := w.Header()
-		h.Set("Location", "/api/v1/exchanges/"+a.ID)
-		h.Set("Retry-After", strconv.Itoa(retryAfter))
-		return reply(w, http.StatusAccepted, Answer{ID: a.ID, Outcome: exchange.Undecided.String(), Holder: a.Holder, Item: a.Item})
-	case err != nil:
-		return err
-	case a.Outcome == exchange.Refused:
-		s.denial(w, r, a)
-		return nil
-	}
-	if err := checkReleasable(a); err != nil {
-		return err
-	}
-	return reply(w, http.StatusOK, toAnswer(a))
+// Cancelled names an exchange whose question is not open any more.
+type Cancelled struct {
+	ID string `json:"id"`
 }
 
-// checkReleasable refuses an answer that must not be sent as a success.
-func checkReleasable(a exchange.Answer) error {
-	switch {
-	case a.Outcome != exchange.Allowed && a.Outcome != exchange.NoRecord:
-		return &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
-			Msg: "the outcome of the exchange is not known yet"}
-	case a.Receipt.Entry == "": // no release without a record: whatever gave us this is broken
-		return &exchange.Error{Kind: exchange.Internal, Code: exchange.CodeInternal, Op: "api.ended",
-			Msg: "the node could not complete the request", Err: errors.New("the response has no receipt")}
-	}
-	return nil
+// Receipt is exchange.Receipt in JSON. That type has no JSON tags, because callers store it under its field names.
+type Receipt struct {
+	Origin   string        `json:"origin"`
+	Entry    string        `json:"entry"`
+	Author   exchange.Dept `json:"author"`
+	Index    uint64        `json:"index"`
+	LeafHash string        `json:"leafHash"`
+	Time     time.Time     `json:"time"`
 }
 
-func (s *server) receipt(r call) (any, error) {
-	if err := s.checkResponse(r.Context(), r.id); err != nil {
-		return nil, err
+// SignatureDER converts a raw signature to DER. Malformed input is returned unchanged, for the broker to reject.
+func SignatureDER(value []byte) []byte {
+	if sig, err := gm.ParseClientSignature(value); err == nil {
+		return sig.ASN1()
 	}
-	a, err := s.cfg.Exchanges.Answered(r.Context(), r.sys.Name, r.id)
-	if err != nil {
-		return nil, err
-	}
-	receipt := toReceipt(a.Receipt)
-	if receipt == nil {
-		return nil, &exchange.Error{Kind: exchange.Undetermined, Code: exchange.CodeUnknownResult,
-			Msg: "the exchange has no entry yet"}
-	}
-	return receipt, nil
+	return value
 }

@@ -114,7 +114,7 @@ func (c *Client) Authority(ctx context.Context, id string) (exchange.AuthorityIn
 // withdrawn, the newest first. The department has on record that somebody looked.
 func (c *Client) Given(ctx context.Context, q exchange.GivenSearch) ([]exchange.Given, error) {
 	var found api.GivenList
-	in := api.GivenSearch{Subject: api.Subject(q.Subject), Channel: q.Channel, Officer: q.Officer, Evidence: q.Evidence}
+	in := api.GivenSearch{Subject: q.Subject, Channel: q.Channel, Officer: q.Officer, Evidence: q.Evidence}
 	if err := c.get(ctx, call{method: http.MethodPost, path: "/api/v1/authorities/search", body: in}, &found); err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (c *Client) Given(ctx context.Context, q exchange.GivenSearch) ([]exchange.
 		if err != nil {
 			return nil, err
 		}
-		covered := api.Covered{Views: g.Views}.Noun()
+		covered := api.Covered{Views: g.Views}.Domain()
 		list[i] = exchange.Given{AuthorityInfo: info, Matter: g.Matter, Case: g.Case, Purposes: g.Purposes, Views: covered.Views}
 	}
 	return list, nil
@@ -158,15 +158,15 @@ func (c *Client) Withdraw(ctx context.Context, id string, officer exchange.Opera
 func (c *Client) Notice(ctx context.Context, covered exchange.Covered, template string) (exchange.Notice, string, error) {
 	var out api.Shown
 	err := c.get(ctx, call{method: http.MethodPost, path: "/api/v1/authorities/notice", body: api.ToShow{Covered: api.CoveredBy(covered), Template: template}}, &out)
-	return exchange.Notice(out.Notice), out.Text, err
+	return out.Notice, out.Text, err
 }
 
 // ToSign returns what a subject signs with their own key to give the consent, and to take it
 // back. Register the form with the nonce, the beginning and the signature.
 func (c *Client) ToSign(ctx context.Context, f exchange.ConsentForm) (exchange.ToSign, error) {
-	var out api.ToSign
+	var out exchange.ToSign
 	err := c.get(ctx, call{method: http.MethodPost, path: "/api/v1/authorities/statement", body: fromConsent(f)}, &out)
-	return exchange.ToSign(out), err
+	return out, err
 }
 
 // TakeBack is Withdraw on a subject's own signature, with the key that gave the consent.
@@ -279,14 +279,14 @@ func (c *Client) Row(ctx context.Context, index uint64) (exchange.LedgerRow, err
 // Proof returns the inclusion proof of an entry. It is not checked here: Verify does that
 // for a receipt, and xqverify for an evidence file.
 func (c *Client) Proof(ctx context.Context, index uint64) (exchange.LedgerProof, error) {
-	var p api.Proof
+	var p exchange.LedgerProof
 	if err := c.get(ctx, call{method: http.MethodGet, path: entryPath(index) + "/proof"}, &p); err != nil {
 		return exchange.LedgerProof{}, err
 	}
 	if p.Index != index {
 		return exchange.LedgerProof{}, unreadable(errors.New("the node returned a different entry"))
 	}
-	return exchange.LedgerProof(p), nil
+	return p, nil
 }
 
 func entryPath(index uint64) string {

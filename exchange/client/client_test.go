@@ -22,8 +22,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/server"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )
@@ -293,12 +293,12 @@ var (
 func handler(t *testing.T, b *broker) http.Handler {
 	t.Helper()
 	e := gm.Emmansun()
-	h, err := api.New(api.Config{Exchanges: b, Authorities: b, Catalogue: b, Ledger: b, Notices: b, Corrections: b, Disposals: b, Licences: b, Files: b, Population: exchange.Synthetic, Explain: explain,
+	h, err := server.New(server.Config{Exchanges: b, Authorities: b, Catalogue: b, Ledger: b, Notices: b, Corrections: b, Disposals: b, Licences: b, Files: b, Population: exchange.Synthetic, Explain: explain,
 		Engine: e, CursorKey: gm.Digest{1}, Clock: func() time.Time { return noon }, Log: slog.New(slog.NewTextHandler(io.Discard, nil)),
 		Host: func(host string) bool { return host == "127.0.0.1" },
-		Systems: []api.System{{Name: "signer", Key: testKey(t).Public(), Signed: true, Expires: noon.Add(time.Hour),
-			Scopes: []api.Scope{api.ScopeExchange, api.ScopeCatalogue}}, {Name: "portal", TokenHash: e.Sum([]byte(token)), Expires: noon.Add(time.Hour),
-			Scopes: []api.Scope{api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeDuty, api.ScopeEmergency, api.ScopeCatalogue, api.ScopeLedger, api.ScopeNotice, api.ScopeCorrection, api.ScopeDisposal, api.ScopeLicence}}}})
+		Systems: []server.System{{Name: "signer", Key: testKey(t).Public(), Signed: true, Expires: noon.Add(time.Hour),
+			Scopes: []server.Scope{server.ScopeExchange, server.ScopeCatalogue}}, {Name: "portal", TokenHash: e.Sum([]byte(token)), Expires: noon.Add(time.Hour),
+			Scopes: []server.Scope{server.ScopeExchange, server.ScopeConsent, server.ScopePortal, server.ScopeDuty, server.ScopeEmergency, server.ScopeCatalogue, server.ScopeLedger, server.ScopeNotice, server.ScopeCorrection, server.ScopeDisposal, server.ScopeLicence}}}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,8 +34,10 @@ func (c *Client) silence(ctx context.Context, path string, f exchange.Refusal) (
 	return s.Until, err
 }
 
-func refusalOf(f exchange.Refusal) api.Refusal {
-	return api.Refusal{Provider: f.Provider, Subject: api.Subject(f.Subject), Purposes: append([]exchange.Purpose{}, f.Purposes...)}
+// refusalOf writes an absent list as [], which the node refuses with a clearer message than null.
+func refusalOf(f exchange.Refusal) exchange.Refusal {
+	f.Purposes = append([]exchange.Purpose{}, f.Purposes...)
+	return f
 }
 
 // Inquiries returns a page of the consents about which this department has to ask people,
@@ -50,7 +52,7 @@ func (c *Client) Inquiries(ctx context.Context, p exchange.Page) ([]exchange.Inq
 		if !exchange.ValidID(q.ID) || q.Subject.ID == "" || q.Text == "" {
 			return nil, "", unreadable(errors.New("the confirmation request has no id, subject or text"))
 		}
-		list = append(list, exchange.Inquiry{ID: q.ID, Covered: q.Noun(), Requester: q.Requester, Assurance: q.Assurance, Deputy: (*exchange.Subject)(q.Deputy),
+		list = append(list, exchange.Inquiry{ID: q.ID, Covered: q.Domain(), Requester: q.Requester, Assurance: q.Assurance, Deputy: q.Deputy,
 			AskBy: q.AskBy, Given: q.Given, Text: q.Text, TextEN: q.TextEN, Blocked: q.Blocked})
 	}
 	return list, page.Next, nil

@@ -5,18 +5,19 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/cases"
 )
 
 func fromQuestion(q exchange.Question) api.Question {
 	fields := make([]api.Wanted, len(q.Views)) // never nil: an absent list is written as [], and refused as such
 	for i, v := range q.Views {
-		fields[i] = api.Wanted{Field: api.Field(v), Expect: q.Expect[v.Field]}
+		fields[i] = api.Wanted{View: v, Expect: q.Expect[v.Field]}
 	}
-	var signatures []api.Signature
+	var signatures []cases.Signature
 	for _, s := range q.Signatures {
-		signatures = append(signatures, api.Signature(s))
+		signatures = append(signatures, cases.Signature(s))
 	}
-	return api.Question{Holder: q.Holder, Item: q.Item, Subject: api.Subject(q.Subject), SubjectName: q.SubjectName, Fields: fields, Purpose: q.Purpose, Matter: q.Matter,
+	return api.Question{Holder: q.Holder, Item: q.Item, Subject: q.Subject, SubjectName: q.SubjectName, Fields: fields, Purpose: q.Purpose, Matter: q.Matter,
 		Case: q.Case, Operator: q.Operator, Supervisor: q.Supervisor, Authority: q.Authority, Signatures: signatures,
 		Params: q.Params, Deferral: q.Deferral}
 }
@@ -25,11 +26,11 @@ func fromDeputy(d *exchange.Deputy) *api.Deputy {
 	if d == nil {
 		return nil
 	}
-	return &api.Deputy{Subject: api.Subject(d.Subject), Evidence: append([]string{}, d.Evidence...), Mandate: (*api.Mandate)(d.Mandate), MinorsView: d.MinorsView}
+	return &api.Deputy{Subject: d.Subject, Evidence: append([]string{}, d.Evidence...), Mandate: d.Mandate, MinorsView: d.MinorsView}
 }
 
 func fromConsent(f exchange.ConsentForm) api.Consent {
-	return api.Consent{Covered: api.CoveredBy(f.Covered), NotBefore: f.NotBefore, Notice: api.Notice(f.Notice), Channel: f.Channel, Signature: api.SignedBy(f.Signature), Evidence: f.Evidence,
+	return api.Consent{Covered: api.CoveredBy(f.Covered), NotBefore: f.NotBefore, Notice: f.Notice, Channel: f.Channel, Signature: api.SignedBy(f.Signature), Evidence: f.Evidence,
 		Officers: f.Officers, Guardian: fromDeputy(f.Guardian), Agent: fromDeputy(f.Agent), Representative: fromDeputy(f.Representative)}
 }
 
@@ -79,7 +80,7 @@ func toAnswer(a api.Answer) (exchange.Answer, error) {
 
 func toDisclosed(fields []api.Released) (out []exchange.Disclosed, err error) {
 	for _, f := range fields {
-		d := exchange.Disclosed{View: exchange.View(f.Field)}
+		d := exchange.Disclosed{View: f.View}
 		text := d.View.Mode == exchange.Value || d.View.Mode == exchange.Mask
 		switch {
 		case !d.View.Valid() || text != (f.Value != nil) || text == (f.Holds != nil):
@@ -94,7 +95,7 @@ func toDisclosed(fields []api.Released) (out []exchange.Disclosed, err error) {
 	return out, nil
 }
 
-func toDenial(p *denial) (exchange.Answer, error) {
+func toDenial(p *api.Problem) (exchange.Answer, error) {
 	if !exchange.ValidID(p.ID) || len(p.Reasons) == 0 {
 		return exchange.Answer{}, unreadable(errors.New("the denial has no id or no reasons"))
 	}
@@ -134,18 +135,13 @@ func toRow(r api.Row) (exchange.LedgerRow, error) {
 		Case: r.Case, Operator: r.Operator, Unit: r.Unit, Supervisor: r.Supervisor, Authority: r.Authority, Signed: r.Signed, Rule: r.Rule, Reasons: toReasons(r.Reasons), Disposed: r.Disposed, Viewing: r.Viewing}
 	out.DeferredUntil = r.DeferredUntil
 	out.Load = r.Load
+	out.Views = r.Fields
+	out.Erasure = r.Erasure
 	if r.Outcome != "" {
 		var err error
 		if out.Outcome, err = exchange.ParseOutcome(r.Outcome); err != nil {
 			return exchange.LedgerRow{}, unreadable(err)
 		}
-	}
-	for _, f := range r.Fields {
-		out.Views = append(out.Views, exchange.View(f))
-	}
-	if r.Erasure != nil {
-		gone := exchange.Erasure(*r.Erasure)
-		out.Erasure = &gone
 	}
 	return out, nil
 }

@@ -19,7 +19,7 @@ func (c *Client) Deposit(ctx context.Context, key string, f exchange.DepositForm
 
 // Deposits lists a person's deposits at this department, newest first. The node audits the read.
 func (c *Client) Deposits(ctx context.Context, q exchange.GivenSearch) ([]exchange.Deposit, error) {
-	in := api.GivenSearch{Subject: api.Subject(q.Subject), Channel: q.Channel, Officer: q.Officer, Evidence: q.Evidence}
+	in := api.GivenSearch{Subject: q.Subject, Channel: q.Channel, Officer: q.Officer, Evidence: q.Evidence}
 	var list api.DepositList
 	err := c.get(ctx, call{method: http.MethodPost, path: "/api/v1/deposits/search", body: in}, &list)
 	return list.Deposits, err

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/server"
 )
 
 // brittle is a file whose connection breaks off after each two bytes.
@@ -24,7 +24,7 @@ func (f brittle) WriteFrom(_ context.Context, w io.Writer, from int64) error {
 	return errors.New("the connection broke off")
 }
 
-func (b *broker) Copy(_ context.Context, _, _ string, _ exchange.Field) (api.Copy, error) {
+func (b *broker) Copy(_ context.Context, _, _ string, _ exchange.Field) (server.Copy, error) {
 	return brittle{}, b.next()
 }
 

@@ -17,6 +17,7 @@ import (
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/matches"
 )
 
@@ -79,9 +80,9 @@ func MatchSignature(m matches.Match, by exchange.Operator, key httpsig.Key, now 
 // SignMatch submits one signature or both. The node starts the match as soon as it has both. A match that is
 // waiting after a failure retries at once, also without a signature.
 func (c *Client) SignMatch(ctx context.Context, id string, signatures ...exchange.Signature) (matches.Match, error) {
-	in := api.MatchSignatures{Signatures: []api.Signature{}}
+	in := api.MatchSignatures{Signatures: []cases.Signature{}}
 	for _, s := range signatures {
-		in.Signatures = append(in.Signatures, api.Signature(s))
+		in.Signatures = append(in.Signatures, cases.Signature(s))
 	}
 	return c.match(ctx, call{method: http.MethodPost, path: matchPath(id) + "/signatures", body: in, writes: true})
 }

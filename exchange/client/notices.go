@@ -44,13 +44,13 @@ func (c *Client) DueNotices(ctx context.Context, p exchange.Page) ([]exchange.Ow
 // DeliverNotice says that the person was told about the exchange. To say the same again
 // is safe.
 func (c *Client) DeliverNotice(ctx context.Context, id string, d exchange.Delivery) (exchange.OwedNotice, error) {
-	return c.notice(ctx, id, "/delivery", api.Delivery(d))
+	return c.notice(ctx, id, "/delivery", d)
 }
 
 // DeferNotice withholds the notice about the exchange until a date, on which it is due
 // again.
 func (c *Client) DeferNotice(ctx context.Context, id string, d exchange.Deferral) (exchange.OwedNotice, error) {
-	return c.notice(ctx, id, "/deferral", api.Deferral(d))
+	return c.notice(ctx, id, "/deferral", d)
 }
 
 func (c *Client) notice(ctx context.Context, id, what string, body any) (exchange.OwedNotice, error) {
@@ -65,13 +65,10 @@ func toNotice(n api.OwedNotice) (exchange.OwedNotice, error) {
 	if !exchange.ValidID(n.ID) || n.State == "" || n.Subject.ID == "" || n.Text == "" {
 		return exchange.OwedNotice{}, unreadable(errors.New("the notice has no id, state, subject or text"))
 	}
-	out := exchange.OwedNotice{ID: n.ID, State: n.State, Due: n.Due, Subject: exchange.Subject(n.Subject), Guardian: (*exchange.Subject)(n.Guardian), Agent: (*exchange.Subject)(n.Agent), Relative: (*exchange.Subject)(n.Relative),
-		Holder: n.Holder, Requester: n.Requester, Unit: n.Unit, Item: n.Item, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: n.Basis,
-		At: n.At, Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: exchange.Template(n.Template), Text: n.Text, TextEN: n.TextEN, Blocked: n.Blocked,
-		Deferral: (*exchange.Deferral)(n.Deferral), Deferred: n.Deferred, Delivery: (*exchange.Delivery)(n.Delivery),
-		Exchanges: n.Exchanges}
-	for _, f := range n.Fields {
-		out.Views = append(out.Views, exchange.View(f))
-	}
-	return out, nil
+	return exchange.OwedNotice{ID: n.ID, State: n.State, Due: n.Due, Subject: n.Subject, Guardian: n.Guardian,
+		Agent: n.Agent, Relative: n.Relative, Holder: n.Holder, Requester: n.Requester, Unit: n.Unit, Item: n.Item,
+		Views: n.Fields, Outcome: n.Outcome, Purpose: n.Purpose, Matter: n.Matter, Case: n.Case, Basis: n.Basis,
+		At: n.At, Retain: n.Retain, Receipt: toReceipt(n.Receipt), Template: n.Template, Text: n.Text,
+		TextEN: n.TextEN, Blocked: n.Blocked, Deferral: n.Deferral, Deferred: n.Deferred, Delivery: n.Delivery,
+		Exchanges: n.Exchanges}, nil
 }

@@ -11,9 +11,6 @@ import (
 	"xinqiao/exchange/api"
 )
 
-// denial is the problem document of an exchange that ended in a denial.
-type denial = api.Problem
-
 // kinds is the API's table of statuses, read backwards. Where a status has
 // several kinds the document says which; the first stands when it does not.
 func kinds(status int) []exchange.Kind {

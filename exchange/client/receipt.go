@@ -5,10 +5,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"time"
 
+	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/merkle"
 )
@@ -31,13 +32,12 @@ func (c *Client) Verify(ctx context.Context, r exchange.Receipt, members map[exc
 }
 
 func proven(e gm.Engine, r exchange.Receipt, p exchange.LedgerProof, members map[exchange.Dept]gm.PublicKey) error {
-	leaf, entry, err := ledger.DecodeLeaf(p.Leaf)
-	if err != nil {
-		return err
-	}
 	hash := merkle.LeafHash(e, p.Leaf)
-	if hex.EncodeToString(hash[:]) != r.LeafHash || entry.ID.String() != r.Entry || entry.Author != r.Author || !leaf.At().Equal(r.Time) || leaf.Result != ledger.Committed {
-		return errors.New("the entry does not match the receipt")
+	if hex.EncodeToString(hash[:]) != r.LeafHash {
+		return errors.New("the entry's hash does not match the receipt")
+	}
+	if err := checkLeaf(p.Leaf, r); err != nil {
+		return err
 	}
 	note, err := checkpoint.Parse([]byte(p.Checkpoint))
 	if err != nil {
@@ -62,4 +62,32 @@ func proven(e gm.Engine, r exchange.Receipt, p exchange.LedgerProof, members map
 	}
 	_, err = checkpoint.Verify([]gm.Engine{e}, note, keys, checkpoint.Quorum(len(keys)))
 	return err
+}
+
+// checkLeaf compares a receipt with the fields of a leaf that it repeats; ledger/FORMAT.md defines their keys. The
+// other fields are skipped, so that the library can verify the entries of a newer node.
+func checkLeaf(raw []byte, r exchange.Receipt) error {
+	const committed = 1
+	var leaf struct {
+		Entry  []byte `cbor:"1,keyasint"`
+		Time   int64  `cbor:"4,keyasint"`
+		Result uint8  `cbor:"5,keyasint"`
+	}
+	if err := canon.UnmarshalKnown(raw, &leaf); err != nil {
+		return err
+	}
+	var entry struct {
+		ID     []byte        `cbor:"3,keyasint"`
+		Author exchange.Dept `cbor:"4,keyasint"`
+	}
+	if err := canon.UnmarshalKnown(leaf.Entry, &entry); err != nil {
+		return err
+	}
+	if leaf.Result != committed {
+		return errors.New("the entry did not take effect")
+	}
+	if hex.EncodeToString(entry.ID) != r.Entry || entry.Author != r.Author || !time.UnixMilli(leaf.Time).Equal(r.Time) {
+		return errors.New("the entry does not match the receipt")
+	}
+	return nil
 }

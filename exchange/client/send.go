@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/api"
 )
 
 // Limits of what is read, in bytes, and of the wait between two attempts.
@@ -36,6 +37,7 @@ type call struct {
 	body         any
 	piece        []byte // sent as it is, in place of body
 	pieceType    string // its Content-Type; empty means application/octet-stream
+	accept       string // the Accept header, if the route needs one
 	media        string // of a successful response; empty means JSON
 	limit        int64  // of a successful response; 0 means maxJSON
 	writes       bool   // a call that broke off may have had its effect
@@ -45,13 +47,14 @@ type call struct {
 // response is a successful response, or a 202 of a call that pends.
 type response struct {
 	status int
+	header http.Header
 	body   []byte
 }
 
 // attempt is how one attempt ended.
 type attempt struct {
 	response
-	denial *denial         // of an exchange; then err is nil
+	denial *api.Problem    // of an exchange; then err is nil
 	err    *exchange.Error //
 	after  time.Duration   // what the node asks to wait
 	again  bool            // the same request may succeed later
@@ -118,6 +121,9 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 			Msg: "cannot build the request", Err: err}}
 	}
 	req.Header.Set("Accept-Language", c.lang)
+	if in.accept != "" {
+		req.Header.Set("Accept", in.accept)
+	}
 	if in.body != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
@@ -157,7 +163,7 @@ func (c *Client) send(ctx context.Context, base string, in call, raw []byte) att
 			Msg: "the node's response exceeds this client's size limit", Hint: "request fewer results at once"}}
 	}
 	got, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
-	a := attempt{response: response{status: res.StatusCode, body: body}, after: retryAfter(res)}
+	a := attempt{response: response{status: res.StatusCode, header: res.Header, body: body}, after: retryAfter(res)}
 	switch {
 	case !good:
 		if a.refuse(in, body, got == media); c.sign != nil {

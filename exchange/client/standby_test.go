@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/server"
 )
 
 // A host speaks HTTP/2, as a node does. While it is frozen, it accepts connections and sends nothing.
@@ -71,7 +71,7 @@ func dialPair(first, second *host) *client.Client {
 
 func TestStandbyRefusalMovesTheClient(t *testing.T) {
 	t.Parallel()
-	refuse, err := api.Refuse(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby},
+	refuse, err := server.Refuse(&exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeStandby},
 		slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

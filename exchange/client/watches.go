@@ -37,8 +37,7 @@ func (c *Client) CancelWatch(ctx context.Context, id string) (w exchange.Watch, 
 
 // ReportChange tells this department's node that a record has changed; key is as with Ask.
 func (c *Client) ReportChange(ctx context.Context, key string, r exchange.ChangeReport) error {
-	body := api.ChangeReport{Item: r.Item, Subject: api.Subject(r.Subject),
-		Fields: append([]exchange.Field{}, r.Fields...)}
-	return c.get(ctx, call{method: http.MethodPost, path: "/api/v1/changes", key: key, body: body, writes: true},
+	r.Fields = append([]exchange.Field{}, r.Fields...)
+	return c.get(ctx, call{method: http.MethodPost, path: "/api/v1/changes", key: key, body: r, writes: true},
 		&struct{}{})
 }

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/server"
 )
 
 // plainEndpoint has a statutory duty as its basis, so that a caller needs no other call before it.
@@ -71,7 +71,7 @@ func endpointSamples(people *Population) []endpointSample {
 }
 
 func (e endpointSample) call() (path string, header http.Header, body []byte, err error) {
-	return api.EndpointCall(system, e.endpoint, map[string]string{"subject": e.subject.ID, "subject.name": e.name,
+	return server.EndpointCall(system, e.endpoint, map[string]string{"subject": e.subject.ID, "subject.name": e.name,
 		"operator": string(e.operator), "case": "SB-2026-" + e.endpoint.Name})
 }
 

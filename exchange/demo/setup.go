@@ -19,9 +19,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/loopback"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/server"
 	"xinqiao/exchange/source/vault"
 	"xinqiao/ledger"
 	"xinqiao/policy"
@@ -325,10 +325,10 @@ func (f *founder) config(dept exchange.Dept, ports []string, token string) node.
 			{ID: supervisor, Role: policy.Supervisor},
 			{ID: snooper, Role: "case_handler"}},
 		Systems: []node.System{{Name: system, Token: fmt.Sprintf("%x", f.engine.Sum([]byte(token))), Expires: f.now.Add(year).Format(time.RFC3339),
-			Scopes: []api.Scope{api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeDuty, api.ScopeEmergency,
-				api.ScopeCatalogue, api.ScopeLedger, api.ScopeNotice, api.ScopeCorrection, api.ScopeDisposal,
-				api.ScopeLicence,
-				api.ScopeChange, api.ScopeBlock}}},
+			Scopes: []server.Scope{server.ScopeExchange, server.ScopeConsent, server.ScopePortal, server.ScopeDuty, server.ScopeEmergency,
+				server.ScopeCatalogue, server.ScopeLedger, server.ScopeNotice, server.ScopeCorrection, server.ScopeDisposal,
+				server.ScopeLicence,
+				server.ScopeChange, server.ScopeBlock}}},
 		Engine: f.name, LogLevel: "info"}
 }
 

@@ -268,10 +268,10 @@ func (s *story) suggest(zh, en, command string) {
 
 // writeRequest writes a request as the body that the API takes.
 func (s *story) writeRequest(name string, q exchange.Question) error {
-	wire := api.Question{Holder: q.Holder, Item: q.Item, Subject: api.Subject{Kind: q.Subject.Kind, ID: q.Subject.ID}, SubjectName: q.SubjectName, Purpose: q.Purpose,
+	wire := api.Question{Holder: q.Holder, Item: q.Item, Subject: exchange.Subject{Kind: q.Subject.Kind, ID: q.Subject.ID}, SubjectName: q.SubjectName, Purpose: q.Purpose,
 		Matter: q.Matter, Case: q.Case, Operator: q.Operator, Authority: q.Authority}
 	for _, v := range q.Views {
-		wire.Fields = append(wire.Fields, api.Wanted{Field: api.Field(v)})
+		wire.Fields = append(wire.Fields, api.Wanted{View: v})
 	}
 	return s.writeJSON(name, wire)
 }

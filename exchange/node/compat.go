@@ -9,6 +9,7 @@ import (
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/node/internal/editing/publish"
@@ -43,7 +44,7 @@ type (
 	NoticeInfo        = admin.NoticeInfo
 	NoticePage        = admin.NoticePage
 	Ordered           = admin.Ordered
-	OverduePage       = admin.OverduePage
+	OverduePage       = api.OverduePage
 	Pruned            = admin.Pruned
 	Published         = admin.Published
 	Refused           = admin.Refused

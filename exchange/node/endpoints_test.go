@@ -16,11 +16,11 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/server"
 	"xinqiao/policy/misuse"
 )
 
@@ -85,7 +85,7 @@ func (c endpointCaller) prepare(t testing.TB, name, key string, q exchange.Quest
 	t.Helper()
 	endpoints := housingEndpoints()
 	config := endpoints[slices.IndexFunc(endpoints, func(e exchange.Endpoint) bool { return e.Name == name })]
-	path, header, body, err := api.EndpointCall(c.system, config, map[string]string{"subject": q.Subject.ID,
+	path, header, body, err := server.EndpointCall(c.system, config, map[string]string{"subject": q.Subject.ID,
 		"operator": string(q.Operator), "case": string(q.Case), "authority": q.Authority})
 	check(t, err)
 	req := got(http.NewRequestWithContext(t.Context(), http.MethodPost, c.Site(demo.Zhujian).URL+path,

@@ -21,10 +21,10 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/server"
 )
 
 func TestOutsideClients(t *testing.T) {
@@ -65,7 +65,7 @@ func newGateway(t *testing.T, n *network) *gateway {
 			t.Fatalf("%v: %s", err, out)
 		}
 		systems = append(systems, node.System{Name: name, Certificates: []string{g.file(name + ".pem")},
-			Scopes: []api.Scope{api.ScopeCatalogue}, Expires: n.Config(t, demo.Zhujian).Systems[0].Expires})
+			Scopes: []server.Scope{server.ScopeCatalogue}, Expires: n.Config(t, demo.Zhujian).Systems[0].Expires})
 	}
 	if err := os.WriteFile(g.file("ca.pem"), n.WebCA, 0o600); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/jobs"
@@ -29,6 +28,7 @@ import (
 	"xinqiao/exchange/node/internal/standby"
 	"xinqiao/exchange/node/internal/status"
 	"xinqiao/exchange/node/internal/systemlog"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 )
 
@@ -45,7 +45,7 @@ type Node struct {
 	pair      pair
 	backlog   *backlog
 	service   *service.Service
-	api       *api.Handler
+	api       *server.Handler
 	front     assemble.Frontends
 	metrics   *metrics.Registry
 	monitor   *status.Monitor

@@ -8,7 +8,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/expiry"
@@ -16,6 +15,7 @@ import (
 	"xinqiao/exchange/node/internal/metrics"
 	"xinqiao/exchange/node/internal/standby"
 	"xinqiao/exchange/node/internal/status"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 )
 
@@ -129,9 +129,9 @@ func (p *pair) elsewhere() error {
 func (p *pair) runPassive(ctx context.Context) error {
 	n, h := p.node, p.node.host
 	n.metrics = metrics.New(h.ID.Engine.Name(), n.sample)
-	n.expiries = expiry.New(h, nil, func() []api.System { return nil })
+	n.expiries = expiry.New(h, nil, func() []server.System { return nil })
 	n.monitor = status.New(h, n.cluster, n.problems, n.expiries)
-	refuse, err := api.Refuse(p.unavailable(), h.Log)
+	refuse, err := server.Refuse(p.unavailable(), h.Log)
 	if err != nil {
 		return err
 	}

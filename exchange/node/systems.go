@@ -9,10 +9,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/casework"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/service"
+	"xinqiao/exchange/server"
 )
 
 // Systems returns who may call now, whatever the configuration's file says by now.
@@ -36,12 +36,12 @@ func endpointNames(endpoints []exchange.Endpoint) (names []string) {
 // mayAsk reports whether a system could put a question now.
 func (n *Node) mayAsk(system string) bool {
 	systems := slices.Concat(n.restored.systems.Load().Waiting, n.api.Systems())
-	return casework.IsCounter(system) || slices.ContainsFunc(systems, func(s api.System) bool {
-		return s.Name == system && slices.Contains(s.Scopes, api.ScopeExchange) && n.host.Clock().Before(s.Ends())
+	return casework.IsCounter(system) || slices.ContainsFunc(systems, func(s server.System) bool {
+		return s.Name == system && slices.Contains(s.Scopes, server.ScopeExchange) && n.host.Clock().Before(s.Ends())
 	})
 }
 
-func systemNames(lists ...[]api.System) (names []string) {
+func systemNames(lists ...[]server.System) (names []string) {
 	for _, s := range slices.Concat(lists...) {
 		names = append(names, s.Name)
 	}
@@ -49,14 +49,14 @@ func systemNames(lists ...[]api.System) (names []string) {
 }
 
 // anyReportsChanges reports whether one of the systems could report a change now.
-func anyReportsChanges(systems []api.System, now time.Time) bool {
-	return slices.ContainsFunc(systems, func(s api.System) bool {
-		return slices.Contains(s.Scopes, api.ScopeChange) && now.Before(s.Ends())
+func anyReportsChanges(systems []server.System, now time.Time) bool {
+	return slices.ContainsFunc(systems, func(s server.System) bool {
+		return slices.Contains(s.Scopes, server.ScopeChange) && now.Before(s.Ends())
 	})
 }
 
 // systemsEnd returns when the first system cannot call any more, the zero time without any.
-func systemsEnd(systems []api.System) (first time.Time) {
+func systemsEnd(systems []server.System) (first time.Time) {
 	for _, s := range systems {
 		if end := s.Ends(); first.IsZero() || end.Before(first) {
 			first = end
@@ -129,9 +129,9 @@ func (n *Node) applySystems(cfg host.Config, confirmed string) (admin.SystemsCha
 	return c, nil
 }
 
-func compareSystems(before, next []api.System, cfg host.Config) (c admin.SystemsChange) {
-	find := func(list []api.System, name string) int {
-		return slices.IndexFunc(list, func(s api.System) bool { return s.Name == name })
+func compareSystems(before, next []server.System, cfg host.Config) (c admin.SystemsChange) {
+	find := func(list []server.System, name string) int {
+		return slices.IndexFunc(list, func(s server.System) bool { return s.Name == name })
 	}
 	for _, s := range next {
 		if i := find(before, s.Name); i < 0 {

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/assemble"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/upgrade"
+	"xinqiao/exchange/server"
 )
 
 // runUpgradeMode returns when the node is out of upgrade mode or ctx has ended. Meanwhile it does the one part of a
@@ -46,7 +46,7 @@ func afterUpgrade(h *host.Host, job assemble.Job) assemble.Job {
 
 // closedForUpgrade returns a handler that refuses all requests in upgrade mode, and otherwise passes them to pages.
 func closedForUpgrade(h *host.Host, pages http.Handler) (http.Handler, error) {
-	refuse, err := api.Refuse(upgrade.Error(), h.Log)
+	refuse, err := server.Refuse(upgrade.Error(), h.Log)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case !h.Upgrade.Active():

@@ -13,7 +13,6 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/privacy/notice"
@@ -24,6 +23,7 @@ import (
 	"xinqiao/exchange/node/internal/proxy"
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/status"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )
@@ -48,10 +48,10 @@ func (n *Node) configureFrontends() error {
 		cosigned, _, _ := h.Ledger.Checkpoint() // 0 before the first
 		return audit.NodeState{Problems: n.problems(), Entries: h.Ledger.Size(), Cosigned: cosigned}
 	}
-	n.expiries = expiry.New(h, n.people, func() []api.System { return n.api.Systems() })
+	n.expiries = expiry.New(h, n.people, func() []server.System { return n.api.Systems() })
 	n.monitor = status.New(h, n.cluster, n.problems, n.expiries)
 	n.front = assemble.Frontends{Admin: n.adminServer(), Routes: http.NewServeMux(),
-		API: n.service.WithBackends(api.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
+		API: n.service.WithBackends(server.Config{Host: h.ReachedAs, Explain: n.explain, Population: h.Config.Population,
 			Engine: h.ID.Engine, Clock: h.Clock, Log: h.Log, CursorKey: cursorKey, Observe: n.metrics.ObserveRequest,
 			Unavailable: n.blocked, Remark: n.restored.remark, DepartmentName: n.departmentName,
 			AcceptedBases: n.broker.Party().AcceptedBases, StorageErr: h.Store.Err}),
@@ -74,7 +74,7 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	if err := n.configureFrontends(); err != nil {
 		return err
 	}
-	if n.api, err = api.New(n.front.API); err != nil {
+	if n.api, err = server.New(n.front.API); err != nil {
 		return err
 	}
 	if _, err := n.applySystems(h.Config, ""); err != nil { // nothing can reload yet
@@ -88,7 +88,7 @@ func (n *Node) openWeb(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	docs, mux := api.Docs(), n.front.Routes
+	docs, mux := server.Docs(), n.front.Routes
 	mux.Handle("GET /{$}", http.RedirectHandler("/console/", http.StatusSeeOther))
 	mux.Handle("GET /docs", docs)
 	mux.Handle("GET /docs.css", docs)

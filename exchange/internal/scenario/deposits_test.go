@@ -380,7 +380,7 @@ func depositsUnmarked(t *testing.T, c *nodetest.Cluster) {
 // depositsOnHold searches while a restore has lost the husband's deposit, and then confirms the hold.
 func depositsOnHold(t *testing.T, c *nodetest.Cluster, item exchange.Item) {
 	search := func(who exchange.Subject) (int, string) {
-		form := api.GivenSearch{Subject: api.Subject(who), Channel: "window", Officer: "op-0417"}
+		form := api.GivenSearch{Subject: who, Channel: "window", Officer: "op-0417"}
 		status, body := c.Call(t, demo.Renshe, "POST", "/api/v1/deposits/search", "", must(json.Marshal(form))(t))
 		return status, string(body)
 	}

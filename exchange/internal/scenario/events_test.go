@@ -27,7 +27,6 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/core/event"
@@ -35,6 +34,7 @@ import (
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest"
 	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/server"
 )
 
 // eventsWorld is a cluster in which zhujian has three more systems: sms, other, and a unit's township.
@@ -128,28 +128,28 @@ func (w eventsWorld) system(name string) *client.Client {
 
 func eventsStart(t *testing.T) eventsWorld {
 	receiver := &eventsReceiver{}
-	server := httptest.NewTLSServer(receiver)
-	t.Cleanup(server.Close) // after the nodes have stopped
+	hooks := httptest.NewTLSServer(receiver)
+	t.Cleanup(hooks.Close) // after the nodes have stopped
 	collector := receiver.collectSyslog(t)
 	w := eventsWorld{nodetest.NewTLS13(t), t, receiver} // webhooks are verified by the real clock
 	w.writeSecrets(eventsSecret(1))
-	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: hooks.Certificate().Raw})
 	w.must(os.WriteFile(filepath.Join(w.NodeDir(demo.Zhujian), "hook.pem"), ca, 0o600))
 
 	hook := func(path string) *node.Webhook {
-		return &node.Webhook{URL: server.URL + path, SecretFile: "hook.secret", CA: "hook.pem"}
+		return &node.Webhook{URL: hooks.URL + path, SecretFile: "hook.secret", CA: "hook.pem"}
 	}
 	w.configure(demo.Zhujian, func(cfg *node.Config) {
-		add := func(name string, unit exchange.Unit, hook *node.Webhook, scopes ...api.Scope) {
+		add := func(name string, unit exchange.Unit, hook *node.Webhook, scopes ...server.Scope) {
 			cfg.Systems = append(cfg.Systems, node.System{Name: name, Unit: unit, Scopes: scopes, Webhook: hook,
 				Token: fmt.Sprintf("%x", gm.Emmansun().Sum([]byte("token-of-"+name))), Expires: cfg.Systems[0].Expires})
 		}
 		cfg.Operators = append(cfg.Operators, node.Operator{ID: "op-east", Role: "case_handler", Unit: "east"})
 		cfg.Systems[0].Webhook = hook("/ok")
 		cfg.Syslog = collector
-		add("sms", "", hook("/hang"), api.ScopeNotice)
-		add("other", "", nil, api.ScopeExchange)
-		add("township", "east", nil, api.ScopeExchange, api.ScopeConsent, api.ScopePortal, api.ScopeNotice)
+		add("sms", "", hook("/hang"), server.ScopeNotice)
+		add("other", "", nil, server.ScopeExchange)
+		add("township", "east", nil, server.ScopeExchange, server.ScopeConsent, server.ScopePortal, server.ScopeNotice)
 	})
 	w.configure(demo.Minzheng, func(cfg *node.Config) { cfg.CallBacks, cfg.Syslog = new(uint8(100)), collector })
 	w.Start(t, demo.Gongan, demo.Minzheng, demo.Zhujian, demo.Renshe)

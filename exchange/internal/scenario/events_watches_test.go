@@ -12,13 +12,13 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
 	"xinqiao/exchange/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
 	"xinqiao/exchange/node"
 	"xinqiao/exchange/nodetest/wait"
 	"xinqiao/exchange/rejudge"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )
@@ -152,7 +152,7 @@ func eventsWatchWithoutReporter(w eventsWorld, insurance func(bool, uint32) (exc
 	before := must(os.ReadFile(w.Site(demo.Renshe).Config))(w.t)
 	w.configure(demo.Renshe, func(cfg *node.Config) {
 		for i, s := range cfg.Systems {
-			cfg.Systems[i].Scopes = slices.DeleteFunc(s.Scopes, func(s api.Scope) bool { return s == api.ScopeChange })
+			cfg.Systems[i].Scopes = slices.DeleteFunc(s.Scopes, func(s server.Scope) bool { return s == server.ScopeChange })
 		}
 	})
 	must(holder.ReloadSystems(ctx))(w.t)

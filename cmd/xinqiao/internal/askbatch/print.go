@@ -58,7 +58,7 @@ func printRows(w io.Writer, r Result) error {
 // fieldCells returns the name and the value of each field. A predicate stands in place of its field's name.
 func fieldCells(prefix string, fields []api.Released) (cells [][2]string) {
 	for _, f := range fields {
-		cell := [2]string{prefix + string(f.Field.Field), ""}
+		cell := [2]string{prefix + string(f.View.Field), ""}
 		if f.Value != nil {
 			cell[1] = *f.Value
 		} else if f.Holds != nil {

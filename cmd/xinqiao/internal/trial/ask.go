@@ -51,11 +51,11 @@ func statutes(citation string) []exchange.Statute {
 
 // scope is the body of the notice call, and the common part of a consent and a duty.
 func (q Query) scope(number exchange.Case) api.Covered {
-	c := api.Covered{Provider: Holder, Subject: api.Subject(q.Subject), Matter: matter, Case: number,
+	c := api.Covered{Provider: Holder, Subject: q.Subject, Matter: matter, Case: number,
 		Purposes: []exchange.Purpose{Purpose}, NotAfter: time.Now().AddDate(0, 0, 30).Truncate(time.Second),
 		MaxReads: max(q.Reads, 1)}
 	for _, v := range q.Views {
-		c.Views = append(c.Views, api.ConsentView{Item: q.Item, Field: api.Field(v)})
+		c.Views = append(c.Views, api.ConsentView{Item: q.Item, View: v})
 	}
 	if len(q.Params) > 0 {
 		c.Params = map[exchange.Item]exchange.Params{q.Item: q.Params}
@@ -68,10 +68,10 @@ func (q Query) duty(scope api.Covered) api.Duty {
 }
 
 func (q Query) request(number exchange.Case, authority string) api.Question {
-	request := api.Question{Holder: Holder, Item: q.Item, Subject: api.Subject(q.Subject), Params: q.Params,
+	request := api.Question{Holder: Holder, Item: q.Item, Subject: q.Subject, Params: q.Params,
 		Purpose: Purpose, Matter: matter, Case: number, Operator: "op-1", Authority: authority}
 	for _, v := range q.Views {
-		request.Fields = append(request.Fields, api.Wanted{Field: api.Field(v)})
+		request.Fields = append(request.Fields, api.Wanted{View: v})
 	}
 	return request
 }
@@ -91,7 +91,7 @@ func (t Trial) consent(scope api.Covered, notice json.RawMessage) (consent, erro
 	if population == exchange.Synthetic {
 		id = digits + string(exchange.CitizenCheck(digits[:16]+"2"))
 	}
-	c.Representative = &api.Deputy{Subject: api.Subject{Kind: exchange.Person, ID: id}, Evidence: c.Evidence}
+	c.Representative = &api.Deputy{Subject: exchange.Subject{Kind: exchange.Person, ID: id}, Evidence: c.Evidence}
 	return c, err
 }
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/lang"
+	"xinqiao/exchange/server"
 )
 
 // Curl returns a curl command up to its own options, which connects to the requester's API. It writes the token's
@@ -30,7 +30,7 @@ func (t Trial) Curl() (string, error) {
 
 // EndpointCurl returns the shell command that calls an endpoint with the values.
 func (t Trial) EndpointCurl(e exchange.Endpoint, values map[string]string, language lang.Language) (string, error) {
-	path, headers, body, callErr := api.EndpointCall(System, e, values)
+	path, headers, body, callErr := server.EndpointCall(System, e, values)
 	url, urlErr := t.URL(Requester)
 	curl, curlErr := t.Curl()
 	if err := errors.Join(callErr, urlErr, curlErr); err != nil {

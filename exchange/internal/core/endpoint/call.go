@@ -47,26 +47,14 @@ func (e *Endpoint) NewCall() *Call {
 	return &Call{endpoint: e, values: map[string]string{}, places: map[string]string{}}
 }
 
-// Plain is the body of a call to an endpoint without a template for it.
-type Plain struct {
-	Subject     string            `json:"subject,omitempty"`
-	SubjectName string            `json:"subjectName,omitempty"`
-	Operator    string            `json:"operator,omitempty"`
-	Case        string            `json:"case,omitempty"`
-	Authority   string            `json:"authority,omitempty"`
-	Supervisor  string            `json:"supervisor,omitempty"`
-	Params      map[string]string `json:"params,omitempty"`
-	Expect      map[string]string `json:"expect,omitempty"`
-}
-
-// IsPlain reports whether the body of a call is a Plain.
+// IsPlain reports whether the body of a call is an exchange.EndpointCall.
 func (e *Endpoint) IsPlain() bool { return e.request == nil }
 
 // ReadPlain takes the values of a plain body.
-func (c *Call) ReadPlain(p Plain) error {
+func (c *Call) ReadPlain(p exchange.EndpointCall) error {
 	err := cmp.Or(c.set(subject, "/subject", p.Subject), c.set(subjectName, "/subjectName", p.SubjectName),
-		c.set(operator, "/operator", p.Operator), c.set(caseNumber, "/case", p.Case),
-		c.set(authority, "/authority", p.Authority), c.set(supervisor, "/supervisor", p.Supervisor))
+		c.set(operator, "/operator", string(p.Operator)), c.set(caseNumber, "/case", string(p.Case)),
+		c.set(authority, "/authority", p.Authority), c.set(supervisor, "/supervisor", string(p.Supervisor)))
 	if p.SubjectName != "" { // a blank name must not turn the check off
 		err = cmp.Or(err, c.require(subjectName))
 	}

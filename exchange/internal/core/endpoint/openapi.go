@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/template"
 )
 
@@ -74,7 +75,7 @@ func (o operation) describe() object {
 		description += " The catalogue does not have this item now, so the types of its fields are not known."
 	}
 	headers := object{}
-	for _, name := range []string{ExchangeHeader, OutcomeHeader, ReceiptHeader, AuthorityHeader} {
+	for _, name := range []string{api.ExchangeHeader, api.OutcomeHeader, api.ReceiptHeader, api.AuthorityHeader} {
 		headers[name] = ref("headers", name)
 	}
 	success := object{"description": "The holder has released the record, or has certified that there is none.",

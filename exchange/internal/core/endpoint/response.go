@@ -12,15 +12,6 @@ import (
 	"xinqiao/exchange/internal/core/template"
 )
 
-// The headers of a response.
-const (
-	ExchangeHeader  = "Xinqiao-Exchange-Id"
-	OutcomeHeader   = "Xinqiao-Outcome"
-	ReceiptHeader   = "Xinqiao-Receipt"
-	AuthorityHeader = "Xinqiao-Authority"
-	ErrorHeader     = "Xinqiao-Error-Code"
-)
-
 // A Record has the values of an endpoint's fields by name: a text, a bool, or nil for a missing value.
 type Record = map[string]any
 

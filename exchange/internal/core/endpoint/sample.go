@@ -32,9 +32,10 @@ func (e *Endpoint) Sample(values map[string]string) (Headers, []byte, error) {
 	return headers, body, err
 }
 
-func plainOf(values map[string]string) Plain {
-	p := Plain{Subject: values[subject], SubjectName: values[subjectName], Operator: values[operator],
-		Case: values[caseNumber], Authority: values[authority], Supervisor: values[supervisor],
+func plainOf(values map[string]string) exchange.EndpointCall {
+	p := exchange.EndpointCall{Subject: values[subject], SubjectName: values[subjectName],
+		Operator: exchange.Operator(values[operator]), Case: exchange.Case(values[caseNumber]),
+		Authority: values[authority], Supervisor: exchange.Operator(values[supervisor]),
 		Params: map[string]string{}, Expect: map[string]string{}}
 	for key, value := range values {
 		if name, ok := strings.CutPrefix(key, paramPrefix); ok {

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/console"
 	"xinqiao/exchange/internal/citizen/portal"
@@ -24,6 +23,7 @@ import (
 	"xinqiao/exchange/node/internal/query"
 	"xinqiao/exchange/node/internal/service"
 	"xinqiao/exchange/peer"
+	"xinqiao/exchange/server"
 )
 
 // Base is the running node that every domain builds on.
@@ -48,7 +48,7 @@ type Part struct {
 
 // Frontends are the node's interfaces to its callers, before they start serving.
 type Frontends struct {
-	API     api.Config        // calling systems
+	API     server.Config     // calling systems
 	Console console.Config    // security officers
 	Portal  portal.Config     // citizens
 	Peer    peer.ServerConfig // other nodes

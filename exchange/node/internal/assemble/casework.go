@@ -6,7 +6,6 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
@@ -18,6 +17,7 @@ import (
 	"xinqiao/exchange/lang"
 	"xinqiao/exchange/node/internal/editing/itemdesk"
 	"xinqiao/exchange/node/internal/metrics"
+	"xinqiao/exchange/server"
 )
 
 // Casework is matters, cases and joint cases.
@@ -35,7 +35,7 @@ func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(
 		return broker.RequestOf(ctx, b.Broker, id)
 	}
 	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
-		Exchanges: b.Service.WithBackends(api.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
+		Exchanges: b.Service.WithBackends(server.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
 		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
 		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: counterDuties,
 		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
@@ -99,7 +99,7 @@ func snapshotWithUses(
 type counter struct {
 	*casework.Service
 	*definition.Registry
-	files        api.Files
+	files        server.Files
 	matches      *match.Service
 	certificates certificates
 }

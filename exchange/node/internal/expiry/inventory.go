@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 )
 
 // notice is how long before its expiry an entry is due. The alert XinqiaoExpiry has the same value.
@@ -65,7 +65,7 @@ type Inventory struct {
 	host    *host.Host
 	reader  *grounds.Reader
 	people  *host.PersonLists
-	systems func() []api.System
+	systems func() []server.System
 	loaded  dates // the TLS files as the node read them at startup
 
 	mu     sync.Mutex
@@ -74,7 +74,7 @@ type Inventory struct {
 }
 
 // New returns the inventory of a host whose identity is open; its ledger and people may be nil.
-func New(h *host.Host, people *host.PersonLists, systems func() []api.System) *Inventory {
+func New(h *host.Host, people *host.PersonLists, systems func() []server.System) *Inventory {
 	v := &Inventory{host: h, people: people, systems: systems, loaded: dates{},
 		reader: grounds.NewReader(h.ID.Engine, h.ID.Anchors.Origin, h.Log)}
 	v.loaded.addFiles(h.Config)

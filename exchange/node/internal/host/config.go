@@ -14,13 +14,13 @@ import (
 
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/internal/core/strictyaml"
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/exchange/internal/oversight/syslog"
 	"xinqiao/exchange/node/internal/stamping"
+	"xinqiao/exchange/server"
 	"xinqiao/exchange/source/department"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
@@ -154,9 +154,9 @@ type System struct {
 	// two while it changes over. It then has to connect with one, whatever else it has.
 	Certificates []string `yaml:"certificates,omitempty"`
 	// Signed means that the system must sign and its token is not accepted.
-	Signed  bool        `yaml:"signed,omitempty"`
-	Scopes  []api.Scope `yaml:"scopes"`  // exchange, consent, duty, emergency, catalogue, ledger, notice, correction, disposal, licence
-	Expires string      `yaml:"expires"` // RFC 3339
+	Signed  bool           `yaml:"signed,omitempty"`
+	Scopes  []server.Scope `yaml:"scopes"`  // exchange, consent, duty, emergency, catalogue, ledger, notice, correction, disposal, licence
+	Expires string         `yaml:"expires"` // RFC 3339
 	// Rate is how many requests it may send in a second; DefaultRate if left out.
 	Rate int `yaml:"rate,omitempty"`
 	// Unit is the part of the department whose system it is, one of those of the operators: it

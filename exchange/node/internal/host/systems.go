@@ -11,13 +11,13 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/endpoint"
+	"xinqiao/exchange/server"
 )
 
 // ReadSystems reads the configured systems into the form the API compares with.
-func ReadSystems(c Config) ([]api.System, error) {
-	list := make([]api.System, len(c.Systems))
+func ReadSystems(c Config) ([]server.System, error) {
+	list := make([]server.System, len(c.Systems))
 	for i, s := range c.Systems {
 		var err error
 		if list[i], err = readSystem(s, c.Web.ProxyCertHeader != ""); err != nil {
@@ -27,14 +27,14 @@ func ReadSystems(c Config) ([]api.System, error) {
 	return list, nil
 }
 
-func readSystem(s System, forwarded bool) (api.System, error) {
+func readSystem(s System, forwarded bool) (server.System, error) {
 	until, err := time.Parse(time.RFC3339, s.Expires)
 	if err != nil {
-		return api.System{}, fmt.Errorf("expires: %w", err)
+		return server.System{}, fmt.Errorf("expires: %w", err)
 	}
-	sys := api.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
+	sys := server.System{Name: s.Name, Signed: s.Signed, Scopes: s.Scopes, Expires: until.UTC(), Rate: s.Rate, Unit: s.Unit}
 	if _, err := endpoint.NewAll(s.Endpoints); err != nil {
-		return api.System{}, err
+		return server.System{}, err
 	}
 	sys.Endpoints = s.Endpoints
 	if sys.Rate == 0 {
@@ -44,7 +44,7 @@ func readSystem(s System, forwarded bool) (api.System, error) {
 		hash, err := hex.DecodeString(s.Token)
 		// Zeros stand in the example. They would read as no token, and let a certificate alone do.
 		if err != nil || len(hash) != gm.HashSize || gm.Digest(hash) == (gm.Digest{}) {
-			return api.System{}, errors.New("token_sm3 is not the SM3 hash of a token, in 64 hexadecimal digits")
+			return server.System{}, errors.New("token_sm3 is not the SM3 hash of a token, in 64 hexadecimal digits")
 		}
 		sys.TokenHash = gm.Digest(hash)
 	}
@@ -54,13 +54,13 @@ func readSystem(s System, forwarded bool) (api.System, error) {
 			sys.Key, err = gm.ParsePublicPEM(file)
 		}
 		if err != nil {
-			return api.System{}, fmt.Errorf("key: %w", err)
+			return server.System{}, fmt.Errorf("key: %w", err)
 		}
 	}
 	for _, path := range s.Certificates {
 		c, err := readClientCertificate(path, forwarded)
 		if err != nil {
-			return api.System{}, fmt.Errorf("certificates: %w", err)
+			return server.System{}, fmt.Errorf("certificates: %w", err)
 		}
 		sys.Certificates = append(sys.Certificates, c)
 	}

@@ -10,9 +10,9 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/expiry"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger/buildinfo"
 	"xinqiao/ledger/checkpoint"
 )
@@ -64,7 +64,7 @@ func (d *doctor) stoppedHealth(ctx context.Context, h *host.Host) {
 	if err != nil {
 		d.add("expiry", FindingWarn, ReasonConfig, err.Error())
 	}
-	d.expiries(expiry.New(h, nil, func() []api.System { return systems }).List(ctx))
+	d.expiries(expiry.New(h, nil, func() []server.System { return systems }).List(ctx))
 	if host.HasLocal(d.cfg) || d.recorded.Members[d.cfg.Department].Standby.Peer != "" {
 		d.judge("config write", CheckConfigWritable(d.cfg), ReasonConfigWrite, host.ConfigFile(d.cfg))
 	}

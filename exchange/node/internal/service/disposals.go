@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/cluster"
 )
 
@@ -29,7 +29,7 @@ func (d disposals) Dispose(ctx context.Context, system string, f exchange.Dispos
 }
 
 // Overdue returns a page of them, for people.
-func (s *Service) Overdue(ctx context.Context, cursor string) (page admin.OverduePage, err error) {
+func (s *Service) Overdue(ctx context.Context, cursor string) (page api.OverduePage, err error) {
 	page.Overdue = []exchange.Overdue{}
 	list, next, err := disposals{s}.Overdue(ctx, exchange.Page{Cursor: cursor})
 	page.Overdue, page.Next = append(page.Overdue, list...), next

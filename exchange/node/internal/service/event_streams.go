@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/server"
 )
 
 // maxStreams bounds the open event streams of one system.
@@ -17,18 +17,18 @@ const maxStreams = 16
 // streams tracks the open event streams, so that none outlasts its system's access or the node.
 type streams struct {
 	mu      sync.Mutex // protects the fields below
-	systems []api.System
+	systems []server.System
 	stopped bool
 	active  []*stream
 }
 
 type stream struct {
-	system api.System // as it was when the stream was authenticated
+	system server.System // as it was when the stream was authenticated
 	cancel context.CancelFunc
 }
 
 // admit ends the streams of the systems that were removed or changed. With stop, it ends all, for good.
-func (s *streams) admit(systems []api.System, stop bool) {
+func (s *streams) admit(systems []server.System, stop bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.systems, s.stopped = systems, s.stopped || stop
@@ -39,12 +39,12 @@ func (s *streams) admit(systems []api.System, stop bool) {
 	}
 }
 
-func (s *streams) admits(sys api.System) bool {
+func (s *streams) admits(sys server.System) bool {
 	return !s.stopped && slices.ContainsFunc(s.systems,
-		func(now api.System) bool { return reflect.DeepEqual(now, sys) })
+		func(now server.System) bool { return reflect.DeepEqual(now, sys) })
 }
 
-func (s *streams) open(ctx context.Context, sys api.System) (_ context.Context, done func(), _ error) {
+func (s *streams) open(ctx context.Context, sys server.System) (_ context.Context, done func(), _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	busy := &exchange.Error{Kind: exchange.Unavailable, Code: exchange.CodeBusy, Op: "node.Stream"}

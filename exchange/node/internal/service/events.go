@@ -7,10 +7,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/event"
 	"xinqiao/exchange/internal/core/event/webhook"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 )
 
 // Events gives the calling systems their events. With the watches, it implements api.Events.
@@ -21,9 +21,9 @@ type Events struct {
 }
 
 // ReadWebhooks loads the webhooks of a configuration. systems are those of its systems that may call.
-func ReadWebhooks(c host.Config, systems []api.System) (list []webhook.Subscriber, err error) {
+func ReadWebhooks(c host.Config, systems []server.System) (list []webhook.Subscriber, err error) {
 	for _, s := range c.Systems {
-		i := slices.IndexFunc(systems, func(sys api.System) bool { return sys.Name == s.Name })
+		i := slices.IndexFunc(systems, func(sys server.System) bool { return sys.Name == s.Name })
 		if s.Webhook == nil || i < 0 {
 			continue
 		}
@@ -36,7 +36,7 @@ func ReadWebhooks(c host.Config, systems []api.System) (list []webhook.Subscribe
 	return list, nil
 }
 
-func readerOf(sys api.System) event.Reader {
+func readerOf(sys server.System) event.Reader {
 	r := event.Reader{System: sys.Name, Unit: sys.Unit}
 	for _, scope := range sys.Scopes {
 		r.Scopes = append(r.Scopes, string(scope))
@@ -45,7 +45,7 @@ func readerOf(sys api.System) event.Reader {
 }
 
 // Admit sets the systems that may receive events.
-func (e *Events) Admit(systems []api.System, subscribers []webhook.Subscriber) error {
+func (e *Events) Admit(systems []server.System, subscribers []webhook.Subscriber) error {
 	e.streams.admit(systems, false)
 	return e.Subscribe(subscribers)
 }
@@ -71,21 +71,21 @@ func (e *Events) Settle(ctx context.Context, a admin.DeadLetterAct) (done admin.
 }
 
 // API returns the backend of the routes for events and watches.
-func (e *Events) API(watches api.Watches) api.Events { return eventAPI{e, watches} }
+func (e *Events) API(watches server.Watches) server.Events { return eventAPI{e, watches} }
 
 type eventAPI struct {
 	*Events
-	watches api.Watches
+	watches server.Watches
 }
 
-func (a eventAPI) Read(sys api.System, cursor string, limit int) (exchange.EventPage, error) {
+func (a eventAPI) Read(sys server.System, cursor string, limit int) (exchange.EventPage, error) {
 	return a.Journal.Read(cursor, limit, readerOf(sys).Sees)
 }
 
 func (a eventAPI) Changed() <-chan struct{} { return a.Journal.Changed() }
 
-func (a eventAPI) OpenStream(ctx context.Context, sys api.System) (context.Context, func(), error) {
+func (a eventAPI) OpenStream(ctx context.Context, sys server.System) (context.Context, func(), error) {
 	return a.streams.open(ctx, sys)
 }
 
-func (a eventAPI) Watches() api.Watches { return a.watches }
+func (a eventAPI) Watches() server.Watches { return a.watches }

@@ -6,11 +6,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/readable"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 )
 
 // files is the broker towards systems that fetch files which their answers name, or send those of
@@ -22,7 +22,7 @@ type files struct{ service *Service }
 func (s *Service) OnCopy(fn func(exchange.Part) error) { s.onCopy = fn }
 
 // Copy returns the annotated copy of one.
-func (f files) Copy(ctx context.Context, system, id string, field exchange.Field) (api.Copy, error) {
+func (f files) Copy(ctx context.Context, system, id string, field exchange.Field) (server.Copy, error) {
 	c, err := f.open(ctx, system, id, field)
 	if err != nil {
 		return nil, err // and no Copy that is nil inside

@@ -6,13 +6,13 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/broker"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/node/internal/cluster"
 	"xinqiao/exchange/node/internal/editing/publish"
 	"xinqiao/exchange/node/internal/host"
 	"xinqiao/exchange/node/internal/query"
+	"xinqiao/exchange/server"
 )
 
 // Service is the broker as the API and the admin socket use it.
@@ -33,14 +33,14 @@ func New(h *host.Host, c *cluster.Cluster, b *broker.Broker, q *query.Ledger, p 
 }
 
 // WithBackends returns c with the implementations of the API's routes.
-func (s *Service) WithBackends(c api.Config) api.Config {
+func (s *Service) WithBackends(c server.Config) server.Config {
 	c.Exchanges, c.Notices, c.Corrections, c.Disposals = answers{s}, notices{s}, corrections{s}, disposals{s}
 	c.Licences, c.Files, c.ReadableCopies = licences{s}, files{s}, files{s}
 	c.Authorities, c.Catalogue, c.Ledger = s.broker, s.broker, s.query.Reader(exchange.BySystem)
 	c.PopulationOf, c.Read = s.broker.Party().PopulationOf, s.cluster.Read
 	c.CallDuties = consent.NewCallDuties(s.broker.Consents())
 	c.Limits = &s.host.Limits
-	c.Unit = func(u exchange.Unit) api.Unit { return within{s, u} }
+	c.Unit = func(u exchange.Unit) server.Unit { return within{s, u} }
 	return c
 }
 

@@ -8,8 +8,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/server"
 )
 
 // An endpointTag records one endpoint in a snapshot.
@@ -32,7 +32,7 @@ func tagsOf(endpoints []exchange.Endpoint) (tags []endpointTag) {
 }
 
 // keepEndpoints returns a system that withholds the endpoints for which keep is false.
-func keepEndpoints(s api.System, keep func(exchange.Endpoint) bool) api.System {
+func keepEndpoints(s server.System, keep func(exchange.Endpoint) bool) server.System {
 	all := s.Endpoints
 	s.Endpoints = nil
 	s.WithheldEndpoints = slices.Clone(s.WithheldEndpoints)

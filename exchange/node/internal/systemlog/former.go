@@ -10,8 +10,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 )
 
@@ -40,8 +40,8 @@ func (k knownSystem) needsBoth() bool {
 	return len(k.Record.Credentials) > 1 && slices.Contains(k.Record.Credentials, "certificate")
 }
 
-func (g Guard) describe(s api.System) (knownSystem, error) {
-	snap, err := newSnapshot([]api.System{s}, g.host.ID.Keys.LocalTag, time.Time{})
+func (g Guard) describe(s server.System) (knownSystem, error) {
+	snap, err := newSnapshot([]server.System{s}, g.host.ID.Keys.LocalTag, time.Time{})
 	if err != nil {
 		return knownSystem{}, err
 	}
@@ -133,7 +133,7 @@ func (h *history) hasFormerCredentials(k knownSystem) bool {
 }
 
 // withoutFormerRights returns a configured system without the rights that it once had and has lost. New rights stay.
-func (h *history) withoutFormerRights(s api.System, k knownSystem) api.System {
+func (h *history) withoutFormerRights(s server.System, k knownSystem) server.System {
 	current, listed := h.current(k)
 	if !listed {
 		return s
@@ -144,7 +144,7 @@ func (h *history) withoutFormerRights(s api.System, k knownSystem) api.System {
 		if was.Name != s.Name {
 			continue
 		}
-		s.Scopes = slices.DeleteFunc(slices.Clone(s.Scopes), func(scope api.Scope) bool {
+		s.Scopes = slices.DeleteFunc(slices.Clone(s.Scopes), func(scope server.Scope) bool {
 			return slices.Contains(was.Scopes, scope) && !slices.Contains(now.Scopes, scope)
 		})
 		if s.Expires.Unix() == was.Expires && was.Expires > now.Expires {
@@ -199,7 +199,7 @@ func (g Guard) HoldFormer(l *Log, in Filtered, confirmed string) (Filtered, erro
 		}
 	}
 	for _, now := range h.Current { // a hold is no decision, so the current configuration needs no confirmation
-		if slices.ContainsFunc(out.Waiting, func(s api.System) bool { return s.Name == now.Record.Name }) {
+		if slices.ContainsFunc(out.Waiting, func(s server.System) bool { return s.Name == now.Record.Name }) {
 			next = append(next, now)
 		}
 	}
@@ -212,7 +212,7 @@ func (g Guard) HoldFormer(l *Log, in Filtered, confirmed string) (Filtered, erro
 }
 
 // compare returns what is left of a configured system, its description, and why it is held, if it is.
-func (g Guard) compare(h *history, s api.System, confirmed bool) (api.System, knownSystem, admin.HoldReason, error) {
+func (g Guard) compare(h *history, s server.System, confirmed bool) (server.System, knownSystem, admin.HoldReason, error) {
 	wanted, err := g.describe(s)
 	if err != nil || confirmed {
 		return s, wanted, "", err
@@ -229,11 +229,11 @@ func (g Guard) compare(h *history, s api.System, confirmed bool) (api.System, kn
 }
 
 // Unchanged returns only those admitted systems that are in effect already. It replaces HoldFormer if that fails.
-func (f Filtered) Unchanged(inEffect []api.System) Filtered {
+func (f Filtered) Unchanged(inEffect []server.System) Filtered {
 	admitted := f.Admitted
 	f.Admitted = nil
 	for _, s := range admitted {
-		if slices.ContainsFunc(inEffect, func(other api.System) bool { return reflect.DeepEqual(s, other) }) {
+		if slices.ContainsFunc(inEffect, func(other server.System) bool { return reflect.DeepEqual(s, other) }) {
 			f.Admitted = append(f.Admitted, s)
 		} else {
 			f.Waiting = append(f.Waiting, s)

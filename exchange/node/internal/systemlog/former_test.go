@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/server"
 )
 
 // withCredentials describes a system whose credentials are letters: t and u are tokens, k and l keys, and c and d
@@ -67,13 +67,13 @@ func TestFormerRights(t *testing.T) {
 	t.Parallel()
 	end := time.Unix(2e9, 0).UTC()
 	removed, added := exchange.Endpoint{Name: "removed"}, exchange.Endpoint{Name: "added"}
-	older := api.System{Name: "a", Scopes: []api.Scope{"exchange", "ledger"}, Expires: end.Add(time.Hour), Rate: 9,
+	older := server.System{Name: "a", Scopes: []server.Scope{"exchange", "ledger"}, Expires: end.Add(time.Hour), Rate: 9,
 		Endpoints: []exchange.Endpoint{removed}}
-	current := api.System{Name: "a", Scopes: []api.Scope{"exchange"}, Expires: end, Rate: 5, Unit: "east"}
-	newer := api.System{Name: "a", Scopes: []api.Scope{"exchange", "duty"}, Expires: end.Add(time.Minute), Rate: 7,
+	current := server.System{Name: "a", Scopes: []server.Scope{"exchange"}, Expires: end, Rate: 5, Unit: "east"}
+	newer := server.System{Name: "a", Scopes: []server.Scope{"exchange", "duty"}, Expires: end.Add(time.Minute), Rate: 7,
 		Unit: "west", Endpoints: []exchange.Endpoint{added}}
-	describe := func(s api.System) knownSystem {
-		snap, _ := newSnapshot([]api.System{s}, func(string, []byte) (gm.Digest, error) { return gm.Digest{}, nil }, end)
+	describe := func(s server.System) knownSystem {
+		snap, _ := newSnapshot([]server.System{s}, func(string, []byte) (gm.Digest, error) { return gm.Digest{}, nil }, end)
 		return knownSystem{Record: snap.Systems[0]}
 	}
 	h := history{Current: []knownSystem{describe(current)}, All: []knownSystem{describe(older), describe(current)}}
@@ -88,10 +88,10 @@ func TestFormerRights(t *testing.T) {
 
 func TestOnlyUnchangedSystemsWithoutAHistory(t *testing.T) {
 	t.Parallel()
-	kept := api.System{Name: "kept", TokenHash: gm.Digest{1}}
-	stolen, next := api.System{Name: "a", TokenHash: gm.Digest{2}}, api.System{Name: "a", TokenHash: gm.Digest{3}}
-	got := Filtered{Admitted: []api.System{kept, next}}.Unchanged([]api.System{kept, stolen, {Name: "removed"}})
-	if want := (Filtered{Admitted: []api.System{kept}, Waiting: []api.System{next}}); !reflect.DeepEqual(got, want) {
+	kept := server.System{Name: "kept", TokenHash: gm.Digest{1}}
+	stolen, next := server.System{Name: "a", TokenHash: gm.Digest{2}}, server.System{Name: "a", TokenHash: gm.Digest{3}}
+	got := Filtered{Admitted: []server.System{kept, next}}.Unchanged([]server.System{kept, stolen, {Name: "removed"}})
+	if want := (Filtered{Admitted: []server.System{kept}, Waiting: []server.System{next}}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
 	}
 }

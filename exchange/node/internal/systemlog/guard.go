@@ -10,9 +10,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 )
 
@@ -47,7 +47,7 @@ func NewGuard(h *host.Host, db *records.DB) Guard {
 		records.NewTable[history](db, "restore", records.Indefinite, records.Kept)}
 }
 
-func (g Guard) credentials(s api.System) (list []gm.Digest) {
+func (g Guard) credentials(s server.System) (list []gm.Digest) {
 	if s.TokenHash != (gm.Digest{}) {
 		list = append(list, s.TokenHash)
 	}
@@ -118,10 +118,10 @@ func (g Guard) Reconcile(ctx context.Context, l *Log) error {
 
 // Filtered is a configuration after Guard.Filter, Guard.HoldFormer and Log.Limit.
 type Filtered struct {
-	Admitted []api.System
+	Admitted []server.System
 	Holds    []admin.RestoreHold
 	// Waiting are refused only for their credentials, so their watches and queued requests continue.
-	Waiting  []api.System
+	Waiting  []server.System
 	Signed   admin.SystemListStatus
 	Withheld []admin.WithheldEndpoint // of the admitted systems
 
@@ -133,7 +133,7 @@ type Filtered struct {
 }
 
 // Filter returns the systems that may call. confirmed names a hold to end, or is empty.
-func (g Guard) Filter(systems []api.System, confirmed string) (out Filtered, err error) {
+func (g Guard) Filter(systems []server.System, confirmed string) (out Filtered, err error) {
 	state, _, err := g.table.Get([]byte(guardKey))
 	if err != nil {
 		return out, fmt.Errorf("read the restored systems: %w", err)
@@ -146,7 +146,7 @@ func (g Guard) Filter(systems []api.System, confirmed string) (out Filtered, err
 			out.Admitted = append(out.Admitted, s)
 			continue
 		}
-		snap, err := newSnapshot([]api.System{s}, g.host.ID.Keys.LocalTag, time.Time{})
+		snap, err := newSnapshot([]server.System{s}, g.host.ID.Keys.LocalTag, time.Time{})
 		if err != nil {
 			return out, err
 		}
@@ -171,9 +171,9 @@ func (g Guard) Filter(systems []api.System, confirmed string) (out Filtered, err
 }
 
 // keepStanding returns the records that still stand, and forgets those of systems that no longer wait.
-func (g *guardState) keepStanding(waiting []api.System) (standing []system) {
+func (g *guardState) keepStanding(waiting []server.System) (standing []system) {
 	g.Standing = slices.DeleteFunc(g.Standing, func(name string) bool {
-		return !slices.ContainsFunc(waiting, func(s api.System) bool { return s.Name == name })
+		return !slices.ContainsFunc(waiting, func(s server.System) bool { return s.Name == name })
 	})
 	for _, s := range g.Recorded.Systems {
 		if slices.Contains(g.Standing, s.Name) {
@@ -184,12 +184,12 @@ func (g *guardState) keepStanding(waiting []api.System) (standing []system) {
 }
 
 // judge returns a system within the limits that the ledger has recorded, and why it is held, if it is.
-func (g guardState) judge(s api.System, tag [8]byte) (limited api.System, reason admin.HoldReason) {
+func (g guardState) judge(s server.System, tag [8]byte) (limited server.System, reason admin.HoldReason) {
 	limited = s
 	recorded, listed := g.Recorded.find(s.Name)
 	if listed {
 		limited.Scopes = slices.DeleteFunc(slices.Clone(s.Scopes),
-			func(scope api.Scope) bool { return !slices.Contains(recorded.Scopes, scope) })
+			func(scope server.Scope) bool { return !slices.Contains(recorded.Scopes, scope) })
 		limited.Expires = time.Unix(min(s.Expires.Unix(), recorded.Expires), 0).UTC()
 		limited.Rate, limited.Unit = min(s.Rate, recorded.Rate), recorded.Unit
 		limited = keepEndpoints(limited,

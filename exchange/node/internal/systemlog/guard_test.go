@@ -7,29 +7,29 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/server"
 )
 
 func TestJudge(t *testing.T) {
 	t.Parallel()
 	current, earlier, end := [8]byte{1}, [8]byte{2}, time.Now().Add(time.Hour).Truncate(time.Second).UTC()
-	want := api.System{Name: "counter", Scopes: []api.Scope{api.ScopeExchange}, Expires: end, Rate: 5, Unit: "east"}
+	want := server.System{Name: "counter", Scopes: []server.Scope{server.ScopeExchange}, Expires: end, Rate: 5, Unit: "east"}
 	state := guardState{Tags: [][8]byte{current, earlier}, Recorded: snapshot{Systems: []system{
 		{Name: want.Name, Tag: current, Scopes: want.Scopes, Expires: end.Unix(), Rate: want.Rate, Unit: want.Unit}}}}
 	for name, c := range map[string]struct {
 		tag    [8]byte
-		edit   func(*api.System)
+		edit   func(*server.System)
 		reason admin.HoldReason
 	}{
-		"unchanged":  {current, func(*api.System) {}, ""},
-		"widened":    {current, func(s *api.System) { s.Rate-- }, ""},
-		"replaced":   {earlier, func(*api.System) {}, admin.HoldReplaced},
-		"removed":    {earlier, func(s *api.System) { s.Name = "gone" }, admin.HoldRemoved},
-		"unrecorded": {[8]byte{3}, func(*api.System) {}, admin.HoldUnrecorded},
-		"scopes":     {current, func(s *api.System) { s.Scopes = append(s.Scopes, "ledger") }, admin.HoldNarrowed},
-		"expiry":     {current, func(s *api.System) { s.Expires = end.Add(time.Second) }, admin.HoldNarrowed},
-		"rate":       {current, func(s *api.System) { s.Rate++ }, admin.HoldNarrowed},
-		"unit":       {current, func(s *api.System) { s.Unit = "" }, admin.HoldNarrowed},
+		"unchanged":  {current, func(*server.System) {}, ""},
+		"widened":    {current, func(s *server.System) { s.Rate-- }, ""},
+		"replaced":   {earlier, func(*server.System) {}, admin.HoldReplaced},
+		"removed":    {earlier, func(s *server.System) { s.Name = "gone" }, admin.HoldRemoved},
+		"unrecorded": {[8]byte{3}, func(*server.System) {}, admin.HoldUnrecorded},
+		"scopes":     {current, func(s *server.System) { s.Scopes = append(s.Scopes, "ledger") }, admin.HoldNarrowed},
+		"expiry":     {current, func(s *server.System) { s.Expires = end.Add(time.Second) }, admin.HoldNarrowed},
+		"rate":       {current, func(s *server.System) { s.Rate++ }, admin.HoldNarrowed},
+		"unit":       {current, func(s *server.System) { s.Unit = "" }, admin.HoldNarrowed},
 	} {
 		restored := want
 		c.edit(&restored)

@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/server"
 )
 
 // rights are a system's credentials and what it may do, in the form in which they are signed.
@@ -22,7 +22,7 @@ func (l *Log) fingerprint(public []byte) fingerprint {
 }
 
 // rightsOf describes a configured system. The gateways are those of the running node: they change only at a start.
-func (l *Log) rightsOf(s api.System) (rights, error) {
+func (l *Log) rightsOf(s server.System) (rights, error) {
 	r := rights{Name: s.Name, Expires: s.Expires.Unix(), Rate: s.Rate, Unit: s.Unit}
 	r.Endpoints = l.signedForms(s.Endpoints)
 	for _, scope := range slices.Compact(slices.Sorted(slices.Values(s.Scopes))) {
@@ -48,7 +48,7 @@ func (l *Log) rightsOf(s api.System) (rights, error) {
 }
 
 // restrict returns a configured system with only the given part of its rights.
-func (l *Log) restrict(s api.System, r rights) api.System {
+func (l *Log) restrict(s server.System, r rights) server.System {
 	if r.Token == (fingerprint{}) && !s.Signed {
 		s.TokenHash = gm.Digest{}
 	}
@@ -58,7 +58,7 @@ func (l *Log) restrict(s api.System, r rights) api.System {
 	s.Certificates = slices.DeleteFunc(slices.Clone(s.Certificates),
 		func(c *x509.Certificate) bool { return !slices.Contains(r.Certificates, l.fingerprint(c.Raw)) })
 	s.Scopes = slices.DeleteFunc(slices.Clone(s.Scopes),
-		func(scope api.Scope) bool { return !slices.Contains(r.Scopes, string(scope)) })
+		func(scope server.Scope) bool { return !slices.Contains(r.Scopes, string(scope)) })
 	s.Expires = time.Unix(r.Expires, 0).UTC()
 	s.Rate = r.Rate
 	s.Unit = r.Unit

@@ -9,9 +9,9 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
 	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )
@@ -155,7 +155,7 @@ func (c ceiling) narrowing(granted map[string]rights) narrowing {
 }
 
 // Draft returns the file that two administrators sign to admit the systems.
-func (l *Log) Draft(systems []api.System) ([]byte, error) {
+func (l *Log) Draft(systems []server.System) ([]byte, error) {
 	c, err := l.ceiling()
 	if err != nil {
 		return nil, err

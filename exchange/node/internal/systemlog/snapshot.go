@@ -9,8 +9,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/governance"
+	"xinqiao/exchange/server"
 )
 
 // snapshot is the content of a ledger.FactSystems.
@@ -24,18 +24,18 @@ type system struct {
 	Name        string   `cbor:"1,keyasint"`
 	Credentials []string `cbor:"2,keyasint,omitempty"` // their kinds
 	// Tag changes with the credentials. It is keyed, so that nobody can test a guessed token against it.
-	Tag     [8]byte       `cbor:"3,keyasint"`
-	Scopes  []api.Scope   `cbor:"4,keyasint,omitempty"`
-	Expires int64         `cbor:"5,keyasint"` // Unix seconds
-	Rate    int           `cbor:"6,keyasint"`
-	Unit    exchange.Unit `cbor:"7,keyasint,omitempty"`
+	Tag     [8]byte        `cbor:"3,keyasint"`
+	Scopes  []server.Scope `cbor:"4,keyasint,omitempty"`
+	Expires int64          `cbor:"5,keyasint"` // Unix seconds
+	Rate    int            `cbor:"6,keyasint"`
+	Unit    exchange.Unit  `cbor:"7,keyasint,omitempty"`
 	// Endpoints are those in force, in order of name.
 	Endpoints []endpointTag `cbor:"8,keyasint,omitempty"`
 }
 
 type tagFunc func(purpose string, data []byte) (gm.Digest, error)
 
-func newSnapshot(systems []api.System, tag tagFunc, at time.Time) (snapshot, error) {
+func newSnapshot(systems []server.System, tag tagFunc, at time.Time) (snapshot, error) {
 	snap := snapshot{Time: at.UnixMilli()}
 	var list []system
 	for _, s := range systems {
@@ -71,7 +71,7 @@ func (s *snapshot) add(systems ...system) {
 }
 
 // Size returns the bytes in which the ledger records a list of systems. It has room for ledger.MaxContent.
-func Size(systems []api.System) int {
+func Size(systems []server.System) int {
 	snap, _ := newSnapshot(systems, func(string, []byte) (gm.Digest, error) { return gm.Digest{}, nil }, time.Time{})
 	return len(canon.MustMarshal(snap))
 }

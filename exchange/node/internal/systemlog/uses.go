@@ -9,10 +9,10 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/impact"
 	"xinqiao/exchange/internal/core/endpoint"
 	"xinqiao/exchange/internal/core/memo"
+	"xinqiao/exchange/server"
 	"xinqiao/ledger"
 )
 
@@ -41,7 +41,7 @@ func (f *Filtered) Uses(self exchange.Dept) (uses []impact.Use, err error) {
 	return uses, nil
 }
 
-func ownUse(self exchange.Dept, s api.System, config exchange.Endpoint) (impact.Use, error) {
+func ownUse(self exchange.Dept, s server.System, config exchange.Endpoint) (impact.Use, error) {
 	e, err := endpoint.New(config)
 	if err != nil {
 		return impact.Use{}, err
@@ -56,9 +56,9 @@ func ownUse(self exchange.Dept, s api.System, config exchange.Endpoint) (impact.
 	u.Call.Dates = needs.Dates
 	u.Call.Numbers = needs.Numbers
 	u.Call.OneRow = needs.OneRow
-	scopes := []api.Scope{api.ScopeExchange}
+	scopes := []server.Scope{server.ScopeExchange}
 	if slices.Contains(u.Bases, exchange.BasisStatutoryDuty) {
-		scopes = append(scopes, api.ScopeDuty)
+		scopes = append(scopes, server.ScopeDuty)
 	}
 	for _, scope := range scopes {
 		if !slices.Contains(s.Scopes, scope) {

@@ -10,6 +10,7 @@ import (
 	"xinqiao/cmd/xinqiao/internal/cli"
 	"xinqiao/exchange"
 	"xinqiao/exchange/admin"
+	"xinqiao/exchange/api"
 )
 
 // newDisposalCommand returns `xinqiao disposal`: data that may not be kept any longer.
@@ -30,7 +31,7 @@ func newDisposalList() *cobra.Command {
 		Long: `List responses, received or provided by this department, whose retention period has expired
 without a disposal certificate. ENTRY is the ledger index of the access. Subjects are not shown.`,
 		Example: "  xinqiao disposal list --config node.yaml",
-	}, admin.ListOverdue(), func(cmd *cobra.Command, w io.Writer, page admin.OverduePage) string {
+	}, admin.ListOverdue(), func(cmd *cobra.Command, w io.Writer, page api.OverduePage) string {
 		cli.Header(cmd, w, "ENTRY\tKEPT BY\tHOLDER\tUNTIL\tITEM\tCASE")
 		for _, o := range page.Overdue {
 			cli.Row(w, o.Access, o.Requester, o.Holder, cli.LocalTime(o.Until), cli.Dash(o.Item), cli.Dash(o.Case))

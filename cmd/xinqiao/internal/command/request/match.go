@@ -12,8 +12,9 @@ import (
 	"xinqiao/cmd/xinqiao/internal/fileio"
 	"xinqiao/cmd/xinqiao/internal/matchrun"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/matches"
+	"xinqiao/exchange/server"
 )
 
 const exampleMatch = "0123456789abcdef0123456789abcdef"
@@ -79,7 +80,7 @@ func readJSON(cmd *cobra.Command, path string, v any) error {
 	if err != nil {
 		return err
 	}
-	if err := api.Decode(text, v); err != nil {
+	if err := server.Decode(text, v); err != nil {
 		return cli.Errorf("%s: %w", path, err)
 	}
 	return nil
@@ -139,7 +140,7 @@ The exit code is 4 if the match is denied.`,
 		RunE: cli.With(openMatchSession, func(cmd *cobra.Command, s *matchrun.Session, args []string) error {
 			var signatures []exchange.Signature
 			for _, file := range files {
-				var signature api.Signature
+				var signature cases.Signature
 				if err := readJSON(cmd, file, &signature); err != nil {
 					return cli.Hint(err, "--signature takes a file that xinqiao match sign has written")
 				}

@@ -14,6 +14,7 @@ import (
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
 	"xinqiao/exchange/api"
+	"xinqiao/exchange/cases"
 	"xinqiao/exchange/matches"
 )
 
@@ -54,7 +55,7 @@ func (s *matchSigner) run(cmd *cobra.Command, args []string) error {
 	if s.by != m.Form.Operator && s.by != m.Form.Supervisor {
 		return cli.Usagef(cmd, "--by: only %s and %s sign this match", m.Form.Operator, m.Form.Supervisor)
 	}
-	signature := api.Signature{By: s.by, At: cli.Now(cmd).UTC().Truncate(time.Second)}
+	signature := cases.Signature{By: s.by, At: cli.Now(cmd).UTC().Truncate(time.Second)}
 	statement := m.Statement(signature.By, signature.At)
 	err = cli.Show(cmd, json.RawMessage(statement), func(w io.Writer) { printSigned(cmd, w, m) })
 	if err != nil || preview {

@@ -228,7 +228,7 @@ func printReleased(w io.Writer, item trialItem, prefix string, fields []api.Rele
 			value = strconv.FormatBool(*released.Holds)
 		}
 		for _, f := range item.Fields {
-			if f.Name == released.Field.Field {
+			if f.Name == released.View.Field {
 				cli.Row(w, prefix+cli.Visible(cmp.Or(released.Predicate, string(f.Name))),
 					cli.Visible(f.Label()), cli.Visible(value))
 			}

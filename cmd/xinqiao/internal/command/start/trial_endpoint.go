@@ -13,8 +13,8 @@ import (
 	"xinqiao/cmd/xinqiao/internal/snapshot"
 	"xinqiao/cmd/xinqiao/internal/trial"
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node"
+	"xinqiao/exchange/server"
 	"xinqiao/policy/rule"
 )
 
@@ -108,7 +108,7 @@ func prepareCall(cmd *cobra.Command, t *trial.Trial, q trial.Query, e exchange.E
 	request.SubjectName = name
 	values := trial.CallValues(request)
 	values["authority"] = "0" // a consent does not exist yet
-	if _, _, _, err := api.EndpointCall(trial.System, e, values); err != nil {
+	if _, _, _, err := server.EndpointCall(trial.System, e, values); err != nil {
 		return nil, cli.Exit(cli.ExitUsage, cli.Hint(refusedEndpoint(err),
 			"correct the template and repeat the command; see xinqiao manual integrate/endpoints"))
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 )
 
 // TrialEndpoint adds an endpoint to a requester's system "trial", with the scope duty if it needs that. It returns the
@@ -26,8 +26,8 @@ func TrialEndpoint(cfg host.Config, e exchange.Endpoint) (string, error) {
 	system := cfg.Systems[i]
 	entry := endpointEntry(e)
 	config, err := fileedit.Edit(host.ConfigFile(cfg), func(text []byte) (_ []byte, err error) {
-		if len(e.Statutes) > 0 && !slices.Contains(system.Scopes, api.ScopeDuty) {
-			scopes := fileedit.Sorted(append(system.Scopes, api.ScopeDuty))
+		if len(e.Statutes) > 0 && !slices.Contains(system.Scopes, server.ScopeDuty) {
+			scopes := fileedit.Sorted(append(system.Scopes, server.ScopeDuty))
 			if text, err = fileedit.Set(text, []string{"systems", strconv.Itoa(i), "scopes"}, scopes); err != nil {
 				return nil, err
 			}

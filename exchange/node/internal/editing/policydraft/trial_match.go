@@ -9,9 +9,9 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/api"
 	"xinqiao/exchange/node/internal/editing/fileedit"
 	"xinqiao/exchange/node/internal/host"
+	"xinqiao/exchange/server"
 	"xinqiao/policy/rule"
 )
 
@@ -39,7 +39,7 @@ func TrialMatch(cfg host.Config, item exchange.Item, officers []host.Operator) e
 		if i < 0 {
 			return text, nil
 		}
-		scopes := fileedit.Sorted(append(cfg.Systems[i].Scopes, api.ScopeDuty))
+		scopes := fileedit.Sorted(append(cfg.Systems[i].Scopes, server.ScopeDuty))
 		return fileedit.Set(text, []string{"systems", strconv.Itoa(i), "scopes"}, scopes)
 	})
 	if err := cmp.Or(ownErr, err); err != nil {
