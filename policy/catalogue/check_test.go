@@ -1,7 +1,9 @@
 package catalogue_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
 	"xinqiao/policy/catalogue"
 )
 
@@ -121,7 +122,7 @@ func TestCheck(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			item := demo.Catalogue(demo.Minzheng)[0]
+			item := sample(t, "marriage")
 			c.change(&item)
 			var got []string
 			for _, e := range catalogue.Check(item) {
@@ -143,7 +144,7 @@ func TestCheck(t *testing.T) {
 // TestOffers: nobody is offered more than the catalogue says, and the zero item nothing.
 func TestOffers(t *testing.T) {
 	t.Parallel()
-	item := demo.Catalogue(demo.Gongan)[0] // the household record
+	item := sample(t, "household")
 	item.Fields[0].Modes = []exchange.Mode{exchange.Compare}
 	const purpose = "housing-eligibility"
 	view := func(f exchange.Field, m exchange.Mode, p string) []exchange.View {
@@ -212,7 +213,7 @@ func TestHostileItem(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			item := demo.Catalogue(demo.Minzheng)[0]
+			item := sample(t, "marriage")
 			change(&item)
 			said, found := 0, catalogue.Check(item)
 			for _, e := range found {
@@ -229,10 +230,23 @@ func TestHostileItem(t *testing.T) {
 // that there are more.
 func TestManyMistakes(t *testing.T) {
 	t.Parallel()
-	item := demo.Catalogue(demo.Minzheng)[0]
+	item := sample(t, "marriage")
 	item.Fields = make([]exchange.CatalogueField, 60)
 	found := catalogue.Check(item)
 	if len(found) != 101 || found[99].Msg == found[100].Msg || found[100].Hint == found[99].Hint {
 		t.Errorf("%d errors, the last two %+v", len(found), found[max(0, len(found)-2):])
 	}
+}
+
+// sample returns an item of testdata that may be published.
+func sample(t testing.TB, name string) (item exchange.CatalogueItem) {
+	t.Helper()
+	text, err := os.ReadFile("testdata/" + name + ".json")
+	if err == nil {
+		err = json.Unmarshal(text, &item)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return item
 }

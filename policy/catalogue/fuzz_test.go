@@ -7,15 +7,14 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
 	"xinqiao/policy/catalogue"
 )
 
 // FuzzCheck reads items as departments write them. What may be published keeps the law's minimum,
 // and reads the same once it is written anew.
 func FuzzCheck(f *testing.F) {
-	for _, c := range append(demo.Catalogue(demo.Minzheng), demo.Catalogue(demo.Gongan)...) {
-		b, err := json.Marshal(c)
+	for _, name := range []string{"marriage", "household", "contributions"} {
+		b, err := json.Marshal(sample(f, name))
 		if err != nil {
 			f.Fatal(err)
 		}

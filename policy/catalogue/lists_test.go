@@ -1,21 +1,16 @@
 package catalogue_test
 
 import (
-	"slices"
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
 	"xinqiao/policy/catalogue"
 )
 
 func TestCheckLists(t *testing.T) {
 	t.Parallel()
 	type item = exchange.CatalogueItem
-	contributions := func() item {
-		all := demo.Catalogue(demo.Renshe)
-		return all[slices.IndexFunc(all, func(c item) bool { return c.Item == demo.Contributions })]
-	}
+	contributions := func() item { return sample(t, "contributions") }
 	if found := catalogue.Check(contributions()); found != nil {
 		t.Fatal(found)
 	}
@@ -35,8 +30,12 @@ func TestCheckLists(t *testing.T) {
 		}
 	}
 	// Permission for a value covers any predicate, but only a list has totals.
-	total := []exchange.View{{Field: "name", Mode: exchange.Predicate, Predicate: "count(name)<=0"}}
-	if catalogue.Offers(demo.Catalogue(demo.Renshe)[0], exchange.Person, demo.StoryPurpose, total) {
+	total := []exchange.View{{Field: "spouse_name", Mode: exchange.Predicate, Predicate: "count(spouse_name)<=0"}}
+	value := []exchange.View{{Field: "spouse_name", Mode: exchange.Value}}
+	if !catalogue.Offers(sample(t, "marriage"), exchange.Person, "housing-eligibility", value) {
+		t.Error("the sample does not offer the field's value")
+	}
+	if catalogue.Offers(sample(t, "marriage"), exchange.Person, "housing-eligibility", total) {
 		t.Error("an item that is no list offers a count")
 	}
 }
