@@ -8,7 +8,7 @@ TIMEOUT   = 30m
 # These packages spend little time in their own code, except those in INLINED. Compiling them without inlining saves
 # 17 % of a cold build: 252 s of CPU instead of 306 s. Each pattern costs `make test` almost half a second.
 export NOT_INLINED = github.com/... gitee.com/... google.golang.org/... xinqiao/cmd/... xinqiao/exchange/...
-export INLINED     = .../gmsm/... .../cbor/... xinqiao/exchange/table
+export INLINED     = .../gmsm/... .../cbor/... xinqiao/exchange/internal/supply/table
 # Debug information costs a tenth of the compiler's time; plain `go build` keeps it. Compiling the functions of one
 # package in parallel costs almost as much. deploy/packaging/stage.sh has the same flags, and inlines everywhere.
 export GC = -dwarf=false -c=1
@@ -23,7 +23,8 @@ export RAPID_SEED ?= 20261217
 # The race detector clears the shadow memory of buffers up to 4 MB in place, which costs less than mapping it again.
 export GORACE ?= atexit_sleep_ms=0 clear_shadow_mmap_threshold=8388608
 
-.PHONY: help demo demo-tour build java install dist clean test test-all compat check interop simulate failover suite
+.PHONY: help demo demo-tour build java install dist clean test test-all compat suite
+.PHONY: check interop simulate failover byzantine chaos privacy
 
 help:
 	@echo 'make demo      runs six departments on this computer until Ctrl-C; demo-tour shows more scenes'
@@ -53,7 +54,7 @@ java:
 	@rm -rf '$(JAVA_OUT)/.classes'
 	@javac -J-XX:TieredStopAtLevel=1 --release 8 -encoding UTF-8 -g -Xlint:all,-path -Xdoclint:all,-missing -Werror \
 		-cp '$(JAVA_LIBS)' -d '$(JAVA_OUT)/.classes' \
-		deploy/java/src/main/java/xinqiao/client/*.java deploy/examples/*.java exchange/node/testdata/*.java
+		deploy/java/src/main/java/xinqiao/client/*.java deploy/examples/*.java exchange/internal/node/testdata/*.java
 	@jar cf '$(JAVA_OUT)/xinqiao-client.jar' -C '$(JAVA_OUT)/.classes' xinqiao
 	@rm -r '$(JAVA_OUT)/.classes/xinqiao'
 	@sh deploy/java/exporter/build.sh '$(JAVA_OUT)/xinqiao-export.jar' -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror
@@ -82,7 +83,7 @@ suite:
 	@.ci/suite $(NAME)
 
 # Short forms of `make suite NAME=...`.
-check interop simulate failover:
+check interop simulate failover byzantine chaos privacy:
 	@.ci/suite $@
 
 # The rest are the steps of build and demo.

@@ -90,7 +90,7 @@ func (l *Ledger) Stretch(from, size uint64, bytes int) (s Stretch, err error) {
 	return s, err
 }
 
-// Archives reaches the nodes that give out the ledger; exchange/peer does.
+// Archives reaches the nodes that give out the ledger; exchange/internal/peer does.
 type Archives interface {
 	// Leaves asks dept for leaves from a place on, with the proof for a tree of size.
 	Leaves(ctx context.Context, dept exchange.Dept, from, size uint64) (Stretch, error)

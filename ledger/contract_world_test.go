@@ -18,7 +18,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/loopback"
+	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 	"xinqiao/ledger/replica"

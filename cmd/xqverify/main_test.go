@@ -82,7 +82,7 @@ func TestItLinksNoServer(t *testing.T) {
 	}
 	deps := "\n" + string(out)
 	for _, forbidden := range []string{"net/http", "github.com/hashicorp/raft", "go.etcd.io/bbolt", "github.com/tjfoc/gmsm/gmtls",
-		"github.com/prometheus/client_golang/prometheus", "xinqiao/exchange/node", "xinqiao/exchange/broker", "xinqiao/ledger/store",
+		"github.com/prometheus/client_golang/prometheus", "xinqiao/exchange/internal/node", "xinqiao/exchange/internal/broker", "xinqiao/ledger/store",
 		"xinqiao/ledger/replica", "xinqiao/crypto/keyring", "xinqiao/crypto/channel"} {
 		if strings.Contains(deps, "\n"+forbidden+"\n") {
 			t.Errorf("xqverify links %s", forbidden)

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/channel"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func TestDuplex(t *testing.T) {

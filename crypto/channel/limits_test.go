@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/channel"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // TestSlowPeersMakeRoom fills every place with peers that say a little now and

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // TestReloadUnderLoad renews the certificates and keys of both ends again and

@@ -23,7 +23,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/channel"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // The binding's messages, as an attacker who reads DESIGN.md writes them.

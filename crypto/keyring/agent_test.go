@@ -20,7 +20,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // TestAgentRestart: while the agent is away every use fails with ErrUnavailable,

@@ -23,7 +23,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/server"
+	"xinqiao/exchange/internal/server"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"
 )

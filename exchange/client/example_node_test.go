@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // An exampleHost runs the cluster that the examples share. They have no testing.T, so it stands in for one.

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 // Two calls get the materials of an application: one returns the consent sheets, and one submits them signed.

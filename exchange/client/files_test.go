@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/server"
+	"xinqiao/exchange/internal/server"
 )
 
 // brittle is a file whose connection breaks off after each two bytes.

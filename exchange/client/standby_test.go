@@ -18,7 +18,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/server"
+	"xinqiao/exchange/internal/server"
 )
 
 // A host speaks HTTP/2, as a node does. While it is frozen, it accepts connections and sends nothing.

@@ -15,7 +15,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/ledger/parts"
 	"xinqiao/ledger/verify"

@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/material"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/ledger/verify"
 )
 

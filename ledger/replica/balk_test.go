@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"

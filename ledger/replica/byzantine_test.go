@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // The attacks of a member on Raft itself. It has its own certificate, so it is heard,
@@ -149,7 +149,7 @@ func TestByzantineTerms(t *testing.T) {
 
 // TestByzantineShillVoter: a leader gives a vote to somebody whom the authority has not
 // signed. Every honest node sees it in the configuration that raft gives it; while it is
-// there a node cosigns nothing (exchange/node, TestByzantineUnsignedVoter).
+// there a node cosigns nothing (exchange/internal/node, TestByzantineUnsignedVoter).
 func TestByzantineShillVoter(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)

@@ -20,8 +20,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/loopback"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 

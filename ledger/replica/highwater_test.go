@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (c *cluster) keepHighWater() { c.highWater = c.t.TempDir() }

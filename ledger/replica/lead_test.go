@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func TestLeaseNeedsAQuorumOfThisTerm(t *testing.T) {

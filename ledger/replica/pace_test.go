@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // TestSlowLeaderYields makes the leader's disk slow by 50 ms a write. It hands

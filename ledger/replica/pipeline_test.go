@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // TestSenderEndsBehindARefusal does with a pipeline what raft does when a follower

@@ -13,7 +13,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // end returns term and position of the last entry in a stopped node's log.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (a *recorder) copy() *recorder {

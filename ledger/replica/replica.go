@@ -56,7 +56,7 @@ type Applier interface {
 	TakeUp(manifest []byte) error
 }
 
-// A Forwarder carries a frame to the leader's node; exchange/peer is one.
+// A Forwarder carries a frame to the leader's node; exchange/internal/peer is one.
 type Forwarder interface {
 	// Forward returns nil once the leader says that the frame is committed,
 	// ledger.ErrNotProposed when it certainly was not handed on, and anything

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func TestLeaderResignsDuringAHungWrite(t *testing.T) {

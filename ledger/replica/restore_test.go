@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // savedNode is what a backup of cc has, taken while it ran.

@@ -17,7 +17,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // proposeMany has frames committed and returns them.

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func testTime() time.Time { return time.UnixMilli(1_800_000_000_000) }

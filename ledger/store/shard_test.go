@@ -19,7 +19,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )

@@ -552,7 +552,7 @@ func TestWrongDecisionsOfARange(t *testing.T) {
 	}
 }
 
-// A range that was once made verifies with every later version. exchange/broker's tests made it.
+// A range that was once made verifies with every later version. exchange/internal/broker's tests made it.
 func TestOldRangeStillVerifies(t *testing.T) {
 	t.Parallel()
 	file, trustFile := filepath.Join("testdata", "range.zip"), filepath.Join("testdata", "range-trust.json")

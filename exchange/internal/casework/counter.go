@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

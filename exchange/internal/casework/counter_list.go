@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/ledger"
 )
 

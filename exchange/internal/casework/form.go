@@ -9,8 +9,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/normalize"
 	"xinqiao/policy/matter"
 )
 

@@ -9,7 +9,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"

@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // deniedForName reports whether a need may succeed if it is requested without the name.

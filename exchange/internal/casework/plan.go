@@ -10,9 +10,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter"

@@ -8,8 +8,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"

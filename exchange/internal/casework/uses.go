@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/core/impact"
 )
 
 // maxCounted bounds the open cases that CountOpen reads, because each has to be decrypted.

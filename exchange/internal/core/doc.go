@@ -2,7 +2,7 @@
 //
 // It owns local records (records), background work (jobs, priority, agreed), the callers' shares (fair), the
 // department's access to the ledger (party), events and webhooks (event), audited reads (viewlog), descriptions of
-// accesses (audit, glossary), feature negotiation (feature), search words (everyday), OFD documents and their seals
+// accesses (audit, glossary), search words (everyday), OFD documents and their seals
 // (ofd, seal), trace ids (tracing), and support for requests, YAML files and web pages (fieldname, rowname, strictyaml,
 // webui).
 //

@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/exchange"
-	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/glossary"
 	"xinqiao/exchange/internal/core/ofd"
 	"xinqiao/exchange/internal/core/party"

@@ -10,7 +10,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/broker"
+	"xinqiao/exchange/internal/broker"
 	"xinqiao/exchange/internal/core/party"
 )
 

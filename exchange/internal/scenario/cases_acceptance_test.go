@@ -12,11 +12,11 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // checkSchema fails unless body is what the API contract says.
@@ -63,7 +63,7 @@ func (c counter) withCurl(t *testing.T) {
 
 // sixMaterials is the housing matter for one person, with a photograph that nobody holds in place of the homes.
 func sixMaterials(t *testing.T, uploadType string) string {
-	text := string(must(os.ReadFile("../../demo/matters/zhujian/public-rental-housing.yaml"))(t))
+	text := string(must(os.ReadFile("../demo/matters/zhujian/public-rental-housing.yaml"))(t))
 	own := "type: property-certificate\n    origin: own"
 	if !strings.Contains(text, own) {
 		t.Fatal("the demo's housing matter has changed")

@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // passport checks that nobody is asked to agree to a request that the holder could only deny.

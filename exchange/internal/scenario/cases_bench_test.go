@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/matter"
 )
 

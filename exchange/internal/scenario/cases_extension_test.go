@@ -11,8 +11,8 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // threeHolders is a housing matter whose first need checks the name.

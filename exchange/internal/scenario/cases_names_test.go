@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 func wantName(t *testing.T, c cases.Case, want cases.NameState) {

@@ -10,7 +10,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/scenario/heirtest"
 )
 
@@ -155,7 +155,7 @@ func (c counter) badHeirs(t *testing.T, draft cases.Case) {
 
 func (c counter) heir(t *testing.T) {
 	ctx := t.Context()
-	heirtest.Publish(t, c.Cluster, "../../demo/rules/baseline.yaml")
+	heirtest.Publish(t, c.Cluster, "../demo/rules/baseline.yaml")
 	_, listed := c.Call(t, demo.Zhujian, http.MethodGet, "/api/v1/matters/000725001000", "", nil)
 	if strings.Count(string(listed), `"basis"`) != 1 ||
 		must(c.Matter(ctx, demo.StoryMatter))(t).Needs[1].Basis != exchange.BasisDeceased {

@@ -17,12 +17,12 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/replica"
 )
 

@@ -15,14 +15,14 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )

@@ -17,9 +17,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/material"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 )

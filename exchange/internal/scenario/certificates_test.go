@@ -7,9 +7,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger/verify"
 )
 

@@ -15,15 +15,15 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/api"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/seal/sealtest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/privacy/recovery"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/sealtest"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/testkit/wait"
 )
 
 const depositsAddress, depositsScan = "金丝雀路 7 号", "%PDF-1.7\ncanary-of-a-lease\n%%EOF\n"

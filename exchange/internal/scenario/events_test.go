@@ -26,15 +26,15 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/exchange/internal/core/event"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/e2etest"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/wait"
-	"xinqiao/exchange/server"
+	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/internal/server"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // eventsWorld is a cluster in which zhujian has three more systems: sms, other, and a unit's township.

@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (c counter) withdrawnOnTheWay(t *testing.T) {
@@ -79,7 +79,7 @@ func (c counter) fatherFirst(t *testing.T) {
 // cancelledStep adds a last step at the lead, with a consent of its own, and a sensitive field for the police.
 func (c counter) cancelledStep(t *testing.T) {
 	const file = "birth.yaml"
-	original := string(must(os.ReadFile("../../demo/matters/weijian/" + file))(t))
+	original := string(must(os.ReadFile("../demo/matters/weijian/" + file))(t))
 	c.WriteMatter(t, demo.Weijian, file, strings.NewReplacer(
 		"needs:\n", "  - {id: visit, title: {zh: 访视, en: Visit}, department: weijian, after: [registration], "+
 			"working_days: 5}\nneeds:\n",

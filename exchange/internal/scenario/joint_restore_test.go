@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // backUp is the function of that name, for a department that confirms its holds after the restore.
@@ -109,7 +109,7 @@ func (c counter) otherRestored(t *testing.T) {
 // narrowedAndRestored has the police lose the withdrawal of a sensitive line, and in another case the whole consent.
 func (c counter) narrowedAndRestored(t *testing.T) {
 	const file = "birth.yaml"
-	original := string(must(os.ReadFile("../../demo/matters/weijian/" + file))(t))
+	original := string(must(os.ReadFile("../demo/matters/weijian/" + file))(t))
 	c.WriteMatter(t, demo.Weijian, file, strings.Replace(original, "form:\n", `
   - {id: remarks, title: {zh: 备注, en: Remarks}, parties: [mother], type: marriage-certificate, origin: exchange,
      step: registration, holder: minzheng, item: civil/marriage-record, views: {remarks: value}, basis: consent}

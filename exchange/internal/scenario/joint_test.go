@@ -13,9 +13,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/merkle"
 )

@@ -13,10 +13,10 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/loopback"
 	"xinqiao/policy/authority"
 )
 

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
 )

@@ -14,10 +14,10 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/ledger"
 )
 

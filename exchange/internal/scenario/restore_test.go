@@ -11,9 +11,9 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // backUp backs up a running node. The result loses its data and vault, restores the backup and starts the node.

@@ -10,8 +10,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // BenchmarkRevocations revokes 500 licences on four threads, on six nodes. Meanwhile one client requests, in turns,

@@ -25,8 +25,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 const (

@@ -15,10 +15,10 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
 	"xinqiao/exchange/internal/scenario/e2etest"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/internal/scenario/e2etest"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger/verify"
 )
 

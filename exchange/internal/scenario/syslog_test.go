@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (r *eventsReceiver) collectSyslog(t *testing.T) *node.Syslog {

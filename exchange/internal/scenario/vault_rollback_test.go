@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // depositsRolledBack puts older files of the wife's leases back. She has none at first.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

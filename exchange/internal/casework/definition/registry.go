@@ -13,8 +13,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/matter/matterfile"

@@ -6,8 +6,8 @@ import (
 	"xinqiao/crypto/canon/golden"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/privacy/ownrequest"
 	"xinqiao/ledger"
 )

@@ -11,11 +11,11 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/viewlog"
-	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 )

@@ -5,8 +5,8 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/grounds"
 )
 
 func TestVisitEndsWithTheNextPerson(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // actingRoutes lists the routes with which a person begins and ends acting for another.

@@ -7,9 +7,9 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/lang"
-	"xinqiao/exchange/normalize"
 	"xinqiao/policy"
 )
 

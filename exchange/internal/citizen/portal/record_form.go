@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/core/fieldname"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // Days from today to a certificate's last day.

@@ -16,7 +16,7 @@ import (
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/disclosure"
 	"xinqiao/exchange/internal/citizen/public"
-	"xinqiao/exchange/internal/demodata"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
@@ -49,7 +49,7 @@ type history struct {
 
 func newHistory() *history {
 	h, founded := &history{}, day(2025, 1, 2)
-	baseline := must(os.ReadFile("../../../demo/rules/baseline.yaml"))
+	baseline := must(os.ReadFile("../../demo/rules/baseline.yaml"))
 	h.fact(founded, exchange.Authority, ledger.FactChange{Type: ledger.FactBaseline, Key: string(exchange.Authority),
 		Content: must(rule.EncodeBundle(map[string][]byte{"baseline.yaml": baseline}))})
 	for _, d := range demodata.Departments() {

@@ -14,7 +14,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/citizen"
 	"xinqiao/exchange/internal/citizen/public"
-	"xinqiao/exchange/internal/demodata"
+	"xinqiao/exchange/internal/demo/demodata"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 	"xinqiao/policy/calendar"

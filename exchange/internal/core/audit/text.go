@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // A TextFault is why an officer's text is refused.

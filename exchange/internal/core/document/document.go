@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	utf16 "golang.org/x/text/encoding/unicode"
 
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // Value is a document or a part of one. The zero value is null.

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // The values of a call, by the names of their placeholders.

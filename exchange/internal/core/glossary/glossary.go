@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/lang"
 	"xinqiao/ledger"

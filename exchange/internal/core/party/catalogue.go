@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/profile"

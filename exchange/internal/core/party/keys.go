@@ -12,7 +12,7 @@ import (
 	"xinqiao/crypto/envelope"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

@@ -3,7 +3,7 @@ package party
 import (
 	"testing"
 
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"
 )

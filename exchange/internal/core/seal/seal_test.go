@@ -16,7 +16,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/sealtest"
+	"xinqiao/exchange/internal/core/seal/sealtest"
 )
 
 const (

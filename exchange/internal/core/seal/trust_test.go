@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/nodetest/sealtest"
+	"xinqiao/exchange/internal/core/seal/sealtest"
 )
 
 func text(tag int, content string) asn1.RawValue {

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 const (

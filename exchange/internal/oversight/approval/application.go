@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

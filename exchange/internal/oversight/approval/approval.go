@@ -12,8 +12,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/policy"
 	"xinqiao/policy/authority"

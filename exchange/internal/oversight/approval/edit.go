@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/exchange/internal/oversight/staff"
 	"xinqiao/policy"

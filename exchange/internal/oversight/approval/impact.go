@@ -3,7 +3,7 @@ package approval
 import (
 	"context"
 
-	"xinqiao/exchange/impact"
+	"xinqiao/exchange/internal/core/impact"
 	"xinqiao/policy/rule"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/policy/matter"
 	"xinqiao/policy/matter/matterfile"
 	"xinqiao/policy/rule"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/oversight/signing"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/policy/rule"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
 	"xinqiao/exchange/internal/core/audit"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/webui"
 	"xinqiao/exchange/internal/oversight/signing"
 	"xinqiao/ledger/durable"

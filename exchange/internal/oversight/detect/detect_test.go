@@ -19,7 +19,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"
 	"xinqiao/ledger/index"

@@ -11,7 +11,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/audit"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/ledger"
 )
 

@@ -209,7 +209,7 @@ func FuzzNames(f *testing.F) {
 // FuzzSentences starts from the demo's files.
 func FuzzSentences(f *testing.F) {
 	n := must(NewViewer(gm.Emmansun())).narrator(nil)
-	for _, path := range must(filepath.Glob("../../../demo/*/*/*.yaml")) {
+	for _, path := range must(filepath.Glob("../../demo/*/*/*.yaml")) {
 		kind := rule.Kind(filepath.Base(filepath.Dir(filepath.Dir(path))))
 		if filepath.Base(path) == rule.RestrictionsFile {
 			kind = rule.KindRestrictions

@@ -15,9 +15,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy/misuse"
 )

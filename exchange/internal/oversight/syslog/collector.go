@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"xinqiao/crypto/cert"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 )
 
 // A Collector receives the node's audit events.

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"xinqiao/exchange/internal/oversight/adminlog"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/loopback"
+	"xinqiao/exchange/testkit/wait"
 )
 
 const rsyslogd = "/usr/sbin/rsyslogd"

@@ -17,8 +17,8 @@ import (
 	"xinqiao/exchange/internal/core/audit"
 	"xinqiao/exchange/internal/oversight/adminlog"
 	"xinqiao/exchange/internal/oversight/detect"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/loopback"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/policy/misuse"
 )
 

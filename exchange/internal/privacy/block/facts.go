@@ -11,8 +11,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/normalize"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )

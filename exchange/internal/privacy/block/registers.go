@@ -9,7 +9,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"

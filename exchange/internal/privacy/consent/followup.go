@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"
 )

@@ -8,7 +8,7 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/lifecycle"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/ledger"

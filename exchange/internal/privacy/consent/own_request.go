@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/ledger"
 	"xinqiao/policy/authority"
 )

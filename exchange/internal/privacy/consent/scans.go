@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"

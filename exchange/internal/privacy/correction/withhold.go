@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/rowname"
 	"xinqiao/exchange/internal/privacy/correction/disputed"

@@ -8,11 +8,11 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/viewlog"
 	"xinqiao/exchange/internal/privacy/consent"
 	"xinqiao/exchange/internal/supply/licence"
-	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
 

@@ -18,7 +18,7 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/seal"
-	"xinqiao/exchange/nodetest/sealtest"
+	"xinqiao/exchange/internal/core/seal/sealtest"
 )
 
 const namespace = `="http://www.ofdspec.org/2016"`

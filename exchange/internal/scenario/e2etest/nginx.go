@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"xinqiao/deploy"
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/loopback"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // NginxSource is the address from which Nginx connects to the nodes. Tests connect from other addresses.

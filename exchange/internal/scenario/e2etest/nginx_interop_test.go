@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/loopback"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/loopback"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func TestNginxLogsNoQueryWhileTheNodeIsDown(t *testing.T) {

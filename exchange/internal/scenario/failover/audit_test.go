@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 

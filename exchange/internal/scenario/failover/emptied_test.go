@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // emptiedVoter starts the observer without the volume that has its data, while p's voter is down. With the third voter

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // A fault leaves a host's process running. It lasts until the test that injected it ends.

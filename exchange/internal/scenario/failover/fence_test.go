@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/checkpoint"
 )
@@ -33,7 +33,7 @@ var (
 // control shows that the trial with a frozen host fails without the fence. The program has no switch for that, so
 // the control builds one from changed sources.
 func control(t *testing.T) {
-	const standby = "exchange/node/internal/standby/"
+	const standby = "exchange/internal/node/standby/"
 	dir, overlay := t.TempDir(), map[string]string{}
 	for _, patch := range []struct{ file, function, body string }{
 		{"ledger/hosts.go", "func (l *Ledger) fenced() bool {", "return false;"},

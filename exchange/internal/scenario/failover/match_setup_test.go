@@ -18,12 +18,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/source/department"
-	"xinqiao/exchange/source/export"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/supply/source/department"
+	"xinqiao/exchange/internal/supply/source/export"
 )
 
 const (

@@ -12,11 +12,11 @@ import (
 
 	"xinqiao/crypto/httpsig"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 

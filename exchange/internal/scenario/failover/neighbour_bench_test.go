@@ -25,8 +25,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
 )
 
 const neighbourToken = "the-token-of-the-neighbour"

@@ -13,8 +13,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // frozen is the holder that stops responding. No workflow needs it.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 const (

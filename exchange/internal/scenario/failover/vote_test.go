@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // restart stops hosts together, and starts them in order.

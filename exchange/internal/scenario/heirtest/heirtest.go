@@ -9,9 +9,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/scenario/nodetest"
 )
 
 // File is the name of the housing department's definition, which Definition replaces.

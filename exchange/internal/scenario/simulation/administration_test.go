@@ -12,9 +12,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
 )
 
 func bothAdministrators() []exchange.AdminRole {

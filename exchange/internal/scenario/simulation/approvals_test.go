@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/policy/rule"
 )
 

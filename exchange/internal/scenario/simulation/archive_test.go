@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/admin"
 )
 
 // shardLeaves is the smallest size of a shard, so that a run seals some.

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"xinqiao/crypto/gm"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/impact"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/impact"
+	"xinqiao/exchange/internal/node"
 	"xinqiao/ledger"
 	"xinqiao/policy/rule"
 )

@@ -11,8 +11,8 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // newCase returns the step's case, and the name that the clerk types.

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/source"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/supply/source"
 )
 
 func classNames() (names []source.Literal) {

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 const correctionsPath = "/api/v1/corrections"

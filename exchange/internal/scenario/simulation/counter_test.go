@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (c *caseFile) address() string { return "/console/counter/cases/" + c.id }

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/ledger"
 )
 

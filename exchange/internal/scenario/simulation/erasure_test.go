@@ -13,9 +13,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // A receiver is the webhook of the centre's SMS gateway.

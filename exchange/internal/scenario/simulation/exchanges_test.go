@@ -10,7 +10,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 // These are the hours for which a legal basis lasts. Time passes in threes, so none ends during an action.

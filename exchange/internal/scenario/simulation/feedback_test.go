@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/node"
 )
 
 // This file has what people tell the service centre: complaints, ratings and requests for disclosure.

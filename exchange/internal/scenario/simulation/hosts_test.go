@@ -11,8 +11,8 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func hostActions() []action {

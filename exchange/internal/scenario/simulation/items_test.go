@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 )
 
 // approver returns the owner or the security administrator.

@@ -12,7 +12,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // This file has what the departments do in a joint case, and checks each result.

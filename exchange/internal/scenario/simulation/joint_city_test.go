@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/policy/rule"
 )
 

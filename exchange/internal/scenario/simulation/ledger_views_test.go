@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/testkit/wait"
 	"xinqiao/ledger"
 	"xinqiao/ledger/verify"
 )

@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // bystanders is the number of further rows in a register, so that its loads can be compared.

@@ -16,7 +16,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 	"xinqiao/exchange/matches"
 )
 

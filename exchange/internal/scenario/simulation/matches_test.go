@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // strangerID is on every roll and in no register. Its name is a value, so a roll that leaks is noticed.

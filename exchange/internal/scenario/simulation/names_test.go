@@ -7,7 +7,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 // fromDocument is the confirmation of officers who have a person's identity document before them.

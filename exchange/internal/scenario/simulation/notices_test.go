@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
+	"xinqiao/exchange/internal/admin"
 )
 
 // pages returns everything in one of the API's lists.

@@ -10,10 +10,10 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
 )
 
 // ownFiles returns a department's configuration, catalogue and rules, and the signed files if withSigned is set.

@@ -20,7 +20,7 @@ import (
 	"xinqiao/crypto/channel"
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // browsePages has an auditor and a calling system read the lists of a node. None shows a value, and a clerk may open

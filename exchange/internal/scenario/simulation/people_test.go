@@ -16,7 +16,7 @@ import (
 	"xinqiao/crypto/cert"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/policy/rule"
 )
 

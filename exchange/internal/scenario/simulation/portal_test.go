@@ -12,7 +12,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/nodetest"
+	"xinqiao/exchange/internal/scenario/nodetest"
 	"xinqiao/exchange/rejudge"
 	"xinqiao/ledger/verify"
 )

@@ -10,9 +10,9 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/cases"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/ledger/verify"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
 )
 
 type backup struct {

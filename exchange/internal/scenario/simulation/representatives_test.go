@@ -11,7 +11,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/node"
 )
 
 // drawPair returns a minor with their parent, unless the slip has other people.

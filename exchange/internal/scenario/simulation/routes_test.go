@@ -90,8 +90,8 @@ var (
 
 // declaredRoutes reads the routes of the API, console, portal and node, and the admin operations, from the source.
 func declaredRoutes() []string {
-	routes := muxPatterns("console", "node", "internal/oversight")
-	for _, pattern := range muxPatterns("internal/citizen/portal") {
+	routes := muxPatterns("console", "node", "oversight")
+	for _, pattern := range muxPatterns("citizen/portal") {
 		routes = append(routes, "portal "+pattern)
 	}
 	var path string
@@ -112,7 +112,7 @@ func declaredRoutes() []string {
 
 func sourceFiles(dirs ...string) (files []string) {
 	for _, dir := range dirs {
-		check(filepath.WalkDir(filepath.Join(exchangeDir, dir), func(path string, _ fs.DirEntry, err error) error {
+		check(filepath.WalkDir(filepath.Join(exchangeDir, "internal", dir), func(path string, _ fs.DirEntry, err error) error {
 			if strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") {
 				files = append(files, path)
 			}

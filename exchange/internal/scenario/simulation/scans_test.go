@@ -9,7 +9,7 @@ import (
 	"xinqiao/exchange"
 	"xinqiao/exchange/cases"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 // This file has the scans that come back after their consent was withdrawn.

@@ -14,7 +14,7 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
+	"xinqiao/exchange/internal/demo"
 )
 
 // sharingActions change what a department may get. Most use the items of the joint cases, and put back what they found.

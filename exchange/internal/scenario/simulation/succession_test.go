@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/governance"
-	"xinqiao/exchange/node"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
 )
 
 // reorganise has one holder offer a new item, which the authority then moves to the other. The consent for the old

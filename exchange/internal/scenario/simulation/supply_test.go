@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
 )
 
 func (s *simulation) replaceValue(r record) *value {

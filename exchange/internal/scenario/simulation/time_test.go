@@ -5,8 +5,8 @@ package simulation
 import (
 	"time"
 
-	"xinqiao/exchange/admin"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/core/governance"
 )
 
 // passTime moves the clock past the end of every emergency, by hours or by days.

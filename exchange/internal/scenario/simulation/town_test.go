@@ -23,12 +23,12 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/crypto/keyring"
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
-	"xinqiao/exchange/demo"
-	"xinqiao/exchange/node"
-	"xinqiao/exchange/nodetest"
-	"xinqiao/exchange/nodetest/wait"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/testkit/wait"
 )
 
 // A town runs the hosts. The simulation reaches them only as their users do.

@@ -10,8 +10,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/admin"
 	"xinqiao/exchange/client"
+	"xinqiao/exchange/internal/admin"
 	"xinqiao/ledger"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/material"
 )
 
 // placed is what the node keeps of a file in its vault that is to go: in the clear when, so that

@@ -12,11 +12,11 @@ import (
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/core/normalize"
 	"xinqiao/exchange/internal/core/party"
+	"xinqiao/exchange/internal/core/schema"
 	"xinqiao/exchange/internal/supply/licence/refused"
-	"xinqiao/exchange/material"
-	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/schema"
 	"xinqiao/ledger"
 )
 

@@ -9,12 +9,12 @@ import (
 
 	"xinqiao/exchange"
 	"xinqiao/exchange/internal/core/jobs"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/memo"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/exchange/internal/core/seal"
 	"xinqiao/exchange/internal/supply/licence/refused"
-	"xinqiao/exchange/material"
 )
 
 // Vault keeps the materials that this department issues; package source has it.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/supply/lookup"
-	"xinqiao/exchange/material"
 )
 
 // repairableVault is a Vault that can be compared with the register; see vault.Vault.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
 

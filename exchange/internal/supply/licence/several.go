@@ -7,8 +7,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/material"
 )
 
 // A subject has one licence of an item, or several if the item is a list. The key of a single licence's line is

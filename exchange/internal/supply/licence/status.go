@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/party"
-	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
 

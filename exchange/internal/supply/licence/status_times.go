@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/material"
 	"xinqiao/exchange/internal/core/records"
-	"xinqiao/exchange/material"
 	"xinqiao/ledger"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/normalize"
+	"xinqiao/exchange/internal/supply/reading"
+	"xinqiao/exchange/internal/supply/table"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/reading"
-	"xinqiao/exchange/table"
 )
 
 // sheet is an open table with the positions of the two columns.

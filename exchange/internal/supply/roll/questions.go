@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/supply/reading"
+	"xinqiao/exchange/internal/supply/table"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/reading"
-	"xinqiao/exchange/table"
 )
 
 func (s *sheet) newJudge(l matches.Layout, now time.Time) (*reading.Table, error) {

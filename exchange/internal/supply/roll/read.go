@@ -11,10 +11,10 @@ import (
 	"unicode/utf8"
 
 	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/normalize"
+	"xinqiao/exchange/internal/supply/reading"
+	"xinqiao/exchange/internal/supply/table"
 	"xinqiao/exchange/matches"
-	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/reading"
-	"xinqiao/exchange/table"
 )
 
 // A Roll is what was read from a table. Each data row is a person, a repeat or a bad line.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/normalize"
-	"xinqiao/exchange/table"
+	"xinqiao/exchange/internal/core/normalize"
+	"xinqiao/exchange/internal/supply/table"
 )
 
 // A place is a column of the roll's sheet, or another sheet.

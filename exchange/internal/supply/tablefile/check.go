@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // ErrMismatch reports a file that contradicts its manifest. Its errors quote no cell.

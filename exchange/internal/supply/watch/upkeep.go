@@ -9,8 +9,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
 	"xinqiao/exchange/internal/core/agreed"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"

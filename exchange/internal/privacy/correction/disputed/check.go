@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
+	"xinqiao/exchange/internal/core/grounds"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/records"
 )

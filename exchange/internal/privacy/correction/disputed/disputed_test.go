@@ -6,8 +6,8 @@ import (
 
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/grounds"
-	"xinqiao/exchange/material"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/material"
 )
 
 func contributions() exchange.CatalogueItem {

@@ -8,8 +8,8 @@ import (
 	"xinqiao/crypto/canon"
 	"xinqiao/crypto/gm"
 	"xinqiao/exchange"
-	"xinqiao/exchange/material"
-	"xinqiao/exchange/normalize"
+	"xinqiao/exchange/internal/core/material"
+	"xinqiao/exchange/internal/core/normalize"
 )
 
 // A Source reads the rows that a query selects now, for the holder itself. A record is one row.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/jobs"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/privacy/recovery"

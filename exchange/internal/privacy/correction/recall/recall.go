@@ -13,7 +13,7 @@ import (
 
 	"xinqiao/crypto/canon"
 	"xinqiao/exchange"
-	"xinqiao/exchange/governance"
+	"xinqiao/exchange/internal/core/governance"
 	"xinqiao/exchange/internal/core/party"
 	"xinqiao/exchange/internal/core/records"
 	"xinqiao/ledger"

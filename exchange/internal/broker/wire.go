@@ -1,0 +1,45 @@
+package broker
+
+import (
+	"xinqiao/crypto/gm"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/ledger"
+)
+
+// Domains of what the parties sign to each other.
+const (
+	domainResponse   = grounds.DomainResponse
+	domainAnnotation = "xinqiao/annotation/v1"
+	domainPiece      = "xinqiao/piece/v1"
+)
+
+// Package grounds declares the request and the response, because the offline verifier reads them too.
+type (
+	request        = grounds.Request
+	response       = grounds.Response
+	caseProof      = grounds.CaseProof
+	operatorProof  = grounds.OperatorProof
+	authorityProof = grounds.AuthorityProof
+	signed         = grounds.Signed
+)
+
+// reply is what travels back: exactly one of Sealed and Denial, and the sealed
+// body of the entry.
+type reply struct {
+	Entry  ledger.ID `cbor:"1,keyasint"`
+	Sealed []byte    `cbor:"2,keyasint,omitempty"`
+	Denial []byte    `cbor:"3,keyasint,omitempty"` // encoded signed response
+	Body   []byte    `cbor:"4,keyasint,omitempty"`
+}
+
+// sealContext binds a sealed response to its request and entry.
+func sealContext(request gm.Digest, entry ledger.ID) []byte {
+	return gm.Preimage(domainResponse, append(request[:], entry[:]...))
+}
+
+// fitsRequest reports whether exactly a roll or a relationship is admitted, and a match gets its result, unless denied.
+func fitsRequest(r response, q request) bool {
+	admits := q.IsAdmission() || q.OwnRequest().AsksRelationship()
+	return r.Outcome == exchange.Refused || r.Admitted == admits && (q.Admission == nil || r.Table != "")
+}

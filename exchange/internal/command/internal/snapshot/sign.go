@@ -1,0 +1,122 @@
+package snapshot
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/crypto/gm"
+	"xinqiao/crypto/keyring"
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange/internal/command/internal/fileio"
+	"xinqiao/exchange/internal/command/internal/pki"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/ledger"
+)
+
+// OwnKeys returns the keys by which the authority recognises its earlier entries: those in its keyring, and retired
+// ones that the root beside the keyring has certified.
+func OwnKeys(cmd *cobra.Command, keys *keyring.Keyring, s governance.Standing) []gm.PublicKey {
+	root, _ := fileio.ReadCertificate(filepath.Join(filepath.Dir(cli.Flag(cmd, "keyring")),
+		pki.RootFile)) // it is optional
+	return append(keys.SignKeys(), governance.AuthorityKeys(root, s.Signed, cli.Now(cmd))...)
+}
+
+// SignOrder signs changes with the key of the authority's certificate in force.
+func SignOrder(s governance.Standing, keys *keyring.Keyring, now time.Time,
+	changes ...ledger.FactChange) ([]byte, error) {
+	ordinary := func(c ledger.FactChange) bool { return !ledger.Entry{Author: exchange.Authority, Fact: &c}.IsRenewal() }
+	switch current, known := s.Authority(); {
+	case !known: // the ledger refuses a wrong key
+	case keys.Use(current.Key, keys.EncPublic()) != nil:
+		return nil, errors.New("the keyring lacks the key of the authority's certificate in the ledger")
+	case now.After(current.NotAfter) && slices.ContainsFunc(changes, ordinary):
+		return nil, cli.Hint(cli.Errorf("the authority's certificate expired at %s", cli.LocalTime(current.NotAfter)),
+			"run xinqiao authority renew first; see xinqiao manual operate/renewal")
+	}
+	return s.Order(gm.Emmansun(), keys, now, changes...)
+}
+
+// AuthorityKeyFlags adds the flags that open the authority's keyring.
+func AuthorityKeyFlags(cmd *cobra.Command) {
+	cmd.Flags().String("keyring", "", "the sharing authority's keyring")
+	cmd.Flags().String("passphrase-file", "", "file with the keyring's passphrase (or XINQIAO_PASSPHRASE)")
+}
+
+// ChangeFlags adds the required flags for signing a change as the sharing authority.
+func ChangeFlags(cmd *cobra.Command) {
+	OptionalChangeFlags(cmd)
+	cli.Require(cmd, "standing", "keyring", "out")
+}
+
+// OptionalChangeFlags adds the flags where there is another way than an order.
+func OptionalChangeFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.String("standing", "", "governance snapshot file (xinqiao member list -o json)")
+	AuthorityKeyFlags(cmd)
+	flags.String("out", "", "output file for the signed change")
+	cli.OutputFlag(cmd)
+}
+
+// SignChange writes the order and says what is next.
+func SignChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) error {
+	out := cli.Flag(cmd, "out")
+	order, err := SignedChange(cmd, s, changes...)
+	if err == nil {
+		err = os.WriteFile(out, order, 0o600)
+	}
+	if err != nil {
+		return err
+	}
+	cli.Notef(cmd,
+		"Wrote %s. Next, at any node, before the authority signs anything else: "+
+			"xinqiao member submit --config node.yaml %s\n", out, out)
+	return ShowChange(cmd, changes)
+}
+
+// ShowChange prints what is in the order, for a script.
+func ShowChange(cmd *cobra.Command, changes []ledger.FactChange) error {
+	type change struct {
+		Type   string `json:"type"`
+		Key    string `json:"key"`
+		Action string `json:"action"`
+	}
+	list := []change{}
+	for _, c := range changes {
+		list = append(list, change{c.Type.String(), c.Key, c.Action.String()})
+	}
+	return cli.ShowJSON(cmd, map[string]any{"file": cli.Flag(cmd, "out"), "changes": list})
+}
+
+// OpenAuthority returns the authority's keyring and its passphrase.
+func OpenAuthority(cmd *cobra.Command) (*keyring.Keyring, []byte, error) {
+	secret, err := (node.Config{PassphraseFile: cli.Flag(cmd, "passphrase-file")}).Passphrase()
+	if err != nil {
+		return nil, nil, err
+	}
+	authority, err := keyring.Open(cli.Flag(cmd, "keyring"), secret, gm.Emmansun())
+	if err != nil {
+		return nil, nil, cli.Errorf("open the authority's keyring: %w", err)
+	}
+	return authority, secret, nil
+}
+
+// SignedChange returns the order.
+func SignedChange(cmd *cobra.Command, s governance.Standing, changes ...ledger.FactChange) ([]byte, error) {
+	authority, _, err := OpenAuthority(cmd)
+	if err != nil {
+		return nil, err
+	}
+	engine := gm.Emmansun()
+	if err := s.Proven(engine, OwnKeys(cmd, authority, s), changes); err != nil {
+		return nil, cli.Hint(err,
+			"take a new snapshot from another department's node, and check that the keyring is the sharing authority's")
+	}
+	return SignOrder(s, authority, cli.Now(cmd), changes...)
+}

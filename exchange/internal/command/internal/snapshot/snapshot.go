@@ -1,0 +1,143 @@
+// Package snapshot reads governance snapshots from a file or a node, and signs the authority's changes to them.
+package snapshot
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange/internal/command/internal/fileio"
+	"xinqiao/exchange/internal/command/internal/pki"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/policy/rule"
+)
+
+// Fetch returns the node's governance snapshot as the node encoded it.
+func Fetch(ctx context.Context, cfg node.Config, part admin.StandingQuery) ([]byte, error) {
+	return cli.CallNode(ctx, cfg, admin.Standing().Raw(), part)
+}
+
+// Catalogue returns a snapshot with the catalogue, from --standing or the node.
+func Catalogue(cmd *cobra.Command) (governance.Standing, error) {
+	s, err := Part(cmd, admin.StandingQuery{Catalogue: true})
+	switch {
+	case err != nil:
+	case s.Catalogue == nil:
+		err = cli.Hint(errors.New("the snapshot contains no catalogue"),
+			"create it with xinqiao catalogue standing --config node.yaml")
+	default:
+		s.Catalogue.FindRivals()
+	}
+	return s, err
+}
+
+// Department returns the standing and one department's part of it.
+func Department(cmd *cobra.Command, name string) (governance.Standing, governance.StandingMember, error) {
+	s, err := Read(cmd)
+	dept := exchange.Dept(name)
+	if err == nil && (!dept.Valid() || dept == exchange.Authority) {
+		err = cli.Errorf("%q is not a department ID", name)
+	}
+	return s, s.Member(dept), err
+}
+
+// Permits reads the rules in dir, or the configured ones if dir is empty, and lists what they permit today.
+func Permits(cfg node.Config, dir string, s governance.Standing) (book governance.RuleBook, can []rule.Access,
+	err error) {
+	if book, err = node.ReadRuleBook(cfg, dir, s); err != nil {
+		return book, nil, err
+	}
+	can, err = rule.Accesses(book.Rules, book.Baseline, time.Now())
+	return book, can, err
+}
+
+// LoadWithRules returns the configuration and the newest that is known here of the ledger.
+func LoadWithRules(cmd *cobra.Command) (cfg node.Config, s governance.Standing, err error) {
+	if cfg, err = cli.LoadConfig(cmd); err == nil {
+		s, err = Rules(cmd, cfg)
+	}
+	return cfg, s, err
+}
+
+// Rules returns a verified snapshot with the rules: from --standing, the running node, or else its first files.
+func Rules(cmd *cobra.Command, cfg node.Config) (s governance.Standing, err error) {
+	if Offline(cmd) {
+		s, err = Read(cmd)
+	} else if b, asked := Fetch(cmd.Context(), cfg, admin.StandingQuery{Rules: true, Uses: true}); asked == nil {
+		s, err = governance.ReadStanding(b)
+	} else {
+		if _, err := os.Stat(node.LedgerFile(cfg)); err == nil { // it has run before
+			cli.Notef(cmd, "The node does not respond, so this uses the first baseline. Start it, or add --standing.\n")
+		}
+		s, err = initialStanding(cfg)
+	}
+	if err == nil {
+		err = s.Vouched(cfg.Genesis, cfg.Department, cli.Now(cmd))
+	}
+	return s, cli.Advise(err, cli.On(governance.ErrUnproven, cli.ExitUnverified,
+		"the node reports unproven administrators, or genesis.json belongs to another ledger"))
+}
+
+// initialStanding returns what a stopped node knows without its ledger: the genesis file and, if it joined later, the
+// members in its reply.
+func initialStanding(cfg node.Config) (governance.Standing, error) {
+	s, err := governance.FoundingStanding(cfg.Genesis)
+	if err != nil || s.Member(cfg.Department).Active {
+		return s, err
+	}
+	later, err := decodeSnapshot(fileio.ReadTextFile(pki.MembersPath(cfg)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	s.Members, s.Signed = later.Members, later.Signed
+	return s, err
+}
+
+// Flags adds the choice between --config and --standing, and -o.
+func Flags(cmd *cobra.Command) {
+	cli.OptionalNodeFlags(cmd)
+	cmd.Flags().String("standing", "", "read this snapshot instead of a node (xinqiao share standing)")
+	cmd.MarkFlagsOneRequired("config", "standing")
+	cmd.MarkFlagsMutuallyExclusive("config", "standing")
+}
+
+// Offline reports whether --standing is set.
+func Offline(cmd *cobra.Command) bool { return cli.Flag(cmd, "standing") != "" }
+
+// Read reads the file that --standing names.
+func Read(cmd *cobra.Command) (governance.Standing, error) {
+	return decodeSnapshot(fileio.ReadTextFile(cli.Flag(cmd, "standing")))
+}
+
+func decodeSnapshot(content []byte, err error) (governance.Standing, error) {
+	if err != nil {
+		return governance.Standing{}, err
+	}
+	return governance.ReadStanding(content)
+}
+
+// Part reads the file, or asks the node for a part of its snapshot.
+func Part(cmd *cobra.Command, part admin.StandingQuery) (governance.Standing, error) {
+	if Offline(cmd) || cmd.Flag("config") == nil {
+		return Read(cmd)
+	}
+	return decodeSnapshot(cli.Call(cmd, admin.Standing().Raw(), part))
+}
+
+// Shares returns a snapshot with share requests, emergencies and corrections, from --standing or the node.
+func Shares(cmd *cobra.Command) (governance.Standing, error) {
+	s, err := Part(cmd, admin.StandingQuery{Shares: true})
+	if err == nil && s.Shares == nil {
+		err = cli.Hint(errors.New("the snapshot contains no share requests"),
+			"create it with xinqiao share standing --config node.yaml")
+	}
+	return s, err
+}

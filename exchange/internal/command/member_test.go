@@ -1,0 +1,126 @@
+//go:build e2e
+
+package command
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
+)
+
+// standing takes the ledger's standing from a node into the file that the
+// authority is given.
+func (h *handmade) standing() node.Standing {
+	h.t.Helper()
+	out := h.run("member", "list", "--config", "minzheng/node.yaml", "-o", "json")
+	if err := os.WriteFile(filepath.Join(h.dir, "standing.json"), []byte(out), 0o600); err != nil {
+		h.t.Fatal(err)
+	}
+	s, err := node.ReadStanding([]byte(out))
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return s
+}
+
+// sign has the authority sign an order on the standing that it was given last.
+func (h *handmade) sign(verb string, dept exchange.Dept, args ...string) error {
+	h.t.Helper()
+	_, err := h.try(append([]string{"member", verb, string(dept), "--standing", "standing.json", "--keyring", "authority/keys.xq", "--out", "order.xq"}, args...)...)
+	return err
+}
+
+// order signs on the newest standing and submits.
+func (h *handmade) order(verb string, dept exchange.Dept, args ...string) {
+	h.t.Helper()
+	h.standing()
+	if err := h.sign(verb, dept, args...); err != nil {
+		h.t.Fatal(err)
+	}
+	h.run("member", "submit", "--config", "minzheng/node.yaml", "order.xq")
+}
+
+func (h *handmade) untilVote(dept exchange.Dept, want node.Vote) {
+	h.t.Helper()
+	wait.For(h.t, fmt.Sprint(dept, " ", want), func() error {
+		if got := h.standing().Member(dept).Vote; got != want {
+			return fmt.Errorf("its vote is %q", got)
+		}
+		return nil
+	})
+}
+
+// TestMembersByHand has a fourth department join a running ledger, gives it a vote,
+// and takes a dead voter's; then the dead one leaves for good.
+func TestMembersByHand(t *testing.T) {
+	t.Parallel()
+	h := foundByHand(t)
+	raft, peer := h.certify(demo.Renshe)
+	h.standing()
+	if h.sign("set", demo.Renshe, "--vote") == nil {
+		t.Error("a stranger is signed without a name and certificates")
+	}
+	if h.sign("set", demo.Gongan, "--vote=false") == nil || h.sign("withdraw", demo.Gongan) == nil {
+		t.Error("an order that leaves two voters is signed")
+	}
+	if h.sign("set", demo.Renshe, "--sign-cert", "gongan/sign.pem", "--enc-cert", "gongan/enc.pem") == nil {
+		t.Error("another department's certificates are signed")
+	}
+	h.order("set", demo.Renshe, "--name", "人社局", "--name-en", "Human Resources", "--uscc", "11330100MB1234567X", "--raft", raft, "--peer", peer,
+		"--sign-cert", "renshe/sign.pem", "--enc-cert", "renshe/enc.pem", "--administrators", "renshe/administrators.yaml")
+	h.run("member", "submit", "--config", "zhujian/node.yaml", "order.xq") // again, elsewhere: it is found
+	h.join(demo.Renshe)
+	h.serve(demo.Renshe)
+	h.ready(demo.Renshe)
+	h.untilVote(demo.Renshe, node.Replicates)
+
+	before := h.standing()
+	h.order("set", demo.Renshe, "--vote")
+	h.untilVote(demo.Renshe, node.Votes)
+	h.kill(demo.Gongan)
+	h.order("set", demo.Gongan, "--vote=false")
+	h.untilVote(demo.Gongan, node.Replicates)
+	h.order("withdraw", demo.Gongan)
+	h.untilVote(demo.Gongan, node.Absent)
+
+	now := h.standing()
+	if m := now.Member(demo.Gongan); m.Active {
+		t.Errorf("gongan is still a member: %+v", m)
+	}
+	if now.Seq != before.Seq+3 {
+		t.Errorf("the authority has written %d frames, want 3", now.Seq-before.Seq)
+	}
+	if err := os.WriteFile(filepath.Join(h.dir, "standing.json"), mustJSON(t, before), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := h.sign("withdraw", demo.Zhujian, "--certificates"); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := h.try("member", "submit", "--config", "minzheng/node.yaml", "order.xq"); err == nil {
+		t.Errorf("an order on an old standing takes effect: %s", out)
+	}
+	now = h.standing()
+	if m := now.Member(demo.Zhujian); !m.CertActive {
+		t.Error("and did")
+	}
+
+	// That gongan was withdrawn the authority has to know by itself.
+	was := before.Member(demo.Gongan)
+	anew := []string{"--name", was.Name, "--name-en", was.NameEN, "--uscc", was.USCC, "--raft", was.Raft, "--peer", was.Peer, "--administrators", "gongan/administrators.yaml"}
+	if h.sign("set", demo.Gongan, anew...) == nil {
+		t.Error("a list that nobody applied for is signed on a node's word")
+	}
+	if h.sign("set", demo.Zhujian, append(anew, "--readmit")...) == nil {
+		t.Error("a member in force is admitted anew")
+	}
+	h.order("set", demo.Gongan, append(anew, "--readmit")...)
+	if m := h.standing().Member(demo.Gongan); !m.Active || m.Voter || m.Serial != now.Member(demo.Gongan).Serial+1 {
+		t.Errorf("admitted anew as %+v", m)
+	}
+}

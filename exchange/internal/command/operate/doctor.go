@@ -1,0 +1,134 @@
+package operate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange/internal/command/internal/diagnosis"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/lang"
+)
+
+// newDoctorCommand returns `xinqiao doctor`: what an operator runs first.
+func newDoctorCommand() *cobra.Command {
+	var path string
+	var wait time.Duration
+	cmd := cli.New(&cobra.Command{
+		Use:   "doctor --config FILE",
+		Short: "Diagnose a node and suggest fixes",
+		Long: `Check the configuration, keyring, certificates, data directory, disk, ports, peers, clock, ledger
+and data sources. Run it before the first start and when troubleshooting. The node may be running.
+Nothing is changed, and only requests that the node itself would make are sent.
+
+Each check reports ok, warn or fail; fixes go to standard error. The exit code is 1 if any check
+fails. Use --wait after starting a node to wait until it is healthy.
+
+Before an upgrade, run the new program's doctor beside the old node. It lists what would stop or
+needs a decision; see xinqiao manual operate/upgrade.`,
+		Example: `  xinqiao doctor --config /etc/xinqiao/node.yaml
+  xinqiao doctor --config /etc/xinqiao/node.yaml -o json | jq '.[] | select(.state != "ok")'`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			end := time.Now().Add(wait)
+			up := wait == 0 || starts(cmd.Context(), path, end)
+			found, failed := look(cmd.Context(), path)
+			for failed > 0 && time.Now().Before(end) && cmd.Context().Err() == nil {
+				time.Sleep(min(time.Second, time.Until(end)))
+				found, failed = look(cmd.Context(), path)
+			}
+			if !up {
+				found, failed = append(found, node.Finding{Check: "node", State: node.FindingFail, Reason: node.ReasonNotRunning, Value: path}), failed+1
+			}
+			if err := sayFindings(cmd, found); err != nil {
+				return err
+			}
+			if failed == 0 {
+				return nil
+			}
+			summary := lang.Text{ZH: "%[2]d 项检查中有 %[1]d 项未通过", EN: "%d of %d checks failed"}
+			return fmt.Errorf(summary.In(cli.LocaleOf(cmd).Content()), failed, len(found))
+		},
+	}, cli.OutputFlag)
+	cli.RequiredString(cmd, &path, "config", "node configuration file")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "time to wait for the node to become healthy, such as 1m")
+	return cmd
+}
+
+// starts waits until the node runs. An earlier look could find nothing wrong with the stopped node, and end the wait.
+func starts(ctx context.Context, path string, end time.Time) bool {
+	cfg, err := cli.LoadNode(path)
+	for err == nil && !cfg.Runs() {
+		if ctx.Err() != nil || !time.Now().Before(end) {
+			return false
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+	return err == nil
+}
+
+// look has everything looked at once, and counts what fails.
+func look(ctx context.Context, path string) (found []node.Finding, failed int) {
+	found = node.Doctor(ctx, path, node.Options{Log: slog.New(slog.DiscardHandler), Clock: cli.Clock(ctx)})
+	return found, len(cli.Filter(found, func(f node.Finding) bool { return f.State == node.FindingFail }))
+}
+
+// explained is a finding with its words.
+type explained struct {
+	node.Finding
+	Why string `json:"why,omitempty"`
+	Do  string `json:"do,omitempty"`
+}
+
+func sayFindings(cmd *cobra.Command, found []node.Finding) error {
+	language, asJSON := cli.LocaleOf(cmd).Content(), cli.WantsJSON(cmd)
+	states := map[string]lang.Text{
+		node.FindingOK:   {ZH: "正常", EN: "ok  "},
+		node.FindingWarn: {ZH: "注意", EN: "warn"},
+		node.FindingFail: {ZH: "故障", EN: "FAIL"},
+	}
+	rows := make([]explained, 0, len(found))
+	for _, f := range found {
+		row := explained{Finding: f}
+		if a, ok := diagnosis.Of(f); ok {
+			row.Why = lang.Text{ZH: a.Why, EN: a.WhyEN}.In(language)
+			row.Do = cli.Runnable(cmd, lang.Text{ZH: a.Do, EN: a.DoEN}.In(language))
+		}
+		row.Value = cli.Runnable(cmd, f.Value)
+		rows = append(rows, row)
+		if asJSON {
+			continue
+		}
+		value := f.Value
+		if f.Reason == node.ReasonStandby {
+			value = cli.LocaleOf(cmd).Chain(value)
+		} else if f.ValueZH != "" {
+			value = lang.Text{ZH: f.ValueZH, EN: value}.In(language)
+		} else if f.ValueKey != nil {
+			locale := *cli.LocaleOf(cmd) // without --lang it is English, and the findings are Chinese
+			if err := locale.Set(cmp.Or(locale.String(), "zh")); err != nil {
+				return err
+			}
+			value = locale.Field(value, f.ValueKey)
+		}
+		value = cli.Runnable(cmd, value)
+		if row.Why != "" {
+			value = row.Why + " (" + value + ")"
+		}
+		state := states[f.State].In(language)
+		if _, err := fmt.Fprintf(cmd.OutOrStdout(), "%s  %-14s %s\n", state, f.Check, cli.OneLine(value)); err != nil {
+			return err
+		}
+		if row.Do != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "      → %s\n", row.Do)
+		}
+	}
+	if asJSON {
+		return cli.PrintJSON(cmd.OutOrStdout(), rows)
+	}
+	return nil
+}

@@ -1,0 +1,65 @@
+package provide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/command/internal/cli"
+	"xinqiao/exchange/internal/command/internal/snapshot"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/impact"
+	"xinqiao/exchange/lang"
+	"xinqiao/policy"
+)
+
+// noteBreakage lists what a change would break, before it is signed or published.
+func noteBreakage(cmd *cobra.Command, s governance.Standing, check impact.Check) error {
+	if s.Uses == nil {
+		cli.Notef(cmd,
+			"What this would break was not checked: that needs a running node, or a new snapshot from one.\n")
+		return nil
+	}
+	texts, err := s.Describe(impact.Breaks(slices.Concat(s.Uses, s.Endpoints), check))
+	if err != nil || len(texts) == 0 {
+		return err
+	}
+	cli.Notef(cmd, "!! WARNING: this change would break the following:\n")
+	language := lang.Of(cmp.Or(cli.LocaleOf(cmd).String(), "en")) // that of the other notes
+	for _, text := range texts {
+		cli.Notef(cmd, "!! %s\n", cli.Visible(text.In(language)))
+	}
+	return nil
+}
+
+// noteMissingRules warns that a grant is of no use yet. The grant is made, so a failed check is only noted.
+func noteMissingRules(cmd *cobra.Command, share governance.ShareInfo) {
+	s, err := snapshot.Part(cmd, admin.StandingQuery{Rules: true, Uses: true})
+	if err != nil {
+		cli.Notef(cmd, "Whether a rule admits the requester was not checked: %s\n", cli.LocaleOf(cmd).Translate(err))
+		return
+	}
+	for _, u := range impact.Broken(s.Uses, share.Provider) {
+		granted := slices.ContainsFunc(share.Items, func(i policy.GrantItem) bool { return i.Item == u.Item })
+		if u.Kind != impact.Grant || u.Holder != share.Provider || u.Requester != share.Requester || !granted {
+			continue
+		}
+		for _, f := range u.Faults {
+			if f.Cause == impact.NoRule {
+				cli.Notef(cmd, "!! WARNING: no rule lets %s request %s for %s, so such requests will be denied.\n"+
+					"!! Add a rule, then run xinqiao policy sign and xinqiao policy publish.\n",
+					u.Requester, u.Item, f.Code)
+			}
+		}
+	}
+}
+
+// noteLimits prints the warnings about limits that are nearly reached.
+func noteLimits(cmd *cobra.Command, warnings []*exchange.Message) {
+	for _, w := range warnings {
+		cli.Notef(cmd, "Close to a limit: %s\n", cli.LocaleOf(cmd).Translate(w))
+	}
+}

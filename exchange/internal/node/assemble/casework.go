@@ -1,0 +1,126 @@
+package assemble
+
+import (
+	"context"
+	"io"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/broker"
+	"xinqiao/exchange/internal/casework"
+	"xinqiao/exchange/internal/casework/definition"
+	"xinqiao/exchange/internal/core/governance"
+	"xinqiao/exchange/internal/core/grounds"
+	"xinqiao/exchange/internal/core/impact"
+	"xinqiao/exchange/internal/core/lifecycle"
+	"xinqiao/exchange/internal/node/editing/itemdesk"
+	"xinqiao/exchange/internal/node/metrics"
+	"xinqiao/exchange/internal/server"
+	"xinqiao/exchange/internal/supply/match"
+	"xinqiao/exchange/lang"
+)
+
+// Casework is matters, cases and joint cases.
+type Casework struct {
+	Part
+	Cases *casework.Service
+}
+
+// NewCasework wires the casework domain.
+func NewCasework(b Base, core Core, supply Supply, privacy Privacy, mayAsk func(system string) bool,
+	counterDuties func() bool) Casework {
+	p, matters := b.Broker.Party(), b.Publisher.Matters()
+	relied := func(ctx context.Context, id string) (exchange.Answer, error) { return broker.Relied(ctx, b.Broker, id) }
+	requestOf := func(ctx context.Context, id string) (grounds.Request, error) {
+		return broker.RequestOf(ctx, b.Broker, id)
+	}
+	service := casework.New(casework.Config{Party: p, DB: p.DB, Consents: b.Broker.Consents(), Matters: matters,
+		Exchanges: b.Service.WithBackends(server.Config{}).Exchanges, Journal: core.Events.Journal, Audit: b.Broker.View,
+		Send: b.Host.Peers.Joint, KeptUntil: b.Host.Config.Retention.RecordsUntil, Recalled: privacy.Recalls.Recalled,
+		Call: b.Host.Peers.JointCall, Relied: relied, MayAsk: mayAsk, CounterDuties: counterDuties,
+		RequestOf: requestOf, CancelWatches: supply.Watches.CancelAbout})
+	b.Service.OnCorrection(service.CheckResponse)
+	b.Broker.Consents().Admit = service.Admit
+	b.Broker.Consents().CheckInCase = service.CheckInCase
+	b.Broker.Consents().Custody = service
+	b.Broker.Consents().HasStep = matters.HasStep
+	certificates := newCertificates(b, privacy, service)
+	return Casework{Cases: service, Part: Part{
+		Owners:  []lifecycle.Owner{service.Owner()},
+		Jobs:    []Job{service.Run},
+		Metrics: func(s metrics.Scrape) { s.Queues(service.QueueStats()) },
+		Mount: func(f *Frontends) {
+			f.API.Matters, f.API.Cases = matters, service
+			f.API.CaseNames = service
+			f.API.Certificates = certificates
+			f.Console.Counter = counter{service, matters, f.API.Files, supply.Matches, certificates}
+			f.Peer.Joint = service.Joint()
+			f.Peer.JointCall = service.Joint().Answer
+			admin.ListPendingWithdrawals().Handle(f.Admin, NoInput(service.Joint().PendingWithdrawals))
+			admin.Standing().Handle(f.Admin, anyCaller(snapshotWithUses(b, service)))
+			admin.PublishMatters().Handle(f.Admin, NoInput(b.Publisher.PublishMatters))
+			admin.ReviewMatters().Handle(f.Admin, anyCaller(matters.Review))
+			admin.ListMatters().Handle(f.Admin, caughtUp(b, NoInput(matters.Definitions)))
+		},
+	}}
+}
+
+// snapshotWithUses adds the uses to a governance snapshot that asks for them. It leaves them out if they cannot be
+// read, because the snapshot is needed to repair that.
+func snapshotWithUses(
+	b Base, cases *casework.Service,
+) func(context.Context, admin.StandingQuery) (governance.Standing, error) {
+	return func(ctx context.Context, q admin.StandingQuery) (governance.Standing, error) {
+		s, err := b.Publisher.Snapshot(ctx, q)
+		if err != nil || !q.Uses {
+			return s, err
+		}
+		uses, err := b.Publisher.Matters().Uses(ctx, !q.Rules && !q.Catalogue)
+		if err == nil {
+			err = cases.CountOpen(ctx, uses)
+		}
+		if err != nil {
+			b.Host.Log.Warn("failed to list the rules, grants and matters in use", "err", err)
+			return s, nil
+		}
+		s.Uses = []impact.Use{}
+		for _, u := range uses {
+			if u.Kind == impact.Endpoint {
+				s.Endpoints = append(s.Endpoints, u)
+			} else {
+				s.Uses = append(s.Uses, u)
+			}
+		}
+		return s, nil
+	}
+}
+
+// counter gives the console the backends of the API.
+type counter struct {
+	*casework.Service
+	*definition.Registry
+	files        server.Files
+	matches      *match.Service
+	certificates certificates
+}
+
+// Certificate gives the console the certificate of a case.
+func (c counter) Certificate(ctx context.Context, f casework.Filing, l lang.Language) ([]byte, error) {
+	return c.certificates.OfFiling(ctx, f, l)
+}
+
+// Matches gives the console its pages for matches.
+func (c counter) Matches() *match.Service { return c.matches }
+
+// Translate words an error about an uploaded roll.
+func (counter) Translate(err error) lang.Text { return itemdesk.TranslateError(err) }
+
+// WriteCopy implements console.Counter.
+func (c counter) WriteCopy(ctx context.Context, system, id string, field exchange.Field,
+	open func(size int64) io.Writer) error {
+	file, err := c.files.Copy(ctx, system, id, field)
+	if err != nil {
+		return err
+	}
+	return file.WriteFrom(ctx, open(file.Size()), 0)
+}

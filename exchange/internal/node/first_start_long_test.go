@@ -1,0 +1,45 @@
+//go:build long
+
+package node_test
+
+import (
+	"bytes"
+	"slices"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/internal/scenario/nodetest"
+	"xinqiao/exchange/testkit/wait"
+)
+
+// TestEmptyVoterWaits starts a founding voter beside a ledger that has none of its cosignatures. It might as well have
+// lost everything, so it gives the one other voter no majority.
+func TestEmptyVoterWaits(t *testing.T) {
+	t.Parallel()
+	c := nodetest.NewTLS13(t)
+	c.Start(t, slices.DeleteFunc(c.All(), func(d exchange.Dept) bool { return d == demo.Gongan })...)
+	c.Ready(t)
+	wait.Until(t, "there is a checkpoint", func() bool {
+		_, _, err := node.Party(c.Nodes[demo.Zhujian]).Ledger.Checkpoint()
+		return err == nil
+	})
+	c.Stop(t, demo.Minzheng, demo.Zhujian)
+	c.Start(t, demo.Zhujian, demo.Gongan)
+	for _, dept := range []exchange.Dept{demo.Zhujian, demo.Gongan} {
+		wait.Until(t, "doctor names the waiting voter at "+string(dept), func() bool {
+			found := node.Doctor(t.Context(), c.Site(dept).Config, c.Options(dept))
+			return slices.ContainsFunc(found, func(f node.Finding) bool {
+				return f.Reason == node.ReasonVotersWaiting && f.Value == "gongan"
+			})
+		})
+	}
+	wait.Until(t, "gongan refuses its vote", func() bool {
+		return bytes.Contains(c.Log.Bytes(), []byte("started without the ledger"))
+	})
+	c.Start(t, demo.Minzheng)
+	c.Ready(t)
+	c.Stop(t, demo.Minzheng)
+	c.Ready(t) // with gongan's vote
+}

@@ -1,0 +1,113 @@
+//go:build long
+
+package node_test
+
+import (
+	"bytes"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"xinqiao/exchange"
+	"xinqiao/exchange/internal/admin"
+	"xinqiao/exchange/internal/demo"
+	"xinqiao/exchange/internal/node"
+	"xinqiao/exchange/testkit/wait"
+	"xinqiao/ledger/store"
+)
+
+// slowFile has something happen while a backup is being written.
+type slowFile struct {
+	bytes.Buffer
+	meanwhile func()
+}
+
+func (f *slowFile) Write(p []byte) (int, error) {
+	f.meanwhile()
+	return f.Buffer.Write(p)
+}
+
+// TestRestoredFromBehind: the exchange goes on while a backup is written. The node that comes back from it
+// is bound to no entry that the backup lacks, which may be lost everywhere, and offers nothing
+// again that was taken out of its catalogue since, unless an administrator confirms it.
+func TestRestoredFromBehind(t *testing.T) {
+	t.Parallel()
+	n := grow(t)
+	cfg := n.Config(t, demo.Gongan)
+	setWebhook := n.webhookSetter(t, demo.Gongan)
+	setWebhook("/old", "a")
+	file := &slowFile{meanwhile: sync.OnceFunc(func() {
+		n.Stop(t, demo.Weijian, demo.Shuiwu) // no checkpoint comes about without this node now
+		n.reaches(t, demo.Gongan, n.consent(t, form(demo.Wife(), "ZJ-MEANWHILE", 1)).Receipt.Index)
+	})}
+	saved, err := n.Nodes[demo.Gongan].Backup(t.Context(), node.BackupRequest{}, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	offered := func() bool {
+		status, _ := n.Call(t, demo.Gongan, "GET", "/api/v1/catalogue/"+string(demo.HouseholdRecord), "", nil)
+		return status == http.StatusOK
+	}
+	if err := os.WriteFile(cfg.Catalogue, []byte("[]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || offered() {
+		t.Fatalf("the item is not taken out: %v", err)
+	}
+	older := mustRead(t, n.Site(demo.Gongan).Config)
+	setWebhook("/new", "a")
+	check(t, node.MarkRemovedSettings(soon(t), n.Nodes[demo.Gongan]))
+	n.Stop(t, demo.Gongan)
+	check(t, os.WriteFile(n.Site(demo.Gongan).Config, older, 0o600))
+	for _, lost := range []string{cfg.Data, cfg.Catalogue} {
+		if err := os.RemoveAll(lost); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := node.Restore(t.Context(), node.RestoreRequest{Config: n.Site(demo.Gongan).Config, From: bytes.NewReader(file.Bytes())}, n.Options(demo.Gongan)); err != nil {
+		t.Fatal(err)
+	}
+	st, err := store.Open(filepath.Join(cfg.Data, "ledger.db"), store.Options{Origin: n.Origin})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if size, _, err := st.Cosigned(); err != nil || size != saved.Entries {
+		t.Errorf("with %d entries it is bound to a head of %d: %v", saved.Entries, size, err)
+	}
+	if err := st.Close(); err != nil {
+		t.Fatal(err)
+	}
+	// With no peer to query at startup, it learns only later that it has cosigned more than the backup holds.
+	others := n.Running()
+	n.Stop(t, others...)
+	n.Start(t, demo.Gongan)
+	n.Start(t, others...)
+	n.readyFromBehind(t)
+	n.wantWebhook(t, demo.Gongan, false)
+	if offered() {
+		t.Error("the restored node offers the item again")
+	}
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); !exchange.Is(err, exchange.Conflict) || offered() {
+		t.Errorf("publishing the restored file is not refused: %v", err)
+	}
+	got(admin.ConfirmRestoreHold().Call(soon(t), n.Admin(t, demo.Gongan), "withdrawn:"+string(demo.HouseholdRecord)))(t)
+	if _, err := n.Nodes[demo.Gongan].PublishCatalogue(soon(t)); err != nil || !offered() {
+		t.Errorf("the item is not offered after its hold was confirmed: %v", err)
+	}
+	cutOff(t, n)
+}
+
+// cutOff: a node that reaches nobody cannot know what was withdrawn, and gives no answer again.
+func cutOff(t *testing.T, n *network) {
+	a := n.ask(t, demo.Zhujian, question(demo.Wife(), "ZJ-CUT-OFF", n.consent(t, form(demo.Wife(), "ZJ-CUT-OFF", 5)).ID))
+	if again, err := n.Clients[demo.Zhujian].Answer(soon(t), a.ID); err != nil || len(again.Fields) == 0 {
+		t.Fatalf("%s, %v", again.Outcome, err)
+	}
+	n.Stop(t, demo.Gongan, demo.Minzheng, demo.Renshe)
+	wait.Until(t, "it is refused, by a leader once its lease is over", func() bool {
+		again, err := n.Clients[demo.Zhujian].Once().Answer(soon(t), a.ID)
+		return exchange.Is(err, exchange.Unavailable) && len(again.Fields) == 0
+	})
+}
